@@ -40,6 +40,7 @@ pub mod protocol;
 pub mod report;
 pub mod runner;
 pub mod scenario;
+mod sort;
 pub mod world;
 
 /// The page that leads through a first protocol compiles.

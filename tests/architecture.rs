@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// From the top to the bottom: a layer may use those after it.
-const LAYERS: [&str; 13] = [
+const LAYERS: [&str; 14] = [
     "main",
     "cli",
     "lab",
@@ -23,6 +23,7 @@ const LAYERS: [&str; 13] = [
     "automaton",
     "configuration",
     "scenario",
+    "sort",
 ];
 
 /// Steps up that are allowed: the plan is written in the plain numbers and names

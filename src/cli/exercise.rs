@@ -10,6 +10,7 @@ use crate::lab::tell as report;
 use crate::report::json;
 use crate::report::page::LANGUAGES;
 use crate::report::replace::replace;
+use crate::sort::OrderBy;
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Write};
@@ -203,7 +204,7 @@ fn collect(folder: &Path, format: TableFormat) -> Outcome {
             files.push(path);
         }
     }
-    files.sort();
+    files.order_by(Ord::cmp);
     let mut all = Vec::new();
     for file in &files {
         let results = Results::read(&file.display().to_string(), &read_text(file)?);

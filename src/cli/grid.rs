@@ -4,6 +4,7 @@
 //! number means the same point on every machine that shares a sweep.
 
 use super::points::Points;
+use crate::sort::OrderBy;
 
 /// More points than this are a mistake, or work for several sweeps.
 pub const MAX_POINTS: usize = 100_000;
@@ -118,7 +119,7 @@ fn setting(path: &str, text: &str) -> Result<Setting, String> {
         }
     }
     let mut sorted: Vec<&String> = values.iter().collect();
-    sorted.sort();
+    sorted.order_by(Ord::cmp);
     if let Some(twice) = sorted.windows(2).find(|pair| pair[0] == pair[1]) {
         return Err(format!("--set {path} has the value {} twice", twice[0]));
     }

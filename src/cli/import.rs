@@ -15,6 +15,7 @@ use crate::report::numbers::counted;
 use crate::report::replace::replace;
 use crate::runner::outcome::SCHEMA;
 use crate::scenario::{Scenario, read};
+use crate::sort::OrderBy;
 use clap::{Args, ValueEnum};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -151,7 +152,7 @@ fn known_files() -> String {
         .iter()
         .map(|format| format.says)
         .collect();
-    names.sort_unstable();
+    names.order_by(Ord::cmp);
     names.join(", ")
 }
 
@@ -180,7 +181,7 @@ fn tell_skipped(gathered: &Gathered) {
 pub fn missing(gathered: &Gathered) -> String {
     let files = gathered.site.files();
     let mut formats: Vec<&str> = files.map(|file| file.format.name).collect();
-    formats.sort_unstable();
+    formats.order_by(Ord::cmp);
     formats.dedup();
     let fact = match formats.as_slice() {
         ["drbd"] => {

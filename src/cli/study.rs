@@ -11,9 +11,10 @@ use super::{Arguments, Command, Ending, Failure, Outcome, output, progress, say}
 use crate::automaton::Nanos;
 use crate::report::escape::shell_word;
 use crate::report::numbers::{counted, grouped, length};
+use crate::runner::parallel;
 use crate::runner::{self, Alone, Effort, RunError};
+use crate::sort::OrderBy;
 use clap::{Args, Parser, Subcommand};
-use rayon::prelude::*;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::fmt::Write;
@@ -170,14 +171,14 @@ fn costs(sweep: &Sweep<'_>, points: &[usize]) -> Result<Vec<u64>, Failure> {
             Err(error) => Err(error.into()),
         }
     };
-    points.par_iter().map(cost).collect()
+    parallel::try_map(points, cost)
 }
 
 /// The points of one of several parts that take about the same time: the longest first, each to
 /// whoever has least.
 fn part_of(costs: &[u64], part: usize, parts: usize) -> Vec<usize> {
     let mut order: Vec<usize> = (0..costs.len()).collect();
-    order.sort_by_key(|index| (Reverse(costs[*index]), *index));
+    order.order_by_key(|index| (Reverse(costs[*index]), *index));
     let mut loads: BinaryHeap<Reverse<(u64, usize)>> =
         (1..=parts).map(|part| Reverse((0, part))).collect();
     let mut mine = Vec::new();

@@ -19,11 +19,11 @@ use crate::model::build;
 use crate::protocol::CATALOGUE;
 use crate::report::sweep::{Columns, Making, Row, remembered};
 use crate::report::{pictures, text};
+use crate::runner::parallel;
 use crate::runner::{self, RunOutcome, Watcher};
 use crate::scenario::study::FigureSpec;
 use crate::scenario::{Files, Scenario, read};
 use clap::Args;
-use rayon::prelude::*;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -195,11 +195,7 @@ impl Sweep<'_> {
 
     /// Reads the scenario at every point before anything is computed.
     pub fn check(&self) -> Result<Vec<Plan>, Failure> {
-        let plans: Vec<Result<Plan, Failure>> = (0..self.points.count())
-            .into_par_iter()
-            .map(|index| self.plan(index))
-            .collect();
-        plans.into_iter().collect()
+        parallel::try_count(self.points.count(), &|index| self.plan(index))
     }
 
     fn plan(&self, index: usize) -> Result<Plan, Failure> {

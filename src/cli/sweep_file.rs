@@ -9,6 +9,7 @@ use super::lock::{Lock, NoLock};
 use super::{Failure, output, say};
 use crate::report::replace::replace_with;
 use crate::report::sweep::{Columns, Making, Row};
+use crate::sort::OrderBy;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fs::{self, File};
 use std::io::BufReader;
@@ -207,7 +208,7 @@ impl SweepFile {
         self.points.retain(|index, rows| {
             let services = &plans[*index].services;
             let place = |row: &Row| services.iter().position(|name| name == row.service());
-            rows.sort_by_key(place);
+            rows.order_by_key(place);
             rows.shrink_to_fit();
             let is_whole = rows.iter().map(Row::service).eq(services.iter());
             if !is_whole {

@@ -5,6 +5,7 @@ use super::amount;
 use super::item::Item;
 use super::machines::{Machines, free_name, is_of_world};
 use super::site::{Host, Site};
+use crate::sort::OrderBy;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
@@ -447,7 +448,7 @@ impl<'a> Draft<'a> {
         }
         text.push_str("ages = \"mixed\"\n\n");
         self.write_machines(has_profile);
-        self.tables.sort_by_key(|(part, _)| *part);
+        self.tables.order_by_key(|(part, _)| *part);
         let mut above = None;
         for (part, table) in &self.tables {
             if above != Some(*part) {

@@ -7,6 +7,7 @@
 use crate::automaton::{Node, NodeSet, SetId, State};
 use crate::model::Model;
 use crate::scenario::Scenario;
+use crate::sort::OrderBy;
 
 /// What kind of part it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -141,7 +142,7 @@ impl Components {
             Test::InBoth(up, works, _) => vec![up, works],
         };
         let mut sets: Vec<SetId> = self.list.iter().flat_map(|one| of(&one.test)).collect();
-        sets.sort();
+        sets.order_by(Ord::cmp);
         sets.dedup();
         sets
     }

@@ -7,6 +7,7 @@ use crate::automaton::mix::mixed;
 use crate::automaton::{Counter, SetId, State};
 use crate::model::Model;
 use crate::model::measure::{Condition, Reading, Service};
+use crate::sort::OrderBy;
 
 /// So many answers are kept, each at a place that its signals decide.
 const ROWS: usize = 1024;
@@ -51,7 +52,7 @@ impl Readings {
             sets.push(service.blame.alive());
         }
         let asked = sets.len();
-        sets.sort_unstable();
+        sets.order_by(Ord::cmp);
         sets.dedup();
         let behind = |set: &SetId| model.blueprint().level_behind(*set);
         let counters: Vec<Counter> = sets.iter().filter_map(behind).collect();

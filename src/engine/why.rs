@@ -9,6 +9,7 @@ use super::units::Units;
 use crate::automaton::{NodeSet, Reason, SetId, State, Timer};
 use crate::model::Model;
 use crate::protocol::SOMEBODY;
+use crate::sort::OrderBy;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -119,7 +120,7 @@ impl<const W: usize> RuleFinder<W> {
             reason,
             somebody,
         }));
-        found.sort_by_key(|held| held.reason.is_consequence);
+        found.order_by_key(|held| held.reason.is_consequence);
         found
     }
 

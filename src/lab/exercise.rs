@@ -1,6 +1,7 @@
 //! Exercises as they are written: texts, a cluster, a fault script, a question, and numbers that differ
 //! from one variation to the next. What is right is nowhere in them: the engine finds it out.
 
+use crate::sort::OrderBy;
 use include_dir::{Dir, include_dir};
 use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, Value};
@@ -153,6 +154,6 @@ pub fn shipped() -> Result<Vec<(&'static str, Exercise)>, String> {
             found.push((name, Exercise::read(name, text)?));
         }
     }
-    found.sort_by_key(|(name, exercise)| (exercise.lesson, *name));
+    found.order_by_key(|(name, exercise)| (exercise.lesson, *name));
     Ok(found)
 }

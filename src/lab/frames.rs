@@ -10,6 +10,7 @@ use crate::model::Model;
 use crate::model::measure::Reading;
 use crate::runner::explain::waits::Rule;
 use crate::scenario::Scenario;
+use crate::sort::OrderBy;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
@@ -301,7 +302,7 @@ fn running<const W: usize>(model: &Model<W>, player: &Player<'_, W>) -> Vec<(Nan
         .filter(is_reaction)
         .filter_map(|timer| Some((player.time_of(timer)?, timer)))
         .collect();
-    found.sort();
+    found.order_by(Ord::cmp);
     found
 }
 

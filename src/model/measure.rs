@@ -2,6 +2,7 @@
 
 use crate::automaton::evaluate::{Count, Set, Share, Test};
 use crate::automaton::{Alike, Blueprint, NodeSet, SetId, State};
+use crate::sort::OrderBy;
 use serde::Serialize;
 
 /// How a service is doing.
@@ -195,7 +196,7 @@ impl<const W: usize> Blame<W> {
         let cause = self.cause(state);
         let mut found = Vec::new();
         self.rule.signals((cause != 0).then_some(cause), &mut found);
-        found.sort();
+        found.order_by(Ord::cmp);
         found.dedup();
         found
     }

@@ -17,6 +17,7 @@ use crate::estimate::{
 };
 use crate::model::Model;
 use crate::scenario::{Scenario, ServiceSpec};
+use crate::sort::OrderBy;
 use std::collections::BTreeMap;
 
 /// At most this many single months are kept for the distributions of monthly and yearly
@@ -378,7 +379,7 @@ impl Gatherer {
                 share: seconds / total,
             })
             .collect();
-        attribution.sort_by(|a, b| b.share.total_cmp(&a.share));
+        attribution.order_by(|a, b| b.share.total_cmp(&a.share));
         ServiceOutcome {
             availability: unavailability.complement(),
             unavailability,

@@ -16,7 +16,7 @@ mod load_sum;
 mod months;
 pub mod outcome;
 pub mod paired;
-mod parallel;
+pub(crate) mod parallel;
 pub mod questions;
 pub mod rare;
 pub mod share;
@@ -31,7 +31,6 @@ use crate::engine::PlayError;
 use crate::engine::record::ReplicationRecord;
 use crate::engine::simulate::Simulator;
 use crate::model::{Model, build};
-use crate::runner::parallel::*;
 use crate::scenario::error::ScenarioError;
 use crate::scenario::{Files, RunSettings, Scenario};
 use gather::Gatherer;
@@ -262,7 +261,7 @@ fn play_until<const W: usize>(
     gatherer: &mut Gatherer,
 ) -> Result<bool, RunError> {
     // A wave is enough work for every thread, and little enough to be kept in memory.
-    let length = CHUNK * 4 * current_num_threads() as u64;
+    let length = CHUNK * 4 * parallel::current_num_threads() as u64;
     let simulator = || {
         let (warm_up, horizon) = (effort.warm_up, effort.horizon);
         Simulator::new(model, effort.seed, warm_up, horizon, effort.max_events)
@@ -274,17 +273,14 @@ fn play_until<const W: usize>(
         let from = gatherer.replications();
         let to = (from + length).min(until);
         let chunks: Vec<u64> = (from..to).step_by(CHUNK as usize).collect();
-        let played: Vec<Played<ReplicationRecord>> = chunks
-            .into_par_iter()
-            .map(|first| {
-                idle.with(|simulator| {
-                    wave.play(first..to.min(first + CHUNK), |replication| {
-                        let record = simulator.replicate(replication);
-                        record.map_err(|error| RunError::of_replication(replication, error))
-                    })
+        let played: Vec<Played<ReplicationRecord>> = parallel::map(&chunks, |&first| {
+            idle.with(|simulator| {
+                wave.play(first..to.min(first + CHUNK), |replication| {
+                    let record = simulator.replicate(replication);
+                    record.map_err(|error| RunError::of_replication(replication, error))
                 })
             })
-            .collect();
+        });
         wave::in_order(played, from, |record| gatherer.add(record))?;
         let done = gatherer.replications();
         watcher.progress(done, expected.max(done));

@@ -1,49 +1,84 @@
 //! Work that threads share, or that is done in order where there are none: in a browser, or
 //! without the feature `threads`. The results are the same.
+//!
+//! Everything goes through one loop over numbers: rayon's iterators are compiled anew for each
+//! closure, which takes a twentieth of the whole build.
 
-#[cfg(not(feature = "threads"))]
-pub use alone::*;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Mutex, PoisonError};
+
 #[cfg(feature = "threads")]
-pub use rayon::{current_num_threads, join, prelude::*};
+pub use rayon::{current_num_threads, join};
 
 #[cfg(not(feature = "threads"))]
-mod alone {
-    pub fn current_num_threads() -> usize {
-        1
-    }
+pub fn current_num_threads() -> usize {
+    1
+}
 
-    pub fn join<A, B>(first: impl FnOnce() -> A, second: impl FnOnce() -> B) -> (A, B) {
-        (first(), second())
-    }
+#[cfg(not(feature = "threads"))]
+pub fn join<A, B>(first: impl FnOnce() -> A, second: impl FnOnce() -> B) -> (A, B) {
+    (first(), second())
+}
 
-    pub trait IntoParallelIterator: IntoIterator + Sized {
-        fn into_par_iter(self) -> Self::IntoIter {
-            self.into_iter()
+fn for_each(count: usize, work: &(dyn Fn(usize) + Sync)) {
+    #[cfg(feature = "threads")]
+    {
+        use rayon::prelude::*;
+        (0..count).into_par_iter().for_each(work);
+    }
+    #[cfg(not(feature = "threads"))]
+    (0..count).for_each(work);
+}
+
+/// What `work` makes of each item, in their order.
+pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Sync) -> Vec<R> {
+    let Ok(all) = try_map(items, |item| Ok::<R, std::convert::Infallible>(work(item)));
+    all
+}
+
+/// The same for work that can fail: the error is that of the first such item, whichever thread
+/// was quickest, and later items are not begun.
+pub fn try_map<'a, T: Sync, R: Send, E: Send>(
+    items: &'a [T],
+    work: impl Fn(&'a T) -> Result<R, E> + Sync,
+) -> Result<Vec<R>, E> {
+    try_count(items.len(), &|place| work(&items[place]))
+}
+
+/// The same for the numbers below `count`.
+pub fn try_count<R: Send, E: Send>(
+    count: usize,
+    work: &(dyn Fn(usize) -> Result<R, E> + Sync),
+) -> Result<Vec<R>, E> {
+    let mut slots = Vec::new();
+    slots.resize_with(count, || Mutex::new(None));
+    let failed = AtomicUsize::new(count);
+    for_each(count, &|place| {
+        if place < failed.load(Ordering::Relaxed) {
+            let result = work(place);
+            if result.is_err() {
+                failed.fetch_min(place, Ordering::Relaxed);
+            }
+            *slots[place].lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
         }
+    });
+    let mut all = Vec::with_capacity(count);
+    for slot in slots {
+        let result = slot.into_inner().unwrap_or_else(PoisonError::into_inner);
+        all.push(result.expect("only what comes after a failure is left out")?);
     }
+    Ok(all)
+}
 
-    impl<I: IntoIterator> IntoParallelIterator for I {}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-    pub trait ParallelIterator: Iterator + Sized {
-        fn map_init<T, R>(
-            self,
-            init: impl FnOnce() -> T,
-            mut each: impl FnMut(&mut T, Self::Item) -> R,
-        ) -> impl Iterator<Item = R> {
-            let mut own = init();
-            self.map(move |item| each(&mut own, item))
-        }
-    }
-
-    impl<I: Iterator> ParallelIterator for I {}
-
-    pub trait ParallelSlice<T> {
-        fn par_iter(&self) -> std::slice::Iter<'_, T>;
-    }
-
-    impl<T> ParallelSlice<T> for [T] {
-        fn par_iter(&self) -> std::slice::Iter<'_, T> {
-            self.iter()
-        }
+    #[test]
+    fn results_keep_their_order_and_the_first_error_counts() {
+        let numbers: Vec<usize> = (0..10_000).collect();
+        assert_eq!(map(&numbers, |n| *n), numbers);
+        let from_the_middle = |n: &usize| if *n < 4_999 { Ok(()) } else { Err(*n) };
+        assert_eq!(try_map(&numbers, from_the_middle), Err(4_999));
     }
 }

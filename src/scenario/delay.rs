@@ -282,7 +282,7 @@ fn empirical(r: &Reader<'_>, files: &dyn Files) -> Result<Distribution> {
     let mut sorted = column.read(bytes).map_err(|(message, help)| {
         ScenarioError::at(&file_item.origin, message, "this file").maybe_help(help)
     })?;
-    sorted.sort_by(f64::total_cmp);
+    sorted.sort_unstable_by(f64::total_cmp);
     Ok(Distribution::Empirical {
         sorted: sorted.into(),
     })

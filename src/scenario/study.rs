@@ -18,6 +18,7 @@ use super::reader::{self, Reader};
 use super::units;
 use crate::automaton::Nanos;
 use crate::automaton::fnv::fnv1a;
+use crate::sort::OrderBy;
 use minijinja::{Environment, UndefinedBehavior};
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -457,7 +458,7 @@ fn keep(points: &mut Vec<Box<[u32]>>, dimensions: &[Dimension], item: &Item) -> 
         ScenarioError::at(&item.origin, message, "here").help(help)
     };
     let mut places: Vec<usize> = (0..dimensions.len()).collect();
-    places.sort_by_key(|place| std::cmp::Reverse(dimensions[*place].path.len()));
+    places.order_by_key(|place| std::cmp::Reverse(dimensions[*place].path.len()));
     let mut written = text.to_owned();
     for place in &places {
         written = written.replace(&dimensions[*place].path, &format!("value_{place}"));

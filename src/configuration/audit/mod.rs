@@ -16,6 +16,7 @@ use super::mounts;
 use super::site::{File, Host, Site};
 use super::source::Place;
 use super::syntax::statements::CUT_OFF;
+use crate::sort::OrderBy;
 use language::environment;
 use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
@@ -86,7 +87,7 @@ pub fn findings(site: &Site, rules: &Rules) -> Result<Vec<Finding>, String> {
         }
     }
     found.extend(agree::findings(site, rules));
-    found.sort_by(|a, b| {
+    found.order_by(|a, b| {
         let key = |one: &Finding| {
             (
                 one.place.source.path.clone(),

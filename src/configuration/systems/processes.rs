@@ -5,6 +5,7 @@ use crate::configuration::amount;
 use crate::configuration::draft::{Draft, Part, Process, Table, list, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::site::{File, Host};
+use crate::sort::OrderBy;
 use std::collections::BTreeSet;
 
 /// What Debian's packages say of a unit, where the files do not have it.
@@ -190,7 +191,7 @@ fn unit<'a>(host: &'a Host, units: &[&str], process: &str) -> (bool, Vec<&'a Ite
     if files.iter().any(|(rank, _)| *rank == 1) {
         files.retain(|(rank, _)| *rank > 0);
     }
-    files.sort_by_key(|(rank, file)| (*rank, file.path()));
+    files.order_by_key(|(rank, file)| (*rank, file.path()));
     let is_whole = files.iter().any(|(rank, _)| *rank < 2);
     let sections = files.into_iter().flat_map(|(_, file)| &file.root.items);
     let settings = sections.flat_map(|section| &section.items);

@@ -11,6 +11,7 @@ use super::distance::Event;
 use super::{Brancher, Overflow, Phases, Situation, Wait, Waiting};
 use crate::automaton::{Nanos, State, Timer, TimerClass};
 use crate::model::Model;
+use crate::sort::OrderBy;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// What settles by itself does so within this time.
@@ -143,7 +144,7 @@ impl<const W: usize> Search<'_, '_, W> {
             }
         }
         self.events
-            .sort_by(|a, b| (a.mean_s.total_cmp(&b.mean_s)).then(a.timer.cmp(&b.timer)));
+            .order_by(|a, b| (a.mean_s.total_cmp(&b.mean_s)).then(a.timer.cmp(&b.timer)));
         Ok(settled.into_iter().map(|s| self.keep(s)).collect())
     }
 
@@ -271,7 +272,7 @@ impl<const W: usize> Search<'_, '_, W> {
                 .collect::<Result<_, _>>()?,
             found => found?,
         };
-        successors.sort_by(|a, b| b.probability.total_cmp(&a.probability));
+        successors.order_by(|a, b| b.probability.total_cmp(&a.probability));
         successors.truncate(MAX_ALTERNATIVES);
         Ok(successors.into_iter().map(|s| s.situation).collect())
     }
@@ -285,7 +286,7 @@ impl<const W: usize> Search<'_, '_, W> {
             match left {
                 Some(left) if passed + left <= REST && clocks < MAX_CLOCKS => {
                     let mut next = self.brancher.run_clock(&situation)?;
-                    next.sort_by(|a, b| a.probability.total_cmp(&b.probability));
+                    next.order_by(|a, b| a.probability.total_cmp(&b.probability));
                     let room = MAX_ALTERNATIVES.saturating_sub(open.len() + settled.len());
                     let skip = next.len().saturating_sub(room.max(1));
                     open.extend(

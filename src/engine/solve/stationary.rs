@@ -158,7 +158,7 @@ fn stay(
 /// Adds small numbers first, so that they count.
 fn exact_order_sum(values: &[f64]) -> f64 {
     let mut sorted = values.to_vec();
-    sorted.sort_by(f64::total_cmp);
+    sorted.sort_unstable_by(f64::total_cmp);
     sorted.iter().sum()
 }
 

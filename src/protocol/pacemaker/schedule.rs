@@ -13,6 +13,7 @@
 
 use super::constraint::{INFINITY, Score, add};
 use crate::automaton::{Node, NodeSet};
+use crate::sort::OrderBy;
 
 /// What agents give an instance with current data, where others get next to nothing
 /// (ocf:linbit:drbd).
@@ -288,7 +289,7 @@ impl Policy {
         // Two active copies: the one that was restarted was on the last node in 16 of 16
         // trials of the lab.
         let several = active.len() > 1;
-        nodes.sort_by_key(|node| {
+        nodes.order_by_key(|node| {
             let (score, place) = (scores[node.index()], rank(*node));
             let here = active.contains(*node);
             (

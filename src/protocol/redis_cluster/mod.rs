@@ -78,6 +78,7 @@ use crate::automaton::{
     TimerClass, Timers,
 };
 use crate::scenario::error::Result;
+use crate::sort::OrderBy;
 use crate::{signals, variables};
 use layout::Layout;
 use settings::Settings;
@@ -377,7 +378,7 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
             let p = &instance.process;
             reads.extend([p.works, p.present, p.frozen]);
         }
-        reads.sort_unstable();
+        reads.order_by(Ord::cmp);
         reads.dedup();
         reads
     }

@@ -164,7 +164,7 @@ fn sum_of_uniforms(widths: &[f64]) -> Distribution {
             })
             .collect();
     }
-    sums.sort_by(f64::total_cmp);
+    sums.sort_unstable_by(f64::total_cmp);
     Distribution::Empirical {
         sorted: sums.into(),
     }

@@ -7,6 +7,7 @@ use crate::report::table::{folded, plain_table};
 use crate::runner::advise::{Advice, Tried, Worth, worst};
 use crate::runner::downtime;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
+use crate::sort::OrderBy;
 use serde::Serialize;
 use std::fmt::Write;
 
@@ -115,7 +116,7 @@ impl AdviceReport {
             .iter()
             .map(|tried| ChangeReport::of(tried, &service))
             .collect();
-        changes.sort_by(|a, b| b.saved().total_cmp(&a.saved()));
+        changes.order_by(|a, b| b.saved().total_cmp(&a.saved()));
         AdviceReport {
             schema: SCHEMA,
             version: run.version,

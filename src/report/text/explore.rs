@@ -6,6 +6,7 @@ use crate::report::table::{folded_to, plain_table};
 use crate::runner::explore::{
     AfterReturn, CutSequence, DeadEnd, Exploration, FurtherCut, Return, Survival,
 };
+use crate::sort::OrderBy;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
@@ -472,7 +473,7 @@ fn further_rows<'f>(found: &'f Exploration, service: &str) -> Vec<Row<'f>> {
         ));
     }
     let mut rows: Vec<Row<'f>> = kinds.into_iter().map(|(_, row)| row).collect();
-    rows.sort_by_key(|row| row.cut.order);
+    rows.order_by_key(|row| row.cut.order);
     rows
 }
 
@@ -487,7 +488,7 @@ fn shape(cut: &CutSequence) -> Vec<Vec<String>> {
         .iter()
         .map(|stage| {
             let mut kinds: Vec<String> = stage.iter().map(kind).collect();
-            kinds.sort_unstable();
+            kinds.order_by(Ord::cmp);
             kinds
         })
         .collect()
@@ -541,7 +542,7 @@ pub fn csv(found: &Exploration) -> String {
     for row in &found.survivability {
         for (service, worst) in &row.services {
             let mut possible = row.possible(service);
-            possible.sort();
+            possible.order_by(Ord::cmp);
             possible.dedup();
             let possible: Vec<&str> = possible.iter().map(|c| c.word()).collect();
             let repaired = row

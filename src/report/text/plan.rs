@@ -7,6 +7,7 @@ use crate::report::plot::Chart;
 use crate::report::table::{folded, plain_table};
 use crate::runner::outcome::SCHEMA;
 use crate::runner::plan::{Assessed, Planned, Targets};
+use crate::sort::OrderBy;
 use serde::Serialize;
 use std::fmt::Write;
 
@@ -101,7 +102,7 @@ impl PlanReport {
     /// A report of what was tried.
     pub fn new(planned: &Planned, targets: &Targets, making: &Making<'_>) -> PlanReport {
         let mut designs: Vec<DesignReport> = planned.tried.iter().map(DesignReport::of).collect();
-        designs.sort_by(|a, b| {
+        designs.order_by(|a, b| {
             let by_cost = a.cost_per_year.total_cmp(&b.cost_per_year);
             by_cost.then(a.down().total_cmp(&b.down()))
         });

@@ -11,6 +11,7 @@ use crate::scenario::error::Result;
 use crate::scenario::limits::Limit;
 use crate::scenario::parameters::{Parameter, Parameters};
 use crate::scenario::release::Release;
+use crate::sort::OrderBy;
 use serde::Serialize;
 use std::fmt::Write;
 
@@ -95,7 +96,7 @@ fn describe(kind: &'static str, about: &About, model: &str) -> Result<Protocol> 
     let all = parameters.templates().chain(parameters.iter());
     let mut found: Vec<(usize, Default)> = all.map(|(path, one)| default(path, one)).collect();
     // In the order of the file, which puts together what belongs together.
-    found.sort_by_key(|(place, _)| *place);
+    found.order_by_key(|(place, _)| *place);
     Ok(Protocol {
         kind,
         system: about.system,
@@ -304,7 +305,7 @@ fn releases(one: &Protocol) -> String {
     if changes.is_empty() {
         return String::new();
     }
-    changes.sort_by_key(|(later, _)| later.since.order());
+    changes.order_by_key(|(later, _)| later.since.order());
     let mut text = "\n| since release | parameter | default before | from then on | source |\n\
                     | --- | --- | --- | --- | --- |\n"
         .to_owned();

@@ -8,6 +8,7 @@ use crate::model::Model;
 use crate::report::csv::Rows;
 use crate::report::numbers;
 use crate::report::table::wrapped;
+use crate::sort::OrderBy;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -252,7 +253,7 @@ pub fn signals_of_services<const W: usize>(model: &Model<W>, services: &[String]
             ids.push(service.blame.alive());
         }
     }
-    ids.sort();
+    ids.order_by(Ord::cmp);
     ids.dedup();
     ids.into_iter()
         .map(|id| model.blueprint().set_info(id).name.clone())

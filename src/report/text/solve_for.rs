@@ -7,6 +7,7 @@ use crate::report::numbers;
 use crate::report::table::{folded, plain_table};
 use crate::runner::outcome::SCHEMA;
 use crate::runner::solve_for::{Solved, Tried};
+use crate::sort::OrderBy;
 use serde::Serialize;
 use std::fmt::Write;
 
@@ -95,7 +96,7 @@ impl SolveForReport {
     /// A report of an answer.
     pub fn new(solved: &Solved, about: About<'_>) -> SolveForReport {
         let mut tried = solved.tried.clone();
-        tried.sort_by(|a, b| a.at.total_cmp(&b.at));
+        tried.order_by(|a, b| a.at.total_cmp(&b.at));
         let then = |path: &String| {
             let mut set = about.set.iter();
             set.find(|(of, _)| of == path)

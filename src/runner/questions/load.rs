@@ -7,8 +7,9 @@ use crate::engine::loss::{self, Loss};
 use crate::model::measure::Condition;
 use crate::model::{Model, build};
 use crate::runner::RunError;
-use crate::runner::parallel::*;
+use crate::runner::parallel;
 use crate::scenario::{Files, Scenario};
+use crate::sort::OrderBy;
 use crate::world::load::{Burden, Load, Resource};
 use serde::Serialize;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -201,10 +202,9 @@ struct LossLoad {
 impl<const W: usize> Context<'_, W> {
     fn row(&self, scenario: &Scenario, bearers: &[Node], lost: usize) -> Result<Row, RunError> {
         let choices = choices(bearers, lost);
-        let found: Vec<LossLoad> = choices
-            .par_iter()
-            .map(|nodes| self.after(nodes.iter().copied().collect()))
-            .collect::<Result<_, _>>()?;
+        let found: Vec<LossLoad> = parallel::try_map(&choices, |nodes| {
+            self.after(nodes.iter().copied().collect())
+        })?;
         let documented = &scenario.load.documented;
         Ok(Row {
             lost,
@@ -347,12 +347,12 @@ fn choices(nodes: &[Node], lost: usize) -> Vec<Vec<Node>> {
         .flat_map(|stride| (0..n).map(move |first| (first, stride)))
         .map(|(first, stride)| {
             let mut choice: Vec<usize> = (0..lost).map(|i| (first + i * stride) % n).collect();
-            choice.sort_unstable();
+            choice.order_by(Ord::cmp);
             choice
         })
         .take(MAX_CHOICES)
         .collect();
-    picked.sort();
+    picked.order_by(Ord::cmp);
     picked.dedup();
     picked
         .into_iter()

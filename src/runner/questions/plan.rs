@@ -14,6 +14,7 @@ use crate::runner::load::{self, Question};
 use crate::runner::share::Share;
 use crate::runner::{Effort, RunError, RunOutcome, Watcher, paired};
 use crate::scenario::{Files, Scenario};
+use crate::sort::OrderBy;
 use std::sync::atomic::Ordering;
 
 /// The first look at a change has this part of the replications.
@@ -174,7 +175,7 @@ impl Search<'_> {
                 helpful.push((index, saved.estimate / cost));
             }
         }
-        helpful.sort_by(|(_, a), (_, b)| b.total_cmp(a));
+        helpful.order_by(|(_, a), (_, b)| b.total_cmp(a));
         // Changes that are worth most for their price together, one more each time.
         for count in 2..=helpful.len().min(MOST_CHANGES) {
             let mut chosen: Vec<usize> = helpful[..count].iter().map(|(index, _)| *index).collect();

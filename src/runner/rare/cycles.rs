@@ -7,7 +7,8 @@ use crate::automaton::Nanos;
 use crate::engine::rare::biasing::{Biaser, Cycles, Lengths, NotBiased};
 use crate::estimate::{Concentration, Estimate, Moments, mean, rare_total};
 use crate::model::{Model, build};
-use crate::runner::parallel::*;
+use crate::runner::idle::Idle;
+use crate::runner::parallel;
 use crate::runner::{Effort, RunError, RunOutcome, Watcher};
 use crate::scenario::{Files, Scenario, ServiceSpec};
 
@@ -109,9 +110,9 @@ fn play<const W: usize>(
     loop {
         let from = sum.totals.len() as u64;
         let chunks: Vec<u64> = (from..look).step_by(CHUNK as usize).collect();
-        let played: Vec<_> = chunks
-            .into_par_iter()
-            .map_init(new, |biaser, first| {
+        let idle = Idle::new(new);
+        let played = parallel::map(&chunks, |&first| {
+            idle.with(|biaser| {
                 let biaser = biaser.as_mut().map_err(|error| error.clone())?;
                 let mut batches = Vec::new();
                 for batch in first..look.min(first + CHUNK) {
@@ -122,7 +123,7 @@ fn play<const W: usize>(
                 }
                 Ok((batches, biaser.states()))
             })
-            .collect();
+        });
         for chunk in played {
             let (batches, states) = chunk.map_err(refuse)?;
             sum.states = sum.states.max(states);

@@ -9,8 +9,9 @@ use crate::engine::rare::{Levels, Splitter, Totals, TreeError};
 use crate::estimate::Concentration;
 use crate::model::measure::Condition;
 use crate::model::{Model, build};
+use crate::runner::idle::Idle;
 use crate::runner::outcome::{ReplicationRow, worst_relative_error};
-use crate::runner::parallel::*;
+use crate::runner::parallel;
 use crate::runner::wave::{self, Played, Wave};
 use crate::runner::{Effort, RunError, RunOutcome, Watcher, most_rows, target};
 use crate::scenario::{Files, Scenario};
@@ -229,25 +230,22 @@ impl<const W: usize> Runner<'_, W> {
         (before, of): (u64, u64),
         pass: &mut Pass,
     ) -> Result<(), RunError> {
-        let length = CHUNK * 4 * current_num_threads() as u64;
+        let length = CHUNK * 4 * parallel::current_num_threads() as u64;
         let (stop, effort) = (self.watcher.stop(), self.effort);
         let wave = Wave::new(self.watcher);
+        let idle = Idle::new(|| splitter(model, levels.clone(), effort).heeding(stop));
         while (pass.rows.len() as u64) < until {
             let from = pass.rows.len() as u64;
             let to = (from + length).min(until);
             let chunks: Vec<u64> = (from..to).step_by(CHUNK as usize).collect();
-            let played: Vec<Played<Totals>> = chunks
-                .into_par_iter()
-                .map_init(
-                    || splitter(model, levels.clone(), effort).heeding(stop),
-                    |splitter, first| {
-                        wave.play(first..to.min(first + CHUNK), |replication| {
-                            let totals = splitter.replicate(replication);
-                            totals.map_err(|e| failed(&format!("replication {replication}"), e))
-                        })
-                    },
-                )
-                .collect();
+            let played: Vec<Played<Totals>> = parallel::map(&chunks, |&first| {
+                idle.with(|splitter| {
+                    wave.play(first..to.min(first + CHUNK), |replication| {
+                        let totals = splitter.replicate(replication);
+                        totals.map_err(|e| failed(&format!("replication {replication}"), e))
+                    })
+                })
+            });
             wave::in_order(played, from, |totals| {
                 pass.add(&totals, self.effort.horizon);
             })?;

@@ -9,6 +9,7 @@ use crate::engine::record::LOST_LEVELS;
 use crate::estimate::{Estimate, Moments, mean, rare_total};
 use crate::runner::Effort;
 use crate::scenario::ServiceSpec;
+use crate::sort::OrderBy;
 
 /// One service.
 pub struct ServiceSum {
@@ -204,7 +205,7 @@ pub fn attribution(causes: &[String], seconds: &[f64]) -> Vec<CauseShare> {
             share: seconds / total,
         })
         .collect();
-    shares.sort_by(|a, b| b.share.total_cmp(&a.share));
+    shares.order_by(|a, b| b.share.total_cmp(&a.share));
     shares
 }
 

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use super::caption::Caption;
 use super::error::PlotError;
 use super::frame::MARGIN;
-use super::scene::{Label, Scene};
-use super::{png, render};
+use super::scene::{Label, Mark, Scene};
+use super::{lettering, png, render};
 use crate::report::replace::replace;
 
 /// Where a chart was written.
@@ -50,11 +50,12 @@ impl Chart {
 
     /// Where letters are missing, a note under the picture names the file that has them.
     fn png_beside(&self, svg: &str) -> Result<Vec<u8>, PlotError> {
-        let (width, height, rgb) = match self.scene.lacks_letters() {
+        let lacks = |mark: &Mark| matches!(mark, Mark::Text(label) if lettering::lacks(label));
+        let (width, height, rgb) = match self.scene.marks.iter().any(lacks) {
             false => render::pixels(&self.scene)?,
             true => render::pixels(&with_note(
                 &self.scene,
-                &format!("Boxes are letters that this picture has no font for: {svg} shows them."),
+                &format!("Boxes are letters that no installed font has: {svg} shows them."),
             ))?,
         };
         Ok(png::encode(width, height, &rgb))
@@ -138,7 +139,7 @@ mod tests {
     #[test]
     fn a_picture_says_where_letters_are_that_it_lacks() {
         let mut lacking = chart();
-        lacking.scene.text(Label::new("서버", 2.0, 12.0));
+        lacking.scene.text(Label::new("서버\u{efff0}", 2.0, 12.0));
         let height = |png: &[u8]| u32::from_be_bytes(png[20..24].try_into().unwrap());
         let (whole, noted) = (chart().png().unwrap(), lacking.png().unwrap());
         assert_eq!(height(&whole) + MARGIN as u32, height(&noted));

@@ -1,20 +1,13 @@
-//! The embedded font: registration, text measurement and clipping.
+//! The embedded font: text measurement and clipping.
 //!
-//! plotters without system libraries knows no font at all, and a chart without
-//! a font is an error rather than a chart without text. DejaVu Sans is therefore
-//! part of the binary, and every text is measured with the font it is drawn in.
+//! DejaVu Sans is part of the program, so that figures have text on a machine without fonts, and
+//! the same layout everywhere.
 
-use std::sync::{LazyLock, OnceLock};
+use ab_glyph::{Font, FontRef, GlyphId};
+use std::sync::LazyLock;
 
-use super::bearing::{has_glyph, left_side_bearing};
-use plotters::style::{FontDesc, FontFamily, FontStyle, register_font};
-
-/// Name under which the font is registered. The SVG repeats it literally, so it
-/// is written as a CSS list: Verdana has the same widths as DejaVu Sans.
-const FAMILY: &str = "DejaVu Sans, Verdana, sans-serif";
-
-/// Height of the font's line (ascent plus descent) over its em, from its `hhea` table.
-pub(super) const LINE_PER_EM: f64 = 2384.0 / 2048.0;
+/// What an SVG asks its reader for: Verdana has the same widths as DejaVu Sans.
+pub(super) const FAMILY: &str = "DejaVu Sans, Verdana, sans-serif";
 
 // Half as large as the fonts themselves (zlib, level 9), and unpacked in milliseconds.
 static REGULAR: LazyLock<Vec<u8>> = LazyLock::new(|| {
@@ -33,78 +26,48 @@ fn unpacked(bytes: &[u8]) -> Vec<u8> {
         .expect("the fonts are part of the program, and tested")
 }
 
-/// The font for all text that is not bold.
-#[cfg(test)]
-pub(super) fn regular() -> &'static [u8] {
-    &REGULAR
+pub(super) fn file(bold: bool) -> &'static [u8] {
+    if bold { &BOLD } else { &REGULAR }
 }
 
-/// A plotters font description; `size` is plotters' own size, not the em.
-pub(super) fn description(size: f64, bold: bool) -> FontDesc<'static> {
-    register_once();
-    let style = if bold {
-        FontStyle::Bold
-    } else {
-        FontStyle::Normal
-    };
-    FontDesc::new(FontFamily::Name(FAMILY), size, style)
-}
-
-fn register_once() {
-    static REGISTERED: OnceLock<()> = OnceLock::new();
-    REGISTERED.get_or_init(|| {
-        // A failure here shows as a drawing error later; both files are checked by a test.
-        let _ = register_font(FAMILY, FontStyle::Normal, &REGULAR);
-        let _ = register_font(FAMILY, FontStyle::Bold, &BOLD);
+pub(super) fn outlines(bold: bool) -> &'static FontRef<'static> {
+    static BOTH: LazyLock<[FontRef<'static>; 2]> = LazyLock::new(|| {
+        [false, true].map(|bold| FontRef::try_from_slice(file(bold)).expect("it is tested"))
     });
+    &BOTH[usize::from(bold)]
 }
 
-/// Is there a letter in `text` that the font cannot draw?
-pub(super) fn lacks(text: &str) -> bool {
-    text.chars()
-        .any(|c| !c.is_whitespace() && !has_glyph(&REGULAR, c))
+pub(super) fn units_per_em(font: &FontRef<'_>) -> f32 {
+    font.units_per_em().unwrap_or(font.height_unscaled())
 }
 
-/// Advance width in pixels of `text` set at `px` pixels per em. Letters that the font
-/// lacks come from another one where there is one; most of them fill a square.
+/// Does the font know this letter?
+pub(super) fn has(letter: char, bold: bool) -> bool {
+    outlines(bold).glyph_id(letter).0 != 0
+}
+
+/// Advance width in pixels of `text` set at `px` pixels per em.
 pub(super) fn width(text: &str, px: f64, bold: bool) -> f64 {
-    if !lacks(text) {
-        return own_width(text, px, bold);
-    }
-    let own: String = text.chars().filter(|c| has_glyph(&REGULAR, *c)).collect();
-    let others = text.chars().count() - own.chars().count();
-    own_width(&own, px, bold) + px * others as f64
+    f64::from(advance(text, bold, |_, _| {})) * px
 }
 
-fn own_width(text: &str, px: f64, bold: bool) -> f64 {
-    // plotters rounds widths down to whole pixels: measure large, then scale down.
-    const EM: f64 = 1000.0;
-    let measured = description(EM * LINE_PER_EM, bold)
-        .box_size(text)
-        .map(|(w, _)| f64::from(w));
-    let at_em = measured.unwrap_or(0.6 * EM * text.chars().count() as f64);
-    at_em * px / EM
-}
-
-/// Where each character of `text` begins its ink, with the character, on a grid of
-/// `per_px` places a pixel; spaces are left out.
-pub(super) fn glyph_places(text: &str, px: f64, bold: bool, per_px: f64) -> Vec<(i32, char)> {
-    const UNITS_PER_EM: f64 = 2048.0;
-    let file: &[u8] = if bold { &BOLD } else { &REGULAR };
-    let mut before = String::new();
-    let mut places = Vec::new();
-    for character in text.chars() {
-        before.push(character);
-        if character.is_whitespace() {
-            continue;
-        }
-        // Measured with what precedes it, because pairs are kerned.
-        let own = width(character.encode_utf8(&mut [0; 4]), px, bold);
-        let pen = (width(&before, px, bold) - own) * per_px;
-        let bearing = f64::from(left_side_bearing(file, character)) / UNITS_PER_EM * px * per_px;
-        places.push((pen.round() as i32 + bearing.floor() as i32, character));
+/// Tells `place` where each glyph begins, and returns where the last one ends, in ems. Letters
+/// that the font lacks come from another one where there is one; most of them fill a square.
+pub(super) fn advance(text: &str, bold: bool, mut place: impl FnMut(GlyphId, f32)) -> f32 {
+    let font = outlines(bold);
+    let em = units_per_em(font);
+    let (mut pen, mut before) = (0.0, None);
+    for letter in text.chars() {
+        let id = font.glyph_id(letter);
+        pen += before.map_or(0.0, |before| font.kern_unscaled(before, id));
+        place(id, pen / em);
+        pen += match id.0 {
+            0 => em,
+            _ => font.h_advance_unscaled(id),
+        };
+        before = Some(id);
     }
-    places
+    pen / em
 }
 
 /// `text` itself if it fits in `max_width` pixels, otherwise its beginning and an ellipsis.
@@ -128,8 +91,7 @@ mod tests {
 
     #[test]
     fn both_embedded_fonts_are_accepted() {
-        assert!(register_font("check", FontStyle::Normal, &REGULAR).is_ok());
-        assert!(register_font("check", FontStyle::Bold, &BOLD).is_ok());
+        assert!(has('a', false) && has('a', true));
     }
 
     #[test]
@@ -141,7 +103,7 @@ mod tests {
 
     #[test]
     fn letters_of_other_fonts_have_room() {
-        assert!(lacks("node 서버") && !lacks("Größe ≥ 3"));
+        assert!(!has('서', false) && "Größe ≥ 3".chars().all(|c| has(c, false)));
         assert_eq!(width("서버", 14.0, false), 28.0);
         assert!(width("a 서버", 14.0, false) > 32.0);
     }

@@ -12,6 +12,7 @@ use super::palette::{AXIS, FAINT_GRID, FAINT_INK, GRID};
 use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
 use super::style::Style;
 use super::swept::{Swept, spread};
+use crate::sort::OrderBy;
 
 /// Where data are drawn, in pixels.
 pub(super) struct Area {
@@ -175,7 +176,7 @@ impl Lines {
                 found: *found,
             })
             .collect();
-        placed.sort_by(|a, b| a.x.total_cmp(&b.x));
+        placed.order_by(|a, b| a.x.total_cmp(&b.x));
         placed
     }
 

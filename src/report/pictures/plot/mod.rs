@@ -2,15 +2,13 @@
 //!
 //! Each chart is a plain struct of data with a `chart` method that lays it out;
 //! `None` means that there is nothing to draw. A [`Chart`] gives SVG text or PNG
-//! bytes, or writes both files. Nothing depends on installed fonts or on the time.
+//! bytes, or writes both files. Layout and SVG do not depend on installed fonts or on the time.
 //!
-//! Text is drawn in the embedded DejaVu Sans, which covers Latin, Greek and
-//! Cyrillic but not Chinese, Japanese or Korean: those the SVG leaves to the reader's
-//! fonts, and the PNG says where to look.
+//! Text is drawn in the embedded DejaVu Sans. Letters that it lacks, such as Korean ones, the SVG
+//! leaves to the reader's fonts, and the PNG takes from those of this machine.
 
 mod attribution;
 mod availability;
-mod bearing;
 mod caption;
 mod chart;
 mod designs;
@@ -22,7 +20,9 @@ mod font;
 mod frame;
 mod front;
 mod heat;
+mod installed;
 mod key;
+mod lettering;
 mod lines;
 mod load;
 mod nines;

@@ -2,6 +2,7 @@
 
 use super::font;
 use super::scene::TEXT_PX;
+use crate::sort::OrderBy;
 
 /// Number of nines of an unavailability: 2 for 0.01, 3 for 0.001.
 pub(super) fn nines(unavailability: f64) -> f64 {
@@ -117,7 +118,7 @@ impl NinesAxis {
             ticks.extend(between.map(|(m, n)| self.between(m, n)));
         }
         drop_crowded_percents(&mut ticks);
-        ticks.sort_by(|a, b| a.x.total_cmp(&b.x));
+        ticks.order_by(|a, b| a.x.total_cmp(&b.x));
         ticks
     }
 

@@ -5,36 +5,29 @@ use plotters::coord::Shift;
 use plotters::drawing::{DrawingArea, DrawingAreaErrorKind, IntoDrawingArea};
 use plotters::element::{Circle, PathElement, Polygon, Rectangle, Text};
 use plotters::style::text_anchor::{HPos, Pos, VPos};
-use plotters::style::{Color, RGBColor, ShapeStyle, TextStyle};
+use plotters::style::{Color, FontDesc, FontFamily, FontStyle, RGBColor, ShapeStyle, TextStyle};
 
 use super::error::PlotError;
-use super::font;
 use super::palette::Colour;
 use super::scene::{Anchor, Label, Mark, Point, Scene};
+use super::{font, lettering};
 
 /// How one backend turns scene units into its own.
 ///
 /// plotters draws at whole coordinates only, so both backends work on a finer grid.
-/// They also disagree on what a font size is and where a text begins.
 struct Grid {
     /// Backend coordinates per scene pixel.
     per_px: f64,
-    /// plotters font size over em.
-    size_per_em: f64,
-    /// Distance from a text's upper edge to its baseline, over the em.
-    top_to_baseline: f64,
     /// Whether straight lines are filled rectangles instead of stroked lines.
     lines_as_rectangles: bool,
-    /// Whether characters are placed one by one instead of by the backend.
-    glyph_by_glyph: bool,
+    /// Whether text is drawn by [`lettering`] instead of by the backend.
+    own_lettering: bool,
 }
 
 const SVG: Grid = Grid {
     per_px: 4.0,
-    size_per_em: 1.24,
-    top_to_baseline: 0.76,
     lines_as_rectangles: false,
-    glyph_by_glyph: false,
+    own_lettering: false,
 };
 
 /// How much a veil hides.
@@ -45,12 +38,9 @@ const SUPERSAMPLE: usize = 3;
 
 const PIXELS: Grid = Grid {
     per_px: SUPERSAMPLE as f64,
-    size_per_em: font::LINE_PER_EM,
-    top_to_baseline: font::LINE_PER_EM / 2.0,
     // plotters' thick lines have ragged joints on bitmaps.
     lines_as_rectangles: true,
-    // See `bearing` for what plotters does to spacing.
-    glyph_by_glyph: true,
+    own_lettering: true,
 };
 
 /// The scene as an SVG document, labelled with `title` for screen readers.
@@ -170,28 +160,34 @@ fn paint_text<B: DrawingBackend>(
     area: &DrawingArea<B, Shift>,
     grid: &Grid,
 ) -> Result<(), DrawingAreaErrorKind<B::ErrorType>> {
+    /// plotters' size of a font in an SVG, and the way from its upper edge to the baseline, in ems.
+    const SIZE: f64 = 1.24;
+    const TOP_TO_BASELINE: f64 = 0.76;
+    let colour = rgb(label.colour);
+    if grid.own_lettering {
+        let mut drawn = Ok(());
+        lettering::draw(label, grid.per_px, &mut |place, cover| {
+            if cover > 0.0 && drawn.is_ok() {
+                drawn = area.draw_pixel(place, &colour.mix(f64::from(cover.min(1.0))));
+            }
+        });
+        return drawn;
+    }
     let horizontal = match label.anchor {
-        _ if grid.glyph_by_glyph => HPos::Left,
         Anchor::Start => HPos::Left,
         Anchor::Middle => HPos::Center,
         Anchor::End => HPos::Right,
     };
-    let size = label.px * grid.per_px * grid.size_per_em;
-    let colour = rgb(label.colour);
-    let style = TextStyle::from(font::description(size, label.bold))
+    let weight = match label.bold {
+        true => FontStyle::Bold,
+        false => FontStyle::Normal,
+    };
+    let size = label.px * grid.per_px * SIZE;
+    let style = TextStyle::from(FontDesc::new(FontFamily::Name(font::FAMILY), size, weight))
         .color(&colour)
         .pos(Pos::new(horizontal, VPos::Top));
-    let top = label.baseline - label.px * grid.top_to_baseline;
-    if !grid.glyph_by_glyph {
-        let place = grid.at((label.x, top));
-        return area.draw(&Text::new(label.text.as_str(), place, style));
-    }
-    let (left, y) = grid.at((label.extent().0, top));
-    for (x, glyph) in font::glyph_places(&label.text, label.px, label.bold, grid.per_px) {
-        let place = (left + x, y);
-        area.draw(&Text::new(glyph.to_string(), place, style.clone()))?;
-    }
-    Ok(())
+    let place = grid.at((label.x, label.baseline - label.px * TOP_TO_BASELINE));
+    area.draw(&Text::new(label.text.as_str(), place, style))
 }
 
 impl Grid {

@@ -68,12 +68,17 @@ impl Label {
     /// Left and right end in pixels.
     pub(super) fn extent(&self) -> (f64, f64) {
         let width = font::width(&self.text, self.px, self.bold);
-        let left = match self.anchor {
+        let left = self.left_end(width);
+        (left, left + width)
+    }
+
+    /// Where it begins if it is so wide.
+    pub(super) fn left_end(&self, width: f64) -> f64 {
+        match self.anchor {
             Anchor::Start => self.x,
             Anchor::Middle => self.x - width / 2.0,
             Anchor::End => self.x - width,
-        };
-        (left, left + width)
+        }
     }
 }
 
@@ -109,12 +114,6 @@ impl Scene {
             height: height.ceil(),
             marks: Vec::new(),
         }
-    }
-
-    /// Is there a text that the embedded font cannot draw?
-    pub(super) fn lacks_letters(&self) -> bool {
-        let lacks = |mark: &Mark| matches!(mark, Mark::Text(label) if font::lacks(&label.text));
-        self.marks.iter().any(lacks)
     }
 
     pub(super) fn text(&mut self, label: Label) {

@@ -14,6 +14,7 @@ use crate::scenario::claims::language::{
     Asked, Compared, CourseTime, Dimension, LossOrder, Measure, OfService, Quantity, Relation,
     Value,
 };
+use crate::sort::OrderBy;
 
 /// Numbers that agree to so many digits are equal: more than any engine promises.
 const SLACK: f64 = 1e-9;
@@ -55,7 +56,7 @@ impl Judge<'_> {
         let mut found: Vec<usize> = of_runs
             .map(|measure| self.design_of(case, measure.design.as_ref()))
             .collect();
-        found.sort_unstable();
+        found.order_by(Ord::cmp);
         found.dedup();
         found
     }
@@ -82,7 +83,7 @@ impl Judge<'_> {
         };
         let held = (0..times.len()).filter(|number| holds(*number)).count();
         let mut sorted = times.clone();
-        sorted.sort_by(f64::total_cmp);
+        sorted.sort_unstable_by(f64::total_cmp);
         let at = |share: f64| sorted[(share * (sorted.len() - 1) as f64).round() as usize];
         let shows = (0..times.len()).find(|number| !holds(*number)).unwrap_or(0);
         Ok(Some(Fact {

@@ -7,7 +7,7 @@ use crate::engine::replay::{self, Change, Happening, Plan};
 use crate::model::measure::Condition as State;
 use crate::model::{Model, build};
 use crate::runner::RunError;
-use crate::runner::parallel::*;
+use crate::runner::parallel;
 use crate::scenario::claims::language::{CourseTime, When};
 use crate::scenario::error::Origin;
 use crate::scenario::expression::Condition;
@@ -167,13 +167,11 @@ impl Task<'_> {
             stop: self.stop,
         };
         let replications = self.replications;
-        let of_plan = |plan: &Plan<W>| {
-            let played = (0..replications).into_par_iter();
-            played
-                .map(|number| once.play(model, plan, number))
-                .collect()
-        };
-        plans.par_iter().map(of_plan).collect()
+        parallel::try_map(&plans, |plan| {
+            parallel::try_count(replications as usize, &|number| {
+                once.play(model, plan, number as u64)
+            })
+        })
     }
 }
 

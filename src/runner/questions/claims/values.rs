@@ -237,7 +237,7 @@ fn of_load(row: &Row, quantity: LoadQuantity) -> f64 {
 
 fn of_courses(courses: &[Course], which: CourseTime, part: Part, confidence: f64) -> Estimate {
     let mut times: Vec<f64> = courses.iter().map(|course| course.time_s(which)).collect();
-    times.sort_by(f64::total_cmp);
+    times.sort_unstable_by(f64::total_cmp);
     let exact =
         |value: Option<&f64>| Estimate::exact(value.copied().unwrap_or(f64::NAN), confidence);
     match part {

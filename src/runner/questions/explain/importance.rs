@@ -10,10 +10,11 @@ use crate::estimate::{Estimate, Moments, mean};
 use crate::model::{Model, build};
 use crate::runner::explain::waits::Rule;
 use crate::runner::idle::Idle;
-use crate::runner::parallel::*;
+use crate::runner::parallel;
 use crate::runner::{Effort, RunError, Watcher};
 use crate::scenario::waits::WaitWords;
 use crate::scenario::{Files, Scenario};
+use crate::sort::OrderBy;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
@@ -112,10 +113,7 @@ fn run_words<const W: usize>(
             Err(error) => Err(RunError::of_replication(number, error)),
         }
     };
-    let played: Vec<Option<ComponentTimes>> = (0..effort.replications)
-        .into_par_iter()
-        .map(play)
-        .collect::<Result<_, _>>()?;
+    let played = parallel::try_count(effort.replications as usize, &|number| play(number as u64))?;
     let all: Vec<ComponentTimes> = played.into_iter().flatten().collect();
     let mut found: Vec<Importance> = (0..components.len())
         .filter(|component| all.iter().any(|times| times.failed_ns[*component] > 0))
@@ -128,7 +126,7 @@ fn run_words<const W: usize>(
             birnbaum: birnbaum(&all, effort.confidence, component),
         })
         .collect();
-    found.sort_by(|a, b| {
+    found.order_by(|a, b| {
         b.fussell_vesely
             .estimate
             .total_cmp(&a.fussell_vesely.estimate)
@@ -144,7 +142,7 @@ fn run_words<const W: usize>(
 fn same(a: &[Vec<String>], b: &[Vec<String>]) -> bool {
     let faults = |stages: &[Vec<String>]| {
         let mut all: Vec<String> = stages.iter().flatten().cloned().collect();
-        all.sort_unstable();
+        all.order_by(Ord::cmp);
         all
     };
     faults(a) == faults(b)
@@ -209,7 +207,7 @@ fn cuts(
             })
         })
         .collect();
-    found.sort_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
+    found.order_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
     found
 }
 
@@ -243,7 +241,7 @@ fn waited<const W: usize>(
             }
         })
         .collect();
-    found.sort_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
+    found.order_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
     Ok(found)
 }
 

@@ -7,13 +7,14 @@ use crate::engine::simulate::Simulator;
 use crate::estimate::{Estimate, Joint, open_difference};
 use crate::model::{Model, build};
 use crate::runner::idle::Idle;
-use crate::runner::parallel::*;
+use crate::runner::parallel;
 use crate::runner::questions::part::{Read, told};
 use crate::runner::{Effort, RunError, Watcher};
 use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::read::settings::{Setting, Settings, settings};
 use crate::scenario::read::{self, Surroundings};
 use crate::scenario::{Files, Scenario};
+use crate::sort::OrderBy;
 use serde::Serialize;
 use std::sync::atomic::Ordering;
 
@@ -398,8 +399,8 @@ impl Lab<'_> {
         let strength = |estimate: &Estimate| estimate.estimate.abs();
         self.found
             .sensitivity
-            .sort_by(|a, b| strength(&b.elasticity).total_cmp(&strength(&a.elasticity)));
-        self.found.flips.sort_by(|a, b| {
+            .order_by(|a, b| strength(&b.elasticity).total_cmp(&strength(&a.elasticity)));
+        self.found.flips.order_by(|a, b| {
             strength(&b.minutes_per_year).total_cmp(&strength(&a.minutes_per_year))
         });
         let notes = &mut self.found.notes;
@@ -435,7 +436,7 @@ impl Lab<'_> {
 /// where there was no downtime.
 fn worst_first(base: &[f64]) -> [Vec<u64>; 2] {
     let mut order: Vec<u64> = (0..base.len() as u64).collect();
-    order.sort_by(|a, b| base[*b as usize].total_cmp(&base[*a as usize]));
+    order.order_by(|a, b| base[*b as usize].total_cmp(&base[*a as usize]));
     let few = match base.iter().any(|time| *time > 0.0) {
         true => (order.len() / WORST).max(FEWEST).min(order.len()),
         false => order.len(),
@@ -474,18 +475,14 @@ impl<const W: usize> Part<W> {
             Simulator::new(&self.model, seed, warm_up, horizon, max_events).heeding(watcher.stop())
         };
         let idle = Idle::new(simulator);
-        replications
-            .into_par_iter()
-            .map(|&replication| {
-                if watcher.stop().load(Ordering::Relaxed) {
-                    return Err(RunError::Interrupted);
-                }
-                let record = idle.with(|simulator| simulator.replicate(replication));
-                let record =
-                    record.map_err(|error| RunError::of_replication(replication, error))?;
-                Ok(Nanos(record.services[self.service].down_ns).seconds())
-            })
-            .collect()
+        parallel::try_map(replications, |&replication| {
+            if watcher.stop().load(Ordering::Relaxed) {
+                return Err(RunError::Interrupted);
+            }
+            let record = idle.with(|simulator| simulator.replicate(replication));
+            let record = record.map_err(|error| RunError::of_replication(replication, error))?;
+            Ok(Nanos(record.services[self.service].down_ns).seconds())
+        })
     }
 }
 

@@ -13,6 +13,7 @@ use crate::model::build;
 use crate::model::measure::Condition;
 use crate::runner::{RunError, Watcher};
 use crate::scenario::{Files, Scenario};
+use crate::sort::OrderBy;
 use serde::Serialize;
 
 /// Nodes that are lost one after the other, and nodes that are lost alone, at most.
@@ -134,7 +135,7 @@ pub(super) fn of_groups<const W: usize>(
             Err(error) => return Err(refused(error)),
         }
     }
-    found.sort_by_key(|(service, _)| *service);
+    found.order_by_key(|(service, _)| *service);
     Ok(found.into_iter().map(|(_, dead_end)| dead_end).collect())
 }
 

@@ -16,7 +16,8 @@ use crate::engine::explore::{Act, Explorer, Rests};
 use crate::model::Model;
 use crate::model::measure::Condition;
 use crate::runner::RunError;
-use crate::runner::parallel::*;
+use crate::runner::parallel;
+use crate::sort::OrderBy;
 use std::collections::HashMap;
 
 /// Work for losses and for sequences, as shares of what the fresh cluster has cost.
@@ -92,10 +93,10 @@ impl<'a, const W: usize> Search<'a, W> {
             let mut services = self.scenario.services.iter();
             services.position(|service| service.name == name)
         };
-        further.losses.sort_by_key(|row| place(&row.service));
+        further.losses.order_by_key(|row| place(&row.service));
         further
             .cuts
-            .sort_by_key(|further| place(&further.cut.service));
+            .order_by_key(|further| place(&further.cut.service));
         Ok(further)
     }
 }
@@ -220,16 +221,15 @@ impl<'m, const W: usize> Part<'_, '_, 'm, W> {
         if self.search.scenario.operators.is_empty() {
             return Ok(origins);
         }
-        let stays = |origin: Origin<'m, W>| {
+        let stays = |origin: &Origin<'m, W>| {
             let explorer = &mut origin.explorer.clone();
             let is_fresh = |rests: &Rests<W>| rests.look_like(fresh, &visible);
             let rests = unless_stopped(mended(explorer, fresh, &origin.rests, is_fresh))?;
-            let stays = rests.is_some_and(|rests| !is_fresh(&rests));
-            Ok(stays.then_some(origin))
+            Ok::<_, RunError>(rests.is_some_and(|rests| !is_fresh(&rests)))
         };
-        let origins = origins.into_par_iter().map(stays);
-        let origins: Vec<Option<Origin<'m, W>>> = origins.collect::<Result<_, RunError>>()?;
-        Ok(origins.into_iter().flatten().collect())
+        let mut stays = parallel::try_map(&origins, stays)?.into_iter();
+        origins.retain(|_| stays.next() == Some(true));
+        Ok(origins)
     }
 
     fn visible(&self) -> Vec<SetId> {
@@ -288,8 +288,7 @@ impl<'m, const W: usize> Part<'_, '_, 'm, W> {
         };
         let unrated = self.unrated();
         let possible = ((work as f64 / self.cost_of_event()) as usize).min(unrated.len());
-        let origins = unrated[..possible].par_iter().map(kill);
-        let origins: Vec<Option<Origin<'m, W>>> = origins.collect::<Result<_, RunError>>()?;
+        let origins = parallel::try_map::<_, _, RunError>(&unrated[..possible], kill)?;
         let all = possible == unrated.len();
         Ok((all, origins.into_iter().flatten().collect()))
     }
@@ -317,7 +316,7 @@ impl<'m, const W: usize> Part<'_, '_, 'm, W> {
                 nodes.map(|(place, node)| (place, process.name.as_str(), Node(*node as u16)))
             })
             .collect();
-        unrated.sort_by_key(|(place, ..)| *place);
+        unrated.order_by_key(|(place, ..)| *place);
         let unrated = unrated.into_iter();
         unrated.map(|(_, process, node)| (process, node)).collect()
     }
@@ -359,9 +358,8 @@ impl<'m, const W: usize> Part<'_, '_, 'm, W> {
             }
             Ok(rows)
         };
-        let rows: Vec<Vec<AfterReturn>> = (origins[..possible].par_iter())
-            .map(lose)
-            .collect::<Result<_, RunError>>()?;
+        let rows: Vec<Vec<AfterReturn>> =
+            parallel::try_map::<_, _, RunError>(&origins[..possible], lose)?;
         further.losses.extend(rows.into_iter().flatten());
         Ok(possible == origins.len())
     }
@@ -494,9 +492,8 @@ impl<'m, const W: usize> Part<'_, '_, 'm, W> {
                 share,
             ))
         };
-        let found: Vec<Option<Cuts>> = (origins[..possible].par_iter())
-            .map(search)
-            .collect::<Result<_, RunError>>()?;
+        let found: Vec<Option<Cuts>> =
+            parallel::try_map::<_, _, RunError>(&origins[..possible], search)?;
         let mut all = possible == origins.len();
         for (index, origin) in origins.iter().enumerate() {
             let found = found.get(index).and_then(Option::as_ref);

@@ -5,6 +5,7 @@ use crate::automaton::{Nanos, Node, NodeSet};
 use crate::engine::explore::survive::{self, Loss, LossOrder, Outcomes};
 use crate::engine::explore::{ExploreError, Explorer, RestConditions, Rests};
 use crate::model::measure::Condition;
+use crate::sort::OrderBy;
 
 /// Sets of lost nodes at most, for each way of losing them.
 pub const MAX_SETS: usize = 6_000;
@@ -194,11 +195,11 @@ fn row<const W: usize>(
             }
         }
     }
-    numbers.sort_by_key(|(service, ..)| *service);
+    numbers.order_by_key(|(service, ..)| *service);
     row.services = numbers.into_iter().map(|(_, c, name)| (name, c)).collect();
     let place = |name: &String| service_names.iter().position(|n| n == name);
-    row.alternatives.sort_by_key(|(name, _)| place(name));
-    row.stays_after_repair.sort_by_key(|(name, _)| place(name));
+    row.alternatives.order_by_key(|(name, _)| place(name));
+    row.stays_after_repair.order_by_key(|(name, _)| place(name));
     Some(row)
 }
 
@@ -219,7 +220,7 @@ fn ends(losses: &[&Loss], place: usize, names: &dyn Fn(Node) -> String) -> Vec<P
             }
         }
     }
-    ends.sort_by_key(|(seen, ..)| *seen);
+    ends.order_by_key(|(seen, ..)| *seen);
     ends.into_iter()
         .map(|(seen, probability, orders)| Possible {
             states: seen.all().collect(),

@@ -13,9 +13,10 @@ use crate::engine::explore::cuts;
 use crate::engine::explore::survive::LossOrder;
 use crate::engine::explore::{ExploreError, Explorer, Limits, Rests};
 use crate::model::{Model, build};
-use crate::runner::parallel::*;
+use crate::runner::parallel;
 use crate::runner::{RunError, Watcher};
 use crate::scenario::{Files, Scenario};
+use crate::sort::OrderBy;
 pub use dead_ends::{DeadEnd, dead_ends};
 use losses::{Done, GroupLosses, Task};
 pub use outcome::{
@@ -197,18 +198,13 @@ impl<'a, const W: usize> Search<'a, W> {
 
     fn run(&self, further: bool) -> Result<Exploration, RunError> {
         let mut notes = self.notes.clone();
-        let starts: Vec<(Explorer<'_, W>, Rests<W>)> = self
-            .groups
-            .par_iter()
-            .map(|group| {
-                let mut explorer =
-                    Explorer::new(&group.model, &group.services, self.question.limits);
-                explorer.heed(self.watcher.stop());
-                let rests = explorer.start().map_err(refused)?;
-                Ok((explorer, rests))
-            })
-            .collect::<Result<_, RunError>>()?;
-        let (found, cuts) = join(|| self.losses(&starts), || self.cuts(&starts));
+        let starts: Vec<(Explorer<'_, W>, Rests<W>)> = parallel::try_map(&self.groups, |group| {
+            let mut explorer = Explorer::new(&group.model, &group.services, self.question.limits);
+            explorer.heed(self.watcher.stop());
+            let rests = explorer.start().map_err(refused)?;
+            Ok::<_, RunError>((explorer, rests))
+        })?;
+        let (found, cuts) = parallel::join(|| self.losses(&starts), || self.cuts(&starts));
         let (found, cuts) = (found?, cuts?);
         let (distance, minimal_cut_sequences) = self.name_cuts(&starts, &cuts, &mut notes);
         let names = |node: Node| self.scenario.nodes[node.index()].name.clone();
@@ -275,31 +271,28 @@ impl<'a, const W: usize> Search<'a, W> {
                 all.push((*service, worst));
             }
         }
-        all.sort_by_key(|(service, _)| *service);
+        all.order_by_key(|(service, _)| *service);
         all.into_iter()
             .map(|(service, worst)| (self.scenario.services[service].name.clone(), worst))
             .collect()
     }
 
     fn cuts(&self, starts: &[(Explorer<'_, W>, Rests<W>)]) -> Result<Vec<CutsOf>, RunError> {
-        starts
-            .par_iter()
-            .map(|(explorer, rests)| {
-                let mut explorer = explorer.clone();
-                explorer.keep_rests(RESTS_OF_CUTS);
-                let (order, stop) = (self.question.order, self.watcher.stop());
-                let begin = explorer.work();
-                let cuts = cuts::search(&mut explorer, rests, order, MAX_TRIES, stop);
-                let mut cuts = unless_stopped(cuts)?.unwrap_or_default();
-                if cuts.sequences.is_empty() {
-                    cuts.sequences = vec![Vec::new(); explorer.services().len()];
-                }
-                Ok(CutsOf {
-                    cuts,
-                    work: explorer.work() - begin,
-                })
+        parallel::try_map(starts, |(explorer, rests)| {
+            let mut explorer = explorer.clone();
+            explorer.keep_rests(RESTS_OF_CUTS);
+            let (order, stop) = (self.question.order, self.watcher.stop());
+            let begin = explorer.work();
+            let cuts = cuts::search(&mut explorer, rests, order, MAX_TRIES, stop);
+            let mut cuts = unless_stopped(cuts)?.unwrap_or_default();
+            if cuts.sequences.is_empty() {
+                cuts.sequences = vec![Vec::new(); explorer.services().len()];
+            }
+            Ok(CutsOf {
+                cuts,
+                work: explorer.work() - begin,
             })
-            .collect()
+        })
     }
 
     /// Distance and cut sequences of each service, in the order of the scenario; says
@@ -332,7 +325,7 @@ impl<'a, const W: usize> Search<'a, W> {
                 ));
             }
         }
-        all.sort_by_key(|(service, _)| *service);
+        all.order_by_key(|(service, _)| *service);
         let distance = all
             .iter()
             .map(|(service, cuts)| {
@@ -377,27 +370,22 @@ impl<'a, const W: usize> Search<'a, W> {
             self.watcher.progress(done, all);
             Ok(lost)
         };
-        starts
-            .par_iter()
-            .map(|start| {
-                let done: Vec<Option<Done<'m, W>>> = tasks
-                    .par_iter()
-                    .map(|task| lose(start, task))
-                    .collect::<Result<_, RunError>>()?;
-                let mut found = GroupLosses {
-                    services: start.0.services().to_vec(),
-                    losses: Vec::new(),
-                    returned: Vec::new(),
-                    work: 0,
-                };
-                for done in done.into_iter().flatten() {
-                    found.losses.push((done.how, done.losses));
-                    found.returned.extend(done.returned);
-                    found.work += done.work;
-                }
-                Ok(found)
-            })
-            .collect()
+        parallel::try_map(starts, |start| {
+            let done: Vec<Option<Done<'m, W>>> =
+                parallel::try_map::<_, _, RunError>(&tasks, |task| lose(start, task))?;
+            let mut found = GroupLosses {
+                services: start.0.services().to_vec(),
+                losses: Vec::new(),
+                returned: Vec::new(),
+                work: 0,
+            };
+            for done in done.into_iter().flatten() {
+                found.losses.push((done.how, done.losses));
+                found.returned.extend(done.returned);
+                found.work += done.work;
+            }
+            Ok(found)
+        })
     }
 }
 

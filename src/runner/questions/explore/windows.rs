@@ -7,7 +7,7 @@ use crate::engine::explore::window;
 use crate::model::Model;
 use crate::model::measure::Condition;
 use crate::runner::RunError;
-use crate::runner::parallel::*;
+use crate::runner::parallel;
 use crate::scenario::Scenario;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -43,14 +43,11 @@ pub fn windows<const W: usize>(
         });
         pairs.extend(at_once.take(MAX_PAIRS).map(|row| (*service, row)));
     }
-    let found: Vec<Option<Window>> = pairs
-        .par_iter()
-        .map(|(service, row)| {
-            let found = window_of(model, *service, scenario, row, rows, (seed, stop));
-            // Of fewer plays than all it would be too narrow.
-            found.map(|window| window.filter(|_| !stop.load(Ordering::Relaxed)))
-        })
-        .collect::<Result<_, RunError>>()?;
+    let found: Vec<Option<Window>> = parallel::try_map(&pairs, |(service, row)| {
+        let found = window_of(model, *service, scenario, row, rows, (seed, stop));
+        // Of fewer plays than all it would be too narrow.
+        found.map(|window| window.filter(|_| !stop.load(Ordering::Relaxed)))
+    })?;
     Ok(found.into_iter().flatten().collect())
 }
 
