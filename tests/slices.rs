@@ -68,3 +68,19 @@ fn however_it_is_played_a_replication_is_the_same() {
     assert!(shipped.len() > 100, "{}", shipped.len());
     shipped.iter().for_each(|path| check(path));
 }
+
+#[test]
+fn a_memory_that_knows_most_steps_of_a_large_design_changes_nothing() {
+    for path in [
+        "scenarios/full-copy/4-node-rolling.toml",
+        "scenarios/openstack-campus/with-fencing.toml",
+    ] {
+        let (scenario, files) = scenarios::load(path, &[]);
+        let model: Model<1> = build::model(&scenario, &files).expect("it is sound");
+        // Some delays reach beyond the end of time, and their timers do not run.
+        let long = Nanos::from_seconds(250.0 * Nanos::SECONDS_PER_YEAR);
+        let new = || Simulator::new(&model, 5, Nanos::ZERO, long, u64::MAX);
+        let with = new().replicate(0).expect("it plays");
+        assert!(Ok(with) == new().without_memory().replicate(0), "{path}");
+    }
+}

@@ -157,6 +157,12 @@ impl<const W: usize> NodeSet<W> {
         self.0
     }
 
+    /// Turns some bits of one of these words over.
+    #[inline]
+    pub(crate) fn flip(&mut self, word: usize, bits: u64) {
+        self.0[word] ^= bits;
+    }
+
     /// The members in the order of their index.
     pub fn iter(self) -> Members<W> {
         Members(self)

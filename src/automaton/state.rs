@@ -117,6 +117,17 @@ impl<const W: usize> State<W> {
         &self.sets
     }
 
+    /// The values of all counters.
+    pub fn counters(&self) -> &[u64] {
+        &self.counters
+    }
+
+    /// Both, to be changed as no step of the model does.
+    #[inline]
+    pub(crate) fn variables_mut(&mut self) -> (&mut [NodeSet<W>], &mut [u64]) {
+        (&mut self.sets, &mut self.counters)
+    }
+
     /// The value of a node set variable.
     #[inline]
     pub fn set(&self, id: SetId) -> NodeSet<W> {

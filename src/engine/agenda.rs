@@ -8,6 +8,9 @@
 //! newcomer is. `cargo bench` shows it beside a binary
 //! heap with lazy cancellation (docs/performance.md has the figures).
 //!
+//! A large design has hundreds of timers, and nearly all its events come from the few that run for
+//! seconds. Those wait in a short sorted list beside the tournament, whose paths they need not climb.
+//!
 //! A key holds the time, then the order of insertion, then the slot; comparing
 //! two keys therefore breaks ties by insertion order.
 //!
@@ -30,6 +33,11 @@ pub const MAX_ARMINGS: u64 = 1 << 40;
 const IDLE: u64 = Nanos::NEVER.0 + 1;
 /// No timer has this number.
 const NOBODY: Timer = Timer(u32::MAX);
+
+/// With more timers than this, delays shorter than this go into the list while it is shorter than this.
+const FEW_TIMERS: usize = 16;
+const SOON: Nanos = Nanos(600 * Nanos::SECOND.0);
+const LIST: usize = 32;
 
 /// When a timer runs out; of those that run out together the one that was armed first
 /// comes first.
@@ -87,7 +95,12 @@ pub struct Agenda {
     matches: Vec<[Key; 4]>,
     leaves: usize,
     /// The winner of the last match.
-    next: Key,
+    winner: Key,
+    /// Timers that run out soon, the next one last; their slots are idle. Whether each timer is
+    /// among them, and how short a delay has to be for that.
+    soon: Vec<Key>,
+    is_soon: Vec<bool>,
+    soon_below: Nanos,
     /// The timer whose event is at hand: it does not run, but its slot still holds it.
     firing: Timer,
     armings: u64,
@@ -101,10 +114,14 @@ impl Agenda {
     pub fn new(timers: usize) -> Agenda {
         // Each match takes four places and gives one back.
         let matches = timers.saturating_sub(1).div_ceil(3).max(1);
+        let has_list = timers > FEW_TIMERS;
         let mut agenda = Agenda {
             matches: vec![[Key::idle(0); 4]; matches],
             leaves: matches - 1,
-            next: Key::idle(0),
+            winner: Key::idle(0),
+            soon: Vec::new(),
+            is_soon: vec![false; if has_list { timers } else { 0 }],
+            soon_below: if has_list { SOON } else { Nanos::ZERO },
             firing: NOBODY,
             armings: 0,
             now: Nanos::ZERO,
@@ -119,7 +136,10 @@ impl Agenda {
         self.matches.clone_from(&other.matches);
         self.paces.clone_from(&other.paces);
         self.leaves = other.leaves;
-        self.next = other.next;
+        self.winner = other.winner;
+        self.soon.clone_from(&other.soon);
+        self.is_soon.clone_from(&other.is_soon);
+        self.soon_below = other.soon_below;
         self.firing = other.firing;
         self.armings = other.armings;
         self.now = other.now;
@@ -142,7 +162,9 @@ impl Agenda {
             let place = number - 1;
             self.matches[place / 4][place % 4] = winner;
         }
-        self.next = least_of(&self.matches[0], 0);
+        self.winner = least_of(&self.matches[0], 0);
+        self.soon.clear();
+        self.is_soon.fill(false);
         self.firing = NOBODY;
         self.paces.fill(Pace::default());
         self.armings = 0;
@@ -178,7 +200,49 @@ impl Agenda {
             time,
             arming: self.armings << 24 | u64::from(timer.0),
         };
-        self.place(timer, key);
+        self.unlist(timer);
+        if delay < self.soon_below && self.soon.len() < LIST {
+            self.list(timer, key);
+        } else {
+            self.place(timer, key);
+        }
+    }
+
+    #[inline(never)]
+    fn list(&mut self, timer: Timer, key: Key) {
+        if !self.slot(timer).is_idle() {
+            self.vacate(timer);
+        }
+        self.is_soon[timer.0 as usize] = true;
+        let mut place = self.soon.len();
+        self.soon.push(key);
+        // It was armed last, so of equal times it comes last.
+        while place > 0 && self.soon[place - 1].time <= key.time {
+            self.soon[place] = self.soon[place - 1];
+            place -= 1;
+        }
+        self.soon[place] = key;
+    }
+
+    #[inline]
+    fn is_listed(&self, timer: Timer) -> bool {
+        self.is_soon.get(timer.0 as usize) == Some(&true)
+    }
+
+    /// Takes a timer out of the list; false where it is not there.
+    #[inline(always)]
+    fn unlist(&mut self, timer: Timer) -> bool {
+        if !self.is_listed(timer) {
+            return false;
+        }
+        self.is_soon[timer.0 as usize] = false;
+        let mut carried = self.soon.pop().expect("it is listed");
+        let mut place = self.soon.len();
+        while carried.timer() != timer {
+            place -= 1;
+            std::mem::swap(&mut carried, &mut self.soon[place]);
+        }
+        true
     }
 
     /// Silences a timer, if it runs.
@@ -192,6 +256,13 @@ impl Agenda {
     // Never inlined: nearly all timers that a protocol cancels do not run.
     #[inline(never)]
     fn silence(&mut self, timer: Timer) {
+        if !self.unlist(timer) {
+            self.vacate(timer);
+        }
+    }
+
+    #[inline(never)]
+    fn vacate(&mut self, timer: Timer) {
         let place = self.leaves + timer.0 as usize;
         self.place(timer, Key::idle(place));
     }
@@ -199,7 +270,7 @@ impl Agenda {
     /// Does the timer run? One whose event is at hand does not.
     #[inline]
     pub fn is_armed(&self, timer: Timer) -> bool {
-        self.firing != timer && !self.key(timer).is_idle()
+        self.firing != timer && (self.is_listed(timer) || !self.slot(timer).is_idle())
     }
 
     /// Lets a timer, if it runs, run `factor` times as fast as normal from now on (0:
@@ -234,6 +305,7 @@ impl Agenda {
             time: time.0,
             ..key
         };
+        self.unlist(timer);
         self.place(timer, key);
     }
 
@@ -264,7 +336,7 @@ impl Agenda {
 
     /// The number of the arming that runs out next.
     pub fn next_arming(&self) -> u64 {
-        self.next.number()
+        self.next().number()
     }
 
     /// Armings so far; each has a number, from 1 on.
@@ -276,8 +348,16 @@ impl Agenda {
     #[inline]
     pub fn peek_before(&self, end: Nanos) -> Option<(Nanos, Timer)> {
         debug_assert!(end <= Nanos::NEVER);
-        let time = Nanos(self.next.time);
-        (time < end).then_some((time, self.next.timer()))
+        let next = self.next();
+        (Nanos(next.time) < end).then_some((Nanos(next.time), next.timer()))
+    }
+
+    #[inline(always)]
+    fn next(&self) -> Key {
+        match self.soon.last() {
+            Some(soon) if *soon < self.winner => *soon,
+            _ => self.winner,
+        }
     }
 
     /// Moves the clock to the event of [`Agenda::peek`]. The timer keeps its
@@ -298,9 +378,18 @@ impl Agenda {
         }
     }
 
-    /// The key in the slot of a timer.
+    /// The key of a timer, wherever it is.
     #[inline]
     fn key(&self, timer: Timer) -> Key {
+        if !self.is_listed(timer) {
+            return self.slot(timer);
+        }
+        *(self.soon.iter().rfind(|key| key.timer() == timer)).expect("it is listed")
+    }
+
+    /// The key in the slot of a timer.
+    #[inline]
+    fn slot(&self, timer: Timer) -> Key {
         let place = self.leaves + timer.0 as usize;
         self.matches[place / 4][place % 4]
     }
@@ -324,7 +413,7 @@ impl Agenda {
                 return;
             }
         }
-        self.next = winner;
+        self.winner = winner;
     }
 }
 
@@ -490,6 +579,32 @@ mod tests {
             } else {
                 prop_assert!(factor == 0.0 && age < delay as f64 + 1.0);
             }
+        }
+
+        #[test]
+        fn list_and_tournament_together_do_what_the_tournament_does_alone(
+            deeds in proptest::collection::vec((0..9, 0u32..70, 0u64..8), 1..400),
+        ) {
+            let mut both = [Agenda::new(70), Agenda::new(70)];
+            both[1].soon_below = Nanos::ZERO;
+            for (deed, timer, size) in deeds {
+                let (timer, delay) = (Timer(timer), Nanos(size * SOON.0 / 6));
+                let [with, without] = both.each_mut().map(|agenda| {
+                    match (deed, agenda.peek()) {
+                        (0, _) => agenda.cancel(timer),
+                        (1, _) => agenda.pace(timer, size as f64 / 2.0),
+                        (2 | 3, Some((time, next))) => {
+                            agenda.begin_event(time, next);
+                            agenda.arm(if deed == 2 { next } else { timer }, delay);
+                            agenda.end_event();
+                        }
+                        _ => agenda.arm(timer, delay),
+                    }
+                    (agenda.peek(), agenda.is_armed(timer), agenda.rest(timer))
+                });
+                prop_assert_eq!(with, without);
+            }
+            prop_assert_eq!(drain(&mut both[0]), drain(&mut both[1]));
         }
 
         #[test]

@@ -2,7 +2,7 @@
 //! what the step asks of time and chance.
 
 use super::agenda::{Agenda, MAX_ARMINGS};
-use super::memory::{Learner, Memory, Outcome};
+use super::memory::{Learnt, Memo};
 use super::pulse::{Halt, Pulse};
 use super::streams::Streams;
 use crate::automaton::{
@@ -130,21 +130,18 @@ pub struct Touched {
 /// Plays one model, replication after replication, in the same memory.
 pub struct Player<'m, const W: usize> {
     model: &'m Model<W>,
-    /// The state, where there is no memory, and while a step is made that it does not know.
+    /// The state, where there is no memory.
     state: State<W>,
     /// Steps that were made before. None under a script, where few come again, and where it
     /// was not worth its price.
-    memory: Option<Box<Memory<W>>>,
-    /// The state, as the memory numbers it, and how often it has begun to number anew.
-    number: u32,
+    memory: Option<Box<Memo<W>>>,
+    /// How often the numbers of states have lost their meaning.
     epoch: u32,
     clock: Clock,
     pulse: Pulse<'m>,
     events: u64,
-    /// Events of all replications before this one, and how many there were altogether when
-    /// the memory was last on trial.
+    /// Events of all replications before this one.
     earlier_events: u64,
-    tried_at: u64,
     last_fault: Nanos,
     restorations: u64,
     restorations_at_fault: u64,
@@ -160,8 +157,7 @@ impl<'m, const W: usize> Player<'m, W> {
         Player {
             model,
             state: blueprint.blank_state(),
-            memory: by_chance.then(|| Box::new(Memory::new(timers))),
-            number: 0,
+            memory: by_chance.then(|| Memo::new(model)).flatten().map(Box::new),
             epoch: 0,
             clock: Clock {
                 agenda: Agenda::new(timers),
@@ -174,7 +170,6 @@ impl<'m, const W: usize> Player<'m, W> {
             pulse: Pulse::new(timers, max_events.min(MAX_ARMINGS)),
             events: 0,
             earlier_events: 0,
-            tried_at: 0,
             last_fault: Nanos::ZERO,
             restorations: 0,
             restorations_at_fault: 0,
@@ -206,7 +201,7 @@ impl<'m, const W: usize> Player<'m, W> {
         self.restorations = 0;
         self.restorations_at_fault = 0;
         self.failure = None;
-        self.make(Cause::Begin);
+        self.step(Cause::Begin);
         self.failure()
     }
 
@@ -252,11 +247,9 @@ impl<'m, const W: usize> Player<'m, W> {
         let Some(memory) = &mut self.memory else {
             return Some(self.find_out(timer));
         };
-        let Some(outcome) = memory.play(self.number, timer, &mut self.clock) else {
+        let Some(&disturbance) = memory.play(timer, &mut self.clock) else {
             return Some(self.find_out(timer));
         };
-        self.number = outcome.state;
-        let disturbance = outcome.disturbance;
         self.clock.agenda.end_event();
         Some(self.note(disturbance))
     }
@@ -287,65 +280,43 @@ impl<'m, const W: usize> Player<'m, W> {
                 let cause = Cause::Fire(timer);
                 self.model.step(&mut self.state, cause, &mut self.clock)
             }
-            Some(memory) => match memory.play_on(self.number, timer, &mut self.clock) {
-                Ok(outcome) => {
-                    self.number = outcome.state;
-                    outcome.disturbance
+            Some(memory) => match memory.play_on(timer, &mut self.clock) {
+                Some(known) => known,
+                None => {
+                    let event = self.earlier_events + self.events;
+                    let made = memory.learn(self.model, timer, event, &mut self.clock);
+                    self.follow(made)
                 }
-                Err(segment) => self.learn(timer, segment),
             },
         };
         self.clock.agenda.end_event();
         self.note(disturbance)
     }
 
-    /// Makes the step of a timer, of which the memory knows nothing from a segment on.
-    #[cold]
-    #[inline(never)]
-    fn learn(&mut self, timer: Timer, segment: u32) -> Disturbance {
-        let Some(mut memory) = self.memory.take() else {
-            unreachable!("nobody learns without a memory")
-        };
-        self.state.copy_from(memory.state(self.number));
-        let mut learner = Learner::new(&mut memory, &mut self.clock, segment);
-        let cause = Cause::Fire(timer);
-        let disturbance = self.model.step(&mut self.state, cause, &mut learner);
-        let segment = learner.segment();
-        self.number = memory.number(&self.state);
-        let state = self.number;
-        memory.learnt(segment, Outcome { state, disturbance });
-        if memory.is_full() {
-            memory.clear();
-            self.number = memory.number(&self.state);
-            self.epoch += 1;
-        }
-        if memory.is_on_trial() {
-            let steps = self.earlier_events + self.events;
-            if !memory.is_worth_it(steps - self.tried_at) {
-                self.epoch += 1;
-                return disturbance;
-            }
-            self.tried_at = steps;
-        }
-        self.memory = Some(memory);
-        disturbance
-    }
-
     /// Makes a step that is not worth remembering.
     fn step(&mut self, cause: Cause<'_, W>) {
-        if let Some(memory) = &self.memory {
-            self.state.copy_from(memory.state(self.number));
-        }
-        self.make(cause);
+        let disturbance = match &mut self.memory {
+            None => self.model.step(&mut self.state, cause, &mut self.clock),
+            Some(memory) => {
+                let made = memory.pass(self.model, cause, &mut self.clock);
+                self.follow(made)
+            }
+        };
+        self.note(disturbance);
     }
 
-    /// Makes a step from the state that is laid out, and lets the memory know the next one.
-    fn make(&mut self, cause: Cause<'_, W>) {
-        let disturbance = self.model.step(&mut self.state, cause, &mut self.clock);
-        if let Some(memory) = &mut self.memory {
-            self.number = memory.number(&self.state);
+    /// Goes along with what a step has made of the memory.
+    fn follow(&mut self, (disturbance, learnt): (Disturbance, Learnt)) -> Disturbance {
+        match learnt {
+            Learnt::Added => {}
+            Learnt::BegunAnew => self.epoch += 1,
+            Learnt::NotWorthIt => {
+                self.state = self.state().clone();
+                self.memory = None;
+                self.epoch += 1;
+            }
         }
-        self.note(disturbance);
+        disturbance
     }
 
     /// Takes note of what a step has disturbed.
@@ -409,7 +380,7 @@ impl<'m, const W: usize> Player<'m, W> {
     #[inline]
     pub fn state(&self) -> &State<W> {
         match &self.memory {
-            Some(memory) => memory.state(self.number),
+            Some(memory) => memory.state(),
             None => &self.state,
         }
     }
@@ -419,11 +390,13 @@ impl<'m, const W: usize> Player<'m, W> {
         self.memory.is_some()
     }
 
-    /// The number of the state, if the states have numbers: the same one for the same state
+    /// The number of the state, if the states have numbers: the same one means the same state
     /// until the next [`Player::epoch`].
     #[inline]
     pub fn number(&self) -> usize {
-        self.number as usize
+        self.memory
+            .as_ref()
+            .map_or(0, |memory| memory.number() as usize)
     }
 
     /// How often the numbers of states have lost their meaning.
@@ -432,10 +405,10 @@ impl<'m, const W: usize> Player<'m, W> {
         self.epoch
     }
 
-    /// The state of a number that has been given since the last epoch began.
+    /// The state of one of the first 64 numbers that have been given since the last epoch began.
     pub fn numbered(&self, number: usize) -> &State<W> {
         match &self.memory {
-            Some(memory) => memory.state(number as u32),
+            Some(memory) => memory.numbered(number),
             None => &self.state,
         }
     }

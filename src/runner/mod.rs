@@ -195,8 +195,13 @@ fn run_words<const W: usize>(
     // Towards a precision nobody knows yet how long it takes.
     let mut expected = effort.relative_error.map_or(target, |_| look);
     let mut interrupted = false;
+    let idle = Idle::new(|| {
+        let (warm_up, horizon) = (effort.warm_up, effort.horizon);
+        Simulator::new(&model, effort.seed, warm_up, horizon, effort.max_events)
+            .heeding(watcher.stop())
+    });
     while !interrupted {
-        interrupted = !play_until(&model, effort, watcher, look, expected, &mut gatherer)?;
+        interrupted = !play_until(&idle, watcher, look, expected, &mut gatherer)?;
         let played = gatherer.replications();
         if played >= target {
             break;
@@ -252,9 +257,8 @@ fn row_bytes(services: usize) -> f64 {
 
 /// Plays and merges replications up to number `until`, of so many that are expected; false if
 /// somebody stopped it.
-fn play_until<const W: usize>(
-    model: &Model<W>,
-    effort: &Effort,
+fn play_until<'m, const W: usize>(
+    idle: &Idle<Simulator<'m, W>, impl Fn() -> Simulator<'m, W> + Sync>,
     watcher: &dyn Watcher,
     until: u64,
     expected: u64,
@@ -262,12 +266,6 @@ fn play_until<const W: usize>(
 ) -> Result<bool, RunError> {
     // A wave is enough work for every thread, and little enough to be kept in memory.
     let length = CHUNK * 4 * parallel::current_num_threads() as u64;
-    let simulator = || {
-        let (warm_up, horizon) = (effort.warm_up, effort.horizon);
-        Simulator::new(model, effort.seed, warm_up, horizon, effort.max_events)
-            .heeding(watcher.stop())
-    };
-    let idle = Idle::new(simulator);
     let wave = Wave::new(watcher);
     while gatherer.replications() < until {
         let from = gatherer.replications();

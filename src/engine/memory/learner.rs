@@ -1,137 +1,142 @@
 //! The driver behind a step that is new: it writes down what the step does and asks.
 
-use super::{Effect, End, Memory};
+use super::action::{Action, Actions, Effect, Question};
+use super::graph::{Graph, Place};
+use super::position::Running;
 use crate::automaton::{Delay, DistributionId, Driver, StreamId, Timer};
 use std::cell::RefCell;
 
-/// Passes everything on to another driver and writes it down. What the step did before it
-/// came to a segment that nobody has been to was done already, and is passed over.
-pub struct Learner<'a, const W: usize, R>(
+/// The steps that are known, and the one that is being added.
+#[derive(Default)]
+pub struct Steps {
+    pub graph: Graph,
+    pub actions: Actions,
+    /// The action that is being written, and its edge; none for a step that is not kept.
+    pub draft: Action,
+    pub place: Option<Place>,
+    /// What was played back of the step at hand before it turned out to be new.
+    pub answers: Vec<u32>,
+    pub effects: usize,
+}
+
+impl Steps {
+    /// The draft is complete, and this is what follows it.
+    pub fn close(&mut self, next: u32) {
+        if let Some(place) = self.place.take() {
+            let edge = self.graph.at(place);
+            (edge.action, edge.next) = (self.actions.number(&self.draft), next);
+        }
+        self.draft.clear();
+    }
+}
+
+/// Passes on to another driver what has not been played back, and writes it down. Most calls of
+/// protocols are about timers that do not run; the position knows that, so they are left out.
+pub struct Learner<'a, D>(
     // A question changes nothing for who asks, but it is written down.
-    RefCell<Pen<'a, W, R>>,
+    RefCell<Pen<'a, D>>,
 );
 
-struct Pen<'a, const W: usize, R> {
-    memory: &'a mut Memory<W>,
-    driver: &'a mut R,
-    /// The segment that is being written.
-    at: u32,
-    /// Deeds and answers that are still passed over.
-    effects: u32,
+struct Pen<'a, D> {
+    steps: &'a mut Steps,
+    running: &'a mut Running,
+    driver: &'a mut D,
     answered: usize,
+    calls: u64,
 }
 
-impl<'a, const W: usize, R: Driver> Learner<'a, W, R> {
-    /// Goes on from a segment that [`Memory::play_on`] has come to.
-    pub fn new(memory: &'a mut Memory<W>, driver: &'a mut R, segment: u32) -> Self {
-        let effects = memory.done;
-        let mut pen = Pen {
-            memory,
+impl<'a, D: Driver> Learner<'a, D> {
+    pub fn new(steps: &'a mut Steps, running: &'a mut Running, driver: &'a mut D) -> Self {
+        Learner(RefCell::new(Pen {
+            steps,
+            running,
             driver,
-            at: segment,
-            effects,
             answered: 0,
-        };
-        pen.begin(segment);
-        Learner(RefCell::new(pen))
+            calls: 0,
+        }))
     }
 
-    /// The segment in which the step has ended.
-    pub fn segment(self) -> u32 {
-        self.0.into_inner().at
+    /// How often the step has turned to timers: a measure of its work.
+    pub fn calls(self) -> u64 {
+        self.0.into_inner().calls
     }
 }
 
-impl<const W: usize, R: Driver> Pen<'_, W, R> {
-    fn begin(&mut self, segment: u32) {
-        self.at = segment;
-        let place = self.memory.effects.len() as u32;
-        let segment = &mut self.memory.segments[segment as usize];
-        (segment.from, segment.to) = (place, place);
+impl<D: Driver> Pen<'_, D> {
+    fn runs(&mut self, timer: Timer) -> Option<bool> {
+        self.calls += 1;
+        self.running.get(timer)
     }
 
-    /// Is this effect new? Then it is written down.
-    fn is_new(&mut self, effect: Effect) -> bool {
-        if self.effects > 0 {
-            self.effects -= 1;
-            return false;
-        }
-        let segment = &mut self.memory.segments[self.at as usize];
-        if let (0, Effect::ArmDrawn(timer, delay, stream)) = (segment.len(), effect) {
-            segment.arms = Some((timer, delay, stream));
-            return true;
-        }
-        segment.to += 1;
-        self.memory.effects.push(effect);
-        true
+    fn arm(&mut self, timer: Timer, effect: Effect) {
+        self.calls += 1;
+        self.running.set(timer, None);
+        self.enact(effect);
     }
 
-    /// The answer to a question that was asked before.
-    fn answer(&mut self) -> Option<u32> {
-        let answer = self.memory.answers.get(self.answered).copied();
-        self.answered += usize::from(answer.is_some());
+    #[inline(never)]
+    fn enact(&mut self, effect: Effect) {
+        if self.steps.effects > 0 {
+            self.steps.effects -= 1;
+            return;
+        }
+        effect.enact(self.driver);
+        self.steps.draft.push(effect);
+    }
+
+    /// A question ends the action, and each answer has an edge of its own.
+    #[inline(never)]
+    fn ask(&mut self, question: Question) -> u32 {
+        let steps = &mut *self.steps;
+        if let Some(answer) = steps.answers.get(self.answered) {
+            self.answered += 1;
+            return *answer;
+        }
+        let answer = question.ask(self.driver);
+        if steps.place.is_some() {
+            let first = steps.graph.add_edges(question.answers());
+            steps.draft.question = Some(question);
+            steps.close(first);
+            steps.place = Some(Place::Further(first + answer));
+        }
         answer
     }
-
-    /// A question ends the segment, and each answer has one of its own.
-    fn ask(&mut self, answers: usize, answer: u32, end: impl FnOnce(u32) -> End) {
-        let next = self.memory.blank(answers);
-        self.memory.segments[self.at as usize].end = end(next);
-        self.begin(next + answer);
-    }
 }
 
-impl<const W: usize, R: Driver> Driver for Learner<'_, W, R> {
+impl<D: Driver> Driver for Learner<'_, D> {
     fn arm(&mut self, timer: Timer, delay: Delay, stream: StreamId) {
-        let pen = self.0.get_mut();
-        if pen.is_new(Effect::Arm(timer, delay, stream)) {
-            pen.driver.arm(timer, delay, stream);
-        }
+        (self.0.get_mut()).arm(timer, Effect::Arm(timer, delay, stream));
     }
 
     fn arm_drawn(&mut self, timer: Timer, delay: DistributionId, stream: StreamId) {
-        let pen = self.0.get_mut();
-        if pen.is_new(Effect::ArmDrawn(timer, delay, stream)) {
-            pen.driver.arm_drawn(timer, delay, stream);
-        }
+        (self.0.get_mut()).arm(timer, Effect::ArmDrawn(timer, delay, stream));
     }
 
     fn cancel(&mut self, timer: Timer) {
         let pen = self.0.get_mut();
-        if pen.is_new(Effect::Cancel(timer)) {
-            pen.driver.cancel(timer);
+        if pen.runs(timer) != Some(false) {
+            pen.running.set(timer, Some(false));
+            pen.enact(Effect::Cancel(timer));
         }
     }
 
     fn pace(&mut self, timer: Timer, factor: f64) {
         let pen = self.0.get_mut();
-        if pen.is_new(Effect::Pace(timer, factor)) {
-            pen.driver.pace(timer, factor);
+        if pen.runs(timer) != Some(false) {
+            pen.enact(Effect::Pace(timer, factor));
         }
     }
 
     fn is_armed(&self, timer: Timer) -> bool {
         let pen = &mut *self.0.borrow_mut();
-        if let Some(answer) = pen.answer() {
-            return answer == 1;
-        }
-        let runs = pen.driver.is_armed(timer);
-        pen.ask(2, u32::from(runs), |next| End::Asks(timer, next));
-        runs
+        pen.runs(timer).unwrap_or_else(|| {
+            let runs = pen.ask(Question::IsArmed(timer)) == 1;
+            pen.running.set(timer, Some(runs));
+            runs
+        })
     }
 
     fn choose(&mut self, stream: StreamId, weights: &[f64]) -> usize {
-        let pen = self.0.get_mut();
-        if let Some(answer) = pen.answer() {
-            return answer as usize;
-        }
-        let answer = pen.driver.choose(stream, weights);
-        let first = pen.memory.weights.len() as u32;
-        pen.memory.weights.extend_from_slice(weights);
-        let count = weights.len();
-        pen.ask(count, answer as u32, |next| {
-            End::Chooses(stream, first, count as u32, next)
-        });
-        answer
+        (self.0.get_mut()).ask(Question::Choice(stream, weights.into())) as usize
     }
 }

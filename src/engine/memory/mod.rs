@@ -1,289 +1,261 @@
 //! What the transition function has answered before.
 //!
-//! A step depends on nothing but the state, the timer that fired, and what the driver
-//! answers when it is asked whether a timer runs, or for a choice. A cluster goes through
-//! the same few thousand states again and again, so a step that was made once is written
-//! down: what it did to time, where it asked, which state it led to. The next time it is only
-//! played back. No result can change by that: the same delays are drawn from the same
-//! streams in the same order, and a path that is new is made by the transition function.
+//! A step depends on nothing but the state, the timer that fired, which others run, and what chance
+//! chooses. A cluster goes through the same positions again and again, so a step that
+//! was made once is written down as actions in a graph: what it did to time, where it
+//! asked, which bits it changed. The next time it is only played back. No result can change by
+//! that: the same delays are drawn from the same streams in the same order, and a path that is new
+//! is made by the transition function.
 //!
-//! Each state is kept once, under a number. Where states hardly ever come back (a thousand
-//! nodes, counters that only grow) the memory is given up, and costs nothing from then on.
+//! Where positions hardly ever come back (a thousand nodes, counters that only grow) the memory is
+//! not worth its price, and is given up.
 
+mod action;
+mod graph;
 mod learner;
+mod position;
+mod published;
+mod worth;
 
-use super::branch::hash::BuildWordHasher;
-use crate::automaton::{Delay, DistributionId, Disturbance, Driver, State, StreamId, Timer};
-pub use learner::Learner;
-use std::collections::HashMap;
-use std::sync::Arc;
+use super::readings::Found;
+use crate::automaton::{Disturbance, Driver, State, Timer};
+use crate::model::{Cause, Model};
+use graph::Place;
+use hashbrown::HashTable;
+use learner::Steps;
+use position::Position;
+pub use published::{Learner, Memory, Outcome};
+use worth::Worth;
 
-/// A memory holds no more than this, by a rough count; then it begins anew. More than the
-/// caches of a processor hold is slower than to make the step again (docs/performance.md).
-const MAX_BYTES: usize = 16 << 20;
-/// After so many new steps it is asked whether the memory is worth its price.
-const TRIAL: u64 = 1024;
-/// Or after fewer, where their states are large: to learn a step costs as much as to copy
-/// a state three times.
-const TRIAL_BYTES: u64 = 4 << 20;
-const SHORTEST_TRIAL: u64 = 32;
-/// It is if so many times as many were known.
-const WORTH: u64 = 16;
-/// So many more trials may fail than succeed, because at first everything is new.
-const PATIENCE: u32 = 4;
+/// A memory holds no more than this, by a rough count; then it begins anew.
+const MAX_BYTES: usize = 64 << 20;
+/// Larger states take longer to compare than any step to make.
+const MAX_STATE_BYTES: usize = 64 << 10;
+/// So many of the first positions are kept whole, and more while they fit into so many bytes.
+pub(super) const KEPT: usize = 64;
+const KEPT_BYTES: usize = 256 << 10;
 
-/// Something that a step does to time.
-#[derive(Clone, Copy, Debug)]
-enum Effect {
-    /// A timer starts with a delay drawn from a distribution.
-    ArmDrawn(Timer, DistributionId, StreamId),
-    /// A timer starts.
-    Arm(Timer, Delay, StreamId),
-    /// A timer stops.
-    Cancel(Timer),
-    /// A timer changes its pace.
-    Pace(Timer, f64),
+/// Steps that are known, and where a replication is among them.
+pub(super) struct Memo<const W: usize> {
+    steps: Steps,
+    /// The fingerprint of each position, and their numbers by it.
+    fingerprints: Vec<u128>,
+    numbers: HashTable<u32>,
+    /// The first positions. As long as these are all, a known step only changes `number`, and `now`
+    /// is out of date.
+    kept: Vec<Position<W>>,
+    keeps_all: bool,
+    number: u32,
+    now: Position<W>,
+    /// Where the step began that is being learnt.
+    before: Position<W>,
+    worth: Worth,
 }
 
-/// How a run of effects ends.
-#[derive(Clone, Copy, Debug)]
-enum End {
-    /// Nobody has been here.
-    Unknown,
-    /// The step is over, with the outcome at this place.
-    Done(u32),
-    /// The step asks whether a timer runs; it goes on with this segment if it does not,
-    /// and with the next one if it does.
-    Asks(Timer, u32),
-    /// The step leaves a choice to chance, of so many weights from a place on; it goes on
-    /// with the segment of that index, counted from the last number.
-    Chooses(StreamId, u32, u32, u32),
+/// What has become of a memory by a new step.
+pub(super) enum Learnt {
+    Added,
+    /// It was full: the numbers of states have lost their meaning.
+    BegunAnew,
+    NotWorthIt,
 }
 
-/// What a step has led to.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Outcome {
-    /// The number of the new state.
-    pub state: u32,
-    /// What was disturbed.
-    pub disturbance: Disturbance,
-}
+impl<const W: usize> Memo<W> {
+    /// An empty memory, unless the states of the model are too large for one.
+    pub fn new(model: &Model<W>) -> Option<Memo<W>> {
+        let blueprint = model.blueprint();
+        let now = Position::new(blueprint.blank_state(), blueprint.timer_count());
+        (now.state.bytes() <= MAX_STATE_BYTES).then(|| Memo {
+            steps: Steps::default(),
+            fingerprints: Vec::new(),
+            numbers: HashTable::new(),
+            kept: Vec::new(),
+            keeps_all: false,
+            number: 0,
+            before: now.clone(),
+            worth: Worth::new(now.state.bytes()),
+            now,
+        })
+    }
 
-/// A run of effects without a question.
-#[derive(Clone, Copy, Debug)]
-struct Segment {
-    /// The first effect, where it is [`Effect::ArmDrawn`]: that of nearly every step is, and here
-    /// it is at hand at once.
-    arms: Option<(Timer, DistributionId, StreamId)>,
-    /// The other effects.
-    from: u32,
-    to: u32,
-    end: End,
-}
-
-impl Segment {
-    const BLANK: Segment = Segment {
-        arms: None,
-        from: 0,
-        to: 0,
-        end: End::Unknown,
-    };
-
+    /// The state as it is now.
     #[inline]
-    fn others(&self) -> std::ops::Range<usize> {
-        self.from as usize..self.to as usize
-    }
-
-    /// How many effects.
-    fn len(&self) -> u32 {
-        u32::from(self.arms.is_some()) + self.to - self.from
-    }
-}
-
-/// Steps that are known, and the states between them.
-pub struct Memory<const W: usize> {
-    states: Vec<Arc<State<W>>>,
-    /// The numbers of the states.
-    numbers: HashMap<Arc<State<W>>, u32, BuildWordHasher>,
-    /// The first segment of the step of each timer in each state, a row for each state;
-    /// zero where nobody has made it.
-    steps: Vec<u32>,
-    timers: usize,
-    /// The first one belongs to no step.
-    segments: Vec<Segment>,
-    effects: Vec<Effect>,
-    outcomes: Vec<Outcome>,
-    weights: Vec<f64>,
-    /// The answers of the step at hand, and how many effects it has done so far.
-    answers: Vec<u32>,
-    done: u32,
-    /// New steps since the last trial, and how many of them end it.
-    new: u64,
-    trial: u64,
-    failed: u32,
-}
-
-impl<const W: usize> Memory<W> {
-    /// An empty memory for a model with so many timers.
-    pub fn new(timers: usize) -> Memory<W> {
-        Memory {
-            states: Vec::new(),
-            numbers: HashMap::default(),
-            steps: Vec::new(),
-            timers,
-            segments: vec![Segment::BLANK],
-            effects: Vec::new(),
-            outcomes: Vec::new(),
-            weights: Vec::new(),
-            answers: Vec::new(),
-            done: 0,
-            new: 0,
-            trial: TRIAL,
-            failed: 0,
+    pub fn state(&self) -> &State<W> {
+        match self.keeps_all {
+            true => self.numbered(self.number as usize),
+            false => &self.now.state,
         }
     }
 
-    /// Begins anew, in the middle of a trial.
-    pub fn clear(&mut self) {
-        let (new, failed) = (self.new, self.failed);
-        *self = Memory {
-            new,
-            failed,
-            ..Memory::new(self.timers)
-        };
-    }
-
-    /// The state of this number.
+    /// Its number. One state has several where it comes with different timers.
     #[inline]
-    pub fn state(&self, number: u32) -> &State<W> {
-        &self.states[number as usize]
+    pub fn number(&self) -> u32 {
+        self.number
     }
 
-    /// The number of a state, which is kept from now on.
-    pub fn number(&mut self, state: &State<W>) -> u32 {
-        if let Some(number) = self.numbers.get(state) {
-            return *number;
-        }
-        let number = self.states.len() as u32;
-        let fit = TRIAL_BYTES / state.bytes().max(1) as u64;
-        self.trial = fit.clamp(SHORTEST_TRIAL, TRIAL);
-        let state = Arc::new(state.clone());
-        self.states.push(state.clone());
-        self.steps.resize(self.states.len() * self.timers, 0);
-        self.numbers.insert(state, number);
-        number
+    /// The state of one of the first [`KEPT`] numbers.
+    #[inline]
+    pub fn numbered(&self, number: usize) -> &State<W> {
+        &self.kept[number].state
     }
 
     /// Plays a step back that is known and asks nothing, as most do.
-    // The outcome is looked at where it lies, once the effects are done: copied before, it
-    // would wait in memory, and be waited for.
     #[inline(always)]
-    pub fn play(&mut self, state: u32, timer: Timer, driver: &mut impl Driver) -> Option<&Outcome> {
-        let first = self.steps[self.place(state, timer)];
-        let segment = &self.segments[first as usize];
-        let End::Done(outcome) = segment.end else {
+    pub fn play(&mut self, timer: Timer, driver: &mut impl Driver) -> Option<&Disturbance> {
+        let edge = self.steps.graph.find(self.number, timer)?;
+        let action = self.steps.actions.get(edge.action)?;
+        if action.question.is_some() {
             return None;
-        };
-        self.enact(segment, driver);
-        Some(&self.outcomes[outcome as usize])
+        }
+        self.number = edge.next;
+        action.enact(driver);
+        if !self.keeps_all {
+            self.now.apply(&action.change);
+        }
+        Some(&action.disturbance)
     }
 
-    /// Does to time what a run of effects did.
-    #[inline(always)]
-    fn enact(&self, segment: &Segment, driver: &mut impl Driver) {
-        if let Some((timer, delay, stream)) = segment.arms {
-            driver.arm_drawn(timer, delay, stream);
-        }
-        for place in segment.others() {
-            match self.effects[place] {
-                Effect::ArmDrawn(timer, delay, stream) => driver.arm_drawn(timer, delay, stream),
-                Effect::Arm(timer, delay, stream) => driver.arm(timer, delay, stream),
-                Effect::Cancel(timer) => driver.cancel(timer),
-                Effect::Pace(timer, factor) => driver.pace(timer, factor),
-            }
-        }
-    }
-
-    #[inline]
-    fn place(&self, state: u32, timer: Timer) -> usize {
-        state as usize * self.timers + timer.0 as usize
-    }
-
-    /// Plays a step back as far as it is known: what it has led to, or the segment that
-    /// nobody has been to.
-    pub fn play_on(
-        &mut self,
-        state: u32,
-        timer: Timer,
-        driver: &mut impl Driver,
-    ) -> Result<Outcome, u32> {
-        let place = self.place(state, timer);
-        self.answers.clear();
-        self.done = 0;
-        if self.steps[place] == 0 {
-            self.steps[place] = self.blank(1);
-        }
-        let mut at = self.steps[place];
+    /// Plays a step back as far as it is known. Where that is not to its end, [`Memo::learn`]
+    /// has to follow.
+    pub fn play_on(&mut self, timer: Timer, driver: &mut impl Driver) -> Option<Disturbance> {
+        let steps = &mut self.steps;
+        steps.answers.clear();
+        steps.effects = 0;
+        let mut place = steps.graph.place(self.number, timer);
         loop {
-            let segment = self.segments[at as usize];
-            self.done += segment.len();
-            self.enact(&segment, driver);
-            let (answer, next) = match segment.end {
-                End::Done(outcome) => return Ok(self.outcomes[outcome as usize]),
-                End::Asks(timer, next) => (u32::from(driver.is_armed(timer)), next),
-                End::Chooses(stream, weights, count, next) => {
-                    let weights = &self.weights[weights as usize..][..count as usize];
-                    (driver.choose(stream, weights) as u32, next)
-                }
-                End::Unknown => return Err(at),
+            let edge = *steps.graph.at(place);
+            let Some(action) = steps.actions.get(edge.action) else {
+                steps.place = Some(place);
+                return None;
             };
-            self.answers.push(answer);
-            at = next + answer;
+            action.enact(driver);
+            let Some(question) = &action.question else {
+                self.number = edge.next;
+                if !self.keeps_all {
+                    self.now.apply(&action.change);
+                }
+                return Some(action.disturbance);
+            };
+            let answer = question.ask(driver);
+            steps.effects += action.effects();
+            steps.answers.push(answer);
+            place = Place::Further(edge.next + answer);
         }
     }
 
-    fn blank(&mut self, count: usize) -> u32 {
-        let first = self.segments.len();
-        self.segments.resize(first + count, Segment::BLANK);
-        first as u32
-    }
-
-    /// A step has ended in a segment that was new.
-    pub fn learnt(&mut self, segment: u32, outcome: Outcome) {
-        self.segments[segment as usize].end = End::Done(self.outcomes.len() as u32);
-        self.outcomes.push(outcome);
-        self.new += 1;
-    }
-
-    /// Is it time to ask [`Memory::is_worth_it`]?
-    pub fn is_on_trial(&self) -> bool {
-        self.new >= self.trial
-    }
-
-    /// Is the memory worth its price, after so many steps since it was asked last?
-    pub fn is_worth_it(&mut self, steps: u64) -> bool {
-        let known = steps.saturating_sub(self.new);
-        // But where not even as many were known nothing will come of it.
-        let hopeless = known < self.new;
-        let worth = known >= WORTH * self.new;
-        self.new = 0;
-        self.failed = match worth {
-            true => self.failed.saturating_sub(1),
-            false => self.failed + 1,
+    /// Makes the rest of that step, which is the player's event of this number, and keeps it.
+    pub fn learn(
+        &mut self,
+        model: &Model<W>,
+        timer: Timer,
+        event: u64,
+        driver: &mut impl Driver,
+    ) -> (Disturbance, Learnt) {
+        let (disturbance, calls) = self.make(model, Cause::Fire(timer), driver);
+        let learnt = match self.worth.after(calls, event) {
+            true => self.make_room(),
+            false => Learnt::NotWorthIt,
         };
-        self.failed < PATIENCE && !hopeless
+        (disturbance, learnt)
     }
 
-    /// Does it hold more than it may?
-    pub fn is_full(&self) -> bool {
-        let state = self.states.first().map_or(0, |state| state.bytes());
-        let states =
-            state * self.states.len() + self.numbers.capacity() * size_of::<(Arc<State<W>>, u32)>();
-        let steps = self.segments.len() * size_of::<Segment>()
-            + self.effects.len() * size_of::<Effect>()
-            + self.outcomes.len() * size_of::<Outcome>()
-            + self.weights.len() * size_of::<f64>()
-            + self.steps.len() * size_of::<u32>();
-        states + steps > MAX_BYTES
+    /// Makes a step that is not worth remembering.
+    pub fn pass(
+        &mut self,
+        model: &Model<W>,
+        cause: Cause<'_, W>,
+        driver: &mut impl Driver,
+    ) -> (Disturbance, Learnt) {
+        self.steps.answers.clear();
+        self.steps.effects = 0;
+        (self.make(model, cause, driver).0, self.make_room())
     }
+
+    /// Asks the transition function; returns what it has disturbed and how often it has turned to timers.
+    fn make(
+        &mut self,
+        model: &Model<W>,
+        cause: Cause<'_, W>,
+        driver: &mut impl Driver,
+    ) -> (Disturbance, u64) {
+        let now = &mut self.now;
+        if self.keeps_all {
+            now.copy_from(&self.kept[self.number as usize]);
+        }
+        self.before.copy_from(now);
+        match cause {
+            Cause::Begin => now.clear(),
+            Cause::Fire(timer) => now.running.set(timer, Some(false)),
+            Cause::Obey(_) => {}
+        }
+        let mut learner = learner::Learner::new(&mut self.steps, &mut now.running, driver);
+        let mut disturbance = model.step(&mut now.state, cause, &mut learner);
+        let calls = learner.calls();
+        if self.steps.place.is_some() {
+            let same = unchanged(model, &disturbance, [&self.before.state, &now.state]);
+            disturbance.measures &= !same;
+            disturbance.blames &= !same;
+        }
+        now.changed_from(&self.before, &mut self.steps.draft.change);
+        self.steps.draft.disturbance = disturbance;
+        self.number = self.find_number();
+        self.steps.close(self.number);
+        (disturbance, calls)
+    }
+
+    /// The number of the present position, a new one where it is new.
+    fn find_number(&mut self) -> u32 {
+        let (wanted, all) = (self.now.fingerprint, &mut self.fingerprints);
+        if let Some(known) = (self.numbers).find(wanted as u64, |n| all[*n as usize] == wanted) {
+            return *known;
+        }
+        let number = all.len();
+        all.push(wanted);
+        (self.numbers).insert_unique(wanted as u64, number as u32, |n| all[*n as usize] as u64);
+        self.steps.graph.add_position();
+        self.keeps_all = number < KEPT || number * self.now.state.bytes() < KEPT_BYTES;
+        if self.keeps_all {
+            self.kept.push(self.now.clone());
+        }
+        number as u32
+    }
+
+    fn make_room(&mut self) -> Learnt {
+        let steps = self.steps.graph.bytes() + self.steps.actions.bytes();
+        if steps + size_of_val(&self.fingerprints[..]) <= MAX_BYTES {
+            return Learnt::Added;
+        }
+        self.steps = Steps::default();
+        self.fingerprints.clear();
+        self.numbers.clear();
+        self.kept.clear();
+        self.number = self.find_number();
+        Learnt::BegunAnew
+    }
+}
+
+/// The services that a step has touched and left as they were, and the load if it is so with that too.
+/// Found out once, they need not be read each time that the step comes again.
+fn unchanged<const W: usize>(
+    model: &Model<W>,
+    step: &Disturbance,
+    [old, new]: [&State<W>; 2],
+) -> u64 {
+    let touched = step.measures | step.blames;
+    if touched == 0 || model.is_planned(old) != model.is_planned(new) {
+        return 0;
+    }
+    let mut same = 0;
+    for (place, service) in model.services().iter().enumerate() {
+        if touched >> place & 1 == 0 || Found::of(service, old) == Found::of(service, new) {
+            same |= 1 << place;
+        }
+    }
+    if let Some(load) = model.load().filter(|_| same == model.service_bits()) {
+        let (mut was, mut is) = (Vec::new(), Vec::new());
+        load.places(old, &mut was);
+        load.places(new, &mut is);
+        same |= u64::from(was == is) << (model.services().len() + model.tallies().len());
+    }
+    same
 }
