@@ -5,9 +5,12 @@
 //! ratio, then nanoseconds per event of each agenda. What counts is the ratio:
 //! machines differ and are noisy. Contestants are measured several times, one
 //! after the other, and the best of each is compared.
+//!
+//! `cargo bench -- questions` times whole commands about the largest shipped design instead.
 
 mod agendas;
 mod by_hand;
+mod questions;
 mod rare;
 
 use quorate::engine::simulate::Simulator;
@@ -23,6 +26,9 @@ fn main() {
     // `cargo test --benches` only wants to know that this builds.
     if std::env::args().any(|argument| argument == "--test") {
         return;
+    }
+    if std::env::args().any(|argument| argument == "questions") {
+        return questions::print();
     }
     println!(
         "{:34} {:>14} {:>14} {:>7}",

@@ -2,11 +2,13 @@
 //! its first fault on.
 
 use super::Design;
-use crate::automaton::Nanos;
-use crate::engine::replay::{self, Change, Happening, Plan};
+use crate::automaton::Timer;
+use crate::engine::play::Player;
+use crate::engine::replay::{self, Plan, Witness};
 use crate::model::measure::Condition as State;
 use crate::model::{Model, build};
 use crate::runner::RunError;
+use crate::runner::idle::Idle;
 use crate::runner::parallel;
 use crate::scenario::claims::language::{CourseTime, When};
 use crate::scenario::error::Origin;
@@ -161,40 +163,32 @@ impl Task<'_> {
         let plans: Vec<Plan<W>> = plans
             .collect::<Result<_, _>>()
             .map_err(RunError::Scenario)?;
-        let once = Once {
-            seed: self.seed,
-            max_events: scenario.run.max_events,
-            stop: self.stop,
-        };
-        let replications = self.replications;
+        let idle = Idle::new(|| Player::new(model, false, scenario.run.max_events));
         parallel::try_map(&plans, |plan| {
-            parallel::try_count(replications as usize, &|number| {
-                once.play(model, plan, number as u64)
+            parallel::try_count(self.replications as usize, &|number| {
+                idle.with(|player| self.play_once(player, plan, number as u64))
             })
         })
     }
-}
 
-/// What all replications have in common.
-struct Once<'t> {
-    seed: u64,
-    max_events: u64,
-    stop: &'t AtomicBool,
-}
-
-impl Once<'_> {
-    fn play<const W: usize>(
+    fn play_once<const W: usize>(
         &self,
-        model: &Model<W>,
+        player: &mut Player<'_, W>,
         plan: &Plan<W>,
         replication: u64,
     ) -> Result<Course, RunError> {
         if self.stop.load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
         }
-        let changes = replay::replay(model, plan, self.seed, replication, self.max_events)
+        let mut course = Course {
+            begin_s: f64::INFINITY,
+            end_s: plan.until().seconds(),
+            states: Vec::new(),
+        };
+        (player.begin(self.seed, replication))
+            .and_then(|()| replay::play(player, plan, &mut course))
             .map_err(|error| RunError::Play { replication, error })?;
-        Ok(Course::of(&changes, plan.until()))
+        Ok(course)
     }
 }
 
@@ -219,33 +213,26 @@ fn watching(scenario: &Scenario, watched: &Watched<'_>) -> Scenario {
     changed
 }
 
-impl Course {
-    fn of<const W: usize>(changes: &[Change<W>], until: Nanos) -> Course {
-        let mut course = Course {
-            begin_s: f64::INFINITY,
-            end_s: until.seconds(),
-            states: Vec::new(),
-        };
-        for change in changes {
-            course.add(change.at.seconds(), &change.what);
-        }
-        course
+/// Signals and rules in words, which a timeline has, take longer to write down than the script to play.
+impl<const W: usize> Witness<W> for Course {
+    fn fault(&mut self, player: &Player<'_, W>, _index: usize, _more_at_once: bool) {
+        self.begin_s = self.begin_s.min(player.now().seconds());
+        self.event(player, None);
     }
 
-    fn add<const W: usize>(&mut self, t_s: f64, what: &Happening<W>) {
-        match what {
-            Happening::Fault(_) => self.begin_s = self.begin_s.min(t_s),
-            Happening::Signal(..) => {}
-            Happening::Service(_, reading) => {
-                // Until the first fault only the latest state matters.
-                if self.begin_s.is_infinite() {
-                    self.states.clear();
-                }
-                self.states.push((t_s, reading.condition));
+    fn event(&mut self, player: &Player<'_, W>, _arming: Option<(Timer, u64)>) {
+        let now = player.model().services()[0].read(player.state()).condition;
+        if self.states.last().is_none_or(|(_, last)| *last != now) {
+            // Until the first fault only the latest state matters.
+            if self.begin_s.is_infinite() {
+                self.states.clear();
             }
+            self.states.push((player.now().seconds(), now));
         }
     }
+}
 
+impl Course {
     /// Stretches from the first fault on, each with its length.
     fn stretches(&self) -> impl Iterator<Item = (f64, f64, State)> {
         let begin = self.begin_s.min(self.end_s);

@@ -2,18 +2,16 @@
 //! a little larger and a little smaller, every count one more and one less, every option
 //! another way, all on the same random numbers.
 
-use crate::automaton::Nanos;
-use crate::engine::simulate::Simulator;
+use super::baseline::{Baseline, Part};
 use crate::estimate::{Estimate, Joint, open_difference};
 use crate::model::{Model, build};
-use crate::runner::idle::Idle;
 use crate::runner::parallel;
 use crate::runner::questions::part::{Read, told};
 use crate::runner::{Effort, RunError, Watcher};
 use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::read::settings::{Setting, Settings, settings};
 use crate::scenario::read::{self, Surroundings};
-use crate::scenario::{Files, Scenario};
+use crate::scenario::Scenario;
 use crate::sort::OrderBy;
 use serde::Serialize;
 use std::sync::atomic::Ordering;
@@ -23,10 +21,8 @@ use std::sync::atomic::Ordering;
 const FACTORS: [f64; 2] = [1.25, 2.0];
 /// Runs at most; what comes after them is left out.
 const MAX_RUNS: usize = 600;
-/// What changes nothing in so large a part of the replications, those with most downtime, is not
-/// played further.
-const WORST: usize = 5;
-const FEWEST: usize = 5;
+/// Settings for each thread whose models are in memory together.
+const BATCH: usize = 16;
 
 /// The text that the scenario was read from.
 pub struct Source<'a> {
@@ -157,41 +153,48 @@ fn turn<const W: usize>(
             .slowest_repair()
             .seconds()
             .min(effort.horizon.seconds()),
-        base: Vec::new(),
-        order: [Vec::new(), Vec::new()],
         refused: Vec::new(),
         found: ServiceSensitivity::default(),
     };
     let (tried, others) = lab.choose(&model, &settings);
     let tried = lab.within_limit(tried);
-    let all: Vec<u64> = (0..effort.replications).collect();
     let part = lab.read.of(scenario, files);
     lab.part = told(&part);
     let part = Part::<W>::of(&part, files, service).map_err(RunError::Scenario)?;
-    match part.downtimes(&all, effort, watcher) {
-        Ok(base) => {
-            lab.order = worst_first(&base);
-            lab.base = base;
-        }
+    let base = match Baseline::play(&part, effort, watcher) {
         // Without it there is nothing to compare with.
         Err(RunError::Interrupted) => return Ok(lab.found),
-        Err(other) => return Err(other),
-    }
-    let seen_s: f64 = lab.base.iter().sum();
-    lab.found.seen_s_per_year = seen_s / lab.base.len() as f64 / effort.horizon.years();
-    for (index, one) in tried.iter().enumerate() {
-        watcher.progress(index as u64, tried.len() as u64);
-        if one.setting.is_continuous() && !lab.is_stopped() {
-            lab.stretch::<W>(one.setting);
-        }
-        for to in &one.others {
-            if lab.is_stopped() {
-                break;
+        played => played?,
+    };
+    let seen_s: f64 = base.down_s.iter().sum();
+    lab.found.seen_s_per_year = seen_s / base.down_s.len() as f64 / effort.horizon.years();
+    let size = BATCH * parallel::current_num_threads();
+    for (number, batch) in tried.chunks(size).enumerate() {
+        watcher.progress((number * size) as u64, tried.len() as u64);
+        let trials: Vec<Trial<'_, W>> = batch.iter().flat_map(|one| lab.trials(one)).collect();
+        // A thread for each variant and not for each replication: then its steps are learnt once.
+        let played = parallel::map(&trials, |trial| {
+            let found = parallel::map(&trial.variants, |variant| match variant {
+                Variant::Refused => None,
+                Variant::Same => Some(base.down_s.clone()),
+                Variant::Other(part) => base.beside(part).ok(),
+            });
+            // After a stop one may be missing for that reason alone.
+            (!watcher.stop().load(Ordering::Relaxed)).then_some(found)
+        });
+        for (trial, found) in trials.iter().zip(played) {
+            match (trial.turn, found) {
+                (_, None) => {}
+                (Turn::By(factor), Some(found)) => {
+                    lab.stretch(trial.setting, factor, &found, &base.down_s)
+                }
+                (Turn::To(to), Some(found)) => {
+                    lab.flip(trial.setting, to, found[0].as_deref(), &base.down_s)
+                }
             }
-            lab.flip::<W>(one.setting, to);
         }
     }
-    Ok(lab.finish(&settings, &others))
+    Ok(lab.finish(&settings, &others, &base))
 }
 
 /// A setting that is tried, and its other values if it is no continuous one.
@@ -209,6 +212,27 @@ impl Tried<'_> {
     }
 }
 
+/// A setting with another value, or with a larger and a smaller one.
+struct Trial<'s, const W: usize> {
+    setting: &'s Setting,
+    turn: Turn<'s>,
+    variants: Vec<Variant<W>>,
+}
+
+#[derive(Clone, Copy)]
+enum Turn<'s> {
+    By(f64),
+    To(&'s str),
+}
+
+/// What the service depends on with such a value.
+enum Variant<const W: usize> {
+    /// The scenario does not take it.
+    Refused,
+    Same,
+    Other(Box<Part<W>>),
+}
+
 struct Lab<'a> {
     source: &'a Source<'a>,
     service: usize,
@@ -219,10 +243,6 @@ struct Lab<'a> {
     watcher: &'a dyn Watcher,
     /// How long an outage is that nobody has seen.
     unseen_s: f64,
-    /// Seconds of downtime of each replication as things are.
-    base: Vec<f64>,
-    /// The replications with most downtime, and the others.
-    order: [Vec<u64>; 2],
     refused: Vec<String>,
     found: ServiceSensitivity,
 }
@@ -292,71 +312,71 @@ impl Lab<'_> {
         within
     }
 
-    /// Notes a value that the scenario does not take; after a stop nothing is known of it.
-    fn refuse(&mut self, what: String) {
-        if !self.is_stopped() {
-            self.refused.push(what);
+    fn trials<'s, const W: usize>(&self, one: &'s Tried<'_>) -> Vec<Trial<'s, W>> {
+        let setting = one.setting;
+        let with = |value: Option<&str>| {
+            value
+                .and_then(|value| self.with(setting, value))
+                .unwrap_or(Variant::Refused)
+        };
+        let by = |factor: f64| Trial {
+            setting,
+            turn: Turn::By(factor),
+            variants: [factor, 1.0 / factor]
+                .map(|by| with(setting.scaled(by).as_deref()))
+                .into(),
+        };
+        let mut trials = Vec::new();
+        if setting.is_continuous() {
+            let near = by(FACTORS[0]);
+            let is_refused = |one: &Variant<W>| matches!(one, Variant::Refused);
+            trials.push(match near.variants.iter().all(is_refused) {
+                true => by(FACTORS[1]),
+                false => near,
+            });
         }
+        for to in &one.others {
+            trials.push(Trial {
+                setting,
+                turn: Turn::To(to),
+                variants: vec![with(Some(to))],
+            });
+        }
+        trials
     }
 
-    /// The downtime with another value; none where the scenario does not take it.
-    fn with<const W: usize>(&self, setting: &Setting, value: &str) -> Option<Vec<f64>> {
+    fn with<const W: usize>(&self, setting: &Setting, value: &str) -> Option<Variant<W>> {
+        if self.is_stopped() {
+            return None;
+        }
         let scenario = self.source.read(&setting.path, value).ok()?;
         let files = self.source.around.files;
         build::model::<W>(&scenario, files).ok()?;
         let part = self.read.of(&scenario, files);
         if told(&part) == self.part {
-            return Some(self.base.clone());
+            return Some(Variant::Same);
         }
-        let part = Part::<W>::of(&part, files, self.service).ok()?;
-        self.played(&part).ok()
+        Some(Variant::Other(Box::new(
+            Part::of(&part, files, self.service).ok()?,
+        )))
     }
 
-    /// The downtimes with another model. One that changes nothing where there was most downtime
-    /// changes nothing: the others are not played.
-    fn played<const W: usize>(&self, part: &Part<W>) -> Result<Vec<f64>, RunError> {
-        let mut found = self.base.clone();
-        for some in &self.order {
-            let mut has_changed = false;
-            let times = part.downtimes(some, self.effort, self.watcher)?;
-            for (replication, time) in some.iter().zip(times) {
-                let place = &mut found[*replication as usize];
-                has_changed |= *place != time;
-                *place = time;
-            }
-            if !has_changed {
-                break;
-            }
-        }
-        Ok(found)
-    }
-
-    /// The downtimes with a larger and a smaller value, and how many times larger the one is
-    /// than the other.
-    fn around<const W: usize>(&self, setting: &Setting) -> Option<(Vec<f64>, Vec<f64>, f64)> {
-        let at = |factor: f64| self.with::<W>(setting, &setting.scaled(factor)?);
-        FACTORS.into_iter().find_map(|factor| {
-            // A probability cannot be more than 1: then it is compared with what it is.
-            match (at(factor), at(1.0 / factor)) {
-                (Some(larger), Some(smaller)) => Some((larger, smaller, factor * factor)),
-                (Some(larger), None) => Some((larger, self.base.clone(), factor)),
-                (None, Some(smaller)) => Some((self.base.clone(), smaller, factor)),
-                (None, None) => None,
-            }
-        })
-    }
-
-    fn stretch<const W: usize>(&mut self, setting: &Setting) {
-        let Some((larger, smaller, ratio)) = self.around::<W>(setting) else {
-            self.refuse(setting.path.clone());
-            return;
+    fn stretch(
+        &mut self,
+        setting: &Setting,
+        factor: f64,
+        found: &[Option<Vec<f64>>],
+        base: &[f64],
+    ) {
+        // A probability cannot be more than 1: then it is compared with what it is.
+        let (larger, smaller, ratio) = match (found[0].as_deref(), found[1].as_deref()) {
+            (Some(larger), Some(smaller)) => (larger, smaller, factor * factor),
+            (Some(larger), None) => (larger, base, factor),
+            (None, Some(smaller)) => (base, smaller, factor),
+            (None, None) => return self.refused.push(setting.path.clone()),
         };
-        if self.is_stopped() {
-            // One of the two may be missing for that reason alone.
-            return;
-        }
         let mut joint = Joint::<2>::default();
-        for (larger, smaller) in larger.iter().zip(&smaller) {
+        for (larger, smaller) in larger.iter().zip(smaller) {
             joint.push([*larger, *smaller]);
         }
         let elasticity = elasticity(&joint, ratio, self.effort.confidence);
@@ -371,15 +391,11 @@ impl Lab<'_> {
         });
     }
 
-    fn flip<const W: usize>(&mut self, setting: &Setting, to: &str) {
-        let Some(other) = self.with::<W>(setting, to) else {
-            self.refuse(format!("{}={to}", setting.path));
-            return;
+    fn flip(&mut self, setting: &Setting, to: &str, other: Option<&[f64]>, base: &[f64]) {
+        let Some(other) = other else {
+            return self.refused.push(format!("{}={to}", setting.path));
         };
-        let paired = other
-            .iter()
-            .zip(&self.base)
-            .map(|(other, base)| other - base);
+        let paired = other.iter().zip(base).map(|(other, base)| other - base);
         let years = self.effort.horizon.years();
         let minutes = open_difference(paired, self.unseen_s, self.effort.confidence)
             .scaled(1.0 / 60.0 / years);
@@ -395,7 +411,12 @@ impl Lab<'_> {
         });
     }
 
-    fn finish(mut self, settings: &Settings, others: &[String]) -> ServiceSensitivity {
+    fn finish(
+        mut self,
+        settings: &Settings,
+        others: &[String],
+        base: &Baseline<'_>,
+    ) -> ServiceSensitivity {
         let strength = |estimate: &Estimate| estimate.estimate.abs();
         self.found
             .sensitivity
@@ -422,67 +443,17 @@ impl Lab<'_> {
                 self.refused.join(", ")
             ));
         }
+        let little = match base.nothing_s > 0.0 {
+            true => "less than a thousandth in those",
+            false => "nothing in the fifth",
+        };
         notes.push(format!(
             "sensitivity: {} replications; times and quantities {} times larger and smaller, \
-             counts one more and one less; lists are not turned; what changes nothing in the \
-             fifth with most downtime is not played further",
+             counts one more and one less; lists are not turned; what changes {little} \
+             with most downtime is not played further",
             self.effort.replications, FACTORS[0]
         ));
         self.found
-    }
-}
-
-/// The replications that decide whether the others have to be played, and the others. All decide
-/// where there was no downtime.
-fn worst_first(base: &[f64]) -> [Vec<u64>; 2] {
-    let mut order: Vec<u64> = (0..base.len() as u64).collect();
-    order.order_by(|a, b| base[*b as usize].total_cmp(&base[*a as usize]));
-    let few = match base.iter().any(|time| *time > 0.0) {
-        true => (order.len() / WORST).max(FEWEST).min(order.len()),
-        false => order.len(),
-    };
-    let others = order.split_off(few);
-    [order, others]
-}
-
-/// What a service depends on.
-struct Part<const W: usize> {
-    model: Model<W>,
-    service: usize,
-}
-
-impl<const W: usize> Part<W> {
-    /// The model of a part of a scenario, in which the service may stand alone.
-    fn of(part: &Scenario, files: &dyn Files, service: usize) -> ScenarioResult<Self> {
-        let model = build::model::<W>(part, files)?;
-        let service = if part.services.len() == 1 { 0 } else { service };
-        let needed = model.needed_by(service);
-        let model = model.restricted_to(needed);
-        Ok(Part { model, service })
-    }
-
-    /// The downtime of the service in some replications, in seconds, on the same random numbers
-    /// as ever.
-    fn downtimes(
-        &self,
-        replications: &[u64],
-        effort: &Effort,
-        watcher: &dyn Watcher,
-    ) -> Result<Vec<f64>, RunError> {
-        let simulator = || {
-            let (warm_up, horizon) = (effort.warm_up, effort.horizon);
-            let (seed, max_events) = (effort.seed, effort.max_events);
-            Simulator::new(&self.model, seed, warm_up, horizon, max_events).heeding(watcher.stop())
-        };
-        let idle = Idle::new(simulator);
-        parallel::try_map(replications, |&replication| {
-            if watcher.stop().load(Ordering::Relaxed) {
-                return Err(RunError::Interrupted);
-            }
-            let record = idle.with(|simulator| simulator.replicate(replication));
-            let record = record.map_err(|error| RunError::of_replication(replication, error))?;
-            Ok(Nanos(record.services[self.service].down_ns).seconds())
-        })
     }
 }
 
