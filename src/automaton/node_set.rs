@@ -115,7 +115,7 @@ impl<const W: usize> NodeSet<W> {
     /// Has it no member?
     #[inline]
     pub fn is_empty(&self) -> bool {
-        self.0.iter().all(|&word| word == 0)
+        *self == Self::EMPTY
     }
 
     /// The number of members.
@@ -126,7 +126,10 @@ impl<const W: usize> NodeSet<W> {
         if W == 1 && self.0[0] < SMALL as u64 {
             return usize::from(SIZES[self.0[0] as usize % SMALL]);
         }
-        self.0.iter().map(|word| word.count_ones() as usize).sum()
+        match W {
+            1 => count_ones(&[self.0[0]]),
+            _ => count_ones(&self.0),
+        }
     }
 
     /// Is every member also in `other`?
@@ -144,11 +147,9 @@ impl<const W: usize> NodeSet<W> {
     /// The member with the lowest index.
     #[inline]
     pub fn first(&self) -> Option<Node> {
-        self.0
-            .iter()
-            .enumerate()
-            .find(|(_, word)| **word != 0)
-            .map(|(i, word)| Node((i * 64) as u16 + word.trailing_zeros() as u16))
+        let word = if W == 1 { 0 } else { first_occupied(&self.0) };
+        let bits = *self.0.get(word).filter(|bits| **bits != 0)?;
+        Some(Node((word * 64) as u16 + bits.trailing_zeros() as u16))
     }
 
     /// The set as bits, for keys: node 0 is the lowest bit of the first word.
@@ -165,20 +166,43 @@ impl<const W: usize> NodeSet<W> {
 
     /// The members in the order of their index.
     pub fn iter(self) -> Members<W> {
-        Members(self)
+        Members {
+            words: self.0,
+            word: 0,
+        }
     }
 }
 
+// These two are calls: unrolled for 16 words at each of their uses they would fill the program.
+#[inline(never)]
+fn count_ones(words: &[u64]) -> usize {
+    words.iter().map(|word| word.count_ones() as usize).sum()
+}
+
+#[inline(never)]
+fn first_occupied(words: &[u64]) -> usize {
+    words.iter().take_while(|word| **word == 0).count()
+}
+
 /// Iterator over the members of a set, lowest index first.
-pub struct Members<const W: usize>(NodeSet<W>);
+pub struct Members<const W: usize> {
+    words: [u64; W],
+    /// Those before this one are used up.
+    word: usize,
+}
 
 impl<const W: usize> Iterator for Members<W> {
     type Item = Node;
 
     #[inline]
     fn next(&mut self) -> Option<Node> {
-        let node = self.0.first()?;
-        self.0.remove(node);
+        if W > 1 && *self.words.get(self.word)? == 0 {
+            self.word += first_occupied(&self.words[self.word..]);
+        }
+        let word = if W == 1 { 0 } else { self.word };
+        let bits = self.words.get_mut(word).filter(|bits| **bits != 0)?;
+        let node = Node((word * 64) as u16 + bits.trailing_zeros() as u16);
+        *bits &= *bits - 1;
         Some(node)
     }
 }

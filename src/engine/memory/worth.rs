@@ -49,7 +49,7 @@ mod tests {
 
     #[test]
     fn dear_steps_are_worth_remembering_sooner_than_cheap_ones() {
-        let is_kept = |calls, one_new_in| {
+        let is_kept = |calls, one_new_in: u64| {
             let mut worth = Worth::new(4096);
             (1..100_000).all(|step| worth.after(calls, step * one_new_in))
         };

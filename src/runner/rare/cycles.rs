@@ -7,7 +7,6 @@ use crate::automaton::Nanos;
 use crate::engine::rare::biasing::{Biaser, Cycles, Lengths, NotBiased};
 use crate::estimate::{Concentration, Estimate, Moments, mean, rare_total};
 use crate::model::{Model, build};
-use crate::runner::idle::Idle;
 use crate::runner::parallel;
 use crate::runner::{Effort, RunError, RunOutcome, Watcher};
 use crate::scenario::{Files, Scenario, ServiceSpec};
@@ -110,19 +109,17 @@ fn play<const W: usize>(
     loop {
         let from = sum.totals.len() as u64;
         let chunks: Vec<u64> = (from..look).step_by(CHUNK as usize).collect();
-        let idle = Idle::new(new);
         let played = parallel::map(&chunks, |&first| {
-            idle.with(|biaser| {
-                let biaser = biaser.as_mut().map_err(|error| error.clone())?;
-                let mut batches = Vec::new();
-                for batch in first..look.min(first + CHUNK) {
-                    match biaser.play(batch, BATCH.0, BATCH.1) {
-                        Err(NotBiased::Stopped) => break,
-                        played => batches.push(played?),
-                    }
+            // A table of its own: how many states it has listed is told, and must not depend on threads.
+            let mut biaser = new()?;
+            let mut batches = Vec::new();
+            for batch in first..look.min(first + CHUNK) {
+                match biaser.play(batch, BATCH.0, BATCH.1) {
+                    Err(NotBiased::Stopped) => break,
+                    played => batches.push(played?),
                 }
-                Ok((batches, biaser.states()))
-            })
+            }
+            Ok((batches, biaser.states()))
         });
         for chunk in played {
             let (batches, states) = chunk.map_err(refuse)?;
