@@ -5,6 +5,7 @@
 //! | layer | what it knows |
 //! | --- | --- |
 //! | [`lab`] | exercises: what somebody says will happen, and what does |
+//! | `study` | many designs, their rows, and the folder that keeps them |
 //! | [`report`] | results, and how to show them; not how they came about |
 //! | [`runner`] | replications in parallel, progress, interruption, ordered merging |
 //! | [`engine`] | the engines that play or solve a model, the agenda, the random streams; no protocol by name |
@@ -24,9 +25,10 @@
 //! * a *phase* is the part of a period that is over when something happens, unknown and uniform;
 //! * a cluster is at *rest* when nothing goes on but what takes hours, such as repairs.
 //!
-//! The features, all of which are on by default: `threads` shares work among them, `files` writes to
-//! disks, `pictures` draws figures, `terminal` is the command line. Without them the library runs
-//! where there is nothing of that kind, such as in a browser.
+//! The features that are on by default: `threads` shares work among them, `files` writes to disks,
+//! `pictures` draws figures, `studies` keeps many results in a folder, `terminal` is the command line.
+//! Without them the library runs where there is nothing of that kind, such as in a browser. `parquet`
+//! adds that format to studies.
 
 pub mod automaton;
 #[cfg(feature = "terminal")]
@@ -41,6 +43,8 @@ pub mod report;
 pub mod runner;
 pub mod scenario;
 mod sort;
+#[cfg(feature = "studies")]
+pub mod study;
 pub mod world;
 
 /// The page that leads through a first protocol compiles.

@@ -164,6 +164,7 @@ fn it_says_beforehand_what_it_takes_and_which_jobs_it_would_submit() {
         "--tasks",
         "4",
         "--dry-run",
+        "--slurm",
         "--sbatch=--partition=long",
     ]);
     assert!(
@@ -206,5 +207,282 @@ fn a_study_that_is_wrong_is_refused_where_it_stands() {
         let wrong = run(&["study", &study]);
         assert_eq!(wrong.code, Some(2), "{to}");
         assert!(wrong.stderr.contains(says), "{to}: {}", wrong.stderr);
+    }
+}
+
+/// Edits the file of a study.
+fn change(study: &str, from: &str, to: &str) {
+    let old = text(Path::new(study));
+    assert!(old.contains(from), "{from}");
+    std::fs::write(study, old.replace(from, to)).expect("written");
+}
+
+/// Computes a study in two parts and puts them together in `merged`.
+fn in_two_parts(place: &Path, study: &str, more: &[&str]) -> String {
+    let [one, two, merged] = ["one", "two", "merged"].map(|name| inside(place, name));
+    for (shard, out) in [("1/2", &one), ("2/2", &two)] {
+        succeeds(&[&["study", study, "--shard", shard, "--out", out], more].concat());
+    }
+    succeeds(&["merge", &one, &two, "--out", &merged]);
+    text(&place.join("merged/sweep.csv"))
+}
+
+fn column(rows: &str, name: &str) -> Vec<String> {
+    let mut reader = csv::Reader::from_reader(rows.as_bytes());
+    let place = reader
+        .headers()
+        .unwrap()
+        .iter()
+        .position(|one| one == name)
+        .expect(name);
+    reader
+        .records()
+        .map(|row| row.unwrap()[place].to_owned())
+        .collect()
+}
+
+#[test]
+fn the_rows_of_every_engine_can_be_put_together_and_continued() {
+    for engine in [
+        "solve",
+        "solve --states 50",
+        "rare",
+        "rare --method biasing",
+    ] {
+        let (place, study) = study("study-engines");
+        let more: Vec<&str> = ["--engine"].into_iter().chain(engine.split(' ')).collect();
+        let whole = [&["study", &study, "--format", "csv"], &more[..]].concat();
+        assert_eq!(
+            in_two_parts(&place, &study, &more),
+            succeeds(&whole),
+            "{engine}"
+        );
+        let again = run(&[&whole[..], &["--out", &inside(&place, "merged")]].concat());
+        assert!(
+            again.stderr.contains("7 of 7 points were there"),
+            "{engine}: {}",
+            again.stderr
+        );
+    }
+}
+
+#[test]
+fn fault_scripts_are_a_dimension() {
+    let (place, study) = study("study-faults");
+    let stop = "until = '100s'\n[[fault]]\nat = '10s'\ndo = 'power_off'\nnodes = ['server1']\n";
+    let back = "[[fault]]\nat = '40s'\ndo = 'start'\nnodes = ['server1']\n";
+    std::fs::write(place.join("gone.toml"), stop).unwrap();
+    std::fs::write(place.join("back.toml"), [stop, back].concat()).unwrap();
+    let head = "schema = 1\nscenarios = ['two.toml']\nfaults = ['gone.toml', 'back.toml']\n";
+    std::fs::write(&study, head).unwrap();
+    let rows = in_two_parts(&place, &study, &["--replications", "20"]);
+    assert_eq!(column(&rows, "service"), ["web", "both", "web", "both"]);
+    assert_eq!(column(&rows, "interruption_s"), ["0", "90", "0", "30"]);
+    assert_eq!(column(&rows, "recovery_s"), ["0", "", "0", "30"]);
+    assert_eq!(column(&rows, "up_at_end"), ["1", "0", "1", "1"]);
+    assert_eq!(run(&["study", &study, "--engine", "solve"]).code, Some(2));
+    std::fs::remove_file(place.join("back.toml")).unwrap();
+    let again = succeeds(&[
+        "reproduce",
+        &inside(&place, "merged"),
+        "--row",
+        "3",
+        "--format",
+        "csv",
+    ]);
+    assert_eq!(column(&again, "interruption_s"), ["0", "30"]);
+}
+
+#[test]
+fn only_the_measures_that_are_named_are_kept() {
+    let (place, study) = study("study-measures");
+    let all = succeeds(&["study", &study, "--format", "csv"]);
+    change(
+        &study,
+        "services",
+        "measures = ['outages_per_year']\nservices",
+    );
+    let one = in_two_parts(&place, &study, &[]);
+    assert!(!one.contains("unavailability"));
+    assert_eq!(
+        column(&one, "outages_per_year_high"),
+        column(&all, "outages_per_year_high")
+    );
+    assert!(text(&place.join("merged/study-1-web.svg")).contains("outages a year"));
+}
+
+#[test]
+fn figures_tell_what_matters_and_what_to_buy_and_old_ones_go() {
+    let (place, study) = study("study-figures");
+    let more =
+        "\n[[figure]]\nkind = 'tornado'\n[[figure]]\nkind = 'pareto'\ncost = '100 * nodes'\n";
+    std::fs::write(&study, text(Path::new(&study)) + more).unwrap();
+    change(
+        &study,
+        "name = \"servers\"",
+        "name = '<b>서버'\nengine = 'solve'",
+    );
+    let out = place.join("out");
+    succeeds(&["study", &study, "--out", &inside(&place, "out")]);
+    let tornado = text(&out.join("study-2-web.svg"));
+    assert!(tornado.find("nodes").unwrap() < tornado.find("node.server.repair").unwrap());
+    // Of each number of nodes the quickest repair, which costs nothing here.
+    let front = text(&out.join("study-3-web.svg"));
+    let named: Vec<usize> = (1..=7)
+        .filter(|n| front.contains(&format!("point {n}: ")))
+        .collect();
+    assert_eq!(named, [1, 4, 7]);
+    let page = text(&out.join("study.html"));
+    assert_eq!(page.matches("<svg").count(), 3);
+    assert!(page.contains("&lt;b&gt;서버") && !page.contains("<b>"));
+    assert_eq!(page.find("<td>"), page.find("<td>7</td>"));
+    change(&study, more, "");
+    std::fs::write(out.join("study-2-mine.png"), "").unwrap();
+    succeeds(&["study", &study, "--out", &inside(&place, "out")]);
+    assert!(!out.join("study-2-web.png").exists() && out.join("study-2-mine.png").exists());
+}
+
+#[test]
+fn a_dead_node_another_seed_and_another_version_are_named() {
+    let (place, study) = study("study-trouble");
+    let [one, two] = ["one", "two"].map(|name| inside(&place, name));
+    let says = |code, words: &str| {
+        let merged = run(&["merge", &one, &two]);
+        assert!(
+            merged.code == Some(code) && merged.stderr.contains(words),
+            "{}",
+            merged.stderr
+        );
+    };
+    succeeds(&["study", &study, "--shard", "1/2", "--out", &one]);
+    says(3, "two has no finished point");
+    succeeds(&[
+        "study", &study, "--shard", "2/2", "--out", &two, "--seed", "9",
+    ]);
+    says(2, "the seeds differ (1 and 9)");
+    change(
+        &inside(&place, "two/study.json"),
+        env!("CARGO_PKG_VERSION"),
+        "0.0.1",
+    );
+    says(2, "the version of the program differs");
+}
+
+#[test]
+fn equal_scenarios_formulas_and_files_of_windows_survive_the_parts() {
+    let (place, study) = study("study-files");
+    let recorded = "{ dist = 'empirical', file = 'r.csv', column = 'Größe', unit = 'h' }";
+    let scenario = TWO
+        .replace("{ dist = \"exponential\", mean = \"10h\" }", recorded)
+        .replace("\"two\"", "'=1+1'");
+    std::fs::write(
+        place.join("r.csv"),
+        b"Nr;Gr\xf6\xdfe\r\n1;1,5\r\n2;7,25\r\n",
+    )
+    .unwrap();
+    for name in ["a.toml", "b.toml"] {
+        std::fs::write(place.join(name), &scenario).unwrap();
+    }
+    std::fs::write(
+        &study,
+        "schema = 1\nscenarios = ['a.toml', 'b.toml']\nreplications = 5\n",
+    )
+    .unwrap();
+    let rows = in_two_parts(&place, &study, &[]);
+    assert_eq!(column(&rows, "scenario"), ["'=1+1"; 4]);
+    assert_eq!(rows, succeeds(&["study", &study, "--format", "csv"]));
+    succeeds(&["reproduce", &inside(&place, "merged"), "2"]);
+}
+
+#[test]
+fn a_manifest_of_version_1_is_read() {
+    let again = run(&["reproduce", "tests/data/study-1", "2"]);
+    assert!(
+        again.stderr.contains("the same numbers"),
+        "{}",
+        again.stderr
+    );
+}
+
+#[cfg(unix)]
+#[test]
+fn a_full_disk_and_two_people_in_one_folder_lose_nothing() {
+    let (place, study) = study("study-full");
+    let whole = succeeds(&["study", &study, "--format", "csv"]);
+    let arguments = [
+        "study",
+        &study,
+        "--out",
+        &inside(&place, "out"),
+        "--threads",
+        "1",
+    ];
+    // Room for the manifest and for some rows.
+    let full = std::process::Command::new("bash")
+        .args([
+            "-c",
+            "trap '' XFSZ; ulimit -f 2; exec \"$@\"",
+            "-",
+            env!("CARGO_BIN_EXE_quorate"),
+        ])
+        .args(arguments)
+        .output();
+    let full = program::Ran::from(full.unwrap());
+    assert!(
+        full.code == Some(2) && full.stderr.contains("goes on from there"),
+        "{}",
+        full.stderr
+    );
+    let saved = text(&place.join("out/sweep.csv"));
+    assert!(saved.lines().count() > 1 && saved.ends_with('\n') && whole.starts_with(&saved));
+    std::thread::scope(|both| {
+        both.spawn(|| succeeds(&arguments));
+        both.spawn(|| succeeds(&arguments));
+    });
+    assert_eq!(text(&place.join("out/sweep.csv")), whole);
+}
+
+#[test]
+fn parquet_is_written_or_refused_before_any_work() {
+    let (place, study) = study("study-parquet");
+    let ran = run(&[
+        "study",
+        &study,
+        "--format",
+        "parquet",
+        "--out",
+        &inside(&place, "out"),
+    ]);
+    match cfg!(feature = "parquet") {
+        true => assert!(
+            std::fs::read(place.join("out/sweep.parquet"))
+                .unwrap()
+                .ends_with(b"PAR1")
+        ),
+        false => assert!(ran.stderr.contains("--features parquet") && !place.join("out").exists()),
+    }
+}
+
+#[test]
+fn the_example_studies_are_sound() {
+    for (name, points) in [
+        ("shop", 1000),
+        ("timers", 36),
+        ("w5", 1000),
+        ("full-copy", 10_000),
+    ] {
+        let path = format!("studies/{name}.toml");
+        let opened =
+            quorate::study::opened::Opened::read(path.as_ref(), Default::default()).unwrap();
+        assert_eq!(opened.study.count(), points);
+        let mut batch = opened.batch();
+        batch.request.replications = Some(1);
+        assert!(
+            !batch
+                .point(points - 1, &quorate::runner::Alone::default())
+                .unwrap()
+                .rows
+                .is_empty()
+        );
     }
 }

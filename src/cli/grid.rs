@@ -3,8 +3,8 @@
 //! Points are numbered from 1 in a fixed order, the last path fastest, so that a
 //! number means the same point on every machine that shares a sweep.
 
-use super::points::Points;
 use crate::sort::OrderBy;
+use crate::study::points::Points;
 
 /// More points than this are a mistake, or work for several sweeps.
 pub const MAX_POINTS: usize = 100_000;

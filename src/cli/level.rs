@@ -1,44 +1,18 @@
 //! `--effort`: how long somebody wants to wait, where nobody says how many replications.
 
 use super::say;
+pub use crate::runner::request::Level;
+use crate::runner::request::STEP;
 use crate::scenario::Scenario;
-use clap::{Args, ValueEnum};
+use clap::Args;
 use std::time::Duration;
-
-/// How many times as many replications `thorough` plays as `normal`, and that as `quick`.
-const STEP: u64 = 10;
-/// Fewer replications say little of their own spread.
-const FEWEST: u64 = 32;
-
-/// How sure an answer has to be.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub enum Level {
-    /// A tenth of the replications: a first look, intervals three times as wide
-    Quick,
-    /// The scenario's replications
-    #[default]
-    Normal,
-    /// Ten times as many: intervals a third as wide
-    Thorough,
-}
 
 /// The option, for commands that count replications.
 #[derive(Clone, Copy, Debug, Default, Args)]
 pub struct LevelOptions {
     /// How sure the answer has to be, and so how long it takes
     #[arg(long = "effort", value_enum, default_value = "normal")]
-    level: Level,
-}
-
-impl Level {
-    /// So many replications instead of the usual ones.
-    pub fn of(self, usual: u64) -> u64 {
-        match self {
-            Level::Quick => (usual / STEP).max(usual.min(FEWEST)),
-            Level::Normal => usual,
-            Level::Thorough => usual.saturating_mul(STEP),
-        }
-    }
+    pub(super) level: Level,
 }
 
 impl LevelOptions {

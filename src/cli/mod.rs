@@ -18,17 +18,16 @@ pub mod import;
 pub mod lab;
 pub mod level;
 pub mod load;
-mod lock;
 pub mod new;
 pub mod options;
 pub mod output;
 mod overlay;
 pub mod plan;
-mod points;
 pub mod progress;
 pub mod protocols;
 pub mod replay;
 pub mod report;
+mod rows;
 pub mod run;
 pub mod say;
 pub mod setup;
@@ -36,17 +35,14 @@ pub mod slo;
 pub mod solve_for;
 mod standing;
 pub mod study;
-mod study_inputs;
+mod study_plan;
+mod submit;
 pub mod sweep;
-mod sweep_file;
 mod sweep_json;
 pub mod verify;
 
-use crate::engine::PlayError;
-use crate::runner::RunError;
-use crate::scenario::error::ScenarioError;
+pub use crate::runner::Failure;
 use clap::{Parser, Subcommand};
-use std::fmt;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
@@ -141,53 +137,6 @@ pub enum Ending {
     Disagree,
     /// The run was stopped; what was done is there.
     Interrupted,
-}
-
-/// Why a command fails. Everything here is the user's or the machine's doing.
-#[derive(Debug)]
-pub enum Failure {
-    /// A scenario or fault script is wrong.
-    Scenario(Box<ScenarioError>),
-    /// Anything else, in one sentence.
-    Other(String),
-    /// Somebody stopped the command before there was anything to show.
-    Interrupted,
-}
-
-impl From<Box<ScenarioError>> for Failure {
-    fn from(error: Box<ScenarioError>) -> Failure {
-        Failure::Scenario(error)
-    }
-}
-
-impl From<RunError> for Failure {
-    fn from(error: RunError) -> Failure {
-        match error {
-            RunError::Scenario(error) => Failure::Scenario(error),
-            RunError::Interrupted
-            | RunError::Play {
-                error: PlayError::Stopped,
-                ..
-            } => Failure::Interrupted,
-            other => Failure::Other(other.to_string()),
-        }
-    }
-}
-
-impl From<String> for Failure {
-    fn from(message: String) -> Failure {
-        Failure::Other(message)
-    }
-}
-
-impl fmt::Display for Failure {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Failure::Scenario(error) => error.fmt(f),
-            Failure::Other(message) => f.write_str(message),
-            Failure::Interrupted => RunError::Interrupted.fmt(f),
-        }
-    }
 }
 
 /// What every command returns.

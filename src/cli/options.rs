@@ -7,8 +7,8 @@ use crate::automaton::Nanos;
 use crate::engine::solve::Limits;
 use crate::protocol::CATALOGUE;
 use crate::report::numbers::counted;
-use crate::runner::engine::{self, Asked, PRECISION_LIMIT, RARE_REPLICATIONS};
-use crate::runner::rare::Method;
+use crate::runner::request::Request;
+pub use crate::runner::request::{EngineName as Engine, RareMethod};
 use crate::runner::{Effort, RunError, RunOutcome, Watcher};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::refused;
@@ -28,29 +28,6 @@ pub enum Format {
     Csv,
     /// A Markdown table (replay: the same as human)
     Md,
-}
-
-/// Which engine makes the numbers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Engine {
-    /// The one that suits: solve where the answer is exact, rare where the asked precision
-    /// would take too long, else simulate; commands that compare runs always simulate
-    Auto,
-    /// Discrete-event simulation
-    Simulate,
-    /// Copies of what comes near to an outage, or failures made likely
-    Rare,
-    /// The chain of all states: exact where all times are exponential
-    Solve,
-}
-
-/// How `rare` makes outages less rare.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum RareMethod {
-    /// Copies of what comes near to an outage; any distribution
-    Splitting,
-    /// Failures made likely, with likelihood ratios; exponential times only
-    Biasing,
 }
 
 /// What is changed in a scenario before it is used.
@@ -113,17 +90,6 @@ pub struct OutputOptions {
     /// No progress bar (there is none anyway when stderr is no terminal)
     #[arg(long)]
     pub no_progress: bool,
-}
-
-impl OutputOptions {
-    /// A table on stdout, and nothing else.
-    pub fn silent() -> OutputOptions {
-        OutputOptions {
-            format: Format::Human,
-            out: None,
-            no_progress: true,
-        }
-    }
 }
 
 /// Which services are shown.
@@ -217,33 +183,30 @@ impl EffortOptions {
     /// The same for a command that plays no more than so many replications of each of its runs,
     /// unless somebody asks for more.
     pub fn effort_within(&self, scenario: &Scenario, most: u64) -> Effort {
-        let run = &scenario.run;
-        let horizon = self.horizon.unwrap_or(run.horizon);
-        let from_years = self
-            .years
-            .map(|years| (years / horizon.years()).ceil().max(1.0) as u64);
-        let from_file = match self.rel_err {
-            // What plain simulation needs at least is no measure for weighted replications.
-            Some(_) if self.engine == Engine::Rare => RARE_REPLICATIONS.min(run.replications),
-            _ => run.replications,
-        };
-        let asked = self.replications.or(from_years);
-        let replications = self.level.replications(asked, from_file.min(most));
+        let effort = self.request().effort(scenario, most);
         say::detail(|| {
-            let (years, seed) = (horizon.years(), self.seed.unwrap_or(run.seed));
-            format!(
-                "{}: {replications} x {years} years, seed {seed}",
-                scenario.name
-            )
+            let Effort {
+                replications, seed, ..
+            } = effort;
+            let (name, years) = (&scenario.name, effort.horizon.years());
+            format!("{name}: {replications} x {years} years, seed {seed}")
         });
-        Effort {
-            relative_error: self.rel_err,
-            limit: self
-                .max_replications
-                .unwrap_or(PRECISION_LIMIT.max(replications)),
-            horizon,
-            seed: self.seed.unwrap_or(run.seed),
-            ..Effort::counted(run, replications)
+        effort
+    }
+
+    /// All of it that results depend on.
+    pub fn request(&self) -> Request {
+        Request {
+            seed: self.seed,
+            replications: self.replications,
+            level: self.level.level,
+            years: self.years,
+            horizon_ns: self.horizon.map(|time| time.0),
+            rel_err: self.rel_err,
+            max_replications: self.max_replications,
+            engine: self.engine,
+            method: self.method,
+            states: Some(self.states).filter(|states| *states != Limits::default().states),
         }
     }
 
@@ -261,7 +224,9 @@ impl EffortOptions {
         effort: &Effort,
         watcher: &dyn Watcher,
     ) -> Result<RunOutcome, RunError> {
-        self.asked()?.alone(scenario, files, effort, watcher)
+        self.request()
+            .asked()?
+            .alone(scenario, files, effort, watcher)
     }
 
     /// Runs one of several scenarios that are compared.
@@ -272,37 +237,14 @@ impl EffortOptions {
         effort: &Effort,
         watcher: &dyn Watcher,
     ) -> Result<RunOutcome, RunError> {
-        self.asked()?.among_many(scenario, files, effort, watcher)
-    }
-
-    /// The engine, and whether the user said how much is simulated.
-    fn asked(&self) -> Result<Asked, RunError> {
-        if self.method.is_some() && self.engine != Engine::Rare {
-            let message = "--method belongs to --engine rare".to_owned();
-            return Err(RunError::Effort(message));
-        }
-        let engine = match self.engine {
-            Engine::Auto => engine::Engine::Auto,
-            Engine::Simulate => engine::Engine::Simulate,
-            Engine::Rare => engine::Engine::Rare(match self.method {
-                None | Some(RareMethod::Splitting) => Method::Splitting,
-                Some(RareMethod::Biasing) => Method::Biasing,
-            }),
-            Engine::Solve => engine::Engine::Solve {
-                states: self.states,
-            },
-        };
-        let counted = self.replications.is_some() || self.years.is_some();
-        Ok(Asked { engine, counted })
+        self.request()
+            .asked()?
+            .among_many(scenario, files, effort, watcher)
     }
 
     /// The name of the engine in results.
     pub fn engine_name(&self) -> &'static str {
-        match self.engine {
-            Engine::Auto | Engine::Simulate => "simulate",
-            Engine::Rare => "rare",
-            Engine::Solve => "solve",
-        }
+        self.engine.in_results()
     }
 
     /// Sets up the worker threads.

@@ -1,12 +1,12 @@
 //! Results on stdout and in a folder. A file is written beside its place and
 //! then renamed, so an interruption leaves the old one or the new one.
 
-use super::lock::Lock;
 use super::standing::{self, Place};
 use super::{Failure, progress, say};
+use crate::report::files::lock::Lock;
 use crate::report::pictures;
 use crate::report::plot::Chart;
-use crate::report::replace::{self, replace};
+use crate::report::replace::{prepare, replace};
 use crate::runner::RunOutcome;
 use std::cell::OnceCell;
 use std::fs;
@@ -44,17 +44,6 @@ pub fn print_with(
         }
         _ => Ok(()),
     }
-}
-
-/// Makes a folder for results if it is missing, and sees whether it takes files: better to
-/// know that before a long run than after it.
-pub fn prepare(folder: &Path) -> Result<(), Failure> {
-    fs::create_dir_all(folder)
-        .map_err(|error| format!("cannot make the folder {}: {error}", folder.display()))?;
-    replace::probe(folder)
-        .map_err(|error| format!("cannot write into {}: {error}", folder.display()))?;
-    replace::tidy(folder);
-    Ok(())
 }
 
 /// A folder for results.
@@ -130,7 +119,12 @@ impl Output {
         progress::hold();
         // Others write for moments, so nobody need be told.
         // Whoever stops a command that waits wants what it has done all the same.
-        let lock = Lock::take(&self.folder.join(LOCK), |_| {}).ok();
+        let lock = Lock::take(
+            &self.folder.join(LOCK),
+            &progress::catch_interrupt(),
+            |_| {},
+        )
+        .ok();
         let folder = match result {
             Some(text) => self.settle(name, text)?,
             None => self.folder.clone(),

@@ -110,6 +110,12 @@ impl Watcher for Progress {
     }
 }
 
+impl crate::study::Host for Progress {
+    fn note(&self, text: &str) {
+        self.bar.suspend(|| say::note(text));
+    }
+}
+
 /// From now on there is something to lose: a signal no longer ends the program, the command
 /// does, when it has shown what it has.
 pub fn hold() {

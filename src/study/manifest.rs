@@ -1,208 +1,125 @@
-//! Everything that a study was computed from, kept as `study.json` beside its rows: the study, its
-//! scenarios, their files, and the command.
+//! Everything that a study was computed from, kept as `study.json` beside its rows. So parts can be put
+//! together, and any row computed again, on a machine that has none of its files.
 
-use super::Failure;
-use super::files::{DiskFiles, read_text};
-use super::options::EffortOptions;
-use super::sweep::Source;
 use crate::report::json;
 use crate::report::replace::replace;
-use crate::scenario::study::Study;
-use crate::scenario::{Files, encoding};
+use crate::runner::Failure;
+use crate::runner::request::Request;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::fs;
+use std::path::Path;
 
-const NAME: &str = "study.json";
-/// Version of the file.
-const SCHEMA: u32 = 1;
+pub(super) const NAME: &str = "study.json";
+/// Version of the file. In version 1 only the command says how much was simulated.
+pub(super) const SCHEMA: u32 = 2;
 
 /// What stands in the file.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Inputs {
-    schema: u32,
-    version: String,
-    /// The arguments of the program.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Manifest {
+    pub(super) schema: u32,
+    /// Of the program.
+    pub version: String,
+    /// Its arguments.
     pub command: Vec<String>,
-    name: String,
-    study: String,
-    scenarios: Vec<Input>,
+    /// A hash of the fingerprints of all points, and the seed of the first.
+    #[serde(default)]
+    pub(super) hash: String,
+    #[serde(default)]
+    pub(super) seed: u64,
+    /// How much was simulated; none in version 1.
+    pub request: Option<Request>,
+    pub(super) name: String,
+    pub(super) study: String,
+    pub(super) scenarios: Vec<Input>,
+    /// The texts of the fault scripts.
+    #[serde(default)]
+    pub(super) faults: Vec<String>,
 }
 
 /// A scenario, and what it names.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Input {
-    name: String,
-    text: String,
-    files: BTreeMap<String, String>,
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Input {
+    pub name: String,
+    pub text: String,
+    pub files: BTreeMap<String, Content>,
 }
 
-impl Inputs {
+/// A file to the byte, as fingerprints need it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub(super) enum Content {
+    Text(String),
+    Bytes(Vec<u8>),
+}
+
+impl Manifest {
     /// Reads the file in a folder.
-    pub fn read(folder: &Path) -> Result<Inputs, Failure> {
+    pub fn read(folder: &Path) -> Result<Manifest, Failure> {
         let path = folder.join(NAME);
-        let inputs: Inputs = serde_json::from_str(&read_text(&path)?)
-            .map_err(|error| format!("{} is no result of a study: {error}", path.display()))?;
-        match inputs.schema {
-            SCHEMA => Ok(inputs),
-            other => {
-                let path = path.display();
-                Err(format!("{path}: format {other} is newer than this program").into())
-            }
+        let text = fs::read_to_string(&path).map_err(|error| error.to_string());
+        let read = text.and_then(|text| Manifest::parse(&text));
+        Ok(read.map_err(|why| format!("{} is no result of a study: {why}", path.display()))?)
+    }
+
+    /// Reads its text.
+    pub fn parse(text: &str) -> Result<Manifest, String> {
+        let found: Manifest = serde_json::from_str(text).map_err(|error| error.to_string())?;
+        match found.schema {
+            1..=SCHEMA => Ok(found),
+            other => Err(format!("format {other} is newer than this program")),
         }
     }
 
-    /// Writes the file into a folder.
+    /// Writes the file into a folder. That of another study is put aside, as its rows are.
     pub fn put(&self, folder: &Path) -> Result<(), Failure> {
         let path = folder.join(NAME);
-        replace(&path, json::pretty(self).as_bytes())
-            .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
-        Ok(())
+        let failed = |error| format!("cannot write {}: {error}", path.display());
+        if let Ok(old) = Manifest::read(folder)
+            && (&old.hash, old.seed) != (&self.hash, self.seed)
+        {
+            fs::rename(&path, folder.join("study.previous.json")).map_err(failed)?;
+        }
+        Ok(replace(&path, json::pretty(self).as_bytes()).map_err(failed)?)
     }
 
-    /// Does the other one belong to the same study, computed by the same program? Else what differs.
-    pub fn is_part_with(&self, other: &Inputs) -> Result<(), &'static str> {
-        let differs = [
-            (
-                "the version of the program differs",
-                self.version != other.version,
-            ),
-            ("the studies differ", self.study != other.study),
-            ("a scenario differs", self.scenarios != other.scenarios),
-        ];
-        let first = differs.into_iter().find(|(_, differs)| *differs);
-        first.map_or(Ok(()), |(what, _)| Err(what))
+    /// Rows of another version are never taken for ours: its model may differ.
+    pub fn is_of_this_version(&self) -> Result<(), String> {
+        match (self.version.as_str(), env!("CARGO_PKG_VERSION")) {
+            (theirs, ours) if theirs == ours => Ok(()),
+            (theirs, ours) => Err(format!(
+                "this study was computed by version {theirs}, and this is {ours}: use that one"
+            )),
+        }
     }
-}
 
-/// A study with its scenarios.
-pub struct Opened {
-    /// The study.
-    pub study: Study,
-    /// Its scenarios, in its order.
-    pub sources: Vec<Source>,
-    name: String,
-    text: String,
-    seen: Vec<Seen>,
-}
-
-type Seen = Arc<Mutex<BTreeMap<String, String>>>;
-
-impl Opened {
-    /// Reads a study; its scenarios are looked for beside it.
-    pub fn read(path: &Path) -> Result<Opened, Failure> {
-        let (name, text) = (path.display().to_string(), read_text(path)?);
-        let study = Study::read(&name, &text)?;
-        let folder = path.parent().unwrap_or(Path::new(""));
-        let (mut sources, mut seen) = (Vec::new(), Vec::new());
-        for name in &study.scenarios {
-            let path = match name.starts_with('@') {
-                true => PathBuf::from(name),
-                false => folder.join(name),
+    /// What keeps the other one from being a part of the same study. Where the files lay does not.
+    pub fn difference(&self, other: &Manifest) -> Option<String> {
+        let mut scenarios = self.scenarios.iter().zip(&other.scenarios);
+        Some(if self.version != other.version {
+            format!(
+                "the version of the program differs ({} and {})",
+                self.version, other.version
+            )
+        } else if !self.study.lines().eq(other.study.lines()) {
+            "the studies differ".to_owned()
+        } else if let Some((one, _)) =
+            scenarios.find(|(a, b)| a.text != b.text || a.files != b.files)
+        {
+            format!("a scenario differs ({})", one.name)
+        } else if self.faults != other.faults {
+            "a fault script differs".to_owned()
+        } else if self.schema == other.schema && self.seed != other.seed {
+            format!("the seeds differ ({} and {})", self.seed, other.seed)
+        } else {
+            let seedless = |request: Request| Request {
+                seed: None,
+                ..request
             };
-            let files = Seen::default();
-            sources.push(Source {
-                files: Box::new(Remembering {
-                    disk: DiskFiles::around(&path),
-                    seen: files.clone(),
-                }),
-                ..Source::read(&path)?
-            });
-            seen.push(files);
-        }
-        Ok(Opened {
-            study,
-            sources,
-            name,
-            text,
-            seen,
+            if seedless(self.request?) == seedless(other.request?) {
+                return None;
+            }
+            "the engine, or how much was simulated, differs".to_owned()
         })
-    }
-
-    /// A study as it was read before.
-    pub fn again(inputs: &Inputs) -> Result<Opened, Failure> {
-        let source = |input: &Input| Source {
-            name: input.name.clone(),
-            text: input.text.clone(),
-            files: Box::new(Remembered(input.files.clone())),
-        };
-        Ok(Opened {
-            study: Study::read(&inputs.name, &inputs.study)?,
-            sources: inputs.scenarios.iter().map(source).collect(),
-            name: inputs.name.clone(),
-            text: inputs.study.clone(),
-            seen: Vec::new(),
-        })
-    }
-
-    /// What was read so far, and by which command.
-    pub fn inputs(&self) -> Inputs {
-        let scenarios = self.sources.iter().zip(&self.seen);
-        let scenarios = scenarios.map(|(source, seen)| Input {
-            name: source.name.clone(),
-            text: source.text.clone(),
-            files: seen.lock().unwrap_or_else(PoisonError::into_inner).clone(),
-        });
-        let words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
-        Inputs {
-            schema: SCHEMA,
-            version: env!("CARGO_PKG_VERSION").to_owned(),
-            command: words.collect(),
-            name: self.name.clone(),
-            study: self.text.clone(),
-            scenarios: scenarios.collect(),
-        }
-    }
-
-    /// What the command line leaves open the study says.
-    pub fn effort(&self, given: &EffortOptions) -> EffortOptions {
-        let said = &self.study.effort;
-        EffortOptions {
-            seed: given.seed.or(said.seed),
-            replications: given.replications.or(said.replications),
-            rel_err: given.rel_err.or(said.rel_err),
-            horizon: given.horizon.or(said.horizon),
-            ..given.clone()
-        }
-    }
-}
-
-/// Files on the disk, which are remembered.
-struct Remembering {
-    disk: DiskFiles,
-    seen: Seen,
-}
-
-impl Remembering {
-    fn remember(&self, path: &str, text: String) {
-        let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
-        seen.insert(path.to_owned(), text);
-    }
-}
-
-impl Files for Remembering {
-    fn read(&self, path: &str) -> Result<String, String> {
-        let text = self.disk.read(path)?;
-        self.remember(path, text.clone());
-        Ok(text)
-    }
-
-    fn bytes(&self, path: &str, typed: bool) -> Result<Vec<u8>, String> {
-        let bytes = self.disk.bytes(path, typed)?;
-        if let Ok(text) = encoding::text(bytes.clone()) {
-            self.remember(path, text);
-        }
-        Ok(bytes)
-    }
-}
-
-/// Files as somebody has read them before.
-struct Remembered(BTreeMap<String, String>);
-
-impl Files for Remembered {
-    fn read(&self, path: &str) -> Result<String, String> {
-        let text = self.0.get(path).cloned();
-        text.ok_or_else(|| format!("{path} was not read when the study was computed"))
     }
 }

@@ -1,7 +1,7 @@
 //! What a sweep and a study have in common: points in a fixed order, each a scenario with some values
 //! set in it.
 
-use crate::scenario::study::{PROFILE, SCENARIO, Study};
+use crate::scenario::study::{FAULTS, PROFILE, SCENARIO, Study};
 
 /// All points, counted from 0.
 pub trait Points: Sync {
@@ -18,6 +18,10 @@ pub trait Points: Sync {
     /// Its scenario, where there are several.
     fn scenario(&self, _index: usize) -> usize {
         0
+    }
+    /// Its fault script, where there are any.
+    fn script(&self, _index: usize) -> Option<usize> {
+        None
     }
     /// Its failure profile, if it is one of several.
     fn profile(&self, _index: usize) -> Option<&str> {
@@ -59,7 +63,8 @@ impl Points for Study {
     }
 
     fn overrides(&self, index: usize) -> Vec<(String, String)> {
-        let set = Study::point(self, index).filter(|(path, _)| ![SCENARIO, PROFILE].contains(path));
+        let set = Study::point(self, index)
+            .filter(|(path, _)| ![SCENARIO, PROFILE, FAULTS].contains(path));
         set.map(|(path, value)| (path.to_owned(), value.to_owned()))
             .collect()
     }
@@ -68,6 +73,11 @@ impl Points for Study {
         let file = self.value(index, SCENARIO);
         let place = file.and_then(|file| self.scenarios.iter().position(|known| known == file));
         place.unwrap_or(0)
+    }
+
+    fn script(&self, index: usize) -> Option<usize> {
+        let file = self.value(index, FAULTS)?;
+        self.faults.iter().position(|known| known == file)
     }
 
     fn profile(&self, index: usize) -> Option<&str> {

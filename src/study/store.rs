@@ -5,18 +5,22 @@
 //! rows in all of them. So no sweep is lost by one that was started by mistake, and each goes on
 //! where it was. The folder is locked meanwhile.
 
-use super::lock::{Lock, NoLock};
-use super::{Failure, output, say};
-use crate::report::replace::replace_with;
+use super::Host;
+use super::spool::Spool;
+use crate::automaton::fnv::fnv1a;
+use crate::report::files::lock::{Lock, NoLock};
+use crate::report::replace::{prepare, replace_with};
 use crate::report::sweep::{Columns, Making, Row};
+use crate::runner::Failure;
 use crate::sort::OrderBy;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap};
 use std::fs::{self, File};
-use std::io::BufReader;
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::time::Instant;
 
-const NAME: &str = "sweep.csv";
+pub(super) const NAME: &str = "sweep.csv";
 const LOCK: &str = ".sweep.lock";
 /// Writing takes at most about this share of the time.
 const SHARE: u32 = 20;
@@ -26,19 +30,48 @@ pub struct Plan {
     /// How its numbers are made.
     pub making: Making,
     /// Its services, in order.
-    pub services: Vec<String>,
+    pub services: Arc<[String]>,
+    key: u64,
+}
+
+impl Plan {
+    /// The plan of the point with these values.
+    pub fn new(making: Making, values: &[String], services: Vec<String>) -> Plan {
+        Plan {
+            key: key(&making.fingerprint, values.iter().map(String::as_str)),
+            making,
+            services: services.into(),
+        }
+    }
+}
+
+/// What a row finds its point by. Two files of a study may have the same fingerprint.
+fn key<'a>(fingerprint: &'a str, values: impl Iterator<Item = &'a str>) -> u64 {
+    fnv1a(
+        values
+            .chain([fingerprint])
+            .flat_map(|text| text.bytes().chain([0xff])),
+    )
 }
 
 /// Finished points by their index, on the disk if there is a folder.
-pub struct SweepFile {
-    columns: Columns,
+pub struct Store<'a> {
+    columns: &'a Columns,
+    plans: &'a [Plan],
+    index_of: HashMap<u64, usize>,
+    /// The first line of the file.
+    header: String,
     folder: Option<PathBuf>,
-    points: BTreeMap<usize, Vec<Row>>,
-    /// Services of other sweeps that were found in the folder.
-    strangers: BTreeSet<String>,
+    spool: Spool,
+    is_forgetful: bool,
+    /// Points of which some rows were read, but not all.
+    halves: BTreeSet<usize>,
+    /// Points with an interval that is wider than was asked for.
+    imprecise: BTreeSet<usize>,
+    /// Of this sweep, and of others that were found in the folder.
+    services: BTreeSet<String>,
+    has_changed: bool,
     not_before: Instant,
-    /// The widest interval, relative to its estimate, among rows that were let go.
-    widest: f64,
     _lock: Option<Lock>,
 }
 
@@ -55,12 +88,12 @@ struct Earlier {
 
 impl Earlier {
     /// Says why the file has another name.
-    fn tell(&self, now: &Path) {
+    fn tell(&self, now: &Path, host: &dyn Host) {
         let what = match self.foreign {
             0 => "some points are not whole".to_owned(),
             rows => format!("{rows} of {} rows are of other points or runs", self.rows),
         };
-        say::note(&format!(
+        host.note(&format!(
             "note: {}: {what}; the old file is now {}, and goes on when its command comes again",
             self.path.display(),
             now.file_name().unwrap_or_default().display(),
@@ -68,35 +101,49 @@ impl Earlier {
     }
 }
 
-impl SweepFile {
+impl<'a> Store<'a> {
     /// Takes over what earlier runs have left in the folder.
     pub fn open(
         folder: Option<&Path>,
-        columns: Columns,
-        plans: &[Plan],
-    ) -> Result<SweepFile, Failure> {
-        let mut file = SweepFile {
+        columns: &'a Columns,
+        plans: &'a [Plan],
+        host: &dyn Host,
+    ) -> Result<Self, Failure> {
+        let mut store = Store {
             columns,
+            plans,
+            index_of: plans.iter().map(|plan| plan.key).zip(0..).collect(),
+            header: columns.csv(std::iter::empty()),
             folder: folder.map(Path::to_owned),
-            points: BTreeMap::new(),
-            strangers: BTreeSet::new(),
+            spool: Spool::new(plans.len(), folder),
+            is_forgetful: false,
+            halves: BTreeSet::new(),
+            imprecise: BTreeSet::new(),
+            services: BTreeSet::new(),
+            has_changed: false,
             not_before: Instant::now(),
-            widest: 0.0,
             _lock: None,
         };
-        if let Some(folder) = folder {
-            output::prepare(folder)?;
-            file._lock = lock(folder)?;
-            file.take_over(folder, plans)?;
+        for alike in plans.chunk_by(|a, b| a.services == b.services) {
+            store.services.extend(alike[0].services.iter().cloned());
         }
-        Ok(file)
+        if let Some(folder) = folder {
+            prepare(folder)?;
+            store._lock = lock(folder, host)?;
+            store.take_over(folder, host)?;
+        }
+        Ok(store)
     }
 
-    fn take_over(&mut self, folder: &Path, plans: &[Plan]) -> Result<(), Failure> {
-        let index_of = index_of(plans);
+    /// Keeps no new point, unless there is a folder: they are printed as they come.
+    pub fn forget_new_points(&mut self) {
+        self.is_forgetful = self.folder.is_none();
+    }
+
+    fn take_over(&mut self, folder: &Path, host: &dyn Host) -> Result<(), Failure> {
         let path = folder.join(NAME);
         let current = match path.exists() {
-            true => Some(self.read(&path, plans, &index_of).map_err(|error| {
+            true => Some(self.read(&path).map_err(|error| {
                 format!(
                     "{} cannot be continued: {error}; choose another --out or move it away",
                     path.display()
@@ -107,9 +154,9 @@ impl SweepFile {
         let mut earlier = Vec::new();
         for path in previous(folder) {
             // Sweeps over other paths have other columns, and are left alone.
-            earlier.extend(self.read(&path, plans, &index_of).ok());
+            earlier.extend(self.read(&path).ok());
         }
-        let halves = self.drop_halves(plans);
+        let halves = self.drop_halves();
         let is_ours = |file: &Earlier| file.foreign == 0 && file.points.is_disjoint(&halves);
         earlier.retain(is_ours);
         let stranger = current.filter(|file| !is_ours(file));
@@ -119,7 +166,8 @@ impl SweepFile {
             None => None,
         };
         if aside.is_some() || !earlier.is_empty() {
-            self.write()?;
+            self.has_changed = true;
+            self.save()?;
         }
         for file in &earlier {
             fs::remove_file(&file.path)
@@ -130,10 +178,10 @@ impl SweepFile {
             *name = rename(name, folder)?;
         }
         if let (Some(file), Some(name)) = (&stranger, &aside) {
-            file.tell(name);
+            file.tell(name, host);
         }
         if earlier.iter().any(|file| file.rows > 0) {
-            say::note(&format!(
+            host.note(&format!(
                 "note: an earlier run of this sweep was found in {}",
                 folder.display()
             ));
@@ -142,11 +190,11 @@ impl SweepFile {
     }
 
     /// Takes the finished points that lie in other folders, whose files stay as they are.
-    pub fn add_from(&mut self, folders: &[PathBuf], plans: &[Plan]) -> Result<(), Failure> {
-        let index_of = index_of(plans);
+    pub fn add_from(&mut self, folders: &[PathBuf]) -> Result<(), Failure> {
+        self.has_changed = true;
         for folder in folders {
             let path = folder.join(NAME);
-            let found = self.read(&path, plans, &index_of);
+            let found = self.read(&path);
             let found =
                 found.map_err(|error| format!("{} cannot be used: {error}", path.display()))?;
             if found.foreign > 0 {
@@ -158,142 +206,201 @@ impl SweepFile {
                 )));
             }
         }
-        self.drop_halves(plans);
+        self.drop_halves();
         Ok(())
     }
 
-    /// The rows of a point, in place of those that are there.
-    pub fn put(&mut self, index: usize, rows: Vec<Row>) {
-        self.points.insert(index, rows);
-    }
-
     /// Takes the rows that belong to this sweep out of a file.
-    fn read(
-        &mut self,
-        path: &Path,
-        plans: &[Plan],
-        index_of: &HashMap<&str, usize>,
-    ) -> Result<Earlier, String> {
-        let file = File::open(path).map_err(|error| error.to_string())?;
+    fn read(&mut self, path: &Path) -> io::Result<Earlier> {
         let mut found = Earlier {
             path: path.to_owned(),
             ..Earlier::default()
         };
-        let columns = self.columns.clone();
-        columns.read_each(BufReader::new(file), |row| {
+        // The rows of a point stand together, unless somebody has sorted the file.
+        let (mut point, mut rows) = (None, Vec::new());
+        self.columns.read_each(&mut File::open(path)?, &mut |row| {
             found.rows += 1;
-            let index = index_of.get(row.fingerprint()).copied();
-            let index = index.filter(|index| row.is_made_by(&plans[*index].making));
+            if !self.services.contains(row.service()) {
+                self.services.insert(row.service().to_owned());
+            }
+            let index = self
+                .index(&row)
+                .filter(|index| row.is_made_by(&self.plans[*index].making));
             let Some(index) = index else {
                 found.foreign += 1;
-                if !self.strangers.contains(row.service()) {
-                    self.strangers.insert(row.service().to_owned());
-                }
-                return;
+                return Ok(());
             };
-            found.points.insert(index);
-            let kept = self.points.entry(index).or_default();
-            match kept.iter().find(|other| other.service() == row.service()) {
-                None => kept.push(row),
+            if point != Some(index) {
+                if let Some(before) = point.replace(index) {
+                    self.put_read(before, &mut rows)?;
+                }
+                found.points.insert(index);
+                rows = self
+                    .rows(index)
+                    .map_err(|error| io::Error::other(error.to_string()))?;
+            }
+            match rows.iter().find(|other| other.service() == row.service()) {
+                None => rows.push(row),
                 Some(other) if *other == row => {}
                 Some(_) => found.foreign += 1,
             }
+            Ok(())
         })?;
+        if let Some(last) = point {
+            self.put_read(last, &mut rows)?;
+        }
         Ok(found)
     }
 
+    fn index(&self, row: &Row) -> Option<usize> {
+        self.index_of
+            .get(&key(row.fingerprint(), row.values()))
+            .copied()
+    }
+
+    fn put_read(&mut self, index: usize, rows: &mut [Row]) -> io::Result<()> {
+        let services = &self.plans[index].services;
+        rows.order_by_key(|row| services.iter().position(|name| name == row.service()));
+        match rows.iter().map(Row::service).eq(services.iter()) {
+            true => self.halves.remove(&index),
+            false => self.halves.insert(index),
+        };
+        self.put(index, rows)
+    }
+
+    fn put(&mut self, index: usize, rows: &[Row]) -> io::Result<()> {
+        let limit = self.plans[index].making.rel_err.unwrap_or(f64::INFINITY);
+        if rows
+            .iter()
+            .any(|row| row.unavailability().relative_half_width() > limit)
+        {
+            self.imprecise.insert(index);
+        }
+        if self.is_forgetful {
+            return Ok(());
+        }
+        let mut lines = Vec::new();
+        self.columns.write_on(&mut lines, rows.iter())?;
+        self.spool.put(index, &lines)
+    }
+
     /// Half a point is no point. Returns those that were dropped.
-    fn drop_halves(&mut self, plans: &[Plan]) -> BTreeSet<usize> {
-        let mut halves = BTreeSet::new();
-        self.points.retain(|index, rows| {
-            let services = &plans[*index].services;
-            let place = |row: &Row| services.iter().position(|name| name == row.service());
-            rows.order_by_key(place);
-            rows.shrink_to_fit();
-            let is_whole = rows.iter().map(Row::service).eq(services.iter());
-            if !is_whole {
-                halves.insert(*index);
-            }
-            is_whole
-        });
-        halves
+    fn drop_halves(&mut self) -> BTreeSet<usize> {
+        self.halves
+            .iter()
+            .for_each(|index| self.spool.remove(*index));
+        std::mem::take(&mut self.halves)
     }
 
     /// Is this point finished?
     pub fn has(&self, index: usize) -> bool {
-        self.points.contains_key(&index)
+        self.spool.has(index)
     }
 
-    /// The rows of a finished point.
-    pub fn rows(&self, index: usize) -> &[Row] {
-        self.points.get(&index).map_or(&[], Vec::as_slice)
+    /// The points that are.
+    pub fn finished(&self) -> impl Iterator<Item = usize> {
+        (0..self.plans.len()).filter(|index| self.has(*index))
     }
 
-    /// All finished points in the order of the grid.
-    pub fn all(&self) -> impl Iterator<Item = &Row> {
-        self.points.values().flatten()
-    }
-
-    /// Services of other sweeps that were in the folder: their figures may lie there.
-    pub fn strangers(&self) -> &BTreeSet<String> {
-        &self.strangers
-    }
-
-    /// Has any interval of these points, or of those let go, a larger half width than this part of
-    /// its estimate?
-    pub fn is_wider_than(&self, limit: f64, points: &[usize]) -> bool {
-        let rows = points.iter().flat_map(|index| self.rows(*index));
-        let widths = rows.map(|row| row.unavailability().relative_half_width());
-        widths.fold(self.widest, f64::max) > limit
-    }
-
-    /// Forgets a point that was printed, unless there is a folder: there it is drawn and written.
-    pub fn let_go(&mut self, index: usize) {
-        if self.folder.is_none() {
-            for row in self.points.remove(&index).iter().flatten() {
-                self.widest = (self.widest).max(row.unavailability().relative_half_width());
-            }
+    /// The rows of a point; none where it is not finished.
+    pub fn rows(&self, index: usize) -> Result<Vec<Row>, Failure> {
+        match self.has(index) {
+            true => self.rows_of(&[index]),
+            false => Ok(Vec::new()),
         }
     }
 
-    /// Adds a point and puts it on the disk. A file that takes long to write is
-    /// written more rarely, so that 100,000 points cost no day of writing.
-    pub fn add(&mut self, index: usize, rows: Vec<Row>) -> Result<(), Failure> {
-        self.points.insert(index, rows);
-        if Instant::now() >= self.not_before {
-            let begin = Instant::now();
-            self.write()?;
-            let took: Duration = begin.elapsed();
-            self.not_before = Instant::now() + took * SHARE;
+    /// The same of several.
+    pub fn rows_of(&self, points: &[usize]) -> Result<Vec<Row>, Failure> {
+        let text = io::read_to_string(self.file(points.iter().copied()));
+        Ok(self
+            .columns
+            .read(&text.map_err(|error| format!("cannot read rows again: {error}"))?)?)
+    }
+
+    /// Hands on every row with its point, in the order of the file.
+    pub fn each(&self, each: &mut dyn FnMut(usize, Row) -> io::Result<()>) -> io::Result<()> {
+        let mut with_point = |row| each(self.index(&row).expect("it was kept for a point"), row);
+        self.columns
+            .read_each(&mut self.file(self.finished()), &mut with_point)
+    }
+
+    /// Writes all rows as CSV.
+    pub fn write(&self, to: &mut dyn Write) -> io::Result<()> {
+        io::copy(&mut self.file(self.finished()), to).map(drop)
+    }
+
+    fn file(&self, points: impl Iterator<Item = usize>) -> impl Read {
+        self.header.as_bytes().chain(self.spool.reader(points))
+    }
+
+    /// The columns of its rows.
+    pub fn columns(&self) -> &Columns {
+        self.columns
+    }
+
+    /// Its folder.
+    pub fn folder(&self) -> Option<&Path> {
+        self.folder.as_deref()
+    }
+
+    /// The services whose figures may lie in the folder.
+    pub fn services(&self) -> &BTreeSet<String> {
+        &self.services
+    }
+
+    /// May the rows be others than it has found in the folder?
+    pub fn has_changed(&self) -> bool {
+        self.has_changed
+    }
+
+    /// Has any of these points missed the precision that was asked for?
+    pub fn is_imprecise(&self, points: &[usize]) -> bool {
+        points.iter().any(|index| self.imprecise.contains(index))
+    }
+
+    /// Adds a point.
+    pub fn add(&mut self, index: usize, rows: &[Row]) -> Result<(), Failure> {
+        self.has_changed = true;
+        self.put(index, rows).map_err(|error| {
+            unsaved(
+                &self.folder.clone().unwrap_or_else(std::env::temp_dir),
+                &error,
+            )
+        })
+    }
+
+    /// Puts everything on the disk. A file that takes long to write is written more rarely, so that
+    /// 100,000 points cost no day of writing.
+    pub fn save_if_due(&mut self) -> Result<(), Failure> {
+        let begin = Instant::now();
+        if self.has_changed && begin >= self.not_before {
+            self.save()?;
+            self.not_before = Instant::now() + begin.elapsed() * SHARE;
         }
         Ok(())
     }
 
-    /// Puts everything on the disk.
-    pub fn write(&mut self) -> Result<(), Failure> {
+    /// The same at once.
+    pub fn save(&self) -> Result<(), Failure> {
         let Some(folder) = &self.folder else {
             return Ok(());
         };
         let path = folder.join(NAME);
-        replace_with(&path, |file| self.columns.write(file, self.all()))
-            .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
-        Ok(())
+        replace_with(&path, |file| self.write(file)).map_err(|error| unsaved(&path, &error))
     }
 }
 
-/// The point of each fingerprint.
-fn index_of(plans: &[Plan]) -> HashMap<&str, usize> {
-    let plans = plans.iter().enumerate();
-    plans
-        .map(|(index, plan)| (plan.making.fingerprint.as_str(), index))
-        .collect()
+fn unsaved(path: &Path, error: &io::Error) -> Failure {
+    let then = "what was saved before is whole, and the same command goes on from there";
+    format!("cannot write {}: {error}; {then}", path.display()).into()
 }
 
 /// Waits until no other sweep is at work in the folder.
-fn lock(folder: &Path) -> Result<Option<Lock>, Failure> {
+fn lock(folder: &Path, host: &dyn Host) -> Result<Option<Lock>, Failure> {
     let place = folder.display();
-    let taken = Lock::take(&folder.join(LOCK), |owner| {
-        say::note(&format!(
+    let taken = Lock::take(&folder.join(LOCK), host.stop(), |owner| {
+        host.note(&format!(
             "note: another sweep ({owner}) is at work in {place}; this one waits for its end. Sweeps \
              with a folder each work at the same time"
         ));
@@ -302,7 +409,7 @@ fn lock(folder: &Path) -> Result<Option<Lock>, Failure> {
         Ok(lock) => Ok(Some(lock)),
         Err(NoLock::Stopped) => Err(Failure::Interrupted),
         Err(NoLock::Impossible(error)) => {
-            say::note(&format!(
+            host.note(&format!(
                 "note: {place} cannot be locked ({error}): let no other sweep write into it meanwhile"
             ));
             Ok(None)

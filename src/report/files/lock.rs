@@ -4,10 +4,10 @@
 //! file that carries it goes when the lock is given back; one that a killed process has left
 //! behind is free to be taken.
 
-use super::progress;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Read, Seek, Write};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 /// How long somebody who waits sleeps before he looks again.
@@ -33,7 +33,7 @@ pub enum NoLock {
 impl Lock {
     /// Takes a lock, after whoever has it. The first time that it has to wait it says so with
     /// the process that has it.
-    pub fn take(path: &Path, say: impl FnOnce(&str)) -> Result<Lock, NoLock> {
+    pub fn take(path: &Path, stop: &AtomicBool, say: impl FnOnce(&str)) -> Result<Lock, NoLock> {
         let mut say = Some(say);
         loop {
             let mut options = File::options();
@@ -57,7 +57,7 @@ impl Lock {
                 let _ = file.read_to_string(&mut owner);
                 say(owner.trim());
             }
-            if progress::is_stopped() {
+            if stop.load(Ordering::Relaxed) {
                 return Err(NoLock::Stopped);
             }
             std::thread::sleep(PAUSE);
@@ -98,7 +98,7 @@ fn is_there(_: &File, path: &Path) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::sync::atomic::{AtomicUsize, Ordering};
+    use std::sync::atomic::AtomicUsize;
 
     #[test]
     fn one_at_a_time_and_nothing_is_left() {
@@ -110,7 +110,8 @@ mod tests {
             for _ in 0..3 {
                 scope.spawn(|| {
                     for _ in 0..3 {
-                        let lock = Lock::take(&path, |_| {}).expect("a lock");
+                        let lock =
+                            Lock::take(&path, &AtomicBool::new(false), |_| {}).expect("a lock");
                         assert_eq!(inside.fetch_add(1, Ordering::SeqCst), 0);
                         std::thread::yield_now();
                         inside.fetch_sub(1, Ordering::SeqCst);

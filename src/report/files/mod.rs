@@ -2,7 +2,11 @@
 
 pub mod csv;
 pub mod json;
+#[cfg(feature = "files")]
+pub mod lock;
 pub mod markdown;
+#[cfg(feature = "parquet")]
+pub mod parquet;
 #[cfg(feature = "files")]
 pub mod replace;
 pub mod schema;

@@ -42,6 +42,16 @@ pub fn replace_with(
     }
 }
 
+/// Makes a folder for results if it is missing, and sees whether it takes files: better to
+/// know that before a long run than after it.
+pub fn prepare(folder: &Path) -> Result<(), String> {
+    fs::create_dir_all(folder)
+        .map_err(|error| format!("cannot make the folder {}: {error}", folder.display()))?;
+    probe(folder).map_err(|error| format!("cannot write into {}: {error}", folder.display()))?;
+    tidy(folder);
+    Ok(())
+}
+
 /// A name that no other process, and no other thread, uses at the same time.
 fn part(name: &str) -> String {
     static NEXT: AtomicU64 = AtomicU64::new(0);

@@ -6,10 +6,14 @@
 //! large sweeps are long.
 
 use crate::estimate::{Estimate, Quantiles};
+use crate::report::escape::csv_cell;
 use crate::runner::RunOutcome;
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
+use crate::runner::questions::scripted::Scripted;
+use crate::scenario::study::{MEASURES, SCRIPT_MEASURES};
 use serde_json::{Value, json};
 use std::io::{self, Read, Write};
+use std::sync::Arc;
 
 /// Columns in front of the swept paths.
 const FRONT: [&str; 2] = ["scenario", "profile"];
@@ -28,16 +32,6 @@ const MADE: [&str; 12] = [
     "events",
     "service",
 ];
-/// What was found; each has an estimate and the ends of its interval.
-const FOUND: [&str; 6] = [
-    "unavailability",
-    "request_availability",
-    "downtime_s_per_year",
-    "outages_per_year",
-    "failover_p50_s",
-    "failover_p99_s",
-];
-
 /// All that a point's numbers depend on, known before it is computed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Making {
@@ -65,6 +59,8 @@ pub struct Making {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Columns {
     paths: Vec<String>,
+    /// What was found; each has an estimate and the ends of its interval.
+    measures: Arc<[&'static str]>,
 }
 
 /// One point and service. Sweeps have hundreds of thousands of them.
@@ -74,12 +70,36 @@ pub struct Row {
     text: Box<str>,
     ends: Box<[u32]>,
     paths: usize,
+    measures: Arc<[&'static str]>,
 }
 
 impl Columns {
     /// The columns of a sweep over these paths.
     pub fn new(paths: Vec<String>) -> Columns {
-        Columns { paths }
+        Columns {
+            paths,
+            measures: MEASURES.into(),
+        }
+    }
+
+    /// The same with other measures than all those of a run.
+    pub fn keeping(self, measures: &[&'static str]) -> Columns {
+        Columns {
+            measures: measures.into(),
+            ..self
+        }
+    }
+
+    /// The measures.
+    pub fn measures(&self) -> &[&'static str] {
+        &self.measures
+    }
+
+    /// The number of the path that has this column.
+    pub fn path_at(&self, column: usize) -> Option<usize> {
+        column
+            .checked_sub(FRONT.len())
+            .filter(|path| *path < self.paths.len())
     }
 
     /// The swept paths.
@@ -90,7 +110,8 @@ impl Columns {
     /// The first line of the file.
     pub fn header(&self) -> ::csv::StringRecord {
         let ends = ["", "_low", "_high"];
-        let found = FOUND
+        let found = self
+            .measures
             .iter()
             .flat_map(|name| ends.map(|end| format!("{name}{end}")));
         let fixed = |names: &[&str]| names.iter().map(|n| (*n).to_owned()).collect::<Vec<_>>();
@@ -105,42 +126,69 @@ impl Columns {
 
     /// The rows of a finished point.
     pub fn rows(&self, values: &[String], making: &Making, run: &RunOutcome) -> Vec<Row> {
-        run.services
+        let made = Making {
+            fingerprint: making.fingerprint.clone(),
+            engine: run.engine,
+            generator: run.generator,
+            seed: run.seed,
+            horizon_years: run.horizon_years,
+            replications: run.replications,
+            confidence: run.confidence,
+            ..*making
+        };
+        let head = head(
+            (&run.scenario, run.profile.as_deref()),
+            values,
+            &made,
+            run.events,
+        );
+        let row = |(name, service): &(String, ServiceOutcome)| {
+            self.row(
+                &head,
+                name,
+                (&MEASURES, &found(service)),
+                run.warnings.len(),
+            )
+        };
+        run.services.iter().map(row).collect()
+    }
+
+    /// The same of a point with a fault script.
+    pub fn scripted_rows(&self, values: &[String], making: &Making, played: &Scripted) -> Vec<Row> {
+        let head = head(
+            (&played.scenario, played.profile.as_deref()),
+            values,
+            making,
+            played.events,
+        );
+        played
+            .services
             .iter()
-            .map(|(name, service)| self.row(values, making, run, name, service))
+            .map(|one| {
+                let found = [&one.interruption_s, &one.recovery_s, &one.up_at_end].map(ends);
+                self.row(&head, &one.name, (&SCRIPT_MEASURES, &found), 0)
+            })
             .collect()
     }
 
     fn row(
         &self,
-        values: &[String],
-        making: &Making,
-        run: &RunOutcome,
-        name: &str,
-        service: &ServiceOutcome,
+        head: &[String],
+        service: &str,
+        (names, found): (&[&str], &[[f64; 3]]),
+        warnings: usize,
     ) -> Row {
-        let mut cells = vec![
-            run.scenario.clone(),
-            run.profile.clone().unwrap_or_default(),
-        ];
-        cells.extend_from_slice(values);
-        cells.extend([
-            run.version.to_owned(),
-            run.fingerprint.clone(),
-            run.engine.to_owned(),
-            run.generator.to_owned(),
-            run.seed.to_string(),
-            number(run.horizon_years),
-            number(making.warm_up_s),
-            making.rel_err.map(number).unwrap_or_default(),
-            run.replications.to_string(),
-            number(run.confidence),
-            run.events.to_string(),
-            name.to_owned(),
-        ]);
-        cells.extend(found(service).into_iter().flatten().map(number));
-        cells.push(run.warnings.len().to_string());
-        Row::new(cells.iter().map(String::as_str), self.paths.len())
+        let mut cells = vec![service.to_owned()];
+        for measure in self.measures() {
+            let place = names.iter().position(|name| name == measure);
+            cells.extend(
+                place
+                    .map_or([f64::NAN; 3], |place| found[place])
+                    .map(number),
+            );
+        }
+        cells.push(warnings.to_string());
+        Row::new(head.iter().chain(&cells).map(String::as_str), self)
     }
 
     /// Writes the rows as a file.
@@ -164,7 +212,10 @@ impl Columns {
     ) -> io::Result<()> {
         let mut writer = ::csv::Writer::from_writer(file);
         for row in rows {
-            writer.write_record(row.cells())?;
+            for cell in row.cells() {
+                writer.write_field(csv_cell(cell).as_bytes())?;
+            }
+            writer.write_record(None::<&[u8]>)?;
         }
         writer.flush()
     }
@@ -181,12 +232,20 @@ impl Columns {
     /// files of several machines can simply be put one after the other.
     pub fn read(&self, text: &str) -> Result<Vec<Row>, String> {
         let mut rows = Vec::new();
-        self.read_each(text.as_bytes(), |row| rows.push(row))?;
+        self.read_each(&mut text.as_bytes(), &mut |row| {
+            rows.push(row);
+            Ok(())
+        })
+        .map_err(|error| error.to_string())?;
         Ok(rows)
     }
 
     /// Reads a file of this sweep and hands each row on.
-    pub fn read_each(&self, file: impl Read, mut each: impl FnMut(Row)) -> Result<(), String> {
+    pub fn read_each(
+        &self,
+        file: &mut dyn Read,
+        each: &mut dyn FnMut(Row) -> io::Result<()>,
+    ) -> io::Result<()> {
         let header = self.header();
         let mut reader = ::csv::ReaderBuilder::new()
             .has_headers(false)
@@ -195,28 +254,67 @@ impl Columns {
         let mut record = ::csv::StringRecord::new();
         let mut index = 0;
         loop {
-            let is_there = reader.read_record(&mut record);
-            if !is_there.map_err(|error| error.to_string())? {
+            if !reader.read_record(&mut record)? {
                 return Ok(());
             }
             if index == 0 && record != header {
-                return Err("it has other columns: it belongs to another sweep".to_owned());
+                return Err(io::Error::other(
+                    "it has other columns: it belongs to another sweep",
+                ));
             }
             if record != header {
-                let row = Row::new(record.iter(), self.paths.len());
+                let row = Row::new(record.iter().map(unguarded), self);
                 if !row.is_sound(header.len()) {
-                    return Err(format!("row {index} is no row of a sweep"));
+                    return Err(io::Error::other(format!(
+                        "row {index} is no row of a sweep"
+                    )));
                 }
-                each(row);
+                each(row)?;
             }
             index += 1;
         }
     }
 }
 
+/// The cells before the service.
+fn head(
+    (scenario, profile): (&str, Option<&str>),
+    values: &[String],
+    made: &Making,
+    events: u64,
+) -> Vec<String> {
+    let mut cells = vec![scenario.to_owned(), profile.unwrap_or_default().to_owned()];
+    cells.extend_from_slice(values);
+    cells.extend([
+        env!("CARGO_PKG_VERSION").to_owned(),
+        made.fingerprint.clone(),
+        made.engine.to_owned(),
+        made.generator.to_owned(),
+        made.seed.to_string(),
+        number(made.horizon_years),
+        number(made.warm_up_s),
+        made.rel_err.map(number).unwrap_or_default(),
+        made.replications.to_string(),
+        number(made.confidence),
+        events.to_string(),
+    ]);
+    cells
+}
+
+/// A cell without the apostrophe that keeps a spreadsheet from taking it for a formula.
+fn unguarded(cell: &str) -> &str {
+    cell.strip_prefix('\'')
+        .filter(|bare| csv_cell(bare) == cell)
+        .unwrap_or(cell)
+}
+
+fn ends(found: &Estimate) -> [f64; 3] {
+    [found.estimate, found.low, found.high]
+}
+
 /// A path that is also the name of a column in front gets a word before it.
 fn column_name(path: &str) -> String {
-    match FRONT.contains(&path) || MADE.contains(&path) || FOUND.contains(&path) {
+    match FRONT.contains(&path) || MADE.contains(&path) || MEASURES.contains(&path) {
         true => format!("set.{path}"),
         false => path.to_owned(),
     }
@@ -230,9 +328,8 @@ fn number(value: f64) -> String {
     }
 }
 
-/// Estimate, low and high of everything in [`FOUND`].
+/// Estimate, low and high of everything in [`MEASURES`].
 fn found(service: &ServiceOutcome) -> [[f64; 3]; 6] {
-    let ends = |e: &Estimate| [e.estimate, e.low, e.high];
     let quantile =
         |pick: fn(&Quantiles) -> [f64; 3]| service.failover_s.as_ref().map_or([f64::NAN; 3], pick);
     [
@@ -246,7 +343,7 @@ fn found(service: &ServiceOutcome) -> [[f64; 3]; 6] {
 }
 
 impl Row {
-    fn new<'c>(cells: impl Iterator<Item = &'c str>, paths: usize) -> Row {
+    fn new<'c>(cells: impl Iterator<Item = &'c str>, columns: &Columns) -> Row {
         let (mut text, mut ends) = (String::new(), Vec::new());
         for cell in cells {
             text.push_str(cell);
@@ -255,7 +352,8 @@ impl Row {
         Row {
             text: text.into(),
             ends: ends.into(),
-            paths,
+            paths: columns.paths.len(),
+            measures: columns.measures.clone(),
         }
     }
 
@@ -265,7 +363,7 @@ impl Row {
     }
 
     /// A cell; one that is not there is empty.
-    fn cell(&self, at: usize) -> &str {
+    pub(super) fn cell(&self, at: usize) -> &str {
         let end = |at: usize| {
             self.ends
                 .get(at)
@@ -322,9 +420,12 @@ impl Row {
         self.found("downtime_s_per_year")
     }
 
-    fn found(&self, name: &str) -> Estimate {
-        let at = FOUND.iter().position(|column| *column == name).unwrap_or(0);
-        let first = FRONT.len() + self.paths + MADE.len() + 3 * at;
+    /// Any measure; no number where it was not kept.
+    pub fn found(&self, name: &str) -> Estimate {
+        let at = self.measures.iter().position(|column| *column == name);
+        let first = at.map_or(self.ends.len(), |at| {
+            FRONT.len() + self.paths + MADE.len() + 3 * at
+        });
         let number = |at: usize| self.cell(at).parse().unwrap_or(f64::NAN);
         Estimate {
             estimate: number(first),
@@ -339,8 +440,8 @@ impl Row {
         let asked = making.rel_err.map(number).unwrap_or_default();
         let replications: u64 = self.made("replications").parse().unwrap_or(0);
         let enough = match making.rel_err {
-            Some(_) => replications >= making.replications,
-            None => replications == making.replications,
+            Some(_) if making.replications > 0 => replications >= making.replications,
+            _ => replications == making.replications,
         };
         let expected = [
             ("version", env!("CARGO_PKG_VERSION").to_owned()),
@@ -367,7 +468,10 @@ pub fn remembered(rows: &[Row]) -> Value {
     let services: serde_json::Map<String, Value> = rows
         .iter()
         .map(|row| {
-            let found = FOUND[..4].iter();
+            let found = row
+                .measures
+                .iter()
+                .filter(|name| !name.starts_with("failover"));
             let found: serde_json::Map<String, Value> = found
                 .map(|name| ((*name).to_owned(), json!(row.found(name))))
                 .collect();

@@ -8,6 +8,8 @@
 mod commands;
 mod found;
 mod names;
+#[cfg(feature = "studies")]
+pub mod study;
 
 pub use found::{KINDS, Results};
 

@@ -4,4 +4,5 @@ pub mod designs;
 pub mod load;
 pub mod plan;
 pub mod plot;
+pub mod study;
 pub mod sweep;

@@ -1,8 +1,10 @@
 //! A sweep for people: one line for each point and service.
 
+use crate::estimate::Estimate;
 use crate::report::numbers;
 use crate::report::sweep::{Columns, Row};
 use crate::report::table;
+use crate::scenario::study::is_time;
 use comfy_table::{CellAlignment, ColumnConstraint, ContentArrangement, Width};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -21,6 +23,14 @@ pub fn title(row: &Row, done: usize, of: usize) -> String {
         true => format!("{of} points"),
         false => format!("{done} of {of} points"),
     };
+    let (scenario, seed) = (row.scenario(), row.made("seed"));
+    match (row.made("engine"), row.made("replications")) {
+        ("solve", _) => return format!("{scenario}: {points}, each solved"),
+        ("replay", times) => {
+            return format!("{scenario}: {points}, each replayed {times} times, seed {seed}");
+        }
+        _ => {}
+    }
     format!(
         "{}: {points}, each {} x {} simulated, seed {}, {} intervals",
         row.scenario(),
@@ -38,10 +48,12 @@ pub fn title(row: &Row, done: usize, of: usize) -> String {
 pub fn human(title: &str, columns: &Columns, rows: &[&Row]) -> String {
     let mut table = table::plain_table();
     let paths = columns.paths().iter().map(|path| broken(path));
-    table.set_header(paths.chain(FOUND.map(str::to_owned)));
+    table.set_header(paths.chain(heads(columns)));
     let shown = shown(columns, rows);
     for row in rows {
-        table.add_row(cells(row, |column, value| shown[column][value].clone()));
+        table.add_row(cells(columns, row, |column, value| {
+            shown[column][value].clone()
+        }));
     }
     // Numbers stay whole; values share what is left.
     let swept = columns.paths().len();
@@ -72,7 +84,7 @@ pub fn markdown(columns: &Columns, rows: &[&Row]) -> String {
         .paths()
         .iter()
         .cloned()
-        .chain(FOUND.map(str::to_owned))
+        .chain(heads(columns))
         .collect();
     let mut line = |cells: &[String]| {
         // Expressions have bars in them.
@@ -82,24 +94,60 @@ pub fn markdown(columns: &Columns, rows: &[&Row]) -> String {
     line(&header);
     line(&vec!["---".to_owned(); header.len()]);
     let whole = |_, value: &str| value.to_owned();
-    rows.iter().for_each(|row| line(&cells(row, whole)));
+    rows.iter()
+        .for_each(|row| line(&cells(columns, row, whole)));
     text
 }
 
+/// The measures that stand in place of nines and downtime, where a study has not kept these.
+fn other_measures(columns: &Columns) -> Option<&[&'static str]> {
+    let all = columns.measures();
+    let is_usual = all.contains(&"unavailability") && all.contains(&"downtime_s_per_year");
+    (!is_usual).then(|| &all[..all.len().min(2)])
+}
+
+fn heads(columns: &Columns) -> Vec<String> {
+    let Some(measures) = other_measures(columns) else {
+        return FOUND.map(str::to_owned).into();
+    };
+    let pairs = measures.iter().flat_map(|name| [*name, "interval"]);
+    ["service"]
+        .into_iter()
+        .chain(pairs)
+        .map(str::to_owned)
+        .collect()
+}
+
+/// A measure of a study and its interval, as people read them.
+pub fn measured(measure: &str, found: &Estimate) -> (String, String) {
+    match measure {
+        _ if !found.estimate.is_finite() => ("-".to_owned(), String::new()),
+        "request_availability" => numbers::availability(&found.complement()),
+        _ if is_time(measure) && found.estimate == 0.0 && found.high == 0.0 => {
+            ("0 s".to_owned(), String::new())
+        }
+        _ if is_time(measure) => numbers::duration(found),
+        _ => numbers::plain(found),
+    }
+}
+
 /// The cells of a row; `value` says how a swept value is shown in its column.
-fn cells(row: &Row, value: impl Fn(usize, &str) -> String) -> Vec<String> {
-    let (nines, nines_interval) = numbers::nines(&row.unavailability());
-    let (downtime, downtime_interval) = numbers::duration(&row.downtime());
+fn cells(columns: &Columns, row: &Row, value: impl Fn(usize, &str) -> String) -> Vec<String> {
+    let found = match other_measures(columns) {
+        None => vec![
+            numbers::nines(&row.unavailability()),
+            numbers::duration(&row.downtime()),
+        ],
+        Some(all) => all
+            .iter()
+            .map(|name| measured(name, &row.found(name)))
+            .collect(),
+    };
     row.values()
         .enumerate()
         .map(|(column, text)| value(column, text))
-        .chain([
-            row.service().to_owned(),
-            nines,
-            nines_interval,
-            downtime,
-            downtime_interval,
-        ])
+        .chain([row.service().to_owned()])
+        .chain(found.into_iter().flat_map(<[String; 2]>::from))
         .collect()
 }
 

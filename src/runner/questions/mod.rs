@@ -2,11 +2,13 @@
 
 pub mod advise;
 pub mod claims;
+mod course;
 pub mod explain;
 pub mod explore;
 pub mod load;
 pub mod part;
 pub mod plan;
+pub mod scripted;
 pub mod slo;
 pub mod solve_for;
 pub mod verify;

@@ -12,26 +12,43 @@
 //! A point is a scenario with a value for each path. Points have a fixed order, so that a number
 //! means the same one on every machine.
 
+mod design;
+mod figure;
+mod formula;
+
 use super::document::{self, Item, Value};
-use super::error::{Origin, Result, ScenarioError};
+use super::error::{Result, ScenarioError};
 use super::reader::{self, Reader};
-use super::units;
 use crate::automaton::Nanos;
-use crate::automaton::fnv::fnv1a;
-use crate::sort::OrderBy;
-use minijinja::{Environment, UndefinedBehavior};
-use rand::{Rng, SeedableRng};
-use rand_xoshiro::Xoshiro256PlusPlus;
-use std::collections::{BTreeMap, HashSet};
+use design::{Spread, grid, sampled};
+pub use figure::{FigureKind, FigureSpec};
+pub use formula::amount;
 
 /// More points than this are a mistake, or work for several studies.
 pub const MAX_POINTS: usize = 100_000;
-/// Steps of a range unless the file says how many.
-const STEPS: i64 = 5;
 /// Columns of the dimensions that are no paths.
 pub const SCENARIO: &str = "scenario";
 /// See [`SCENARIO`].
 pub const PROFILE: &str = "profile";
+/// See [`SCENARIO`].
+pub const FAULTS: &str = "faults";
+/// What can be kept of a run, and of the replays of a fault script.
+pub const MEASURES: [&str; 6] = [
+    "unavailability",
+    "request_availability",
+    "downtime_s_per_year",
+    "outages_per_year",
+    "failover_p50_s",
+    "failover_p99_s",
+];
+/// See [`MEASURES`].
+pub const SCRIPT_MEASURES: [&str; 3] = ["interruption_s", "recovery_s", "up_at_end"];
+const MAX_FIGURES: usize = 64;
+
+/// Does a measure count seconds?
+pub fn is_time(measure: &str) -> bool {
+    measure.split('_').any(|word| word == "s")
+}
 
 /// A study that has been read.
 #[derive(Clone, Debug)]
@@ -40,6 +57,12 @@ pub struct Study {
     pub name: String,
     /// Files and shipped designs; the file of the study may lie elsewhere than the program runs.
     pub scenarios: Vec<String>,
+    /// Fault scripts that are replayed; none: chance decides.
+    pub faults: Vec<String>,
+    /// The measures that are kept, at least one.
+    pub measures: Vec<&'static str>,
+    /// Are the points spread over the combinations, instead of being all of them?
+    pub is_sampled: bool,
     /// The services that are kept; none: all.
     pub services: Vec<String>,
     /// How much is simulated, where the file says it.
@@ -54,6 +77,8 @@ pub struct Study {
 /// What the command line may say otherwise.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct StudyEffort {
+    /// See `--engine`.
+    pub engine: Option<&'static str>,
     /// See `--seed`.
     pub seed: Option<u64>,
     /// See `--replications`.
@@ -64,53 +89,11 @@ pub struct StudyEffort {
     pub horizon: Option<Nanos>,
 }
 
-/// A figure of some of the points.
-#[derive(Clone, Debug, PartialEq)]
-pub struct FigureSpec {
-    /// The path along the axis.
-    pub x: String,
-    /// For a heat map: the other axis.
-    pub y: Option<String>,
-    /// A line, or a map, for each of its values.
-    pub by: Option<String>,
-    /// Values of the others; without a word the first one.
-    pub at: BTreeMap<String, String>,
-}
-
 /// A path with all its values.
 #[derive(Clone, Debug, PartialEq)]
 struct Dimension {
     path: String,
     values: Vec<String>,
-}
-
-/// How the points are chosen.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Method {
-    Sobol,
-    LatinHypercube,
-}
-
-/// What a path may be.
-enum Spread {
-    List(Vec<String>),
-    Range(Range),
-}
-
-struct Range {
-    low: f64,
-    high: f64,
-    steps: usize,
-    is_log: bool,
-    unit: Unit,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Unit {
-    Whole,
-    Number,
-    Seconds,
-    Percent,
 }
 
 impl Study {
@@ -123,7 +106,20 @@ impl Study {
         let scenarios = names(r.required("scenarios")?)?;
         let profiles = r.item("profiles").map_or(Ok(Vec::new()), names)?;
         let services = r.item("services").map_or(Ok(Vec::new()), names)?;
+        let faults = r.item("faults").map_or(Ok(Vec::new()), names)?;
+        let possible: &[&str] = if faults.is_empty() {
+            &MEASURES
+        } else {
+            &SCRIPT_MEASURES
+        };
+        let measures = r
+            .item("measures")
+            .map_or(Ok(possible.to_vec()), |item| measures(item, possible))?;
         let effort = StudyEffort {
+            engine: r.word_if_any(
+                "engine",
+                &["auto", "simulate", "rare", "solve"].map(|name| (name, name)),
+            )?,
             seed: r.integer_if_any("seed", 0, i64::MAX)?.map(|n| n as u64),
             replications: r
                 .integer_if_any("replications", 1, 1_000_000_000)?
@@ -138,22 +134,25 @@ impl Study {
         if !profiles.is_empty() {
             spreads.push((PROFILE.to_owned(), Spread::List(profiles)));
         }
+        if !faults.is_empty() {
+            spreads.push((FAULTS.to_owned(), Spread::List(faults.clone())));
+        }
         if let Some(vary) = r.item("vary") {
-            for (path, _, item) in Reader::new(vary, "`vary`")?.entries() {
-                spreads.push((path.to_owned(), spread(item)?));
-            }
+            design::varied("", vary, &mut spreads)?;
         }
         let (dimensions, mut points) = match r.item("sample") {
             None => grid(&spreads, &item.origin)?,
             Some(sample) => sampled(&spreads, sample)?,
         };
         if let Some(condition) = r.item("where") {
-            keep(&mut points, &dimensions, condition)?;
+            let mut holds =
+                formula::at_points(condition, "condition", &dimensions, &points)?.into_iter();
+            points.retain(|_| holds.next().is_some_and(|value| value.is_true()));
         }
-        let figures = r.list_if_any("figure")?.iter();
-        let figures = figures
-            .map(|item| figure(item, &dimensions))
-            .collect::<Result<_>>()?;
+        let figures = r
+            .item("figure")
+            .map_or(Ok(&[][..]), |all| reader::list_up_to(all, MAX_FIGURES))?;
+        let is_sampled = r.item("sample").is_some();
         r.finish()?;
         if points.is_empty() {
             let message = "the study has no point";
@@ -163,15 +162,22 @@ impl Study {
                 "nothing to compute",
             ));
         }
-        Ok(Study {
+        let mut study = Study {
             name: title,
             scenarios,
+            faults,
+            measures,
+            is_sampled,
             services,
             effort,
-            figures,
+            figures: Vec::new(),
             dimensions,
             points,
-        })
+        };
+        for item in figures {
+            study.figures.push(figure::read(item, &study)?);
+        }
+        Ok(study)
     }
 
     /// How many points there are.
@@ -198,6 +204,11 @@ impl Study {
         places.map(|(place, one)| (one.path.as_str(), one.values[*place as usize].as_str()))
     }
 
+    /// The same as places among [`Study::values`].
+    pub fn places(&self, index: usize) -> &[u32] {
+        &self.points[index]
+    }
+
     /// The value of one path at a point.
     pub fn value(&self, index: usize, path: &str) -> Option<&str> {
         let mut values = self.point(index);
@@ -205,6 +216,32 @@ impl Study {
             .find(|(known, _)| *known == path)
             .map(|(_, value)| value)
     }
+}
+
+/// A value as `--set` takes it.
+fn value(item: &Item) -> String {
+    match &item.value {
+        Value::Text(text) => text.clone(),
+        _ => item.origin.written().to_owned(),
+    }
+}
+
+fn measures(item: &Item, possible: &[&'static str]) -> Result<Vec<&'static str>> {
+    let known = |name: String| {
+        possible
+            .iter()
+            .copied()
+            .find(|known| *known == name)
+            .ok_or_else(|| {
+                ScenarioError::at(
+                    &item.origin,
+                    format!("there is no measure `{name}`"),
+                    "unknown",
+                )
+                .help(format!("this study has {}", possible.join(", ")))
+            })
+    };
+    names(item)?.into_iter().map(known).collect()
 }
 
 fn names(item: &Item) -> Result<Vec<String>> {
@@ -216,316 +253,15 @@ fn names(item: &Item) -> Result<Vec<String>> {
             "at least one",
         ));
     }
+    let mut seen = std::collections::HashSet::new();
+    if let Some((_, origin)) = texts.iter().find(|(text, _)| !seen.insert(*text)) {
+        return Err(ScenarioError::at(
+            origin,
+            "this name is there twice",
+            "again",
+        ));
+    }
     Ok(texts.into_iter().map(|(text, _)| text.to_owned()).collect())
-}
-
-fn spread(item: &Item) -> Result<Spread> {
-    if let Value::Array(items) = &item.value {
-        let mut values: Vec<String> = Vec::new();
-        for item in items {
-            let value = match &item.value {
-                Value::Text(text) => text.clone(),
-                _ => item.origin.written().to_owned(),
-            };
-            if values.contains(&value) {
-                return Err(ScenarioError::at(
-                    &item.origin,
-                    "this value is there twice",
-                    "again",
-                ));
-            }
-            values.push(value);
-        }
-        if values.is_empty() {
-            return Err(ScenarioError::at(
-                &item.origin,
-                "this list is empty",
-                "at least one",
-            ));
-        }
-        return Ok(Spread::List(values));
-    }
-    let r = Reader::new(item, "a range")?;
-    let (from, to) = (r.required("from")?, r.required("to")?);
-    let ((low, unit), (high, other)) = (end(from)?, end(to)?);
-    let unit = match (unit, other) {
-        (Unit::Whole, Unit::Number) | (Unit::Number, Unit::Whole) => Unit::Number,
-        _ if unit == other => unit,
-        _ => {
-            let label = "another kind of value than `from`";
-            return Err(ScenarioError::at(&to.origin, "a range has one unit", label));
-        }
-    };
-    let is_log = r.word_if_any("scale", &[("linear", false), ("log", true)])?;
-    let is_log = is_log.unwrap_or(false);
-    if high <= low || is_log && low <= 0.0 {
-        let message = if high <= low {
-            "`to` is not above `from`"
-        } else {
-            "a logarithm needs numbers above 0"
-        };
-        return Err(ScenarioError::at(&from.origin, message, "here"));
-    }
-    let steps = r.integer_if_any("steps", 2, MAX_POINTS as i64)?;
-    let steps = steps.unwrap_or(match unit {
-        Unit::Whole if !is_log => (high - low) as i64 + 1,
-        _ => STEPS,
-    });
-    r.finish()?;
-    Ok(Spread::Range(Range {
-        low,
-        high,
-        steps: steps as usize,
-        is_log,
-        unit,
-    }))
-}
-
-/// An end of a range, and what it counts.
-fn end(item: &Item) -> Result<(f64, Unit)> {
-    match &item.value {
-        Value::Integer(number) => Ok((*number as f64, Unit::Whole)),
-        Value::Text(text) if text.trim().ends_with('%') => {
-            Ok((100.0 * reader::share(item)?, Unit::Percent))
-        }
-        Value::Text(_) => Ok((reader::duration_s(item)?, Unit::Seconds)),
-        _ => Ok((reader::number(item)?, Unit::Number)),
-    }
-}
-
-impl Range {
-    /// The value at a share of the way, with four digits: the same text on every platform.
-    fn at(&self, share: f64) -> String {
-        let value = match self.is_log {
-            true => self.low * (self.high / self.low).powf(share),
-            false => self.low + share * (self.high - self.low),
-        };
-        let short: f64 = format!("{value:.3e}").parse().unwrap_or(value);
-        match self.unit {
-            Unit::Whole => format!("{}", value.round()),
-            Unit::Number => format!("{short}"),
-            Unit::Seconds => time(value),
-            Unit::Percent => format!("{short}%"),
-        }
-    }
-}
-
-/// A time in the unit in which people say it.
-fn time(seconds: f64) -> String {
-    let units = [
-        (172_800.0, 86_400.0, "d"),
-        (7200.0, 3600.0, "h"),
-        (120.0, 60.0, "min"),
-    ];
-    let unit = units.into_iter().find(|(from, ..)| seconds >= *from);
-    let (size, name) = unit.map_or((1.0, "s"), |(_, size, name)| (size, name));
-    let short: f64 = format!("{:.3e}", seconds / size).parse().unwrap_or(seconds);
-    format!("{short}{name}")
-}
-
-impl Spread {
-    /// The value at a share of the way from the first to the last.
-    fn at(&self, share: f64) -> String {
-        match self {
-            Spread::List(values) => {
-                let place = (share * values.len() as f64) as usize;
-                values[place.min(values.len() - 1)].clone()
-            }
-            // Each whole number has the same part of the way.
-            Spread::Range(range) if range.unit == Unit::Whole && !range.is_log => {
-                let count = range.high - range.low + 1.0;
-                format!("{}", (range.low + (share * count).floor()).min(range.high))
-            }
-            Spread::Range(range) => range.at(share),
-        }
-    }
-
-    fn all(&self) -> Vec<String> {
-        match self {
-            Spread::List(values) => values.clone(),
-            Spread::Range(range) => {
-                let last = (range.steps - 1) as f64;
-                let mut all: Vec<String> = (0..range.steps)
-                    .map(|step| range.at(step as f64 / last))
-                    .collect();
-                all.dedup();
-                all
-            }
-        }
-    }
-}
-
-type Points = (Vec<Dimension>, Vec<Box<[u32]>>);
-
-/// Every combination, the last path fastest.
-fn grid(spreads: &[(String, Spread)], origin: &Origin) -> Result<Points> {
-    let dimensions: Vec<Dimension> = spreads
-        .iter()
-        .map(|(path, spread)| Dimension {
-            path: path.clone(),
-            values: spread.all(),
-        })
-        .collect();
-    let sizes = dimensions.iter().map(|one| one.values.len());
-    let count = sizes.clone().try_fold(1usize, usize::checked_mul);
-    let Some(count) = count.filter(|count| *count <= MAX_POINTS) else {
-        let message = format!("the study has more than {MAX_POINTS} points");
-        let help = "write [sample] with `points` to spread some over all combinations";
-        return Err(ScenarioError::at(origin, message, "this study").help(help));
-    };
-    let sizes: Vec<usize> = sizes.collect();
-    let point = |index: usize| {
-        let mut rest = index;
-        let mut places: Vec<u32> = Vec::with_capacity(sizes.len());
-        for size in sizes.iter().rev() {
-            places.push((rest % size) as u32);
-            rest /= size;
-        }
-        places.reverse();
-        places.into()
-    };
-    Ok((dimensions, (0..count).map(point).collect()))
-}
-
-/// So many points, spread over all combinations.
-fn sampled(spreads: &[(String, Spread)], item: &Item) -> Result<Points> {
-    let r = Reader::new(item, "`sample`")?;
-    let count = reader::integer(r.required("points")?, 1, MAX_POINTS as i64)? as usize;
-    let methods = [
-        ("sobol", Method::Sobol),
-        ("latin-hypercube", Method::LatinHypercube),
-    ];
-    let method = r.word_if_any("method", &methods)?.unwrap_or(Method::Sobol);
-    let seed = r
-        .integer_if_any("seed", 0, i64::from(u32::MAX))?
-        .unwrap_or(1) as u32;
-    r.finish()?;
-    let mut dimensions: Vec<Dimension> = Vec::new();
-    let mut columns: Vec<Vec<u32>> = Vec::new();
-    for (place, (path, spread)) in spreads.iter().enumerate() {
-        let shares: Vec<f64> = match method {
-            Method::Sobol => (0..count)
-                .map(|index| f64::from(sobol_burley::sample(index as u32, place as u32, seed)))
-                .collect(),
-            Method::LatinHypercube => latin(count, path, seed),
-        };
-        let mut known: BTreeMap<String, u32> = BTreeMap::new();
-        let mut values: Vec<String> = Vec::new();
-        let column = shares.into_iter().map(|share| {
-            let value = spread.at(share);
-            *known.entry(value.clone()).or_insert_with(|| {
-                values.push(value);
-                values.len() as u32 - 1
-            })
-        });
-        columns.push(column.collect());
-        dimensions.push(Dimension {
-            path: path.clone(),
-            values,
-        });
-    }
-    let points = (0..count).map(|index| columns.iter().map(|column| column[index]).collect());
-    let mut points: Vec<Box<[u32]>> = points.collect();
-    // Whole numbers and lists may meet the same combination again.
-    let mut seen = HashSet::new();
-    points.retain(|point| seen.insert(point.clone()));
-    Ok((dimensions, points))
-}
-
-/// One point in each of so many equal parts, in a random order.
-fn latin(count: usize, path: &str, seed: u32) -> Vec<f64> {
-    let key = fnv1a(path.bytes()) ^ u64::from(seed);
-    let mut generator = Xoshiro256PlusPlus::seed_from_u64(key);
-    let mut uniform = || (generator.next_u64() >> 11) as f64 / (1u64 << 53) as f64;
-    let mut parts: Vec<usize> = (0..count).collect();
-    for last in (1..count).rev() {
-        let other = (uniform() * (last + 1) as f64) as usize;
-        parts.swap(last, other);
-    }
-    let within = |part: usize| (part as f64 + uniform()) / count as f64;
-    parts.into_iter().map(within).collect()
-}
-
-/// Leaves out the points for which a condition does not hold. Paths stand for their values: numbers,
-/// times in seconds, shares, texts.
-fn keep(points: &mut Vec<Box<[u32]>>, dimensions: &[Dimension], item: &Item) -> Result<()> {
-    let text = reader::text(item)?;
-    let wrong = |error: minijinja::Error| {
-        let message = format!("this is no condition: {error}");
-        let paths: Vec<&str> = dimensions.iter().map(|one| one.path.as_str()).collect();
-        let paths = paths.join(", ");
-        let help = format!("compare paths of the study with numbers: it varies {paths}");
-        ScenarioError::at(&item.origin, message, "here").help(help)
-    };
-    let mut places: Vec<usize> = (0..dimensions.len()).collect();
-    places.order_by_key(|place| std::cmp::Reverse(dimensions[*place].path.len()));
-    let mut written = text.to_owned();
-    for place in &places {
-        written = written.replace(&dimensions[*place].path, &format!("value_{place}"));
-    }
-    let mut environment = Environment::new();
-    environment.set_undefined_behavior(UndefinedBehavior::Strict);
-    let condition = environment.compile_expression(&written).map_err(wrong)?;
-    let mut failed = None;
-    points.retain(|point| {
-        let values = point.iter().zip(dimensions).enumerate();
-        let values: BTreeMap<String, minijinja::Value> = values
-            .map(|(place, (value, one))| {
-                (
-                    format!("value_{place}"),
-                    meant(&one.values[*value as usize]),
-                )
-            })
-            .collect();
-        match condition.eval(values) {
-            Ok(value) => value.is_true(),
-            Err(error) => {
-                failed.get_or_insert(error);
-                false
-            }
-        }
-    });
-    failed.map_or(Ok(()), |error| Err(wrong(error)))
-}
-
-/// A value as conditions compare it.
-fn meant(text: &str) -> minijinja::Value {
-    let number = text.parse::<f64>().ok();
-    let number = number.or_else(|| units::mean_s(text).ok());
-    let number = number.or_else(|| units::share(text).ok());
-    number.map_or_else(|| text.into(), minijinja::Value::from)
-}
-
-fn figure(item: &Item, dimensions: &[Dimension]) -> Result<FigureSpec> {
-    let r = Reader::new(item, "a figure")?;
-    let path = |item: &Item| {
-        let text = reader::text(item)?;
-        let known = dimensions.iter().map(|one| &one.path);
-        if known.clone().any(|path| path == text) {
-            return Ok(text.to_owned());
-        }
-        let message = format!("the study does not vary `{text}`");
-        let help = super::nearest::suggestion(text, known);
-        Err(ScenarioError::at(&item.origin, message, "unknown").maybe_help(help))
-    };
-    let mut at = BTreeMap::new();
-    if let Some(item) = r.item("at") {
-        for (name, _, value) in Reader::new(item, "`at`")?.entries() {
-            let value = match &value.value {
-                Value::Text(text) => text.clone(),
-                _ => value.origin.written().to_owned(),
-            };
-            at.insert(name.to_owned(), value);
-        }
-    }
-    let spec = FigureSpec {
-        x: path(r.required("x")?)?,
-        y: r.item("y").map(path).transpose()?,
-        by: r.item("by").map(path).transpose()?,
-        at,
-    };
-    r.finish()?;
-    Ok(spec)
 }
 
 #[cfg(test)]
@@ -608,6 +344,25 @@ mod tests {
     }
 
     #[test]
+    fn steps_that_lie_close_together_stay_apart() {
+        let close =
+            study("[vary]\na.b = { from = '99.99%', to = '99.999%', steps = 4 }\n").unwrap();
+        assert_eq!(
+            close.values(),
+            [["99.99%", "99.993%", "99.996%", "99.999%"]]
+        );
+        assert_eq!(told(&close, 0), ["a.b=99.99%"]);
+        let many = study("[vary]\na = { from = '500h', to = '1500h', steps = 50000 }\n");
+        assert_eq!(many.unwrap().count(), 50_000);
+    }
+
+    #[test]
+    fn a_sample_may_be_longer_than_a_sobol_sequence() {
+        let text = "sample.points = 70000\n[vary]\na = { from = 0.0, to = 1.0 }\nb = { from = 0.0, to = 1.0 }\n";
+        assert!(study(text).unwrap().count() > 69_900);
+    }
+
+    #[test]
     fn several_scenarios_and_profiles_are_dimensions() {
         let text = "schema = 1\nscenarios = [\"a\", \"b\"]\nprofiles = [\"p\", \"q\"]\n[vary]\nnodes = [1]\n";
         let study = Study::read("s", text).expect("a study");
@@ -632,6 +387,17 @@ mod tests {
             ),
             ("[vary]\na = [1]\n[[figure]]\nx = \"b\"\n", "does not vary"),
             ("what = 1\n", "what"),
+            ("measures = ['recovery_s']\n", "no measure"),
+            ("profiles = ['a', 'a']\n", "twice"),
+            (
+                "[vary]\na = { from = 1, to = 9000000000000 }\n",
+                "more than",
+            ),
+            (
+                "[vary]\na = [1]\n[[figure]]\nx = 'a'\nat.a = 2\n",
+                "never is 2",
+            ),
+            ("[[figure]]\nkind = 'pareto'\ncost = '\"x\"'\n", "no number"),
         ] {
             let error = study(text).expect_err(text).to_string();
             assert!(error.contains(says), "{text}: {error}");

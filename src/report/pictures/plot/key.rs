@@ -31,6 +31,8 @@ pub(super) enum Picture {
     Filled,
     /// An open marker alone.
     Open,
+    /// The marker of a series.
+    Marker(Style),
     /// The marker of a claim.
     Claim,
 }
@@ -103,6 +105,7 @@ impl Picture {
                 }
             }
             Picture::Line => scene.path(vec![(x, y), (x + 28.0, y)], 1.5, INK),
+            Picture::Marker(style) => style.filled(scene, centre),
             Picture::Claim => Style::claim().filled(scene, centre),
             Picture::Filled => scene.disc(centre, 6.0, FAINT_INK),
             Picture::Open => {

@@ -27,15 +27,18 @@ mod lines;
 mod load;
 mod nines;
 mod palette;
+mod panels;
 mod planned;
 mod png;
 mod render;
 mod rows;
+mod scale;
 mod scene;
 mod step_panels;
 mod style;
 mod swept;
 mod time_axis;
+mod tornado;
 mod yearly;
 
 #[cfg(test)]
@@ -54,6 +57,9 @@ pub use front::{Front, FrontPoint};
 pub use heat::Heat;
 pub use lines::{LinePoint, Lines, ServiceLine};
 pub use load::{Load, LoadPanel, LoadPoint};
+pub use panels::{Dot, Panels};
 pub use planned::{Downtime, Planned, PlannedRow};
+pub use scale::{Scale, Unit};
 pub use swept::Swept;
+pub use tornado::{Swing, Tornado};
 pub use yearly::{YearlyDowntime, YearlyDowntimes};

@@ -268,6 +268,64 @@ fn counted(count: usize) -> Vec<String> {
     (1..=count).map(|n| format!("{n}s")).collect()
 }
 
+fn panels(count: usize, dots: usize, unit: Unit, joined: bool) -> Option<Chart> {
+    let dot = |series: usize, place: usize| {
+        let y = 2.0 + series as f64 + place as f64 / dots as f64;
+        Dot {
+            x: place as f64,
+            y,
+            low: y - 0.1,
+            high: f64::INFINITY,
+            is_bound: series == 2,
+        }
+    };
+    let line = |series| {
+        (0..dots)
+            .map(|place| dot(series, place))
+            .collect::<Vec<_>>()
+    };
+    let front = line(2)
+        .into_iter()
+        .filter(|_| !joined)
+        .map(|dot| (dot, CAUSES.join(", ")));
+    let panels = Panels {
+        caption: caption("Small multiples"),
+        interval: "95% confidence interval".to_owned(),
+        x: Scale::new("repair", unit, &[0.0, (dots - 1) as f64])?,
+        y: Scale::new("nines", Unit::Nines, &[2.0, 5.0])?,
+        series: DESIGNS[..3].iter().map(|name| name.to_string()).collect(),
+        panels: vec![
+            (
+                if count > 1 {
+                    DESIGNS.join(" ")
+                } else {
+                    String::new()
+                },
+                (0..3).map(line).collect()
+            );
+            count
+        ],
+        joined,
+        front: front.collect(),
+    };
+    Some(panels.chart())
+}
+
+fn tornado() -> Option<Chart> {
+    let swing = |(place, path): (usize, &&str)| Swing {
+        path: path.repeat(2),
+        ends: [-1.0, 1.0].map(|side| (4.0 + side * (9 - place) as f64 / 9.0, DESIGNS.join(" "))),
+    };
+    let tornado = Tornado {
+        caption: caption("What matters"),
+        scale: Scale::new("nines", Unit::Nines, &[3.0, 5.0])?,
+        middle: 4.0,
+        more_is_better: true,
+        swings: CAUSES.iter().enumerate().map(swing).collect(),
+    };
+    Some(tornado.chart())
+}
+
 /// Charts of sweeps, from one point to far too many.
 fn sweeps() -> Vec<(&'static str, Option<Chart>)> {
     let names = DESIGNS.map(str::to_owned);
@@ -285,6 +343,14 @@ fn sweeps() -> Vec<(&'static str, Option<Chart>)> {
         ("load-peak", load(8, 1.5, false).chart()),
         ("load-many", load(40, 1.0, true).chart()),
         ("load-single", load(1, 1.0, false).chart()),
+        ("panels-single", panels(1, 1, Unit::Number, true)),
+        ("panels-crowded", panels(12, 200, Unit::Seconds, true)),
+        (
+            "panels-names",
+            panels(3, 6, Unit::Names(names.to_vec()), true),
+        ),
+        ("pareto", panels(1, 500, Unit::Number, false)),
+        ("tornado", tornado()),
         ("front", front(5).chart()),
         ("front-two", front(2).chart()),
         ("front-crowded", front(14).chart()),

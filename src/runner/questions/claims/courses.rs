@@ -2,15 +2,14 @@
 //! its first fault on.
 
 use super::Design;
-use crate::automaton::Timer;
 use crate::engine::play::Player;
-use crate::engine::replay::{self, Plan, Witness};
-use crate::model::measure::Condition as State;
+use crate::engine::replay::Plan;
 use crate::model::{Model, build};
 use crate::runner::RunError;
 use crate::runner::idle::Idle;
 use crate::runner::parallel;
-use crate::scenario::claims::language::{CourseTime, When};
+use crate::runner::questions::course;
+pub use crate::runner::questions::course::{Course, is_served};
 use crate::scenario::error::Origin;
 use crate::scenario::expression::Condition;
 use crate::scenario::faults::FaultScript;
@@ -26,17 +25,6 @@ pub enum Watched<'a> {
     Service(usize),
     /// A condition, and where it is written.
     Condition(&'a Condition, Origin),
-}
-
-/// One replication: from the first fault on, how what is watched fares.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Course {
-    /// When the first fault happened, in seconds.
-    begin_s: f64,
-    /// The end of the script, in seconds.
-    end_s: f64,
-    /// Its state at the first fault and every later one, each with its time.
-    states: Vec<(f64, State)>,
 }
 
 impl Watched<'_> {
@@ -180,15 +168,7 @@ impl Task<'_> {
         if self.stop.load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
         }
-        let mut course = Course {
-            begin_s: f64::INFINITY,
-            end_s: plan.until().seconds(),
-            states: Vec::new(),
-        };
-        (player.begin(self.seed, replication))
-            .and_then(|()| replay::play(player, plan, &mut course))
-            .map_err(|error| RunError::Play { replication, error })?;
-        Ok(course)
+        Ok(course::play(player, plan, self.seed, replication)?.swap_remove(0))
     }
 }
 
@@ -211,119 +191,4 @@ fn watching(scenario: &Scenario, watched: &Watched<'_>) -> Scenario {
     service.demand = None;
     changed.services = vec![service];
     changed
-}
-
-/// Signals and rules in words, which a timeline has, take longer to write down than the script to play.
-impl<const W: usize> Witness<W> for Course {
-    fn fault(&mut self, player: &Player<'_, W>, _index: usize, _more_at_once: bool) {
-        self.begin_s = self.begin_s.min(player.now().seconds());
-        self.event(player, None);
-    }
-
-    fn event(&mut self, player: &Player<'_, W>, _arming: Option<(Timer, u64)>) {
-        let now = player.model().services()[0].read(player.state()).condition;
-        if self.states.last().is_none_or(|(_, last)| *last != now) {
-            // Until the first fault only the latest state matters.
-            if self.begin_s.is_infinite() {
-                self.states.clear();
-            }
-            self.states.push((player.now().seconds(), now));
-        }
-    }
-}
-
-impl Course {
-    /// Stretches from the first fault on, each with its length.
-    fn stretches(&self) -> impl Iterator<Item = (f64, f64, State)> {
-        let begin = self.begin_s.min(self.end_s);
-        self.states
-            .iter()
-            .enumerate()
-            .map(move |(index, (from, state))| {
-                let until = self.states.get(index + 1).map_or(self.end_s, |(t, _)| *t);
-                (from.max(begin), until.max(begin), *state)
-            })
-    }
-
-    /// How it is when the script is over.
-    pub fn at_end(&self) -> State {
-        self.states.last().map_or(State::Down, |(_, state)| *state)
-    }
-
-    /// Does it hold when it is to hold?
-    pub fn holds(&self, when: When) -> bool {
-        // What lasts no time nobody notices, unless it is the end.
-        let lasting = || self.stretches().filter(|(from, until, _)| until > from);
-        match when {
-            When::AtEnd => is_served(self.at_end()),
-            When::Always => lasting().all(|(.., state)| is_served(state)),
-            When::Ever => lasting().any(|(.., state)| is_served(state)),
-        }
-    }
-
-    /// A time from the first fault on, in seconds.
-    pub fn time_s(&self, which: CourseTime) -> f64 {
-        let while_served = |served: bool| -> f64 {
-            self.stretches()
-                .filter(|(.., state)| is_served(*state) == served)
-                .map(|(from, until, _)| until - from)
-                .sum()
-        };
-        match which {
-            CourseTime::TimeTo => self
-                .stretches()
-                .find(|(from, until, state)| until > from && is_served(*state))
-                .map_or(f64::INFINITY, |(from, ..)| from - self.begin_s),
-            CourseTime::TimeWhile => while_served(true),
-            CourseTime::Interruption => while_served(false),
-            CourseTime::Recovery if !is_served(self.at_end()) => f64::INFINITY,
-            CourseTime::Recovery => self
-                .stretches()
-                .filter(|(.., state)| !is_served(*state))
-                .map(|(_, until, _)| until - self.begin_s)
-                .fold(0.0, f64::max),
-        }
-    }
-}
-
-/// Is a service served, perhaps with some failures?
-pub fn is_served(state: State) -> bool {
-    state <= State::Degraded
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn course() -> Course {
-        Course {
-            begin_s: 60.0,
-            end_s: 100.0,
-            states: vec![
-                (0.0, State::Up),
-                (60.0, State::Down),
-                (63.0, State::Degraded),
-                (70.0, State::ReadOnly),
-                (72.0, State::Up),
-            ],
-        }
-    }
-
-    #[test]
-    fn times_run_from_the_first_fault() {
-        let c = course();
-        assert_eq!(c.time_s(CourseTime::TimeTo), 3.0);
-        assert_eq!(c.time_s(CourseTime::Interruption), 5.0);
-        assert_eq!(c.time_s(CourseTime::TimeWhile), 35.0);
-        assert_eq!(c.time_s(CourseTime::Recovery), 12.0);
-        assert!(c.holds(When::AtEnd) && c.holds(When::Ever) && !c.holds(When::Always));
-    }
-
-    #[test]
-    fn what_never_comes_back_takes_for_ever() {
-        let mut c = course();
-        c.states.push((90.0, State::Down));
-        assert_eq!(c.time_s(CourseTime::Recovery), f64::INFINITY);
-        assert!(!c.holds(When::AtEnd));
-    }
 }

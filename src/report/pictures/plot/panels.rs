@@ -1,0 +1,272 @@
+//! Small multiples: one quantity over another in panels with the same axes, as lines or as a cloud of
+//! samples, perhaps with the front of those that no other one beats.
+
+use super::caption::Caption;
+use super::chart::Chart;
+use super::font;
+use super::frame::{self, BODY_TOP, MARGIN, WIDTH};
+use super::key::{Key, Picture};
+use super::palette::{FAINT_INK, GRID, INK};
+use super::scale::Scale;
+use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
+use super::style::Style;
+use std::collections::HashSet;
+
+const LEFT: f64 = MARGIN + 76.0;
+const GAP: f64 = 44.0;
+/// More markers than this in a line would hide it.
+const MOST_MARKERS: usize = 30;
+/// Designs of a front that are named, and how far apart they are at least.
+const MOST_NAMED: usize = 10;
+const APART: f64 = 30.0;
+const LINE: f64 = 22.0;
+
+/// An estimate over a value.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Dot {
+    pub x: f64,
+    pub y: f64,
+    pub low: f64,
+    pub high: f64,
+    /// Nothing was seen, and it is at least this.
+    pub is_bound: bool,
+}
+
+/// Input of the chart.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Panels {
+    pub caption: Caption,
+    /// What bands and bars are, e.g. `95% confidence interval`.
+    pub interval: String,
+    pub x: Scale,
+    pub y: Scale,
+    /// The names of the series; one without a name is not in the key.
+    pub series: Vec<String>,
+    /// Each panel with its title, and the dots of each series from left to right.
+    pub panels: Vec<(String, Vec<Vec<Dot>>)>,
+    /// Lines, or else clouds.
+    pub joined: bool,
+    /// The Pareto front in the first panel from left to right, with names.
+    pub front: Vec<(Dot, String)>,
+}
+
+/// The ends of both axes of a panel.
+#[derive(Clone, Copy)]
+struct Ends {
+    across: (f64, f64),
+    up: (f64, f64),
+}
+
+impl Panels {
+    /// Lays the chart out.
+    pub fn chart(&self) -> Chart {
+        let count = self.panels.len().max(1);
+        let columns = if count == 4 { 2 } else { count.min(3) };
+        let height = if count > columns { 250.0 } else { 440.0 };
+        let width = (WIDTH - 2.0 * MARGIN - LEFT + GAP) / columns as f64 - GAP;
+        let first_top = BODY_TOP + if count > 1 { 52.0 } else { 28.0 };
+        let ends = |place: usize| {
+            let left = LEFT + (place % columns) as f64 * (width + GAP);
+            let top = first_top + (place / columns) as f64 * (height + 66.0);
+            Ends {
+                across: (left, left + width),
+                up: (top + height, top),
+            }
+        };
+        let (key, named) = (self.key(), self.named(ends(0)));
+        let key_top = ends(count - 1).up.0 + 64.0;
+        let names_top = key_top + key.height() + 4.0;
+        let mut scene = Scene::new(WIDTH, names_top + LINE * named.len() as f64 + MARGIN);
+        frame::heading(&mut scene, &self.caption);
+        let room = WIDTH - 2.0 * LEFT;
+        scene.text(Label::new(self.y.title(room), MARGIN, BODY_TOP + 14.0).bold());
+        let middle = (LEFT + WIDTH) / 2.0 - MARGIN;
+        scene.text(
+            Label::new(self.x.title(room), middle, key_top - 16.0)
+                .anchor(Anchor::Middle)
+                .bold(),
+        );
+        for (place, (title, series)) in self.panels.iter().enumerate() {
+            self.draw_frame(&mut scene, ends(place), title, place % columns == 0);
+            for (number, dots) in series.iter().enumerate() {
+                match self.joined {
+                    true => self.draw_line(&mut scene, ends(place), dots, number),
+                    false => self.draw_cloud(&mut scene, ends(place), dots, number),
+                }
+            }
+        }
+        self.draw_front(&mut scene, ends(0), &named, names_top);
+        key.draw(&mut scene, key_top);
+        Chart::new(&self.caption, scene)
+    }
+
+    fn at(&self, ends: Ends, x: f64, y: f64) -> Point {
+        (self.x.place(x, ends.across), self.y.place(y, ends.up))
+    }
+
+    /// Series stand side by side, so that equal ones are seen.
+    fn aside(&self, ends: Ends, series: usize) -> Ends {
+        let step = match (self.x.is_continuous(), self.joined) {
+            (true, false) => 0.0,
+            (true, true) => 5.0,
+            (false, _) => 12.0,
+        };
+        let count = self.series.len() as f64;
+        let by = (step * count).min(0.1 * (ends.across.1 - ends.across.0)) / count
+            * (series as f64 - (count - 1.0) / 2.0);
+        Ends {
+            across: (ends.across.0 + by, ends.across.1 + by),
+            ..ends
+        }
+    }
+
+    fn draw_frame(
+        &self,
+        scene: &mut Scene,
+        Ends { across, up }: Ends,
+        title: &str,
+        is_first: bool,
+    ) {
+        for (y, label) in self.y.ticks(up) {
+            scene.path(vec![(across.0, y), (across.1, y)], 1.0, GRID);
+            if is_first {
+                scene.text(Label::new(label, across.0 - 8.0, y + 5.0).anchor(Anchor::End));
+            }
+        }
+        self.x.draw_across(scene, across, up.1, up.0);
+        let title = font::clip(title, TEXT_PX, true, across.1 - across.0);
+        scene.text(
+            Label::new(title, across.0, up.1 - 10.0)
+                .bold()
+                .colour(FAINT_INK),
+        );
+    }
+
+    fn draw_line(&self, scene: &mut Scene, ends: Ends, dots: &[Dot], series: usize) {
+        let (style, ends) = (Style::of(series), self.aside(ends, series));
+        let middle = |dot: &Dot| self.at(ends, dot.x, dot.y);
+        for run in dots.chunk_by(|a, b| self.x.is_continuous() && !a.is_bound && !b.is_bound) {
+            let upper = run.iter().map(|dot| self.at(ends, dot.x, dot.high));
+            let lower = run.iter().rev().map(|dot| self.at(ends, dot.x, dot.low));
+            match run {
+                [dot] if dot.is_bound => {
+                    style.open(scene, middle(dot));
+                    continue;
+                }
+                [_] => scene.path(upper.chain(lower).collect(), 2.0, style.colour),
+                _ => scene.veil(upper.chain(lower).collect(), style.colour),
+            }
+            for pair in run.windows(2) {
+                scene.slanted(middle(&pair[0]), middle(&pair[1]), 2.5, style.colour);
+            }
+            if run.len() <= MOST_MARKERS {
+                run.iter().for_each(|dot| style.filled(scene, middle(dot)));
+            }
+        }
+    }
+
+    fn draw_cloud(&self, scene: &mut Scene, ends: Ends, dots: &[Dot], series: usize) {
+        let (style, ends) = (Style::of(series), self.aside(ends, series));
+        // Dots on top of each other are drawn once: the file stays small however many there are.
+        let mut taken = HashSet::new();
+        for dot in dots {
+            let (x, y) = self.at(ends, dot.x, dot.y);
+            match (
+                taken.insert(((x / 3.0) as i32, (y / 3.0) as i32)),
+                dot.is_bound,
+            ) {
+                (false, _) => {}
+                (true, true) => style.open(scene, (x, y)),
+                (true, false) => scene.disc((x, y), 3.0, style.colour),
+            }
+        }
+    }
+
+    /// Designs of the front at even distances along it, the best one among them.
+    fn named(&self, ends: Ends) -> Vec<&(Dot, String)> {
+        let way = |(dot, _): &(Dot, String)| {
+            let (x, y) = self.at(ends, dot.x, dot.y);
+            x - y
+        };
+        let length = self.front.last().map_or(0.0, way) - self.front.first().map_or(0.0, way);
+        let step = if self.front.len() > MOST_NAMED {
+            length / (MOST_NAMED - 1) as f64
+        } else {
+            0.0
+        };
+        let mut named: Vec<_> = self.front.iter().rev().collect();
+        named.dedup_by(|next, kept| way(kept) - way(next) < step.max(APART));
+        named.reverse();
+        named
+    }
+
+    fn draw_front(&self, scene: &mut Scene, ends: Ends, named: &[&(Dot, String)], top: f64) {
+        for pair in self.front.windows(2) {
+            let [from, to] = [pair[0].0, pair[1].0].map(|dot| self.at(ends, dot.x, dot.y));
+            scene.path(vec![from, (to.0, from.1), to], 1.5, INK);
+        }
+        for (line, (letter, (dot, name))) in ('A'..).zip(named).enumerate() {
+            let (x, y) = self.at(ends, dot.x, dot.y);
+            if !dot.is_bound {
+                scene.path(
+                    [dot.low, dot.high]
+                        .map(|end| self.at(ends, dot.x, end))
+                        .into(),
+                    2.0,
+                    FAINT_INK,
+                );
+            }
+            scene.disc((x, y), 5.0, FAINT_INK);
+            scene.text(
+                Label::new(letter, x - 7.0, y - 7.0)
+                    .anchor(Anchor::End)
+                    .bold(),
+            );
+            let baseline = top + LINE * (line + 1) as f64;
+            scene.text(Label::new(letter, MARGIN + 10.0, baseline).bold());
+            let name = font::clip(name, TEXT_PX, false, WIDTH - 2.0 * MARGIN - 36.0);
+            scene.text(Label::new(name, MARGIN + 36.0, baseline));
+        }
+    }
+
+    fn key(&self) -> Key {
+        let mut key = Key::default();
+        for (number, name) in self
+            .series
+            .iter()
+            .enumerate()
+            .filter(|(_, name)| !name.is_empty())
+        {
+            let style = Style::of(number);
+            key.add(
+                if self.joined {
+                    Picture::Marker(style)
+                } else {
+                    Picture::Swatch(style.colour)
+                },
+                name,
+            );
+        }
+        if self.joined {
+            key.add(
+                Picture::Filled,
+                format!("estimate; band or bar: {}", self.interval),
+            );
+        } else if self.front.is_empty() {
+            key.add(Picture::Filled, "the estimate of a design");
+        } else {
+            key.add(Picture::Line, "no cheaper design has a better estimate");
+            key.add(Picture::Estimate, &self.interval);
+        }
+        if self
+            .panels
+            .iter()
+            .flat_map(|panel| &panel.1)
+            .flatten()
+            .any(|dot| dot.is_bound)
+        {
+            key.add(Picture::Open, "no downtime seen: at least this good");
+        }
+        key
+    }
+}

@@ -1,0 +1,505 @@
+//! The figures that a study asks for, one of each for each service.
+
+use super::sweep::{caption, interval, scale, swept};
+use crate::estimate::Estimate;
+use crate::report::numbers::{counted, grouped};
+use crate::report::plot::{
+    Caption, Chart, Dot, Heat, LinePoint, Panels, Scale, ServiceLine, Swing, Tornado, Unit,
+};
+use crate::report::sweep::Row;
+use crate::scenario::study::{
+    FAULTS, FigureKind, FigureSpec, PROFILE, SCENARIO, Study, amount, is_time,
+};
+use crate::sort::OrderBy;
+
+/// So many values of a path are each written on an axis, and each a group of a tornado.
+const FEW: usize = 8;
+/// More are put into so many groups.
+const GROUPS: usize = 5;
+
+/// One measure at one point. A study has a million, and no picture needs more digits.
+#[derive(Clone, Copy)]
+pub struct Sample {
+    point: u32,
+    found: [f32; 3],
+}
+
+/// What figures and the page of a study need of its rows.
+pub struct Samples<'a> {
+    pub study: &'a Study,
+    values: Vec<Vec<String>>,
+    measures: Vec<&'static str>,
+    /// The first row of each service, and its samples of each measure.
+    services: Vec<(Row, Vec<Vec<Sample>>)>,
+}
+
+/// Shares of time and of requests are shown as nines.
+fn is_nines(measure: &str) -> bool {
+    measure.ends_with("availability")
+}
+
+/// 1 where more of what is shown is better, else -1.
+fn direction(measure: &str) -> f64 {
+    if is_nines(measure) || measure == "up_at_end" {
+        1.0
+    } else {
+        -1.0
+    }
+}
+
+/// A measure in words, and what it counts.
+pub fn described(measure: &str) -> (&str, Unit) {
+    let words = match measure {
+        "unavailability" => return ("nines of availability", Unit::Nines),
+        "request_availability" => return ("nines of requests served", Unit::Nines),
+        "up_at_end" => return ("replays that end with it up", Unit::Share),
+        "downtime_s_per_year" => "downtime a year",
+        "outages_per_year" => "outages a year",
+        "failover_p50_s" => "median failover",
+        "failover_p99_s" => "99th percentile of failovers",
+        "interruption_s" => "mean interruption",
+        "recovery_s" => "median time to recovery",
+        other => other,
+    };
+    (
+        words,
+        if is_time(measure) {
+            Unit::Seconds
+        } else {
+            Unit::Number
+        },
+    )
+}
+
+impl Sample {
+    /// Its point, counted from 0.
+    pub fn point(&self) -> usize {
+        self.point as usize
+    }
+
+    /// What was found; of an availability what it lacks.
+    pub fn estimate(&self) -> Estimate {
+        let [estimate, low, high] = self.found.map(f64::from);
+        Estimate {
+            estimate,
+            low,
+            high,
+            confidence: f64::NAN,
+        }
+    }
+
+    fn dot(&self, measure: &str, x: f64) -> Dot {
+        let [y, low, high] = self.found.map(f64::from);
+        // An end that is not known is open.
+        let (low, high) = (low.max(0.0), high.min(f64::INFINITY));
+        if !is_nines(measure) {
+            return Dot {
+                x,
+                y,
+                low,
+                high,
+                is_bound: false,
+            };
+        }
+        let is_bound = y == 0.0;
+        let [y, low, high] =
+            [if is_bound { high } else { y }, high, low].map(|share| -libm::log10(share));
+        Dot {
+            x,
+            y,
+            low,
+            high,
+            is_bound,
+        }
+    }
+}
+
+impl<'a> Samples<'a> {
+    pub fn new(study: &'a Study) -> Self {
+        let mut measures = study.measures.clone();
+        measures.retain(|name| {
+            *name == study.measures[0] || study.figures.iter().any(|spec| spec.measure == *name)
+        });
+        Samples {
+            study,
+            values: study.values(),
+            measures,
+            services: Vec::new(),
+        }
+    }
+
+    pub fn add(&mut self, point: usize, row: Row) {
+        let known = self
+            .services
+            .iter()
+            .position(|(first, _)| first.service() == row.service());
+        let place = known.unwrap_or_else(|| {
+            self.services
+                .push((row.clone(), vec![Vec::new(); self.measures.len()]));
+            self.services.len() - 1
+        });
+        for (measure, samples) in self.measures.iter().zip(&mut self.services[place].1) {
+            let found = match *measure {
+                "request_availability" => row.found(measure).complement(),
+                _ => row.found(measure),
+            };
+            let found = [found.estimate, found.low, found.high].map(|number| number as f32);
+            samples.push(Sample {
+                point: point as u32,
+                found,
+            });
+        }
+    }
+
+    /// For each service its first row, and its best points by the worse end of the first measure.
+    pub fn best(&self, count: usize) -> impl Iterator<Item = (&Row, Vec<Sample>)> {
+        let measure = self.measures[0];
+        let worth = move |sample: &Sample| match sample.found {
+            [_, low, _] if measure == "up_at_end" => low,
+            [.., high] => -high.min(f32::INFINITY),
+        };
+        self.services.iter().map(move |(first, samples)| {
+            let mut all = samples[0].clone();
+            all.order_by(|a, b| worth(b).total_cmp(&worth(a)));
+            (first, all[..count.min(all.len())].to_vec())
+        })
+    }
+
+    /// The charts of the figure with this number, with the names of their files.
+    pub fn figures(&self, number: usize, spec: &FigureSpec) -> Vec<(String, Chart)> {
+        let measure = self
+            .measures
+            .iter()
+            .position(|name| *name == spec.measure)
+            .expect("it was kept for the figure");
+        let is_at = |sample: &Sample| {
+            spec.at
+                .iter()
+                .all(|(path, value)| self.place(sample, Some(*path)) == *value as usize)
+        };
+        let mut figures = Vec::new();
+        for (first, samples) in &self.services {
+            let asked = samples[measure].iter().copied().filter(is_at);
+            let (shown, without): (Vec<Sample>, Vec<Sample>) =
+                asked.partition(|one| one.dot(spec.measure, 0.0).y.is_finite());
+            let view = View {
+                all: self,
+                spec,
+                first,
+                shown,
+                without: without.len(),
+            };
+            let name = format!("study-{number}-{}", first.service());
+            let chart = match &spec.kind {
+                FigureKind::Heat { x, y } => {
+                    figures.extend(view.heats(*x, *y, &name));
+                    continue;
+                }
+                FigureKind::Lines { x, panels } => view.lines(*x, *panels),
+                FigureKind::Tornado => view.tornado(),
+                FigureKind::Pareto { unit, costs } => view.pareto(unit, costs),
+            };
+            figures.extend(chart.map(|chart| (name, chart)));
+        }
+        figures
+    }
+
+    /// The number of the value that a path has at a sample; without a path all are one group.
+    fn place(&self, sample: &Sample, path: Option<usize>) -> usize {
+        path.map_or(0, |path| self.study.places(sample.point())[path] as usize)
+    }
+
+    fn path(&self, path: usize) -> &str {
+        self.study.paths().nth(path).unwrap_or_default()
+    }
+
+    /// A value; of a file only the name, where that tells it from the others.
+    fn value(&self, path: usize, place: usize) -> &str {
+        fn stem(file: &str) -> &str {
+            file.rsplit('/')
+                .next()
+                .unwrap_or(file)
+                .trim_end_matches(".toml")
+        }
+        let (all, value) = (&self.values[path], &self.values[path][place]);
+        let is_file = [SCENARIO, PROFILE, FAULTS].contains(&self.path(path));
+        match is_file
+            && all
+                .iter()
+                .filter(|other| stem(other) == stem(value))
+                .count()
+                == 1
+        {
+            true => stem(value),
+            false => value,
+        }
+    }
+
+    /// A value after as many last words of its path as tell that from the others.
+    fn named(&self, path: usize, place: usize) -> String {
+        let whole = self.path(path);
+        let mut ends = whole.rmatch_indices('.').map(|(dot, _)| &whole[dot + 1..]);
+        let is_own = |end: &&str| {
+            *end != "mean"
+                && self
+                    .study
+                    .paths()
+                    .filter(|other| other.ends_with(end))
+                    .count()
+                    == 1
+        };
+        format!(
+            "{} {}",
+            ends.find(is_own).unwrap_or(whole),
+            self.value(path, place)
+        )
+    }
+
+    fn groups(&self, path: Option<usize>) -> Vec<String> {
+        let Some(path) = path else {
+            return vec![String::new()];
+        };
+        (0..self.values[path].len())
+            .map(|place| self.named(path, place))
+            .collect()
+    }
+
+    /// Where each value of a path lies on an axis.
+    fn axis(&self, path: usize) -> (Vec<f64>, Unit) {
+        let values = &self.values[path];
+        let amounts: Option<Vec<f64>> = values.iter().map(|value| amount(value)).collect();
+        let Some(amounts) = amounts else {
+            let (places, names) = (0..values.len())
+                .map(|place| (place as f64, self.value(path, place).to_owned()))
+                .unzip();
+            return (places, Unit::Names(names));
+        };
+        let unit = match &values[0] {
+            _ if values.len() <= FEW => {
+                Unit::Levels(amounts.iter().copied().zip(values.clone()).collect())
+            }
+            first if first.parse::<f64>().is_ok() => Unit::Number,
+            first if first.ends_with('%') => Unit::Share,
+            _ => Unit::Seconds,
+        };
+        (amounts, unit)
+    }
+}
+
+/// One figure of one service.
+struct View<'a> {
+    all: &'a Samples<'a>,
+    spec: &'a FigureSpec,
+    first: &'a Row,
+    shown: Vec<Sample>,
+    /// Points that have no value of the measure, such as a failover where none was seen.
+    without: usize,
+}
+
+impl View<'_> {
+    fn caption(&self, title: &str) -> Caption {
+        let mut caption = caption(format!("{}: {title}", self.first.service()), self.first);
+        caption.subtitle += &format!(" · {}", counted(self.shown.len(), "point"));
+        if self.without > 0 {
+            caption.subtitle += &format!(", {} more without a value", grouped(self.without as u64));
+        }
+        for (path, value) in &self.spec.at {
+            caption.subtitle += &format!(" · {}", self.all.named(*path, *value as usize));
+        }
+        caption
+    }
+
+    /// The measure over something that each sample has.
+    fn over(
+        &self,
+        (name, unit): (&str, Unit),
+        x: &dyn Fn(&Sample) -> f64,
+        panels: Option<usize>,
+        joined: bool,
+    ) -> Option<Panels> {
+        let (all, spec) = (self.all, self.spec);
+        let series = all.groups(spec.by);
+        let blank = |title| (title, vec![Vec::<Dot>::new(); series.len()]);
+        let mut filled: Vec<_> = all.groups(panels).into_iter().map(blank).collect();
+        let (mut xs, mut ys) = (Vec::new(), Vec::new());
+        for sample in &self.shown {
+            let dot = sample.dot(spec.measure, x(sample));
+            filled[all.place(sample, panels)].1[all.place(sample, spec.by)].push(dot);
+            xs.push(dot.x);
+            ys.push(dot.y);
+            if joined {
+                // An interval without an end does not stretch the axis.
+                ys.extend([dot.low.max(dot.y * 0.8), dot.high.min(dot.y * 1.2)]);
+            }
+        }
+        for dots in filled.iter_mut().flat_map(|panel| &mut panel.1) {
+            dots.order_by(|a, b| a.x.total_cmp(&b.x));
+        }
+        let (words, counts) = described(spec.measure);
+        Some(Panels {
+            caption: self.caption(&format!("{words} by {name}")),
+            interval: interval(self.first),
+            x: Scale::new(name, unit, &xs)?,
+            y: Scale::new(words, counts, &ys)?,
+            series,
+            panels: filled,
+            joined,
+            front: Vec::new(),
+        })
+    }
+
+    fn lines(&self, x: usize, panels: Option<usize>) -> Option<Chart> {
+        let (all, (amounts, unit)) = (self.all, self.all.axis(x));
+        let at = |sample: &Sample| amounts[all.place(sample, Some(x))];
+        Some(
+            self.over((all.path(x), unit), &at, panels, !all.study.is_sampled)?
+                .chart(),
+        )
+    }
+
+    fn pareto(&self, unit: &str, costs: &[f64]) -> Option<Chart> {
+        let name = if unit.is_empty() {
+            "cost".to_owned()
+        } else {
+            format!("cost in {unit}")
+        };
+        let mut panels = self.over(
+            (&name, Unit::Number),
+            &|sample| costs[sample.point()],
+            None,
+            false,
+        )?;
+        let dot = |sample: &Sample| sample.dot(self.spec.measure, costs[sample.point()]);
+        let worth = |sample: &Sample| direction(self.spec.measure) * dot(sample).y;
+        let mut front = self.shown.clone();
+        front.order_by(|a, b| {
+            costs[a.point()]
+                .total_cmp(&costs[b.point()])
+                .then_with(|| worth(b).total_cmp(&worth(a)))
+        });
+        front.dedup_by(|dearer, kept| worth(dearer) <= worth(kept));
+        for sample in &front {
+            let paths = 0..self.all.values.len();
+            let values: Vec<String> = paths
+                .map(|path| self.all.named(path, self.all.place(sample, Some(path))))
+                .collect();
+            panels.front.push((
+                dot(sample),
+                format!("point {}: {}", sample.point() + 1, values.join(", ")),
+            ));
+        }
+        Some(panels.chart())
+    }
+
+    /// Main effects: they need no point in the middle, which samples and conditions may lack.
+    fn tornado(&self) -> Option<Chart> {
+        let mut swings: Vec<Swing> = (0..self.all.values.len())
+            .filter_map(|path| self.swing(path))
+            .collect();
+        let width = |swing: &Swing| swing.ends[1].0 - swing.ends[0].0;
+        swings.order_by(|a, b| width(b).total_cmp(&width(a)));
+        let ends: Vec<f64> = swings
+            .iter()
+            .flat_map(|swing| &swing.ends)
+            .map(|end| end.0)
+            .collect();
+        let (words, unit) = described(self.spec.measure);
+        let tornado = Tornado {
+            caption: self.caption(&format!("what moves the {words}")),
+            scale: Scale::new(words, unit, &ends)?,
+            middle: self.mean(&self.shown),
+            more_is_better: direction(self.spec.measure) > 0.0,
+            swings,
+        };
+        Some(tornado.chart())
+    }
+
+    fn mean(&self, samples: &[Sample]) -> f64 {
+        samples
+            .iter()
+            .map(|one| one.dot(self.spec.measure, 0.0).y)
+            .sum::<f64>()
+            / samples.len() as f64
+    }
+
+    /// None where the path has one value only.
+    fn swing(&self, path: usize) -> Option<Swing> {
+        let (all, (amounts, unit)) = (self.all, self.all.axis(path));
+        let place = |sample: &Sample| all.place(sample, Some(path));
+        let mut order: Vec<usize> = (0..amounts.len()).collect();
+        order.order_by(|a, b| amounts[*a].total_cmp(&amounts[*b]));
+        let count = match unit {
+            Unit::Levels(_) | Unit::Names(_) => order.len(),
+            _ => GROUPS,
+        };
+        let mut group = vec![0; order.len()];
+        for (rank, value) in order.iter().enumerate() {
+            group[*value] = rank * count / order.len();
+        }
+        let mut sorted = self.shown.clone();
+        sorted.order_by(|a, b| amounts[place(a)].total_cmp(&amounts[place(b)]));
+        let mut means = Vec::new();
+        for members in sorted.chunk_by(|a, b| group[place(a)] == group[place(b)]) {
+            let [from, to] =
+                [members.first()?, members.last()?].map(|one| all.value(path, place(one)));
+            means.push((
+                self.mean(members),
+                if from == to {
+                    from.to_owned()
+                } else {
+                    format!("{from} to {to}")
+                },
+            ));
+        }
+        means.order_by(|a, b| a.0.total_cmp(&b.0));
+        let [least, .., most] = &means[..] else {
+            return None;
+        };
+        Some(Swing {
+            path: all.path(path).to_owned(),
+            ends: [least.clone(), most.clone()],
+        })
+    }
+
+    fn heats(&self, x: usize, y: usize, name: &str) -> Vec<(String, Chart)> {
+        let all = self.all;
+        let blank = |service| ServiceLine {
+            service,
+            points: Vec::new(),
+        };
+        let mut maps: Vec<ServiceLine> = all.groups(self.spec.by).into_iter().map(blank).collect();
+        for sample in &self.shown {
+            let value =
+                all.place(sample, Some(y)) * all.values[x].len() + all.place(sample, Some(x));
+            let [unavailability, low, high] = sample.found.map(f64::from);
+            maps[all.place(sample, self.spec.by)]
+                .points
+                .push(LinePoint {
+                    value,
+                    unavailability,
+                    low,
+                    high,
+                });
+        }
+        let scale = scale(&maps);
+        let map = |(number, map): (usize, ServiceLine)| {
+            let (title, name) = match self.spec.by {
+                Some(_) => (
+                    format!("nines with {}", map.service),
+                    format!("{name}-{number}"),
+                ),
+                None => ("nines".to_owned(), name.to_owned()),
+            };
+            let [rows, columns] = [y, x].map(|path| swept(all.path(path), &all.values[path]));
+            let heat = Heat {
+                caption: self.caption(&title),
+                rows,
+                columns,
+                cells: map.points,
+                scale,
+            };
+            Some((name, heat.chart()?))
+        };
+        (1..).zip(maps).filter_map(map).collect()
+    }
+}

@@ -1,0 +1,53 @@
+//! Why whoever has asked gets no answer.
+
+use super::RunError;
+use crate::engine::PlayError;
+use crate::scenario::error::ScenarioError;
+use std::fmt;
+
+/// Why a command fails. Everything here is the user's or the machine's doing.
+#[derive(Debug)]
+pub enum Failure {
+    /// A scenario or fault script is wrong.
+    Scenario(Box<ScenarioError>),
+    /// Anything else, in one sentence.
+    Other(String),
+    /// Somebody stopped the command before there was anything to show.
+    Interrupted,
+}
+
+impl From<Box<ScenarioError>> for Failure {
+    fn from(error: Box<ScenarioError>) -> Failure {
+        Failure::Scenario(error)
+    }
+}
+
+impl From<RunError> for Failure {
+    fn from(error: RunError) -> Failure {
+        match error {
+            RunError::Scenario(error) => Failure::Scenario(error),
+            RunError::Interrupted
+            | RunError::Play {
+                error: PlayError::Stopped,
+                ..
+            } => Failure::Interrupted,
+            other => Failure::Other(other.to_string()),
+        }
+    }
+}
+
+impl From<String> for Failure {
+    fn from(message: String) -> Failure {
+        Failure::Other(message)
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Failure::Scenario(error) => error.fmt(f),
+            Failure::Other(message) => f.write_str(message),
+            Failure::Interrupted => RunError::Interrupted.fmt(f),
+        }
+    }
+}

@@ -1,0 +1,355 @@
+//! Computes points. Each is what `quorate run` would find with the same `--set` arguments, whatever was
+//! computed before it or beside it. So points can be kept from an earlier run, and several machines
+//! can share them.
+
+use super::Host;
+use super::points::Points;
+use super::store::{Plan, Store};
+use crate::automaton::fnv::fnv1a;
+use crate::engine::{replay, streams};
+use crate::model::build;
+use crate::protocol::CATALOGUE;
+use crate::report::sweep::{Columns, Making, Row};
+use crate::runner::questions::scripted;
+use crate::runner::request::{EngineName, RareMethod, Request};
+use crate::runner::{Failure, RunError, RunOutcome, Watcher, parallel};
+use crate::scenario::disk::{DiskFiles, read_text};
+use crate::scenario::error::Result as ScenarioResult;
+use crate::scenario::faults::FaultScript;
+use crate::scenario::nearest::suggestion;
+use crate::scenario::{Files, Scenario, read};
+use std::collections::HashSet;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+/// Points that are read together before equal lists of services become one.
+const CHECKED: usize = 1024;
+/// Points are computed side by side in waves, which grow while they are over sooner than this, up to
+/// so many for each thread.
+const WAVE: Duration = Duration::from_millis(500);
+const WAVE_POINTS: usize = 8;
+/// Chains of states can take gigabytes each.
+const WAVE_CHAINS: usize = 2;
+/// Steps of progress in one point.
+const STEPS: u64 = 1000;
+
+/// Points that are ready to be computed.
+pub struct Batch<'a> {
+    /// What is computed.
+    pub points: &'a dyn Points,
+    /// The scenarios and fault scripts, as points count them.
+    pub sources: &'a [Source],
+    pub scripts: &'a [Script],
+    /// The profile, where a point does not say it.
+    pub profile: Option<&'a str>,
+    /// How much is simulated.
+    pub request: Request,
+    /// The services that are kept; none: all.
+    pub services: &'a [String],
+    /// What is kept of them.
+    pub columns: Columns,
+}
+
+/// A scenario before anything is set in it.
+pub struct Source {
+    /// What errors call it.
+    pub name: String,
+    /// Its text.
+    pub text: String,
+    /// The files that it names.
+    pub files: Box<dyn Files + Sync>,
+}
+
+/// A fault script with its text.
+pub struct Script {
+    pub text: String,
+    pub faults: FaultScript,
+}
+
+/// A finished point.
+pub struct Point {
+    pub rows: Vec<Row>,
+    /// All that a run has found, where it was made just now.
+    pub run: Option<Box<RunOutcome>>,
+}
+
+/// Somebody who is shown each point, by its index.
+pub type Show<'a> = dyn FnMut(usize, &Point) -> Result<(), Failure> + 'a;
+
+impl Source {
+    /// Reads a scenario file, or a shipped design.
+    pub fn read(path: &Path) -> Result<Source, String> {
+        Ok(Source {
+            name: path.display().to_string(),
+            text: read_text(path)?,
+            files: Box::new(DiskFiles::around(path)),
+        })
+    }
+}
+
+impl Batch<'_> {
+    /// Reads the scenario at every point before anything is computed.
+    pub fn check(&self, watcher: &dyn Watcher) -> Result<Vec<Plan>, Failure> {
+        let count = self.points.count();
+        let mut plans = Vec::with_capacity(count);
+        let mut lists: HashSet<Arc<[String]>> = HashSet::new();
+        for first in (0..count).step_by(CHECKED) {
+            let plan = |place| match watcher.stop().load(Ordering::Relaxed) {
+                true => Err(Failure::Interrupted),
+                false => self.plan(first + place),
+            };
+            for mut plan in parallel::try_count(CHECKED.min(count - first), &plan)? {
+                plan.services = lists.get(&plan.services).unwrap_or(&plan.services).clone();
+                lists.insert(plan.services.clone());
+                plans.push(plan);
+            }
+        }
+        let is_nowhere = |name: &&String| !lists.iter().any(|list| list.contains(name));
+        match self.services.iter().find(is_nowhere) {
+            Some(name) => Err(no_service(name, &self.scenario(0)?).into()),
+            None => Ok(plans),
+        }
+    }
+
+    fn plan(&self, index: usize) -> Result<Plan, Failure> {
+        let scenario = self.scenario(index)?;
+        let built = match build::set_width(&scenario) {
+            1 => self.builds::<1>(index, &scenario),
+            _ => self.builds::<16>(index, &scenario),
+        };
+        built.map_err(|error| error.at_point(&self.points.name(index)))?;
+        let services = scenario.services.iter().map(|s| &s.name);
+        let services: Vec<String> = services.filter(|name| self.keeps(name)).cloned().collect();
+        if services.is_empty() {
+            let why = match self.services.first() {
+                Some(name) => no_service(name, &scenario),
+                None => "the scenario has no service; a sweep is about services".to_owned(),
+            };
+            return Err(format!("{}: {why}", self.points.name(index)).into());
+        }
+        let values = self.points.point(index);
+        Ok(Plan::new(self.making(index, &scenario), &values, services))
+    }
+
+    fn builds<const W: usize>(&self, index: usize, scenario: &Scenario) -> ScenarioResult<()> {
+        let model = build::model::<W>(scenario, self.files(index))?;
+        if let Some(script) = self.script(index) {
+            replay::Plan::new(&script.faults, &model, scenario)?;
+        }
+        Ok(())
+    }
+
+    fn keeps(&self, service: &str) -> bool {
+        self.services.is_empty() || self.services.iter().any(|name| name == service)
+    }
+
+    /// The files that the scenario at a point can name.
+    pub fn files(&self, index: usize) -> &dyn Files {
+        self.sources[self.points.scenario(index)].files.as_ref()
+    }
+
+    /// The fault script of a point, if chance does not decide.
+    pub fn script(&self, index: usize) -> Option<&Script> {
+        self.points.script(index).map(|place| &self.scripts[place])
+    }
+
+    /// The scenario at a point, as `quorate run --set ...` would read it.
+    pub fn scenario(&self, index: usize) -> Result<Scenario, Failure> {
+        let source = &self.sources[self.points.scenario(index)];
+        let around = read::Surroundings {
+            files: self.files(index),
+            catalogue: CATALOGUE,
+            profile: self.points.profile(index).or(self.profile),
+            overrides: &self.points.overrides(index),
+        };
+        read::scenario(&source.name, &source.text, &around)
+            .map_err(|error| Failure::Scenario(error.at_point(&self.points.name(index))))
+    }
+
+    fn making(&self, index: usize, scenario: &Scenario) -> Making {
+        let effort = self.request.effort(scenario, u64::MAX);
+        let mut by_chance = Making {
+            fingerprint: format!("{:016x}", scenario.fingerprint),
+            engine: self.request.engine.in_results(),
+            generator: streams::GENERATOR,
+            seed: effort.seed,
+            horizon_years: effort.horizon.years(),
+            warm_up_s: effort.warm_up.seconds(),
+            rel_err: effort.relative_error,
+            replications: effort.replications,
+            confidence: effort.confidence,
+        };
+        // What no column tells goes into the fingerprint.
+        let with = |more: &str| {
+            format!(
+                "{:016x}",
+                fnv1a(
+                    scenario
+                        .fingerprint
+                        .to_le_bytes()
+                        .into_iter()
+                        .chain(more.bytes())
+                )
+            )
+        };
+        match (self.request.engine, self.request.method) {
+            (EngineName::Solve, _) => {
+                (by_chance.generator, by_chance.replications) = ("none", 0);
+                if let Some(states) = self.request.states {
+                    by_chance.fingerprint = with(&states.to_string());
+                }
+            }
+            (EngineName::Rare, _) if scenario.fails_by_calendar().next().is_some() => {
+                by_chance.engine = "simulate"
+            }
+            (EngineName::Rare, Some(RareMethod::Biasing)) => by_chance.replications = 0,
+            _ => {}
+        }
+        let Some(script) = self.script(index) else {
+            return by_chance;
+        };
+        Making {
+            fingerprint: with(&script.text),
+            engine: "replay",
+            horizon_years: script.faults.until.years(),
+            warm_up_s: 0.0,
+            ..by_chance
+        }
+    }
+
+    /// Computes the chosen points that are not there yet, and shows all that are finished in their
+    /// order. What stops it does not keep back what is there.
+    pub fn compute(
+        &self,
+        chosen: &[usize],
+        store: &mut Store<'_>,
+        host: &dyn Host,
+        mut show: Option<&mut Show<'_>>,
+    ) -> Result<(), Failure> {
+        let missing: Vec<usize> = chosen.iter().copied().filter(|i| !store.has(*i)).collect();
+        let (kept, all) = (chosen.len() - missing.len(), chosen.len());
+        if kept > 0 {
+            host.note(&format!("{kept} of {all} points were there already"));
+        }
+        let threads = parallel::current_num_threads();
+        let (least, most) = match self.request.engine {
+            EngineName::Solve => (1, WAVE_CHAINS.min(threads)),
+            _ => (threads, WAVE_POINTS * threads),
+        };
+        let (done, of) = (&AtomicU64::new(0), missing.len() as u64 * STEPS);
+        let (mut size, mut rest) = (least, &missing[..]);
+        let mut wave = Vec::new().into_iter();
+        let mut ending = Ok(());
+        for &index in chosen {
+            if store.has(index) {
+                if let Some(show) = &mut show {
+                    show(
+                        index,
+                        &Point {
+                            rows: store.rows(index)?,
+                            run: None,
+                        },
+                    )?;
+                }
+                continue;
+            }
+            if wave.len() == 0 && ending.is_ok() {
+                store.save_if_due()?;
+                host.about(&format!("point {} of {}", index + 1, self.points.count()));
+                let (began, (now, later)) = (Instant::now(), rest.split_at(size.min(rest.len())));
+                wave = parallel::map(now, |index| {
+                    let share = Share {
+                        host,
+                        done,
+                        of,
+                        own: AtomicU64::new(0),
+                    };
+                    self.point(*index, &share).inspect(|_| share.progress(1, 1))
+                })
+                .into_iter();
+                size = if began.elapsed() < WAVE {
+                    size * 2
+                } else {
+                    size / 2
+                }
+                .clamp(least, most);
+                rest = later;
+            }
+            match wave.next() {
+                Some(Ok(point)) => {
+                    store.add(index, &point.rows)?;
+                    show.as_mut().map_or(Ok(()), |show| show(index, &point))?;
+                }
+                Some(Err(failure)) => ending = ending.and(Err(failure)),
+                None => {}
+            }
+        }
+        ending
+    }
+
+    /// Computes one point.
+    pub fn point(&self, index: usize, watcher: &dyn Watcher) -> Result<Point, Failure> {
+        if watcher.stop().load(Ordering::Relaxed) {
+            return Err(Failure::Interrupted);
+        }
+        let failed = |error: RunError| match error.into() {
+            Failure::Other(why) => format!("{}: {why}", self.points.name(index)).into(),
+            other => other,
+        };
+        let (scenario, files) = (&self.scenario(index)?, self.files(index));
+        let (values, making) = (self.points.point(index), self.making(index, scenario));
+        let effort = &self.request.effort(scenario, u64::MAX);
+        if let Some(script) = self.script(index) {
+            let mut found =
+                scripted::run(scenario, files, &script.faults, effort, watcher).map_err(failed)?;
+            found.services.retain(|one| self.keeps(&one.name));
+            let rows = self.columns.scripted_rows(&values, &making, &found);
+            return Ok(Point { rows, run: None });
+        }
+        let asked = self.request.asked()?;
+        let mut run = asked
+            .among_many(scenario, files, effort, watcher)
+            .map_err(failed)?;
+        // A stop may also have cut short what follows the replications.
+        if run.interrupted || watcher.stop().load(Ordering::Relaxed) {
+            return Err(Failure::Interrupted);
+        }
+        run.services.retain(|(name, _)| self.keeps(name));
+        Ok(Point {
+            rows: self.columns.rows(&values, &making, &run),
+            run: Some(Box::new(run)),
+        })
+    }
+}
+
+fn no_service(name: &str, scenario: &Scenario) -> String {
+    let help = suggestion(name, scenario.services.iter().map(|one| &one.name));
+    format!("there is no service `{name}`; {}", help.unwrap_or_default())
+}
+
+/// One of several points that add to the progress of all at the same time.
+struct Share<'a> {
+    host: &'a dyn Host,
+    done: &'a AtomicU64,
+    of: u64,
+    own: AtomicU64,
+}
+
+impl Watcher for Share<'_> {
+    fn progress(&self, done: u64, of: u64) {
+        let own = (STEPS as f64 * done.min(of) as f64 / of.max(1) as f64) as u64;
+        let more = own.saturating_sub(self.own.fetch_max(own, Ordering::Relaxed));
+        let all = self.done.fetch_add(more, Ordering::Relaxed) + more;
+        self.host.progress(all, self.of);
+    }
+
+    fn stop(&self) -> &AtomicBool {
+        self.host.stop()
+    }
+
+    fn reads_rows(&self) -> bool {
+        false
+    }
+}

@@ -1,0 +1,230 @@
+//! A study with its scenarios and fault scripts, from the disk or from a manifest.
+
+use super::batch::{Batch, Script, Source};
+use super::manifest::{Content, Input, Manifest, SCHEMA};
+use super::points::Points;
+use super::store::Plan;
+use crate::automaton::fnv::fnv1a;
+use crate::report::sweep::Columns;
+use crate::runner::Failure;
+use crate::runner::request::{EngineName, Request};
+use crate::scenario::disk::{DiskFiles, read_text};
+use crate::scenario::study::Study;
+use crate::scenario::{Files, encoding, faults};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// A study that is ready to be checked.
+pub struct Opened {
+    /// The study.
+    pub study: Study,
+    request: Request,
+    sources: Vec<Source>,
+    scripts: Vec<Script>,
+    name: String,
+    text: String,
+    seen: Vec<Seen>,
+}
+
+impl Opened {
+    /// Reads the file of a study; what it names is looked for beside it.
+    pub fn read(path: &Path, given: Request) -> Result<Opened, Failure> {
+        let folder = path.parent().unwrap_or(Path::new(""));
+        Opened::of_text(
+            &path.display().to_string(),
+            &read_text(path)?,
+            folder,
+            given,
+        )
+    }
+
+    /// The same of a text, whose files lie in this folder.
+    pub fn of_text(
+        name: &str,
+        text: &str,
+        folder: &Path,
+        given: Request,
+    ) -> Result<Opened, Failure> {
+        let mut opened = Opened::new(name, text, given)?;
+        let place = |file: &str| match file.starts_with('@') {
+            true => PathBuf::from(file),
+            false => folder.join(file),
+        };
+        let read = |path: &Path| read_text(path).map_err(|why| format!("{name}: {why}"));
+        for file in opened.study.scenarios.clone() {
+            let path = place(&file);
+            let input = Input {
+                name: path.display().to_string(),
+                text: read(&path)?,
+                files: BTreeMap::new(),
+            };
+            opened.add(input, Some((DiskFiles::around(&path), folder.to_owned())));
+        }
+        for file in &opened.study.faults {
+            opened.scripts.push(script(file, read(&place(file))?)?);
+        }
+        Ok(opened)
+    }
+
+    /// A study as it was read before.
+    pub fn again(manifest: &Manifest) -> Result<Opened, Failure> {
+        let request = manifest.request.unwrap_or_default();
+        let mut opened = Opened::new(&manifest.name, &manifest.study, request)?;
+        let Study {
+            scenarios, faults, ..
+        } = &opened.study;
+        if (scenarios.len(), faults.len()) != (manifest.scenarios.len(), manifest.faults.len()) {
+            return Err("study.json lacks files that its study names"
+                .to_owned()
+                .into());
+        }
+        for (name, text) in faults.iter().zip(&manifest.faults) {
+            opened.scripts.push(script(name, text.clone())?);
+        }
+        for input in &manifest.scenarios {
+            opened.add(input.clone(), None);
+        }
+        Ok(opened)
+    }
+
+    /// What the caller leaves open the study says.
+    fn new(name: &str, text: &str, given: Request) -> Result<Opened, Failure> {
+        let mut study = Study::read(name, text)?;
+        let said = &study.effort;
+        let counted = said.replications.filter(|_| given.years.is_none());
+        let request = Request {
+            seed: given.seed.or(said.seed),
+            replications: given
+                .replications
+                .or(counted.map(|usual| given.level.of(usual))),
+            rel_err: given.rel_err.or(said.rel_err),
+            horizon_ns: given.horizon_ns.or(said.horizon.map(|time| time.0)),
+            engine: match (given.engine, said.engine) {
+                (EngineName::Auto, Some("simulate")) => EngineName::Simulate,
+                (EngineName::Auto, Some("rare")) => EngineName::Rare,
+                (EngineName::Auto, Some("solve")) => EngineName::Solve,
+                (engine, _) => engine,
+            },
+            ..given
+        };
+        let by_chance = request.engine.in_results() != "simulate"
+            || request.rel_err.is_some()
+            || request.horizon_ns.is_some();
+        if by_chance && !study.faults.is_empty() {
+            return Err(format!(
+                "{name}: fault scripts are played to their end, so many times as `replications` \
+                 says; leave out engine, rel_err and horizon"
+            )
+            .into());
+        }
+        // Whether a precision was reached is read from the rows.
+        if request.rel_err.is_some() && !study.measures.contains(&"unavailability") {
+            study.measures.push("unavailability");
+        }
+        Ok(Opened {
+            study,
+            request,
+            sources: Vec::new(),
+            scripts: Vec::new(),
+            name: name.to_owned(),
+            text: text.to_owned(),
+            seen: Vec::new(),
+        })
+    }
+
+    fn add(&mut self, Input { name, text, files }: Input, disk: Option<(DiskFiles, PathBuf)>) {
+        let seen = Seen(Arc::new(Mutex::new(files)));
+        self.seen.push(seen.clone());
+        let files = Box::new(ReadOnce { disk, seen });
+        self.sources.push(Source { name, text, files });
+    }
+
+    /// Its points.
+    pub fn batch(&self) -> Batch<'_> {
+        Batch {
+            points: &self.study,
+            sources: &self.sources,
+            scripts: &self.scripts,
+            profile: None,
+            request: self.request,
+            services: &self.study.services,
+            columns: Columns::new(Points::paths(&self.study)).keeping(&self.study.measures),
+        }
+    }
+
+    /// What was read to make these plans of all points, and by which command.
+    pub fn manifest(&self, plans: &[Plan], command: Vec<String>) -> Manifest {
+        let scenarios = self
+            .sources
+            .iter()
+            .zip(&self.seen)
+            .map(|(source, seen)| Input {
+                name: source.name.clone(),
+                text: source.text.clone(),
+                files: seen.files().clone(),
+            });
+        let hash = fnv1a(
+            plans
+                .iter()
+                .flat_map(|plan| plan.making.fingerprint.bytes()),
+        );
+        Manifest {
+            schema: SCHEMA,
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            command,
+            hash: format!("{hash:016x}"),
+            seed: plans[0].making.seed,
+            request: Some(self.request),
+            name: self.name.clone(),
+            study: self.text.clone(),
+            scenarios: scenarios.collect(),
+            faults: self.scripts.iter().map(|one| one.text.clone()).collect(),
+        }
+    }
+}
+
+fn script(name: &str, text: String) -> Result<Script, Failure> {
+    let faults = faults::script(name, &text)?;
+    Ok(Script { text, faults })
+}
+
+#[derive(Clone)]
+struct Seen(Arc<Mutex<BTreeMap<String, Content>>>);
+
+impl Seen {
+    fn files(&self) -> MutexGuard<'_, BTreeMap<String, Content>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Each file as it was when it was first read, whatever somebody does to it during the night.
+struct ReadOnce {
+    /// The files around the scenario and the folder of the study, unless all come from a manifest.
+    disk: Option<(DiskFiles, PathBuf)>,
+    seen: Seen,
+}
+
+impl Files for ReadOnce {
+    fn read(&self, path: &str) -> Result<String, String> {
+        encoding::text(self.bytes(path, false)?).map_err(|line| encoding::no_text(path, line))
+    }
+
+    fn bytes(&self, path: &str, typed: bool) -> Result<Vec<u8>, String> {
+        let mut files = self.seen.files();
+        let bytes = match (files.get(path), &self.disk) {
+            (Some(Content::Text(text)), _) => return Ok(text.clone().into_bytes()),
+            (Some(Content::Bytes(bytes)), _) => return Ok(bytes.clone()),
+            (None, None) => return Err(format!("{path} was not read when the study was computed")),
+            // What the study names, as a profile or in a value, lies beside the study.
+            (None, Some((_, study))) if typed && study.join(path).exists() => {
+                DiskFiles::beside(&study.join("study")).bytes(path, false)?
+            }
+            (None, Some((scenario, _))) => scenario.bytes(path, false)?,
+        };
+        let content = String::from_utf8(bytes.clone())
+            .map_or_else(|other| Content::Bytes(other.into_bytes()), Content::Text);
+        files.insert(path.to_owned(), content);
+        Ok(bytes)
+    }
+}

@@ -1,0 +1,176 @@
+//! What is made of the rows in a folder: figures, a page, Parquet. What an earlier result has left of
+//! these goes, because it would look as if it belonged to this one.
+
+use super::Host;
+use super::points::Points;
+use super::store::Store;
+use crate::report::page::study::page;
+use crate::report::pictures::{self, study::Samples};
+use crate::report::plot::Chart;
+use crate::report::replace::{replace, replace_with};
+use crate::runner::Failure;
+use crate::scenario::study::{FigureKind, FigureSpec, Study};
+use std::fs;
+use std::io::{self, Write};
+use std::path::Path;
+
+const PAGE: &str = "study.html";
+const PARQUET: &str = "sweep.parquet";
+/// Lines and heat maps of a sweep have no room for more points.
+const MOST_DRAWN: usize = 120 * 120;
+
+/// Why a program cannot write Parquet, if it cannot.
+pub const NO_PARQUET: Option<&str> = match cfg!(feature = "parquet") {
+    true => None,
+    false => Some(
+        "this program was built without Parquet: take the release archive or the Python package, \
+         or install it with --features parquet",
+    ),
+};
+
+/// Writes all rows as Parquet.
+pub fn parquet(
+    points: &dyn Points,
+    store: &Store<'_>,
+    file: &mut (dyn Write + Send),
+) -> io::Result<()> {
+    #[cfg(feature = "parquet")]
+    {
+        let mut writer =
+            crate::report::files::parquet::Writer::new(store.columns(), &points.values(), file)?;
+        store.each(&mut |_, row| writer.add(row))?;
+        writer.finish()
+    }
+    #[cfg(not(feature = "parquet"))]
+    {
+        let _ = (points, store, file);
+        Err(io::Error::other(NO_PARQUET.unwrap_or_default()))
+    }
+}
+
+/// Writes `sweep.parquet` if it is asked for or lies there, and takes old figures away.
+pub fn renew(points: &dyn Points, store: &Store<'_>, with_parquet: bool) -> Result<(), Failure> {
+    let Some(folder) = store.folder() else {
+        return Ok(());
+    };
+    let path = folder.join(PARQUET);
+    if with_parquet || (path.exists() && NO_PARQUET.is_none()) {
+        replace_with(&path, |file| parquet(points, store, file))
+            .map_err(|error| unwritten(&path, error))?;
+    }
+    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let figure = name.strip_suffix(".svg").or(name.strip_suffix(".png"));
+        let is_old = name == PAGE
+            || (name == PARQUET && NO_PARQUET.is_some() && store.has_changed())
+            || figure.is_some_and(|stem| is_figure(stem, store));
+        if is_old {
+            fs::remove_file(entry.path()).map_err(|error| {
+                format!(
+                    "cannot take away {} of an earlier result: {error}",
+                    entry.path().display()
+                )
+            })?;
+        }
+    }
+    Ok(())
+}
+
+/// Only names that were given here: a folder may hold pictures of its owner.
+fn is_figure(stem: &str, store: &Store<'_>) -> bool {
+    let of_study = stem
+        .strip_prefix("study-")
+        .and_then(|rest| rest.split_once('-'));
+    let of_study = of_study.filter(|(number, _)| number.parse::<u8>().is_ok());
+    stem == "sweep"
+        || store.services().iter().any(|service| {
+            let rest = of_study.and_then(|(_, rest)| rest.strip_prefix(service));
+            stem.strip_prefix("sweep-") == Some(service)
+                || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
+        })
+}
+
+/// Draws all points of a sweep in the folder, also those of other runs.
+pub fn sweep(points: &dyn Points, store: &Store<'_>, host: &dyn Host) -> Result<(), Failure> {
+    let Some(folder) = store.folder() else {
+        return Ok(());
+    };
+    let figures = usual_figures(points, store)?;
+    if figures.is_empty() {
+        host.note("note: no figure: only one or two paths with not too many values are drawn");
+    }
+    draw(folder, &figures)
+}
+
+/// Draws the figures of a study, and a page with all of them. Returns their names.
+pub fn study(study: &Study, store: &Store<'_>, host: &dyn Host) -> Result<Vec<String>, Failure> {
+    let Some(folder) = store.folder() else {
+        return Ok(Vec::new());
+    };
+    let mut samples = Samples::new(study);
+    store
+        .each(&mut |point, row| {
+            samples.add(point, row);
+            Ok(())
+        })
+        .map_err(|error| error.to_string())?;
+    let mut figures = match study.figures.is_empty() && !study.is_sampled {
+        true => usual_figures(study, store)?,
+        false => Vec::new(),
+    };
+    if figures.is_empty() && study.figures.is_empty() {
+        let kind = match study.paths().count() {
+            1 => FigureKind::Lines { x: 0, panels: None },
+            _ => FigureKind::Tornado,
+        };
+        figures = samples.figures(
+            1,
+            &FigureSpec {
+                kind,
+                measure: study.measures[0],
+                by: None,
+                at: Vec::new(),
+            },
+        );
+    }
+    for (number, spec) in (1..).zip(&study.figures) {
+        let drawn = samples.figures(number, spec);
+        if drawn.is_empty() {
+            host.note(&format!(
+                "note: figure {number} is not drawn: it has no finished point, or too many values"
+            ));
+        }
+        figures.extend(drawn);
+    }
+    draw(folder, &figures)?;
+    let text =
+        page(&samples, store.finished().count(), &figures).map_err(|error| error.to_string())?;
+    let path = folder.join(PAGE);
+    replace(&path, text.as_bytes()).map_err(|error| unwritten(&path, error))?;
+    Ok(figures.into_iter().map(|(name, _)| name).collect())
+}
+
+fn usual_figures(points: &dyn Points, store: &Store<'_>) -> Result<Vec<(String, Chart)>, Failure> {
+    if points.paths().len() > 2 || points.count() > MOST_DRAWN {
+        return Ok(Vec::new());
+    }
+    let rows = store.rows_of(&store.finished().collect::<Vec<_>>())?;
+    Ok(pictures::sweep::all(
+        &points.paths(),
+        &points.values(),
+        &rows.iter().collect::<Vec<_>>(),
+    ))
+}
+
+fn draw(folder: &Path, figures: &[(String, Chart)]) -> Result<(), Failure> {
+    for (name, chart) in figures {
+        chart
+            .write(folder, name)
+            .map_err(|error| format!("cannot draw {name}: {error}"))?;
+    }
+    Ok(())
+}
+
+fn unwritten(path: &Path, error: io::Error) -> String {
+    format!("cannot write {}: {error}", path.display())
+}

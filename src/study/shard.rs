@@ -1,0 +1,139 @@
+//! Parts of a study that take about the same time, and what has to hold to put them together.
+
+use super::batch::Batch;
+use super::manifest::{self, Manifest};
+use super::{Host, store};
+use crate::engine::play::Player;
+use crate::model::build;
+use crate::runner::{Failure, Watcher, parallel};
+use crate::scenario::Scenario;
+use crate::sort::OrderBy;
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+use std::path::PathBuf;
+use std::sync::atomic::Ordering;
+
+/// Events by which the cost of a point is judged. Every part judges every point, so they are few.
+const GLANCE: u64 = 1000;
+/// An event costs as much as the model has timers, and so many more.
+const EVENT: f64 = 16.0;
+
+/// The points of part K of N, counted from 1, or all.
+pub fn points(
+    batch: &Batch<'_>,
+    shard: Option<(usize, usize)>,
+    watcher: &dyn Watcher,
+) -> Result<Vec<usize>, Failure> {
+    let count = batch.points.count();
+    let Some((part, parts)) = shard else {
+        return Ok((0..count).collect());
+    };
+    let costs = parallel::try_count(count, &|index| {
+        if watcher.stop().load(Ordering::Relaxed) {
+            return Err(Failure::Interrupted);
+        }
+        let scenario = batch.scenario(index)?;
+        match build::set_width(&scenario) {
+            1 => cost::<1>(batch, index, &scenario),
+            _ => cost::<16>(batch, index, &scenario),
+        }
+    })?;
+    Ok(part_of(&costs, part, parts.min(count)))
+}
+
+/// In work and not in seconds: every machine has to find the same parts.
+fn cost<const W: usize>(
+    batch: &Batch<'_>,
+    index: usize,
+    scenario: &Scenario,
+) -> Result<u64, Failure> {
+    let model = build::model::<W>(scenario, batch.files(index))?;
+    let effort = batch.request.effort(scenario, u64::MAX);
+    let end = effort.warm_up + effort.horizon;
+    let mut player = Player::new(&model, true, effort.max_events).without_memory();
+    // What goes wrong in a replication is told by the part that has the point.
+    if batch.script(index).is_none() && player.begin(effort.seed, 0).is_ok() {
+        while player.events() < GLANCE && player.advance(end).is_some() {}
+    }
+    let events = match player.events() {
+        GLANCE => GLANCE as f64 * end.seconds() / player.now().seconds().max(1.0),
+        all => all as f64 + 1.0,
+    };
+    Ok(
+        (events * (EVENT + model.blueprint().timer_count() as f64) * effort.replications as f64)
+            as u64,
+    )
+}
+
+/// The points of one of several parts that take about the same time: the longest first, each to
+/// whoever has least.
+fn part_of(costs: &[u64], part: usize, parts: usize) -> Vec<usize> {
+    let mut order: Vec<usize> = (0..costs.len()).collect();
+    order.order_by_key(|index| (Reverse(costs[*index]), *index));
+    let mut loads: BinaryHeap<Reverse<(u64, usize)>> =
+        (1..=parts).map(|part| Reverse((0, part))).collect();
+    let mut mine = Vec::new();
+    for index in order {
+        let Some(Reverse((load, owner))) = loads.pop() else {
+            break;
+        };
+        if owner == part {
+            mine.push(index);
+        }
+        loads.push(Reverse((load.saturating_add(costs[index]), owner)));
+    }
+    mine.sort_unstable();
+    mine
+}
+
+/// The study that these folders are parts of, and those of them that have rows.
+pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathBuf>), Failure> {
+    let mut first: Option<(Manifest, &PathBuf)> = None;
+    let mut begun = Vec::new();
+    for folder in parts {
+        let place = folder.display();
+        if folder.join(store::NAME).exists() {
+            begun.push(folder.clone());
+        } else {
+            host.note(&format!("note: {place} has no finished point"));
+            if !folder.join(manifest::NAME).exists() {
+                continue;
+            }
+        }
+        let other = Manifest::read(folder)?;
+        let (known, at) = first.get_or_insert_with(|| (other.clone(), folder));
+        if let Some(what) = known.difference(&other) {
+            return Err(format!(
+                "{} and {place} are no parts of one study: {what}",
+                at.display()
+            )
+            .into());
+        }
+    }
+    let (manifest, _) =
+        first.ok_or("none of these is a folder that `quorate study --out` has made".to_owned())?;
+    manifest.is_of_this_version()?;
+    Ok((manifest, begun))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parts_have_all_points_once_and_take_about_the_same_time() {
+        let costs: Vec<u64> = (0..100).map(|index| 1 + index * index).collect();
+        let parts: Vec<Vec<usize>> = (1..=7).map(|part| part_of(&costs, part, 7)).collect();
+        let mut all: Vec<usize> = parts.concat();
+        all.sort_unstable();
+        assert_eq!(all, (0..100).collect::<Vec<_>>());
+        let loads = parts
+            .iter()
+            .map(|part| part.iter().map(|index| costs[*index]).sum::<u64>());
+        let (least, most) = (loads.clone().min(), loads.max());
+        assert!(
+            most.expect("parts") < least.expect("parts") * 21 / 20,
+            "{most:?} {least:?}"
+        );
+    }
+}

@@ -1,0 +1,100 @@
+//! Finished points as lines of CSV, in the order in which they came: in memory while they are few, then
+//! in a file without a name. So a million rows take no more memory than ten thousand.
+
+use std::cell::RefCell;
+use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::path::Path;
+use tempfile::SpooledTempFile;
+
+const IN_MEMORY: usize = 8 << 20;
+
+pub struct Spool {
+    bytes: RefCell<SpooledTempFile>,
+    /// Where the lines of each point begin, and their length.
+    places: Vec<(u64, usize)>,
+}
+
+impl Spool {
+    /// The folder of the results is preferred: that for temporary files often is memory.
+    pub fn new(points: usize, folder: Option<&Path>) -> Spool {
+        let folder = folder.map_or_else(std::env::temp_dir, Path::to_owned);
+        Spool {
+            bytes: RefCell::new(tempfile::spooled_tempfile_in(IN_MEMORY, folder)),
+            places: vec![(0, 0); points],
+        }
+    }
+
+    pub fn has(&self, point: usize) -> bool {
+        self.places[point].1 > 0
+    }
+
+    pub fn put(&mut self, point: usize, lines: &[u8]) -> io::Result<()> {
+        let bytes = self.bytes.get_mut();
+        let end = bytes.seek(SeekFrom::End(0))?;
+        bytes.write_all(lines)?;
+        self.places[point] = (end, lines.len());
+        Ok(())
+    }
+
+    pub fn remove(&mut self, point: usize) {
+        self.places[point] = (0, 0);
+    }
+
+    /// Nothing for a point that is not there.
+    pub fn get(&self, point: usize) -> io::Result<Vec<u8>> {
+        let (begin, length) = self.places[point];
+        let mut lines = vec![0; length];
+        if length > 0 {
+            let mut bytes = self.bytes.borrow_mut();
+            bytes.seek(SeekFrom::Start(begin))?;
+            bytes.read_exact(&mut lines)?;
+        }
+        Ok(lines)
+    }
+
+    /// The lines of these points, one after the other.
+    pub fn reader(&self, points: impl Iterator<Item = usize>) -> impl Read {
+        Lines {
+            spool: self,
+            points,
+            rest: io::Cursor::default(),
+        }
+    }
+}
+
+struct Lines<'a, P> {
+    spool: &'a Spool,
+    points: P,
+    rest: io::Cursor<Vec<u8>>,
+}
+
+impl<P: Iterator<Item = usize>> Read for Lines<'_, P> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        while self.rest.position() == self.rest.get_ref().len() as u64 {
+            let Some(point) = self.points.next() else {
+                return Ok(0);
+            };
+            self.rest = io::Cursor::new(self.spool.get(point)?);
+        }
+        self.rest.read(into)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn points_come_back_in_their_order_from_memory_and_from_the_disk() {
+        let mut spool = Spool::new(4, None);
+        spool.put(3, b"last").unwrap();
+        spool.put(2, &vec![0; IN_MEMORY]).unwrap();
+        spool.put(0, b"first ").unwrap();
+        spool.remove(2);
+        assert!(spool.bytes.borrow().is_rolled());
+        assert_eq!(
+            io::read_to_string(spool.reader(0..4)).unwrap(),
+            "first last"
+        );
+    }
+}
