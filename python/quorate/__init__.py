@@ -14,9 +14,12 @@ import itertools
 import os
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, Literal, TypeAlias
+from contextlib import nullcontext
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
-from . import _engine
+from . import _dask, _engine
 from ._ask import Progress, ask
 from ._errors import EngineError, QuorateWarning, ScenarioError
 from ._estimate import Estimate, Quantiles
@@ -33,7 +36,11 @@ from ._stories import (
     State,
     Timeline,
 )
+from ._study import Figure, Study
 from ._values import Scenario, argument, changes, plain, whole, written
+
+if TYPE_CHECKING:
+    from distributed import Client
 
 __all__ = [
     "Comparison",
@@ -43,6 +50,7 @@ __all__ = [
     "EngineError",
     "Estimate",
     "Exploration",
+    "Figure",
     "Influence",
     "Loss",
     "Point",
@@ -55,6 +63,7 @@ __all__ = [
     "ScenarioError",
     "Service",
     "State",
+    "Study",
     "Sweep",
     "Timeline",
     "Year",
@@ -66,6 +75,7 @@ __all__ = [
     "replay",
     "run",
     "solve",
+    "study",
     "sweep",
 ]
 
@@ -191,6 +201,38 @@ def sweep(
     found = ask(question, progress)["found"]["points"]
     pairs = zip(points, found, strict=True)
     return Sweep([Point(values, Run(run)) for values, run in pairs])
+
+
+def study(
+    study: Scenario,
+    *,
+    out: str | os.PathLike[str] | None = None,
+    client: Client | None = None,
+    shards: int = 16,
+    replications: int | None = None,
+    rel_err: float | str | None = None,
+    max_replications: int | None = None,
+    seed: int | None = None,
+    engine: Engine = "auto",
+    progress: Progress = None,
+) -> Study:
+    """Compute many designs, in this process or on a Dask cluster.
+
+    `study` is a path, TOML as a text, or a dictionary (`docs/studies.md`). `out` is a folder for
+    `sweep.csv`, `sweep.parquet`, figures and a page; after Ctrl-C the same call goes on from what
+    is there. With a `client` of `dask.distributed` its workers compute so many `shards` of about
+    the same cost, and the rows are the same. The other arguments are those of `run`, and count
+    before what the study says.
+    """
+    how = _how(engine, replications, rel_err, seed, max_replications)
+    question = {"ask": "study", "study": written(study), "how": how}
+    whole("shards", shards, 1, 10_000)
+    with TemporaryDirectory() if out is None else nullcontext(os.fspath(out)) as folder:
+        if client is not None:
+            manifest = ask(question)["found"]
+            parts = _dask.compute(client, manifest, int(shards), Path(folder), progress)
+            question, progress = {"ask": "merge", "parts": parts}, None
+        return Study(Path(folder), ask(question | {"out": folder}, progress)["found"])
 
 
 def replay(

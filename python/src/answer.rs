@@ -3,9 +3,9 @@
 use crate::explain;
 use crate::failed::Failed;
 use crate::question::{How, Question};
-use crate::replay;
 use crate::source::{Changes, Loaded, Subject};
 use crate::watch::{Part, Watch};
+use crate::{replay, study};
 use quorate::engine::explore::Limits;
 use quorate::report::comparison::Comparison;
 use quorate::report::{explore as explore_text, table};
@@ -46,6 +46,15 @@ fn find(question: &Question, watch: &Watch, told: &mut Vec<String>) -> Result<An
             points,
             how,
         } => sweep(subject, points, how, watch, told),
+        Question::Study { study, how, out } => {
+            study::whole(study, how, out.as_deref(), watch, told)
+        }
+        Question::Shard {
+            manifest,
+            shard,
+            out,
+        } => study::shard(manifest, *shard, out, watch),
+        Question::Merge { parts, out } => study::merge(parts, out, watch, told),
         Question::Replay {
             subject,
             faults,

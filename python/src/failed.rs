@@ -1,7 +1,7 @@
 //! Why there is no answer, in the words of the command line.
 
 use miette::{GraphicalReportHandler, GraphicalTheme};
-use quorate::runner::RunError;
+use quorate::runner::{Failure, RunError};
 use quorate::scenario::error::ScenarioError;
 use serde_json::{Value, json};
 
@@ -29,6 +29,15 @@ impl From<RunError> for Failed {
         match error {
             RunError::Scenario(error) => Failed::Scenario(error),
             RunError::Effort(message) => Failed::Question(message),
+            other => Failed::Run(other.to_string()),
+        }
+    }
+}
+
+impl From<Failure> for Failed {
+    fn from(failure: Failure) -> Failed {
+        match failure {
+            Failure::Scenario(error) => Failed::Scenario(error),
             other => Failed::Run(other.to_string()),
         }
     }

@@ -12,6 +12,7 @@ mod job;
 mod question;
 mod replay;
 mod source;
+mod study;
 mod watch;
 
 use pyo3::prelude::*;

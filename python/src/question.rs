@@ -3,12 +3,12 @@
 
 use crate::failed::Failed;
 use crate::source::{Changes, Subject, Written};
-use quorate::engine::solve::Limits;
 use quorate::runner::Effort;
-use quorate::runner::engine::{self, Asked, PRECISION_LIMIT, RARE_REPLICATIONS};
-use quorate::runner::rare::Method;
+use quorate::runner::engine::Asked;
+use quorate::runner::request::{EngineName, Request};
 use quorate::scenario::{Scenario, units};
 use serde::Deserialize;
+use std::path::PathBuf;
 
 /// Replications that anybody may ask for.
 const MOST_REPLICATIONS: u64 = 1_000_000_000;
@@ -33,6 +33,21 @@ pub enum Question {
         points: Vec<(String, Changes)>,
         how: How,
     },
+    Study {
+        study: Written,
+        how: How,
+        /// Without a folder it is only checked, and its manifest is the answer.
+        out: Option<PathBuf>,
+    },
+    Shard {
+        manifest: String,
+        shard: (usize, usize),
+        out: PathBuf,
+    },
+    Merge {
+        parts: Vec<PathBuf>,
+        out: PathBuf,
+    },
     Replay {
         subject: Subject,
         faults: Written,
@@ -55,21 +70,11 @@ pub enum Question {
     },
 }
 
-/// Which engine makes the numbers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Engine {
-    Auto,
-    Simulate,
-    Rare,
-    Solve,
-}
-
 /// How much is played, and how.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct How {
-    engine: Engine,
+    engine: EngineName,
     replications: Option<u64>,
     /// A share as people write it, e.g. `1%`.
     rel_err: Option<String>,
@@ -95,38 +100,33 @@ impl How {
 
     /// What is to be run, from the question and, where it is silent, the scenario.
     pub fn effort(&self, scenario: &Scenario) -> Result<Effort, Failed> {
-        let run = &scenario.run;
-        let relative_error = self.relative_error()?;
-        let usual = match relative_error {
-            // What plain simulation needs at least is no measure for weighted replications.
-            Some(_) if self.engine == Engine::Rare => RARE_REPLICATIONS.min(run.replications),
-            _ => run.replications,
-        };
-        let replications = counted(self.replications)?.unwrap_or(usual);
-        Ok(Effort {
-            relative_error,
-            limit: counted(self.max_replications)?.unwrap_or(PRECISION_LIMIT.max(replications)),
-            seed: self.seed.unwrap_or(run.seed),
-            ..Effort::counted(run, replications)
-        })
+        Ok(self.request()?.effort(scenario, u64::MAX))
     }
 
     /// The engine, and whether somebody has said how much is simulated.
     pub fn asked(&self) -> Result<Asked, Failed> {
-        let states = self.states.unwrap_or(Limits::default().states);
-        if !(1..=MOST_STATES).contains(&states) {
+        Ok(self.request()?.asked()?)
+    }
+
+    /// All of it, checked.
+    pub fn request(&self) -> Result<Request, Failed> {
+        if let Some(states) = self
+            .states
+            .filter(|states| !(1..=MOST_STATES).contains(states))
+        {
             return Err(Failed::Question(format!(
                 "states is {states}: write a number from 1 to {MOST_STATES}"
             )));
         }
-        let engine = match self.engine {
-            Engine::Auto => engine::Engine::Auto,
-            Engine::Simulate => engine::Engine::Simulate,
-            Engine::Rare => engine::Engine::Rare(Method::Splitting),
-            Engine::Solve => engine::Engine::Solve { states },
-        };
-        let counted = self.replications.is_some();
-        Ok(Asked { engine, counted })
+        Ok(Request {
+            seed: self.seed,
+            replications: counted(self.replications)?,
+            rel_err: self.relative_error()?,
+            max_replications: counted(self.max_replications)?,
+            engine: self.engine,
+            states: self.states,
+            ..Request::default()
+        })
     }
 }
 

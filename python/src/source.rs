@@ -21,7 +21,7 @@ pub enum Written {
 
 impl Written {
     /// What errors call it, and its text.
-    fn read(&self, what: &str) -> Result<(String, String), Failed> {
+    pub fn read(&self, what: &str) -> Result<(String, String), Failed> {
         Ok(match self {
             Written::Path(path) => {
                 let text = read_text(Path::new(path));

@@ -2,7 +2,7 @@
 
 use quorate::runner::Watcher;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Parts of the whole that progress can tell apart.
 const PARTS: u64 = 10_000;
@@ -14,12 +14,18 @@ pub struct Watch {
     done: AtomicU64,
     of: AtomicU64,
     about: Mutex<String>,
+    notes: Mutex<Vec<String>>,
 }
 
 impl Watch {
     /// Nobody waits any longer.
     pub fn give_up(&self) {
         self.stop.store(true, Ordering::Relaxed);
+    }
+
+    /// What a study had to say beside its result.
+    pub fn notes(&self) -> MutexGuard<'_, Vec<String>> {
+        self.notes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Has somebody given up?
@@ -53,6 +59,13 @@ impl Watcher for Watch {
 
     fn reads_rows(&self) -> bool {
         false
+    }
+}
+
+impl quorate::study::Host for Watch {
+    fn note(&self, text: &str) {
+        self.about(text);
+        self.notes().push(text.to_owned());
     }
 }
 

@@ -1,0 +1,59 @@
+"""The shards of a study on the workers of a Dask cluster, which need no disk in common."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+from contextlib import nullcontext
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import TYPE_CHECKING, Any
+
+from ._ask import Progress, ask
+from ._progress import Bar
+
+if TYPE_CHECKING:
+    from distributed import Client
+
+# The rows come last: a folder that has them is complete.
+_FILES = ("study.json", "sweep.csv")
+
+
+def compute(
+    client: Client, manifest: dict[str, Any], shards: int, folder: Path, progress: Progress
+) -> list[str]:
+    """Compute the shards that are not in the folder yet, and name the folders of all."""
+    from distributed import as_completed
+
+    text = json.dumps(manifest)
+    home = folder / f"shards-{hashlib.sha256(text.encode()).hexdigest()[:12]}"
+    parts = [home / f"{number}-of-{shards}" for number in range(1, shards + 1)]
+    futures = {
+        client.submit(_shard, text, number, shards, pure=False): part
+        for number, part in enumerate(parts, 1)
+        if not (part / _FILES[-1]).exists()
+    }
+    try:
+        with Bar() if progress is True else nullcontext(progress) as tell:
+            for future in as_completed(list(futures)):
+                _keep(futures.pop(future), future.result())
+                if tell:
+                    tell(shards - len(futures), shards, "shards")
+    finally:
+        client.cancel(list(futures))
+    return [str(part) for part in parts]
+
+
+def _shard(manifest: str, number: int, shards: int) -> list[bytes]:
+    with TemporaryDirectory() as folder:
+        ask({"ask": "shard", "manifest": manifest, "shard": [number, shards], "out": folder})
+        return [Path(folder, name).read_bytes() for name in _FILES]
+
+
+def _keep(part: Path, contents: list[bytes]) -> None:
+    part.mkdir(parents=True, exist_ok=True)
+    for name, content in zip(_FILES, contents, strict=True):
+        beside = part / f".{name}.{os.getpid()}.part"
+        beside.write_bytes(content)
+        beside.replace(part / name)

@@ -1,0 +1,76 @@
+"""The result of a study: its rows as an Arrow table, and its figures."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from ._estimate import Estimate
+
+if TYPE_CHECKING:
+    import pandas as pd
+    import pyarrow as pa
+
+_UNITS = {"_s": "s", "_s_per_year": "s/year", "_per_year": "1/year"}
+
+
+@dataclass(frozen=True)
+class Figure:
+    """A figure of a study; a notebook shows it."""
+
+    svg: str = field(repr=False)
+    """The text of an SVG file."""
+    png: bytes = field(repr=False)
+    """The bytes of a PNG file."""
+
+    def _repr_png_(self) -> bytes:
+        return self.png
+
+
+class Study:
+    """Many designs: a row for each point and service, with the columns of `sweep.csv`.
+
+    `polars.DataFrame(study)`, `pyarrow.table(study)` and others take it without a copy.
+    """
+
+    def __init__(self, folder: Path, found: dict[str, Any]) -> None:
+        import pyarrow.parquet
+
+        with pyarrow.parquet.ParquetFile(folder / "sweep.parquet") as file:
+            self.table: pa.Table = file.read()
+            """All rows."""
+        self.paths: list[str] = found["paths"]
+        """What differs among the points."""
+        self.measures: list[str] = found["measures"]
+        """What was found; each is a column, beside those that end in `_low` and `_high`."""
+        self.notes: list[str] = found["notes"]
+        """What the program says beside the result, such as how many points were there already."""
+        self.figures = {
+            name: Figure(
+                (folder / f"{name}.svg").read_text(encoding="utf-8"),
+                (folder / f"{name}.png").read_bytes(),
+            )
+            for name in found["figures"]
+        }
+        """Figures by the names of their files, e.g. `study-1-orders`."""
+
+    def estimate(self, row: int, measure: str) -> Estimate:
+        """Give a measure of a row, counted from 0, with its interval and unit."""
+        ends = {"estimate": "", "low": "_low", "high": "_high"}
+        raw = {key: self.table[measure + end][row].as_py() for key, end in ends.items()}
+        unit = next((unit for end, unit in _UNITS.items() if measure.endswith(end)), "share")
+        return Estimate.read(raw | {"confidence": self.table["confidence"][row].as_py()}, unit)
+
+    def to_pandas(self) -> pd.DataFrame:
+        """Make a data frame; pandas has to be installed."""
+        return self.table.to_pandas()
+
+    def __arrow_c_stream__(self, requested_schema: object = None) -> object:
+        return self.table.__arrow_c_stream__(requested_schema)
+
+    def __len__(self) -> int:
+        return len(self.table)
+
+    def __repr__(self) -> str:
+        return f"Study(rows={len(self)}, paths={self.paths}, figures={list(self.figures)})"
