@@ -15,6 +15,8 @@ use crate::scenario::{Files, Scenario, ServiceSpec};
 const BATCH: (u64, u64) = (64, 16);
 /// Batches that one thread plays in a row.
 const CHUNK: u64 = 16;
+/// More where there would be more chunks than this, because each lists its states anew.
+const CHUNKS: u64 = 8;
 /// Batches after which the stopping rule looks for the first time.
 const FIRST_LOOK: u64 = 256;
 /// Batches at most where a precision is asked for, and where none is.
@@ -108,12 +110,13 @@ fn play<const W: usize>(
     let mut look = FIRST_LOOK;
     loop {
         let from = sum.totals.len() as u64;
-        let chunks: Vec<u64> = (from..look).step_by(CHUNK as usize).collect();
+        let size = CHUNK.max((look - from).div_ceil(CHUNKS));
+        let chunks: Vec<u64> = (from..look).step_by(size as usize).collect();
         let played = parallel::map(&chunks, |&first| {
             // A table of its own: how many states it has listed is told, and must not depend on threads.
             let mut biaser = new()?;
             let mut batches = Vec::new();
-            for batch in first..look.min(first + CHUNK) {
+            for batch in first..look.min(first + size) {
                 match biaser.play(batch, BATCH.0, BATCH.1) {
                     Err(NotBiased::Stopped) => break,
                     played => batches.push(played?),
@@ -121,10 +124,10 @@ fn play<const W: usize>(
             }
             Ok((batches, biaser.states()))
         });
-        for chunk in played {
+        for (chunk, first) in played.into_iter().zip(chunks) {
             let (batches, states) = chunk.map_err(refuse)?;
             sum.states = sum.states.max(states);
-            sum.interrupted |= (batches.len() as u64) < CHUNK.min(look - from);
+            sum.interrupted |= (batches.len() as u64) < size.min(look - first);
             if !sum.interrupted {
                 batches
                     .iter()
