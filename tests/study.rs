@@ -250,6 +250,7 @@ fn the_rows_of_every_engine_can_be_put_together_and_continued() {
         "rare --method biasing",
     ] {
         let (place, study) = study("study-engines");
+        change(&study, "server.repair", "server.repair.mean");
         let more: Vec<&str> = ["--engine"].into_iter().chain(engine.split(' ')).collect();
         let whole = [&["study", &study, "--format", "csv"], &more[..]].concat();
         assert_eq!(
