@@ -207,7 +207,28 @@ fn tables_and_wrong_usage() {
 }
 
 /// Designs that lack something: with the shipped ones they call for every change there is.
-const LACKING: [&str; 6] = [
+const LACKING: [&str; 8] = [
+    r#"
+node = [ { name = "db", count = 3 } ]
+[process.etcd]
+[protocol.etcd]
+kind = "raft"
+[process.patroni]
+[process.postgres]
+[protocol.pg]
+kind = "patroni"
+store = "etcd.writable"
+[service.work]
+up = "any(pg.writable)"
+"#,
+    r#"
+node = [ { name = "db", count = 3 } ]
+[process.mysql]
+[protocol.group]
+kind = "group_replication"
+[service.work]
+up = "any(group.writable)"
+"#,
     // Galera that nobody wakes, behind balancers that look at nothing.
     r#"
     [[node]]
@@ -388,6 +409,9 @@ fn shipped() -> Vec<Below> {
         "mold",
         "openstack-campus",
         "pacemaker-drbd",
+        "patroni",
+        "mysql",
+        "kubernetes",
     ] {
         let folder = root.join(name);
         let entries = std::fs::read_dir(&folder).expect("a folder");

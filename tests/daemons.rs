@@ -1,6 +1,6 @@
 //! What the real daemons do where a model once did something else, and the options that decide how
 //! real clusters behave: each with a small cluster, faults, and what must come of them, with the
-//! option and without it. The table is `tests/data/daemons.toml`.
+//! option and without it. The tables are `daemons.toml` and `replicated.toml` in `tests/data`.
 
 mod support;
 
@@ -47,6 +47,8 @@ struct Expected {
     is: Option<String>,
     /// Seconds that the service is down in all, on average.
     down: Option<[f64; 2]>,
+    /// Seconds of acknowledged writes that are lost, in every replication.
+    lost: Option<[f64; 2]>,
     /// In which share of the replications.
     share: Option<[f64; 2]>,
 }
@@ -55,6 +57,13 @@ const REPLICATIONS: u64 = 40;
 
 impl Expected {
     fn check(&self, what: &str, runs: &[Timeline<'_>], until: f64) -> Result<(), String> {
+        if let Some([least, most]) = self.lost {
+            let mut all = runs.iter().map(|run| run.losses.iter().sum::<f64>());
+            return match all.find(|lost| !(least..=most).contains(lost)) {
+                Some(lost) => Err(format!("{what}: {lost} s are lost, not {least} to {most}")),
+                None => Ok(()),
+            };
+        }
         if let (Some(service), Some([least, most])) = (&self.service, self.down) {
             let down = |run: &Timeline<'_>| -> f64 {
                 let mut changes: Vec<(f64, bool)> = ["up", "degraded", "read_only", "down"]
@@ -102,7 +111,16 @@ impl Expected {
 
 #[test]
 fn the_models_do_what_the_daemons_do() {
-    let table: Table = toml::from_str(TABLE).expect("a table");
+    check(TABLE);
+}
+
+#[test]
+fn databases_stores_and_kubernetes_follow_their_sources() {
+    check(include_str!("data/replicated.toml"));
+}
+
+fn check(text: &str) {
+    let table: Table = toml::from_str(text).expect("a table");
     let mut wrong = Vec::new();
     for case in &table.case {
         assert!(!case.source.is_empty(), "{}", case.what);

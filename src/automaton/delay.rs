@@ -30,6 +30,28 @@ pub struct Life {
 }
 
 impl Delay {
+    /// So long, and the phase of something that comes once in a `period`.
+    pub fn after(low: Nanos, period: Nanos) -> Delay {
+        Delay::Uniform {
+            low,
+            high: low + period,
+        }
+    }
+
+    /// The same delay, and a fixed time more.
+    pub fn plus(self, more: Nanos) -> Delay {
+        match self {
+            _ if more == Nanos::ZERO => self,
+            Delay::Fixed(time) => Delay::Fixed(time + more),
+            Delay::Uniform { low, high } => Delay::Uniform {
+                low: low + more,
+                high: high + more,
+            },
+            Delay::Drawn(id) => Delay::FixedThenDrawn(more, id),
+            Delay::FixedThenDrawn(time, id) => Delay::FixedThenDrawn(time + more, id),
+        }
+    }
+
     /// Uniform between zero and `high`: the phase of something periodic.
     pub fn phase(high: Nanos) -> Delay {
         Delay::Uniform {

@@ -19,11 +19,13 @@ pub mod mix;
 pub mod nanos;
 pub mod node_set;
 pub mod reason;
+pub mod replication;
 pub mod residual;
 pub mod special;
 pub mod state;
 pub mod step;
 pub mod variables;
+pub mod waits;
 
 pub use alike::Alike;
 pub use blueprint::{Blueprint, Owner, StreamId, Timer, TimerClass, Timers};
@@ -33,8 +35,10 @@ pub use distribution::Distribution;
 pub use nanos::Nanos;
 pub use node_set::{MAX_NODES, Node, NodeSet};
 pub use reason::{Reason, Saying};
+pub use replication::{Flow, Replication};
 pub use state::{Counter, Counters, Level, SetId, Sets, State};
 pub use step::{Disturbance, Driver, Interest, Mark, Rights, Step};
+pub use waits::Waits;
 
 /// Another name of [`Driver`].
 pub use step::Driver as Reader;
@@ -100,6 +104,11 @@ pub trait Automaton<const W: usize>: Send + Sync {
     /// changes. `false` where it knows every node by name, or has not been asked to look.
     fn treats_alike(&self, _alike: &mut Alike<W>, _blueprint: &Blueprint<W>) -> bool {
         false
+    }
+
+    /// Where its writes go, if it keeps copies of data.
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        None
     }
 
     /// The operator actions that this automaton understands, e.g. `bootstrap`.

@@ -152,6 +152,21 @@ impl<const W: usize> NodeSet<W> {
         Some(Node((word * 64) as u16 + bits.trailing_zeros() as u16))
     }
 
+    /// The members of which something is true.
+    pub fn filter(self, test: impl Fn(Node) -> bool) -> Self {
+        self.iter().filter(|node| test(*node)).collect()
+    }
+
+    /// All members if something is true, else nobody.
+    pub fn when(self, holds: bool) -> Self {
+        if holds { self } else { Self::EMPTY }
+    }
+
+    /// No more than so many members, the first ones.
+    pub fn at_most(self, count: usize) -> Self {
+        self.iter().take(count).collect()
+    }
+
     /// The set as bits, for keys: node 0 is the lowest bit of the first word.
     #[inline]
     pub fn words(self) -> [u64; W] {

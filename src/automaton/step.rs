@@ -382,6 +382,21 @@ impl<'a, const W: usize> Step<'a, W> {
         }
     }
 
+    /// Adds nodes to a set.
+    pub fn insert_all(&mut self, id: SetId, nodes: NodeSet<W>) {
+        self.put(id, self.get(id) | nodes);
+    }
+
+    /// Takes nodes out of a set.
+    pub fn remove_all(&mut self, id: SetId, nodes: NodeSet<W>) {
+        self.put(id, self.get(id) - nodes);
+    }
+
+    /// Takes all but these nodes out of a set.
+    pub fn retain(&mut self, id: SetId, nodes: NodeSet<W>) {
+        self.put(id, self.get(id) & nodes);
+    }
+
     /// Puts a node into a set or takes it out.
     #[inline]
     pub fn assign(&mut self, id: SetId, node: Node, member: bool) {

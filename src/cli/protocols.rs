@@ -21,8 +21,12 @@ pub struct ProtocolsArguments {
 pub fn protocols(arguments: &ProtocolsArguments) -> Outcome {
     let mut found = report::all()?;
     if let Some(kind) = &arguments.kind {
-        let kinds: Vec<String> = found.iter().map(|one| one.kind.to_owned()).collect();
-        found.retain(|one| one.kind == kind);
+        let kinds: Vec<String> = found
+            .iter()
+            .flat_map(|one| one.kinds())
+            .map(str::to_owned)
+            .collect();
+        found = report::named(kind)?.into_iter().collect();
         if found.is_empty() {
             let hint = suggestion(kind, kinds).unwrap_or_default();
             return Err(format!("there is no protocol `{kind}`; {hint}").into());

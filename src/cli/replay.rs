@@ -71,9 +71,10 @@ fn play<const W: usize>(
         if stop.load(Ordering::Relaxed) {
             break;
         }
-        let changes = replay::replay(&model, &plan, seed, replication, scenario.run.max_events)
-            .map_err(|error| format!("replication {replication}: {error}"))?;
-        timelines.push(Timeline::new(&model, &plan, replication, &changes));
+        let (changes, losses) =
+            replay::replay_with_losses(&model, &plan, seed, replication, scenario.run.max_events)
+                .map_err(|error| format!("replication {replication}: {error}"))?;
+        timelines.push(Timeline::new(&model, &plan, replication, &changes).with_losses(losses));
     }
     let is_whole = timelines.len() as u64 == arguments.replications;
     if timelines.is_empty() {

@@ -18,6 +18,7 @@ mod partners;
 pub mod secret;
 pub mod site;
 pub mod source;
+pub mod standby_names;
 mod syntax;
 mod systems;
 

@@ -12,6 +12,7 @@ pub mod components;
 pub mod critical_path;
 pub mod explore;
 pub mod importance;
+pub mod ledger;
 pub mod load;
 pub mod loss;
 pub mod memory;

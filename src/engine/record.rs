@@ -1,5 +1,6 @@
 //! What one replication has to say about each service and tally.
 
+use super::ledger::LedgerRecord;
 use super::load::record::LoadRecord;
 use super::play::Player;
 use super::readings::{Found, Readings};
@@ -65,6 +66,8 @@ pub struct ReplicationRecord {
     pub rounds: Vec<[u64; 4]>,
     /// Requests and the work that they make; where there are demands.
     pub load: Option<LoadRecord>,
+    /// What each replicated system has lost.
+    pub ledgers: Vec<LedgerRecord>,
 }
 
 #[derive(Clone, Copy)]
@@ -139,6 +142,7 @@ impl Recorder {
             tallies: Vec::new(),
             rounds: rounds(player),
             load: None,
+            ledgers: Vec::new(),
         };
         self.services = model
             .services()

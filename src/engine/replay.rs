@@ -8,6 +8,7 @@
 pub use super::changes::Happening as What;
 use super::changes::Writer;
 pub use super::changes::{Change, Happening, Rule};
+use super::ledger::{DataLoss, Ledger};
 use super::play::{PlayError, Player};
 use crate::automaton::{
     Command, KillTarget, Nanos, Node, NodeCommand, NodeSet, ProcessCommand, SetId, Timer,
@@ -412,6 +413,25 @@ impl<const W: usize> Witness<W> for Writer<W> {
     }
 }
 
+impl<const W: usize> Witness<W> for (Writer<W>, Vec<Ledger<'_, W>>) {
+    fn fault(&mut self, player: &Player<'_, W>, index: usize, more_at_once: bool) {
+        self.0.fault(player, index, more_at_once);
+        for ledger in &mut self.1 {
+            ledger.follow(player.state(), player.now());
+        }
+    }
+
+    fn event(&mut self, player: &Player<'_, W>, arming: Option<(Timer, u64)>) {
+        self.0.event(player, arming);
+        for ledger in &mut self.1 {
+            ledger.follow(player.state(), player.now());
+        }
+    }
+}
+
+/// What each replicated system has lost, by its name.
+pub type Losses = Vec<(String, Vec<DataLoss>)>;
+
 /// Plays a script once and returns every change from the first instant on.
 pub fn replay<const W: usize>(
     model: &Model<W>,
@@ -420,12 +440,28 @@ pub fn replay<const W: usize>(
     replication: u64,
     max_events: u64,
 ) -> Result<Vec<Change<W>>, PlayError> {
+    replay_with_losses(model, plan, seed, replication, max_events).map(|(changes, _)| changes)
+}
+
+/// The same, with the writes that were lost.
+pub fn replay_with_losses<const W: usize>(
+    model: &Model<W>,
+    plan: &Plan<W>,
+    seed: u64,
+    replication: u64,
+    max_events: u64,
+) -> Result<(Vec<Change<W>>, Losses), PlayError> {
     let mut player = Player::new(model, false, max_events);
     player.begin(seed, replication)?;
-    let mut writer = Writer::default();
-    play(&mut player, plan, &mut writer)?;
+    let mut witnesses = (Writer::default(), Ledger::all(model, Nanos::ZERO));
+    play(&mut player, plan, &mut witnesses)?;
+    let (mut writer, ledgers) = witnesses;
     writer.end_at_rest(&player, plan.until);
-    Ok(writer.changes)
+    let names = model.replicated().iter().map(|one| one.name.clone());
+    let losses = ledgers
+        .into_iter()
+        .map(|mut ledger| ledger.finish(player.state(), plan.until).losses);
+    Ok((writer.changes, names.zip(losses).collect()))
 }
 
 /// Plays a script to its end, from a replication that has just begun.

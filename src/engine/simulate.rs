@@ -1,5 +1,6 @@
 //! The engine `simulate`: chance decides, and the services are recorded.
 
+use super::ledger::Ledger;
 use super::load::recorder::LoadRecorder;
 use super::play::{PlayError, Player};
 use super::record::{Recorder, ReplicationRecord};
@@ -13,6 +14,7 @@ pub struct Simulator<'m, const W: usize> {
     recorder: Recorder,
     /// Where there are demands.
     load: Option<LoadRecorder<W>>,
+    ledgers: Vec<Ledger<'m, W>>,
     seed: u64,
     warm_up: Nanos,
     end: Nanos,
@@ -31,6 +33,7 @@ impl<'m, const W: usize> Simulator<'m, W> {
             player: Player::new(model, true, max_events),
             recorder: Recorder::new(warm_up).remembering(model),
             load: model.load().map(|load| LoadRecorder::new(load, warm_up)),
+            ledgers: Ledger::all(model, warm_up),
             seed,
             warm_up,
             end: warm_up + horizon,
@@ -60,6 +63,7 @@ impl<'m, const W: usize> Simulator<'m, W> {
         if self.load.is_some() {
             watched |= 1 << (model.services().len() + model.tallies().len());
         }
+        watched |= self.ledgers.iter().fold(0, |all, ledger| all | ledger.bit);
         let apart = self.warm_up > Nanos::ZERO && !model.rounds().is_empty();
         let mut until = if apart { self.warm_up } else { self.end };
         loop {
@@ -78,14 +82,23 @@ impl<'m, const W: usize> Simulator<'m, W> {
         }
     }
 
-    /// Reads the services and the load that an event has touched.
+    /// Reads the services, the ledgers and the load that an event has touched.
     // Never inlined: most events touch none, and the loop would load all that this needs.
     #[inline(never)]
     fn look(&mut self, touched: u64) {
         let model = self.player.model();
         let services = touched & model.service_bits();
         self.recorder.update(&self.player, services);
-        if touched == services {
+        let mut rest = touched & !services;
+        for ledger in self
+            .ledgers
+            .iter_mut()
+            .filter(|ledger| touched & ledger.bit != 0)
+        {
+            ledger.follow(self.player.state(), self.player.now());
+            rest &= !ledger.bit;
+        }
+        if rest == 0 {
             return;
         }
         if let (Some(load), Some(recorder)) = (model.load(), &mut self.load) {
@@ -103,6 +116,9 @@ impl<'m, const W: usize> Simulator<'m, W> {
         if let (Some(load), Some(recorder)) = (load, &mut self.load) {
             recorder.begin(load, &self.player, &self.recorder);
         }
+        for ledger in &mut self.ledgers {
+            ledger.begin(self.player.state());
+        }
         self.play();
         self.player.failure()?;
         let mut record = self.recorder.finish(&self.player, self.end);
@@ -110,6 +126,11 @@ impl<'m, const W: usize> Simulator<'m, W> {
             (Some(load), Some(recorder)) => Some(recorder.finish(load, self.end)),
             _ => None,
         };
+        for ledger in &mut self.ledgers {
+            record
+                .ledgers
+                .push(ledger.finish(self.player.state(), self.end));
+        }
         Ok(record)
     }
 }

@@ -5,7 +5,7 @@ mod upkeep;
 
 use super::demand;
 use super::derived::DerivedSignal;
-use super::measure::{Blame, Service, Tally};
+use super::measure::{Blame, Replicated, Service, Tally};
 use super::{MAX_AUTOMATA, MAX_MEASURES, MAX_TALLY, MAX_TIMERS, Model};
 use crate::automaton::evaluate::{Count, Groups, LookupError, Set, Share, Test};
 use crate::automaton::{
@@ -531,6 +531,19 @@ impl<'a, const W: usize> Builder<'a, W> {
             }
             watch(signals, measures - 1);
         }
+        let mut replicated = Vec::new();
+        let systems = self.automata.iter().enumerate();
+        let systems = systems.filter(|_| self.scenario.counts_data_loss);
+        let systems =
+            systems.filter_map(|(place, one)| Some((place, one.name(), one.replication()?)));
+        for ((automaton, name, system), bit) in systems.zip((measures..MAX_MEASURES).cycle()) {
+            watch([system.watched(), vec![self.signals.clients]].concat(), bit);
+            replicated.push(Replicated {
+                name: name.to_owned(),
+                automaton,
+                bit: 1 << bit,
+            });
+        }
         for (bit, service) in services.iter().enumerate() {
             for id in self.planned.iter().chain([&service.blame.alive()]) {
                 interest[id.0 as usize].blames |= 1 << bit;
@@ -572,7 +585,9 @@ impl<'a, const W: usize> Builder<'a, W> {
             services,
             tallies,
             load,
+            replicated,
             node_up: self.signals.up,
+            clients: self.signals.clients,
             planned: self.planned,
             rounds: self.rounds,
             slowest_repair: Nanos::from_seconds(slowest),

@@ -127,6 +127,17 @@ pub struct Tally<const W: usize> {
     pub limit: u64,
 }
 
+/// A protocol that keeps copies of data, whose losses are counted.
+#[derive(Clone, Debug)]
+pub struct Replicated {
+    /// Its name in the scenario.
+    pub name: String,
+    /// Its place among the automata.
+    pub automaton: usize,
+    /// Its bit among the measures of a step, which several may share.
+    pub bit: u64,
+}
+
 /// Finds the part of a service's expression to which an outage belongs.
 ///
 /// A conjunction is down because of its first part that is false. A set that

@@ -17,7 +17,7 @@ use crate::automaton::{
 };
 use crate::world::load::Load;
 use crate::world::maintenance::RoundCounters;
-use measure::{Service, Tally};
+use measure::{Replicated, Service, Tally};
 
 /// At most this many automata in one model: the width of [`Interest::automata`].
 pub const MAX_AUTOMATA: usize = 128;
@@ -66,7 +66,9 @@ pub struct Model<const W: usize> {
     tallies: Vec<Tally<W>>,
     /// The work of all demands; none in a scenario without any.
     load: Option<Load<W>>,
+    replicated: Vec<Replicated>,
     node_up: SetId,
+    clients: SetId,
     /// Not empty while what happens is planned; none without maintenance.
     planned: Option<SetId>,
     /// The rounds of each maintenance.
@@ -185,6 +187,11 @@ impl<const W: usize> Model<W> {
         self.load.as_ref()
     }
 
+    /// The systems whose lost writes are counted. As measures they come last.
+    pub fn replicated(&self) -> &[Replicated] {
+        &self.replicated
+    }
+
     /// The automata in the order in which they react.
     pub fn automata(&self) -> impl Iterator<Item = &dyn Automaton<W>> {
         self.automata
@@ -200,6 +207,11 @@ impl<const W: usize> Model<W> {
     /// The signal of the nodes that are up.
     pub fn node_up(&self) -> SetId {
         self.node_up
+    }
+
+    /// The signal of the nodes that clients reach.
+    pub fn clients(&self) -> SetId {
+        self.clients
     }
 
     /// Is what happens now planned? See [`crate::world::planned`].

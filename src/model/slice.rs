@@ -108,6 +108,8 @@ impl<const W: usize> Model<W> {
                 *automaton = Box::new(Absent);
             }
         }
+        self.replicated
+            .retain(|one| needed >> one.automaton & 1 == 1);
         for interest in &mut self.interest {
             interest.automata &= needed;
         }

@@ -16,9 +16,21 @@ pub fn numbers<const W: usize>(
     members: &[Node],
     high: i64,
 ) -> Result<Vec<u64>> {
+    numbers_or(site, blueprint, path, members, high, 1)
+}
+
+/// The same with another number where nothing is said.
+pub fn numbers_or<const W: usize>(
+    site: &Site<'_>,
+    blueprint: &Blueprint<W>,
+    path: &str,
+    members: &[Node],
+    high: i64,
+    otherwise: u64,
+) -> Result<Vec<u64>> {
     let item = site.parameters.item(path);
     let number = |item: &Item| reader::integer(item, 0, high).map(|n| n as u64);
-    let mut numbers = vec![1; blueprint.nodes()];
+    let mut numbers = vec![otherwise; blueprint.nodes()];
     match &item.value {
         Value::Array(list) => {
             if list.len() != members.len() {

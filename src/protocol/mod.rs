@@ -6,7 +6,7 @@
 //! and its entry in the table below.
 
 use crate::automaton::evaluate::{Groups, Set};
-use crate::automaton::{Automaton, Blueprint, Node, NodeSet, TimerClass};
+use crate::automaton::{Automaton, Blueprint, Delay, Node, NodeSet, TimerClass};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::parameters::{LocatedSet, Parameters, in_expression};
 use crate::scenario::{Files, Group, ProtocolSpec};
@@ -19,25 +19,35 @@ pub mod by_node;
 pub mod cloudstack;
 pub mod copysets;
 pub mod corosync;
+pub mod daemons;
 pub mod drbd;
 pub mod dynamic_voting;
 pub mod enough_replicas;
+pub mod failover_manager;
 pub mod galera;
 pub mod generations;
 pub mod gluster;
+pub mod group_replication;
 pub mod haproxy;
+pub mod kafka;
 pub mod keepalived;
+pub mod kubernetes;
 pub mod mariadb_replication;
 pub mod membership;
+pub mod mongodb;
 pub mod optional_set;
 pub mod pacemaker;
+pub mod patroni;
 pub mod prometheus;
+pub mod rabbitmq;
 pub mod raft;
 pub mod redis_cluster;
 pub mod redis_sentinel;
 pub mod resync;
+pub mod router;
 pub mod slurm;
 pub mod standby;
+pub mod streaming;
 
 /// The protocols: kind, file, type.
 macro_rules! protocols {
@@ -79,17 +89,25 @@ protocols! {
     "corosync" => corosync::Corosync,
     "drbd" => drbd::Drbd,
     "dynamic_voting" => dynamic_voting::DynamicVoting,
+    "failover_manager" => failover_manager::FailoverManager,
     "galera" => galera::Galera,
     "gluster" => gluster::Gluster,
+    "group_replication" => group_replication::GroupReplication,
     "haproxy" => haproxy::Haproxy,
+    "kafka" => kafka::Kafka,
     "keepalived" => keepalived::Keepalived,
+    "kubernetes" => kubernetes::Kubernetes,
     "mariadb_replication" => mariadb_replication::MariadbReplication,
+    "mongodb" => mongodb::Mongodb,
     "pacemaker" => pacemaker::Pacemaker,
+    "patroni" => patroni::Patroni,
     "prometheus" => prometheus::Prometheus,
+    "rabbitmq" => rabbitmq::Rabbitmq,
     "raft" => raft::Raft,
     "redis_cluster" => redis_cluster::RedisCluster,
     "redis_sentinel" => redis_sentinel::RedisSentinel,
     "resync" => resync::Resync,
+    "router" => router::Router,
     "slurm" => slurm::Slurm,
     "standby" => standby::Standby,
 }
@@ -261,6 +279,23 @@ impl Site<'_> {
                 .help("signals change, so they cannot say what is registered once and for all"));
         }
         Ok(nodes)
+    }
+
+    /// The distribution in a parameter, registered.
+    pub fn delay<const W: usize>(&self, path: &str, blueprint: &mut Blueprint<W>) -> Result<Delay> {
+        Ok(blueprint.delay(&self.parameters.distribution(path, self.files)?))
+    }
+
+    /// The same for a parameter that may be empty.
+    pub fn delay_if_any<const W: usize>(
+        &self,
+        path: &str,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Option<Delay>> {
+        match self.parameters.text_if_any(path) {
+            Some("") => Ok(None),
+            _ => self.delay(path, blueprint).map(Some),
+        }
     }
 
     /// The members as a set.

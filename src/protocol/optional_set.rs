@@ -2,7 +2,7 @@
 
 use super::{Resolver, Site};
 use crate::automaton::evaluate::Set;
-use crate::automaton::{NodeSet, SetId, Step};
+use crate::automaton::{NodeSet, SetId, State, Step};
 use crate::scenario::error::Result;
 use crate::scenario::parameters::LocatedSet;
 
@@ -19,6 +19,23 @@ impl<const W: usize> OptionalSet<W> {
             text: site.parameters.set(path)?,
             set: Set::Fixed(otherwise),
         })
+    }
+
+    /// Reads a parameter that has no default; `help` says what to write.
+    pub fn required(site: &Site<'_>, path: &str, help: &str) -> Result<Self> {
+        let set = Self::read(site, path, NodeSet::EMPTY)?;
+        match set.is_given() {
+            true => Ok(set),
+            false => Err(site
+                .parameters
+                .error(path, format!("`{}` needs `{path}`", site.name))
+                .help(help)),
+        }
+    }
+
+    /// Its value in a state.
+    pub fn in_state(&self, state: &State<W>) -> NodeSet<W> {
+        self.set.value(state)
     }
 
     /// Looks up its signals.

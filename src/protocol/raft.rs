@@ -1,7 +1,7 @@
 //! Raft: one elected leader and a log that a majority has to hold.
 //!
 //! Sources: (RP) Ongaro and Ousterhout 2014; (RD) Ongaro's dissertation 2014; (E) etcd 3.5.
-//! Nothing was measured: Raft is here because architects ask for it beside the others.
+//! Its elections are part of what was measured under Patroni; those of its relatives were not.
 //!
 //! **Leader.** Followers that do not hear a leader for a random time between `election_timeout`
 //! and twice that ask for votes in a higher term. A node votes once in a term, and only
@@ -28,14 +28,18 @@
 //! for days if need be. That changes nothing, so these waits are not played: when a majority is in
 //! reach again, the rest of a wait is drawn that began long ago.
 //!
+//! **Relatives** (ZooKeeper, KRaft, quorum queues) elect quickly and take long to miss a leader: their
+//! waits begin after `silence`, or at once where a connection is closed and `notices_close`.
+//!
 //! NOT modelled: changes of membership, learners, snapshots and the time to catch up, disks that
 //! lose what they have synced, clients' retries.
 
 use super::generations::Generations;
-use super::{About, Protocol, Site};
+use super::optional_set::OptionalSet;
+use super::{About, Protocol, Resolver, Site};
 use crate::automaton::{
-    Automaton, Blueprint, Counters, Delay, Distribution, Nanos, Node, NodeSet, Reason, SetId, Sets,
-    Step, Timer, Timers,
+    Automaton, Blueprint, Counters, Delay, Distribution, Flow, Nanos, Node, NodeSet, Reason,
+    Replication, SetId, Sets, State, Step, Timer, Timers,
 };
 use crate::scenario::ages::Ages;
 use crate::scenario::error::Result;
@@ -54,6 +58,13 @@ pub struct Raft<const W: usize> {
     message: Delay,
     pre_vote: bool,
     check_quorum: bool,
+    /// Until a leader without a majority steps down, where that is no wait for an election.
+    resigns_after: Option<Delay>,
+    /// Until its followers miss it.
+    silence: Delay,
+    notices_close: bool,
+    hands_over: bool,
+    alive: OptionalSet<W>,
     world: WorldSignals,
     process: ProcessSignals,
     signals: Signals,
@@ -154,6 +165,13 @@ impl<const W: usize> Raft<W> {
             message: blueprint.delay(&p.distribution("message", site.files)?),
             pre_vote: p.flag("pre_vote")?,
             check_quorum: p.flag("check_quorum")?,
+            resigns_after: site.delay_if_any("resigns_after", blueprint)?,
+            silence: site
+                .delay_if_any("silence", blueprint)?
+                .unwrap_or(Delay::phase(heartbeat)),
+            notices_close: p.flag("notices_close")?,
+            hands_over: p.flag("hands_over")?,
+            alive: OptionalSet::read(site, "alive", members)?,
             world: site.signals,
             process: site.process("process")?,
             signals: Signals::register(name, members, blueprint),
@@ -163,7 +181,7 @@ impl<const W: usize> Raft<W> {
     }
 
     fn live(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.process.works) & self.members
+        step.get(self.process.works) & self.members & self.alive.value(step)
     }
 
     /// Other servers with which a node can exchange messages.
@@ -265,7 +283,10 @@ impl<const W: usize> Raft<W> {
         step.put_private(self.own.live, now);
         let mut heirs: NodeSet<W> = NodeSet::EMPTY;
         for node in before - now {
-            if step.has(self.signals.committing, node) && step.has(self.process.stopped, node) {
+            if self.hands_over
+                && step.has(self.signals.committing, node)
+                && step.has(self.process.stopped, node)
+            {
                 let followers = step.get(self.own.followers.at(node)) & now;
                 heirs |= followers.first().map_or(NodeSet::EMPTY, NodeSet::single);
             }
@@ -320,15 +341,18 @@ impl<const W: usize> Raft<W> {
         let majority = self.is_majority(now.len() + 1);
         if majority {
             // When some hear the leader no more, what is committed from then on is newer than
-            // their log.
-            if !(before - now).is_empty() {
+            // their log; they may have gone while there was no majority.
+            if !(before - now).is_empty() || !self.is_majority(before.len() + 1) {
                 self.logs().renew(now.with(leader), self.members, step);
             } else {
                 self.logs().copy(leader, now, step);
             }
             step.cancel(t.quit.at(leader));
         } else if self.check_quorum && !step.is_armed(t.quit.at(leader)) {
-            step.arm(t.quit.at(leader), self.wait(Nanos::ZERO));
+            step.arm(
+                t.quit.at(leader),
+                self.resigns_after.unwrap_or(self.wait(Nanos::ZERO)),
+            );
         }
     }
 
@@ -353,18 +377,26 @@ impl<const W: usize> Raft<W> {
             }
             let heard = step.count(self.own.heard.at(node)).checked_sub(1);
             step.set_count(self.own.heard.at(node), 0);
-            match heard {
+            match heard.filter(|leader| !self.has_hung_up(Node(*leader as u16), node, step)) {
                 None => step.arm(self.timers.election.at(node), self.wait(Nanos::ZERO)),
                 Some(leader) => {
                     let beat = self.timers.beat.at(Node(leader as u16));
                     step.set_count(self.own.heard.at(node), leader + 1);
                     step.insert_private(self.own.awaiting_missed_heartbeat, node);
                     if !step.is_armed(beat) {
-                        step.arm(beat, Delay::phase(self.heartbeat));
+                        step.arm(beat, self.silence);
                     }
                 }
             }
         }
+    }
+
+    /// Does a follower learn from its connection that the leader is none any more?
+    fn has_hung_up(&self, leader: Node, follower: Node, step: &Step<'_, W>) -> bool {
+        self.notices_close
+            && step.has(self.world.reach.at(follower), leader)
+            && (step.has(self.process.stopped, leader)
+                || step.has(self.world.running, leader) && !step.has(self.process.frozen, leader))
     }
 
     /// The heartbeat that did not come was due: its hearers have waited for one interval.
@@ -487,15 +519,27 @@ impl<const W: usize> Raft<W> {
     }
 }
 
-impl<const W: usize> Protocol<W> for Raft<W> {}
+impl<const W: usize> Protocol<W> for Raft<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.alive.link(resolve)
+    }
+}
 
 impl<const W: usize> Automaton<W> for Raft<W> {
     fn name(&self) -> &str {
         &self.name
     }
 
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
+    }
+
     fn reads(&self) -> Vec<SetId> {
         let mut reads = vec![self.process.works, self.process.stopped];
+        if self.notices_close {
+            reads.extend([self.world.running, self.process.frozen]);
+        }
+        self.alive.signals(&mut reads);
         reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
         reads
     }
@@ -534,5 +578,21 @@ impl<const W: usize> Automaton<W> for Raft<W> {
             self.resigns(leader, step);
         }
         self.settle(step);
+    }
+}
+
+impl<const W: usize> Replication<W> for Raft<W> {
+    fn watched(&self) -> Vec<SetId> {
+        vec![self.signals.committing, self.signals.writable]
+    }
+
+    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+        for leader in state.set(self.signals.committing) {
+            let copies = state.set(self.own.followers.at(leader)).with(leader);
+            found.push(Flow {
+                from: NodeSet::single(leader),
+                ..Flow::among(copies, copies)
+            });
+        }
     }
 }

@@ -171,6 +171,7 @@ impl Desk<'_> {
             spec.demand = None;
         }
         alone.tallies.clear();
+        alone.counts_data_loss = false;
         alone
     }
 

@@ -1,6 +1,7 @@
 //! Sums up the records of replications, which come in their order.
 
 use super::Effort;
+use super::data_loss::LossSum;
 use super::load_sum::LoadSum;
 use super::months::Months;
 use super::outcome::{
@@ -35,6 +36,7 @@ pub struct Gatherer {
     /// For each maintenance: rounds begun, completed, abandoned, postponed.
     rounds: Vec<(String, [Moments; 4])>,
     load: Option<LoadSum>,
+    losses: LossSum,
     replications: u64,
     rows: Vec<ReplicationRow>,
     /// Are there rows?
@@ -131,6 +133,7 @@ impl Gatherer {
                 let name = |node| model.blueprint().node_name(node).to_owned();
                 LoadSum::new(load, load.bearers().iter().map(name).collect(), effort)
             }),
+            losses: LossSum::new(model),
             replications: 0,
             rows: Vec::new(),
             keeps_rows: true,
@@ -154,6 +157,7 @@ impl Gatherer {
     pub fn add(&mut self, record: ReplicationRecord) {
         self.events += record.events;
         self.replications += 1;
+        self.losses.add(&record.ledgers);
         let end = self.effort.warm_up + self.effort.horizon;
         let sums = self.services.iter_mut().zip(&record.services);
         let row = sums.map(|(sum, service)| sum.add(service, end));
@@ -286,6 +290,7 @@ impl Gatherer {
                 .map(|(name, sums)| (name.clone(), self.rounds_of(sums)))
                 .collect(),
             load: self.load.as_ref().map(|load| load.nodes(self.assumed_s())),
+            data_loss: self.losses.of_systems(&self.effort, self.assumed_s()),
             tallies,
             tally_means,
             notes: Vec::new(),
@@ -392,6 +397,9 @@ impl Gatherer {
             downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),
             outages_per_year: self.per_year(&sum.outages),
             planned: (!self.rounds.is_empty()).then(|| self.planned(sum)),
+            lost_writes: self
+                .losses
+                .of_service(index, &self.effort, self.assumed_s()),
             up_at_end: proportion(sum.up_at_end, self.replications(), confidence),
             mttf_s: sum.mttf_s(confidence),
             mttf_assumes_constant_rate: !sum.always_failed(),

@@ -6,6 +6,7 @@
 //! stopping rule looks only at fixed numbers of replications.
 
 pub mod auto;
+pub mod data_loss;
 mod dead_end;
 mod doubt;
 pub mod downtime;

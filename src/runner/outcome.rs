@@ -1,5 +1,6 @@
 //! What a run has found, under the names that scripts rely on (DESIGN 6).
 
+use super::data_loss::{DataLossOutcome, LostWrites};
 use super::months::Months;
 use crate::estimate::{Estimate, Quantiles};
 use crate::scenario::Scenario;
@@ -58,6 +59,9 @@ pub struct RunOutcome {
     /// The rounds of each maintenance by its name.
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
     pub maintenance: Vec<(String, RoundsOutcome)>,
+    /// What each replicated system loses, by its name; only a simulation tells.
+    #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
+    pub data_loss: Vec<(String, DataLossOutcome)>,
     /// How busy nodes are; where there are demands.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub load: Option<NodesOutcome>,
@@ -192,6 +196,9 @@ pub struct ServiceOutcome {
     /// The same apart, planned and unplanned, where there is maintenance.
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
     pub planned: Option<PlannedOutcome>,
+    /// What the replicated systems that it rests on lose together, where that was counted.
+    #[serde(flatten, skip_serializing_if = "Option::is_none")]
+    pub lost_writes: Option<LostWrites>,
     /// Probability that it is up at the horizon.
     pub up_at_end: Estimate,
     /// Mean time in seconds from the start to the first outage. Where some

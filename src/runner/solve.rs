@@ -463,6 +463,7 @@ impl<'a, const W: usize> Solver<'a, W> {
             services,
             load: None,
             maintenance: Vec::new(),
+            data_loss: Vec::new(),
             tallies,
             tally_means,
             notes,

@@ -55,6 +55,17 @@ impl Parameter {
     }
 }
 
+/// Under `[preset.NAME]` a model file has the defaults of another system with the same rules.
+pub const PRESET: &str = "preset.";
+
+/// The presets in the text of a model file. Scenarios name them as kinds.
+pub fn presets(model: &str) -> impl Iterator<Item = &str> {
+    let headings = model
+        .lines()
+        .filter_map(|line| line.strip_prefix('[')?.strip_suffix(']'));
+    headings.filter_map(|heading| heading.strip_prefix(PRESET))
+}
+
 /// All parameters of a model file by their path.
 pub fn read(model: &Item) -> Result<BTreeMap<String, Parameter>> {
     let mut values = BTreeMap::new();

@@ -67,6 +67,8 @@ pub struct MaintenanceSpec {
     pub pause: Distribution,
     /// What must hold before the next node is touched.
     pub check: Option<LocatedCondition>,
+    /// The protocol that moves its work off a node before that is touched, and where that is written.
+    pub drain: Option<(String, Origin)>,
     /// How long the round waits for that before it is abandoned.
     pub gives_up: Distribution,
     /// What must hold for a round to begin.

@@ -89,6 +89,8 @@ pub struct Scenario {
     pub profile: Option<String>,
     /// Does it only repeat somebody's arithmetic, and is no design? Without a word its parts tell.
     pub arithmetic: Option<bool>,
+    /// Are lost writes counted? Questions about downtime alone save the work.
+    pub counts_data_loss: bool,
     /// How to run it.
     pub run: RunSettings,
     /// How old things are at the beginning that do not say it themselves.

@@ -53,7 +53,29 @@ pub struct LocatedSet {
 impl Parameters {
     /// Lays the scenario's table over the defaults of the model file.
     pub fn new(instance: &str, defaults: &Item, own: &Item) -> Result<Parameters> {
-        let mut values = defaults::read(defaults)?;
+        Parameters::of_preset(instance, defaults, "", own)
+    }
+
+    /// The same with the defaults of a preset, if the model file has one of this name.
+    pub fn of_preset(
+        instance: &str,
+        defaults: &Item,
+        preset: &str,
+        own: &Item,
+    ) -> Result<Parameters> {
+        let mut values = BTreeMap::new();
+        let mut chosen = Vec::new();
+        for (path, parameter) in defaults::read(defaults)? {
+            match path
+                .strip_prefix(defaults::PRESET)
+                .and_then(|rest| rest.split_once('.'))
+            {
+                Some((name, path)) if name == preset => chosen.push((path.to_owned(), parameter)),
+                Some(_) => {}
+                None => drop(values.insert(path, parameter)),
+            }
+        }
+        values.extend(chosen);
         let own_release = match &own.value {
             Value::Table(table) => table.get(RELEASE),
             _ => None,
@@ -222,6 +244,14 @@ impl Parameters {
             format!("`{path}` must be longer than zero"),
             "zero",
         ))
+    }
+
+    /// A duration; none where the text is empty.
+    pub fn duration_if_any(&self, path: &str) -> Result<Option<Nanos>> {
+        match self.text_if_any(path) {
+            Some("") => Ok(None),
+            _ => self.duration(path).map(Some),
+        }
     }
 
     /// A whole number within limits.

@@ -55,7 +55,7 @@ macro_rules! template {
 }
 
 /// All templates, the simplest first.
-pub const TEMPLATES: [Template; 6] = [
+pub const TEMPLATES: [Template; 9] = [
     template!(
         "server",
         1,
@@ -87,6 +87,19 @@ pub const TEMPLATES: [Template; 6] = [
         "a Redis master with replicas, watched by Sentinels"
     ),
     template!("etcd", 3, (1, 64), "an etcd cluster, as below Kubernetes"),
+    template!("patroni", 3, (2, 9), "PostgreSQL with Patroni and etcd"),
+    template!(
+        "group-replication",
+        3,
+        (2, 9),
+        "MySQL Group Replication, and somebody who wakes it"
+    ),
+    template!(
+        "kubernetes",
+        3,
+        (1, 9),
+        "Kubernetes on machines that are control plane and workers at once"
+    ),
 ];
 
 impl Template {

@@ -12,6 +12,9 @@
 //! on any node that has it, until the old one is back everywhere, which also ends the
 //! round. And the work may hit a node whose turn it is not (human error).
 //!
+//! With `drain` a protocol is first asked to move its work off the nodes, for which the round waits as
+//! for a check; it gets them back when they are at work again.
+//!
 //! Action: `begin` (a round, whatever the calendar and its condition say), for fault
 //! scripts, in which no round begins by itself.
 
@@ -60,6 +63,7 @@ const IDLE: u64 = 0;
 const STOPPED: u64 = 1;
 const PAUSE: u64 = 2;
 const CHECK: u64 = 3;
+const DRAIN: u64 = 4;
 
 /// The version of the round does not work.
 const BAD: u64 = 1;
@@ -75,6 +79,29 @@ struct Bad {
     timer: Timer,
 }
 
+/// A protocol that moves its work out of the way.
+struct Drain<const W: usize> {
+    protocol: String,
+    /// Its nodes, and those that it has emptied.
+    nodes: NodeSet<W>,
+    drained: SetId,
+    /// Those whose turn it is, and all that it has been asked to keep empty.
+    next: SetId,
+    cordoned: SetId,
+}
+
+impl<const W: usize> Drain<W> {
+    fn ask(&self, action: &str, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        if !nodes.is_empty() {
+            step.order(Command::Operator {
+                protocol: self.protocol.clone(),
+                action: action.to_owned(),
+                nodes,
+            });
+        }
+    }
+}
+
 /// One maintenance.
 pub struct Maintenance<const W: usize> {
     name: String,
@@ -87,6 +114,7 @@ pub struct Maintenance<const W: usize> {
     check: Option<Test<W>>,
     begins_if: Option<Test<W>>,
     bad: Option<Bad>,
+    drain: Option<Drain<W>>,
     wrong_node: f64,
     every: Delay,
     first: Delay,
@@ -164,6 +192,7 @@ impl<const W: usize> Maintenance<W> {
             affected: around.affected,
             check,
             begins_if,
+            drain: None,
             bad,
             wrong_node: spec.wrong_node,
             every: blueprint.delay(&spec.every),
@@ -187,6 +216,32 @@ impl<const W: usize> Maintenance<W> {
             planned: around.planned,
             trouble: around.trouble,
             name,
+        }
+    }
+
+    /// Nodes are not touched before they are in the signal `drained` of this protocol.
+    pub fn drain_by(&mut self, protocol: &str, drained: SetId, blueprint: &mut Blueprint<W>) {
+        self.drain = Some(Drain {
+            protocol: protocol.to_owned(),
+            nodes: blueprint.set_info(drained).domain,
+            drained,
+            next: blueprint.private_set(&format!("{}.next", self.name)),
+            cordoned: blueprint.private_set(&format!("{}.cordoned", self.name)),
+        });
+    }
+
+    /// Begins the work on nodes that are empty, and gives back those that are done.
+    fn follow_drain(&self, step: &mut Step<'_, W>) {
+        let Some(drain) = &self.drain else { return };
+        let next = step.get(drain.next).when(step.count(self.phase) == DRAIN);
+        step.put_private(drain.next, next);
+        let done = step.get(drain.cordoned) - next - step.get(self.own.at_work);
+        step.remove_all(drain.cordoned, done);
+        drain.ask("uncordon", done, step);
+        if !next.is_empty() && (next & drain.nodes).is_subset(step.get(drain.drained)) {
+            step.cancel(self.limit);
+            step.put_private(drain.next, NodeSet::EMPTY);
+            self.work_on(next, step);
         }
     }
 
@@ -226,6 +281,7 @@ impl<const W: usize> Maintenance<W> {
         step.cancel(self.limit);
         step.cancel(self.job);
         self.add_one(how, step);
+        self.follow_drain(step);
     }
 
     /// The next nodes that are up have their turn.
@@ -247,6 +303,19 @@ impl<const W: usize> Maintenance<W> {
             self.end_round(self.rounds.completed, step);
             return;
         }
+        let Some(drain) = &self.drain else {
+            return self.work_on(nodes, step);
+        };
+        self.act(step);
+        step.set_count(self.phase, DRAIN);
+        step.put_private(drain.next, nodes);
+        step.insert_all(drain.cordoned, nodes);
+        step.arm(self.limit, self.gives_up);
+        drain.ask("drain", nodes, step);
+        self.follow_drain(step);
+    }
+
+    fn work_on(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let wrong = self.slip(nodes, step);
         step.put(self.own.wrong, wrong);
         self.stop(nodes | wrong, step);
@@ -426,6 +495,7 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
     fn reads(&self) -> Vec<SetId> {
         let mut reads = self.trouble.reads();
         reads.extend(self.affected.iter().map(|(_, _, active)| *active));
+        reads.extend(self.drain.iter().map(|drain| drain.drained));
         if let Some(check) = &self.check {
             check.signals(&mut reads);
         }
@@ -438,7 +508,8 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
     }
 
     fn commands(&self) -> Vec<&str> {
-        vec!["node", "proc"]
+        let drains = self.drain.iter().map(|drain| drain.protocol.as_str());
+        ["node", "proc"].into_iter().chain(drains).collect()
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
@@ -447,6 +518,7 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
 
     fn react(&self, step: &mut Step<'_, W>) {
         self.follow(step);
+        self.follow_drain(step);
         self.look(step);
     }
 

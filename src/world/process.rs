@@ -30,7 +30,7 @@ use super::versions::{Spoilt, install};
 use crate::automaton::evaluate::Set;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Delay, Life, Mark, Nanos, Node, NodeCommand, NodeSet,
-    ProcessCommand, SetId, Step, Timer, TimerClass, Timers,
+    ProcessCommand, SetId, State, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::{ProcessSpec, RestartRule};
 
@@ -50,6 +50,11 @@ pub struct ProcessSignals {
 }
 
 impl ProcessSignals {
+    /// Can it finish what it has begun: does it work, or was it stopped in good order?
+    pub fn has_time<const W: usize>(&self, node: Node, state: &State<W>) -> bool {
+        state.has(self.works, node) || state.has(self.stopped, node)
+    }
+
     /// Registers the signals of the process `name`.
     pub fn register<const W: usize>(
         blueprint: &mut Blueprint<W>,

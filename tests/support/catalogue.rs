@@ -333,4 +333,168 @@ up = "count(spares.active) >= 2"
         faults: &[("1min", "\"crash\"\nnodes = [\"n1\", \"n2\"]")],
         says: "spares: 1 of 2 nodes work, and no spare is left [n1, n2]",
     },
+    Case {
+        kind: "patroni",
+        scenario: r#"
+node = [ { name = "db", count = 3 } ]
+[process.etcd]
+[protocol.etcd]
+kind = "raft"
+[process.patroni]
+[process.postgres]
+[protocol.pg]
+kind = "patroni"
+store = "etcd.writable"
+use_pg_rewind = true
+[service.work]
+up = "any(pg.writable)"
+"#,
+        faults: &[
+            (
+                "60s",
+                "\"stop\"\nprocess = \"patroni\"\nnodes = [\"db2\", \"db3\"]",
+            ),
+            ("10min", "\"crash\"\nnodes = [\"db1\"]"),
+            (
+                "11min",
+                "\"start\"\nprocess = \"patroni\"\nnodes = [\"db2\", \"db3\"]",
+            ),
+        ],
+        says: "pg: the replicas that are left are too far behind to be promoted (maximum_lag_on_failover) [db2, db3]",
+    },
+    Case {
+        kind: "failover_manager",
+        scenario: r#"
+node = [ { name = "db", count = 3 }, { name = "manager" } ]
+[process.mysql]
+on = "db"
+[protocol.sql]
+kind = "orchestrator"
+on = "db"
+process = "mysql"
+managers = "node.running & manager"
+[service.work]
+up = "any(sql.writable)"
+"#,
+        faults: &[
+            ("60s", "\"crash\"\nnodes = [\"manager\"]"),
+            ("2min", "\"crash\"\nnodes = [\"db1\"]"),
+        ],
+        says: "sql: the primary is gone, and no manager is at work that would promote a replica [db2, db3]",
+    },
+    Case {
+        kind: "group_replication",
+        scenario: r#"
+node = [ { name = "db", count = 3 } ]
+[process.mysql]
+[protocol.group]
+kind = "group_replication"
+[service.work]
+up = "any(group.writable)"
+"#,
+        faults: &[
+            ("60s", "\"crash\"\nnodes = [\"db1\", \"db2\"]"),
+            ("2min", "\"start\"\nnodes = [\"db1\", \"db2\"]"),
+        ],
+        says: "group: 1 of 3 members are no majority, and servers that have restarted do not count (force_members) [db3]",
+    },
+    Case {
+        kind: "kafka",
+        scenario: r#"
+node = [ { name = "broker", count = 3 }, { name = "control" } ]
+[process.kafka]
+[protocol.kraft]
+kind = "kraft"
+on = "control"
+[protocol.topic]
+kind = "kafka"
+on = "broker"
+controller = "kraft.committing"
+[service.work]
+up = "any(topic.writable)"
+"#,
+        faults: &[
+            ("60s", "\"crash\"\nnodes = [\"broker2\", \"broker3\"]"),
+            ("5min", "\"crash\"\nnodes = [\"broker1\"]"),
+            ("6min", "\"start\"\nnodes = [\"broker2\"]"),
+        ],
+        says: "topic: only the last in-sync replica may lead (unclean.leader.election.enable) [broker1]",
+    },
+    Case {
+        kind: "kubernetes",
+        scenario: r#"
+node = [ { name = "control", count = 3 }, { name = "worker", count = 3 } ]
+[process.etcd]
+on = "control"
+[process.kube_apiserver]
+on = "control"
+[process.kube_controller]
+on = "control"
+[process.kubelet]
+[protocol.etcd]
+kind = "raft"
+on = "control"
+[protocol.k8s]
+kind = "kubernetes"
+store = "etcd.writable"
+workload.app.kind = "StatefulSet"
+[service.work]
+up = "any(k8s.app)"
+"#,
+        faults: &[("60s", "\"crash\"\nnodes = [\"worker1\"]")],
+        says: "k8s: the StatefulSet app replaces no pod until its node confirms the end, or is declared out of service [worker1]",
+    },
+    Case {
+        kind: "mongodb",
+        scenario: r#"
+node = [ { name = "db", count = 3 } ]
+[process.mongod]
+[protocol.set]
+kind = "mongodb"
+[service.work]
+up = "any(set.writable)"
+"#,
+        faults: &[("60s", "\"crash\"\nnodes = [\"db2\", \"db3\"]")],
+        says: "set: 1 of 3 members are no majority: nobody can be elected or commit a write [db1]",
+    },
+    Case {
+        kind: "rabbitmq",
+        scenario: r#"
+node = [ { name = "mq", count = 3 } ]
+[process.rabbitmq]
+[protocol.rabbit]
+kind = "rabbitmq"
+cluster_partition_handling = "pause_minority"
+[protocol.queue]
+kind = "quorum_queue"
+alive = "rabbit.running"
+[service.work]
+up = "all(rabbit.running)"
+"#,
+        faults: &[("60s", "\"cut\"\nlink = [\"mq1\", \"mq2\"]")],
+        says: "rabbit: these have found a partial partition and pause until they see every node (pause_minority) [mq1, mq2]",
+    },
+    Case {
+        kind: "router",
+        scenario: r#"
+node = [ { name = "db", count = 2 }, { name = "app" } ]
+[process.postgres]
+on = "db"
+[protocol.pg]
+kind = "postgresql"
+on = "db"
+[protocol.client]
+kind = "libpq"
+on = "app"
+silent_timeout = "1d"
+primary = "pg.primary"
+[service.work]
+up = "any(client.target & pg.writable)"
+"#,
+        faults: &[
+            ("60s", "\"crash\"\nnodes = [\"db1\"]"),
+            ("2min", "\"operator\"\naction = \"promote\""),
+        ],
+        says: "client: there is a primary, but these still wait for an answer from the old one (silent_timeout) [app]",
+    },
 ];

@@ -25,6 +25,8 @@ pub struct Timeline<'a> {
     services: Vec<(f64, String, String)>,
     /// When each fault of the script happened, in seconds.
     faults: Vec<(usize, f64)>,
+    /// Seconds of acknowledged writes in each loss, of whichever system.
+    pub losses: Vec<f64>,
 }
 
 impl Lab {
@@ -46,8 +48,14 @@ impl Lab {
             .unwrap_or_else(|e| panic!("{:?}", miette::Report::new(*e)));
         (0..replications)
             .map(|r| {
-                let changes = replay::replay(&self.model, &plan, 1, r, 10_000_000).expect("plays");
-                self.timeline(changes)
+                let (changes, losses) =
+                    replay::replay_with_losses(&self.model, &plan, 1, r, 10_000_000)
+                        .expect("plays");
+                let losses = losses.iter().flat_map(|(_, losses)| losses);
+                Timeline {
+                    losses: losses.map(|loss| loss.lost.seconds()).collect(),
+                    ..self.timeline(changes)
+                }
             })
             .collect()
     }
@@ -64,6 +72,7 @@ impl Lab {
             signals: Vec::new(),
             services: Vec::new(),
             faults: Vec::new(),
+            losses: Vec::new(),
         };
         for change in changes {
             let at = seconds(change.at);
@@ -182,6 +191,16 @@ impl Timeline<'_> {
             .collect()
     }
 
+    /// How long the first outage of a service lasts; 0 if there is none.
+    pub fn first_outage(&self, service: &str) -> f64 {
+        let Some(&down) = self.service_changes(service, "down", 0.0).first() else {
+            return 0.0;
+        };
+        self.service_changes(service, "up", down)
+            .first()
+            .map_or(f64::INFINITY, |up| up - down)
+    }
+
     /// When the fault with this number in the script happened.
     pub fn fault(&self, index: usize) -> f64 {
         self.faults
@@ -216,6 +235,15 @@ pub fn measured(
         }
     }
     found
+}
+
+/// One metric of the odd trials of an experiment: parameters were fitted on the even ones.
+pub fn held_out(csv_text: &str, experiment: &str, metric: &str) -> Vec<f64> {
+    measured(csv_text, "value", |cell| {
+        cell("experiment") == experiment
+            && cell("metric") == metric
+            && cell("trial").ends_with(['1', '3', '5', '7', '9'])
+    })
 }
 
 /// A difference that chance shows less often than this is one of the model.

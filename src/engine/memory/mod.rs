@@ -17,6 +17,7 @@ mod position;
 mod published;
 mod worth;
 
+use super::ledger::Ledger;
 use super::readings::Found;
 use crate::automaton::{Disturbance, Driver, State, Timer};
 use crate::model::{Cause, Model};
@@ -234,7 +235,7 @@ impl<const W: usize> Memo<W> {
     }
 }
 
-/// The services that a step has touched and left as they were, and the load if it is so with that too.
+/// The services that a step has touched and left as they were, and the load and the ledgers likewise.
 /// Found out once, they need not be read each time that the step comes again.
 fn unchanged<const W: usize>(
     model: &Model<W>,
@@ -257,5 +258,16 @@ fn unchanged<const W: usize>(
         load.places(new, &mut is);
         same |= u64::from(was == is) << (model.services().len() + model.tallies().len());
     }
-    same
+    let (mut systems, mut changed) = (0, 0);
+    for one in model
+        .replicated()
+        .iter()
+        .filter(|one| touched & one.bit != 0)
+    {
+        systems |= one.bit;
+        if Ledger::has_news(model, one, [old, new]) {
+            changed |= one.bit;
+        }
+    }
+    same | systems & !changed
 }

@@ -126,7 +126,12 @@ impl<const W: usize> Builder<'_, W> {
                 affected: self.affected(spec),
             };
             let tests = (check, begins_if);
-            let maintenance = Maintenance::new(&mut self.blueprint, spec, tests, around);
+            let mut maintenance = Maintenance::new(&mut self.blueprint, spec, tests, around);
+            if let Some((protocol, origin)) = &spec.drain {
+                let drained = self.blueprint.signal_named(&format!("{protocol}.drained")).ok_or_else(|| {
+ScenarioError::at(origin, format!("`{protocol}` is no protocol that can drain a node"), "here").help("name a protocol that has the action `drain`; quorate protocols lists them") })?;
+                maintenance.drain_by(protocol, drained, &mut self.blueprint);
+            }
             self.add(maintenance);
         }
         Ok(())

@@ -40,6 +40,7 @@
 //! writes that are in flight when all nodes lose power.
 
 mod amount;
+mod flows;
 mod link;
 mod quorum;
 mod reasons;
@@ -49,8 +50,8 @@ mod sync;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
-    TimerClass, Timers,
+    Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, Replication, SetId, Sets,
+    Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -398,6 +399,10 @@ impl<const W: usize> Protocol<W> for Drbd<W> {
 impl<const W: usize> Automaton<W> for Drbd<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -103,6 +103,8 @@ pub struct Settings<const W: usize> {
     /// How long the init script waits for its peers: after an orderly life, and after
     /// one that ended without them; none where it does not, or waits for ever.
     pub wait: Option<(Nanos, Nanos)>,
+    /// With protocol A: how far a peer is behind.
+    pub lag: Nanos,
 }
 
 impl<const W: usize> Settings<W> {
@@ -132,6 +134,7 @@ impl<const W: usize> Settings<W> {
         };
         let (connect, fence_peer) = (delay("net.connect")?, delay("disk.fence_peer")?);
         Ok(Settings {
+            lag: p.duration("lag")?,
             protocol: p.word("protocol", &PROTOCOLS)?,
             diskless,
             ladder: Ladder::new(size, changes, rate),

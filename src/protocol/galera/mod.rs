@@ -73,6 +73,7 @@
 //! while it waits for a primary component, and positions finer than the sequence of primary views.
 //! garbd keeps its view on disk as mariadbd does.
 
+mod flows;
 mod gather;
 mod membership;
 mod operator;
@@ -84,8 +85,8 @@ mod view;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
-    Timers,
+    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
+    Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::process::ProcessSignals;
@@ -358,6 +359,10 @@ impl<const W: usize> Galera<W> {
 impl<const W: usize> Automaton<W> for Galera<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

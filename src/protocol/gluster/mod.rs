@@ -71,14 +71,15 @@
 
 mod connection;
 mod copies;
+mod flows;
 mod peers;
 mod reasons;
 mod settings;
 
 use super::{About, Protocol, Site, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Node, NodeSet, Reason, SetId, Sets, Step, Timer, TimerClass,
-    Timers,
+    Automaton, Blueprint, Command, Node, NodeSet, Reason, Replication, SetId, Sets, Step, Timer,
+    TimerClass, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -392,6 +393,10 @@ impl<const W: usize> Protocol<W> for Gluster<W> {}
 impl<const W: usize> Automaton<W> for Gluster<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

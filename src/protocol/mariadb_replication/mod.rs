@@ -32,14 +32,15 @@
 //! for reading, delay of replication under load, GTID gaps, several clusters of clients.
 
 mod clients;
+mod flows;
 mod reasons;
 mod replica;
 
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Delay, Mark, Nanos, Node, NodeSet, Reason, SetId,
-    Sets, Step, Timer, TimerClass, Timers,
+    Automaton, Blueprint, Command, Counters, Delay, Mark, Nanos, Node, NodeSet, Reason,
+    Replication, SetId, Sets, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -84,6 +85,8 @@ struct Settings {
     /// Seconds between conflicts while two are written to; none where there are none.
     conflict: Option<Delay>,
     stops: f64,
+    /// How far a replica is behind.
+    lag: Nanos,
 }
 
 signals! {
@@ -212,6 +215,7 @@ impl Settings {
             Ok(blueprint.delay(&p.distribution(path, site.files)?))
         };
         Ok(Settings {
+            lag: p.duration("lag")?,
             net_timeout: Delay::Uniform {
                 low: Nanos(net_timeout.0 / 2),
                 high: net_timeout,
@@ -384,6 +388,10 @@ impl<const W: usize> Protocol<W> for MariadbReplication<W> {
 impl<const W: usize> Automaton<W> for MariadbReplication<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

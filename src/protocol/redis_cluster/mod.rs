@@ -65,6 +65,7 @@
 
 mod detect;
 mod election;
+mod flows;
 mod health;
 mod layout;
 mod migration;
@@ -74,8 +75,8 @@ mod settings;
 
 use super::{About, Protocol, Site, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
-    TimerClass, Timers,
+    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
+    Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
 use crate::sort::OrderBy;
@@ -369,6 +370,10 @@ impl<const W: usize> RedisCluster<W> {
 impl<const W: usize> Automaton<W> for RedisCluster<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

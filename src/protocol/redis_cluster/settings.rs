@@ -53,6 +53,8 @@ pub struct Settings {
     pub sync_partial: Delay,
     pub manual: Delay,
     pub fix: Delay,
+    /// How far a replica is behind.
+    pub lag: Nanos,
 }
 
 impl Settings {
@@ -94,6 +96,7 @@ impl Settings {
             Ok(blueprint.delay(&p.distribution(path, site.files)?))
         };
         Ok(Settings {
+            lag: p.duration("lag")?,
             full_coverage: p.flag("cluster_require_full_coverage")?,
             reads_when_down: p.flag("cluster_allow_reads_when_down")?,
             masterauth: p.flag("masterauth")?,

@@ -38,13 +38,14 @@
 //! master without persistence that restarts before SDOWN.
 
 mod failover;
+mod flows;
 mod replicas;
 mod settings;
 
 use super::{About, Protocol, Site, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
-    Timers,
+    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
+    Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::process::ProcessSignals;
@@ -334,6 +335,10 @@ impl<const W: usize> RedisSentinel<W> {
 impl<const W: usize> Automaton<W> for RedisSentinel<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -1,6 +1,6 @@
 //! The numbers of sentinel.conf, checked, as delays.
 
-use crate::automaton::{Blueprint, Delay};
+use crate::automaton::{Blueprint, Delay, Nanos};
 use crate::protocol::Site;
 use crate::protocol::enough_replicas::EnoughReplicas;
 use crate::scenario::error::Result;
@@ -25,6 +25,8 @@ pub struct Settings {
     pub convert: Delay,
     pub sync_full: Delay,
     pub sync_partial: Delay,
+    /// How far a replica is behind.
+    pub lag: Nanos,
 }
 
 impl Settings {
@@ -49,6 +51,7 @@ impl Settings {
             Ok(blueprint.delay(&p.distribution(path, site.files)?))
         };
         Ok(Settings {
+            lag: p.duration("lag")?,
             quorum,
             silent: Delay::Uniform {
                 low: after,

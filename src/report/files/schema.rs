@@ -189,6 +189,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("takes", Distribution),
             ("pause", Distribution),
             ("check", Text),
+            ("drain", Text),
             ("gives_up", Distribution),
             ("begins_if", Text),
             ("postponed_for", Distribution),
@@ -429,14 +430,14 @@ fn distribution() -> Value {
 
 /// `[protocol.NAME]`: its kind says which parameters there are.
 fn instance(kinds: &[Protocol]) -> Value {
-    let words: Vec<&str> = kinds.iter().map(|one| one.kind).collect();
+    let words: Vec<&str> = kinds.iter().flat_map(Protocol::kinds).collect();
     let says: Vec<String> = kinds
         .iter()
         .map(|one| format!("{}: {}", one.kind, one.system))
         .collect();
     let rules = kinds.iter().map(|one| {
         json!({
-            "if": { "properties": { "kind": { "const": one.kind } } },
+            "if": { "properties": { "kind": { "enum": one.kinds().collect::<Vec<_>>() } } },
             "then": reference(&definition_of(one.kind)),
         })
     });

@@ -10,7 +10,7 @@ use crate::report::escape::csv_cell;
 use crate::runner::RunOutcome;
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
 use crate::runner::questions::scripted::Scripted;
-use crate::scenario::study::{MEASURES, SCRIPT_MEASURES};
+use crate::scenario::study::{LOSS_MEASURES, MEASURES, SCRIPT_MEASURES};
 use serde_json::{Value, json};
 use std::io::{self, Read, Write};
 use std::sync::Arc;
@@ -142,13 +142,9 @@ impl Columns {
             &made,
             run.events,
         );
+        let names = [&MEASURES[..], &LOSS_MEASURES].concat();
         let row = |(name, service): &(String, ServiceOutcome)| {
-            self.row(
-                &head,
-                name,
-                (&MEASURES, &found(service)),
-                run.warnings.len(),
-            )
+            self.row(&head, name, (&names, &found(service)), run.warnings.len())
         };
         run.services.iter().map(row).collect()
     }
@@ -328,8 +324,9 @@ fn number(value: f64) -> String {
     }
 }
 
-/// Estimate, low and high of everything in [`MEASURES`].
-fn found(service: &ServiceOutcome) -> [[f64; 3]; 6] {
+/// Estimate, low and high of everything in [`MEASURES`] and [`LOSS_MEASURES`].
+fn found(service: &ServiceOutcome) -> [[f64; 3]; 8] {
+    let lost = service.lost_writes;
     let quantile =
         |pick: fn(&Quantiles) -> [f64; 3]| service.failover_s.as_ref().map_or([f64::NAN; 3], pick);
     [
@@ -339,6 +336,8 @@ fn found(service: &ServiceOutcome) -> [[f64; 3]; 6] {
         ends(&service.outages_per_year),
         quantile(|q| [q.p50, q.intervals.p50[0], q.intervals.p50[1]]),
         quantile(|q| [q.p99, q.intervals.p99[0], q.intervals.p99[1]]),
+        lost.map_or([f64::NAN; 3], |lost| ends(&lost.data_loss_events)),
+        lost.map_or([f64::NAN; 3], |lost| ends(&lost.lost_seconds)),
     ]
 }
 

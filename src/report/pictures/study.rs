@@ -57,6 +57,8 @@ pub fn described(measure: &str) -> (&str, Unit) {
         "outages_per_year" => "outages a year",
         "failover_p50_s" => "median failover",
         "failover_p99_s" => "99th percentile of failovers",
+        "data_loss_events" => "losses of writes a year",
+        "lost_seconds" => "writes lost a year",
         "interruption_s" => "mean interruption",
         "recovery_s" => "median time to recovery",
         other => other,

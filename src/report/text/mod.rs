@@ -4,6 +4,7 @@ pub mod advise;
 pub mod audit;
 pub mod claims;
 pub mod comparison;
+pub mod data_loss;
 pub mod explain;
 pub mod explore;
 pub mod load;

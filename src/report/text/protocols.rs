@@ -6,6 +6,7 @@ use crate::protocol::{self, About, CATALOGUE};
 use crate::report::csv::Rows;
 use crate::report::escape::{csv_cell, markdown_cell};
 use crate::report::table;
+use crate::scenario::defaults::{PRESET, presets};
 use crate::scenario::document::{self, Item};
 use crate::scenario::error::Result;
 use crate::scenario::limits::Limit;
@@ -75,6 +76,8 @@ pub struct Protocol {
     pub actions: Vec<Entry>,
     /// All of them.
     pub parameters: Vec<Default>,
+    /// Other kinds with these rules and defaults of their own.
+    pub presets: Vec<Entry>,
 }
 
 /// Every kind, in the order of the catalogue.
@@ -86,15 +89,41 @@ pub fn all() -> Result<Vec<Protocol>> {
     described.collect()
 }
 
+/// The kind of this name, which may be a preset of another one.
+pub fn named(name: &str) -> Result<Option<Protocol>> {
+    let found = CATALOGUE.iter().find_map(|(rules, model)| {
+        let kind = presets(model).chain([*rules]).find(|kind| *kind == name)?;
+        Some(describe(kind, protocol::about(rules)?, model))
+    });
+    found.transpose()
+}
+
+impl Protocol {
+    /// Its kind, and those of its presets.
+    pub fn kinds(&self) -> impl Iterator<Item = &str> {
+        [self.kind]
+            .into_iter()
+            .chain(self.presets.iter().map(|one| one.name.as_str()))
+    }
+}
+
 fn describe(kind: &'static str, about: &About, model: &str) -> Result<Protocol> {
     let defaults = document::parse(&format!("models/{kind}.toml"), model)?;
-    let parameters = Parameters::new(kind, &defaults, &document::parse(kind, "")?)?;
+    let nothing = document::parse(kind, "")?;
+    let parameters = Parameters::new(kind, &defaults, &nothing)?;
+    let in_force = Parameters::of_preset(kind, &defaults, kind, &nothing)?;
+    let preset = |name| {
+        let heading = model.find(&format!("[{PRESET}{name}]")).unwrap_or(0);
+        entry(name, &comment_before(model, heading + 1))
+    };
     let signals = about.signals.iter().flat_map(|(before, signals)| {
         let entry = |(name, says)| entry(&full_name(before, name), says);
         signals.iter().copied().map(entry)
     });
     let all = parameters.templates().chain(parameters.iter());
-    let mut found: Vec<(usize, Default)> = all.map(|(path, one)| default(path, one)).collect();
+    let mut found: Vec<(usize, Default)> = all
+        .map(|(path, one)| default(path, one, in_force.get(path).unwrap_or(one)))
+        .collect();
     // In the order of the file, which puts together what belongs together.
     found.order_by_key(|(place, _)| *place);
     Ok(Protocol {
@@ -106,6 +135,7 @@ fn describe(kind: &'static str, about: &About, model: &str) -> Result<Protocol> 
         evidence: about.evidence,
         faults: about.faults,
         signals: signals.collect(),
+        presets: presets(model).map(preset).collect(),
         actions: about
             .actions
             .iter()
@@ -124,8 +154,8 @@ fn entry(name: &str, says: &str) -> Entry {
 }
 
 /// A parameter with its place in the file of the model, where comments say what it is.
-fn default(path: &str, parameter: &Parameter) -> (usize, Default) {
-    let origin = &parameter.item.origin;
+fn default(path: &str, declared: &Parameter, parameter: &Parameter) -> (usize, Default) {
+    let origin = &declared.item.origin;
     let text = &origin.source.text;
     let later = parameter.later.iter().map(|later| Later {
         since: later.since.clone(),
@@ -168,6 +198,14 @@ pub fn list(protocols: &[Protocol]) -> String {
     for one in protocols {
         let about = format!("{}: {}", full(one), one.models);
         let _ = writeln!(text, "{:20} {}", one.kind, table::wrapped(&about, 21, 21));
+        for preset in &one.presets {
+            let _ = writeln!(
+                text,
+                "  {:18} {}",
+                preset.name,
+                table::wrapped(&preset.says, 21, 21)
+            );
+        }
     }
     if let Some(one) = protocols.first() {
         let _ = writeln!(
@@ -209,6 +247,10 @@ pub fn detail(one: &Protocol) -> String {
         let line = |one: &Entry| (format!("{}: {}", one.name, one.says), Vec::new());
         entries.iter().map(line).collect()
     };
+    part(
+        "Kinds with these rules and defaults of their own",
+        &named(&one.presets),
+    );
     part(
         "Signals, for expressions such as any(NAME.SIGNAL); NAME is that of [protocol.NAME]",
         &named(&one.signals),
@@ -290,6 +332,12 @@ pub fn markdown(protocols: &[Protocol]) -> String {
             text += "\n| action | what it does |\n| --- | --- |\n";
             for action in &one.actions {
                 let _ = writeln!(text, "| `{}` | {} |", action.name, cell(&action.says));
+            }
+        }
+        if !one.presets.is_empty() {
+            text += "\n| `kind` with these rules | its defaults are those of |\n| --- | --- |\n";
+            for preset in &one.presets {
+                let _ = writeln!(text, "| `{}` | {} |", preset.name, cell(&preset.says));
             }
         }
         text += &releases(one);

@@ -3,11 +3,13 @@
 
 use crate::automaton::{Node, NodeSet, SetId};
 use crate::engine::changes::{Change, Happening, Rule};
-use crate::engine::replay::Plan;
+use crate::engine::ledger::DataLoss;
+use crate::engine::replay::{Losses, Plan};
 use crate::model::Model;
 use crate::report::csv::Rows;
 use crate::report::numbers;
 use crate::report::table::wrapped;
+use crate::runner::outcome::in_order;
 use crate::sort::OrderBy;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -19,6 +21,7 @@ pub struct Timeline {
     replication: u64,
     until_s: f64,
     lines: Vec<Line>,
+    losses: Losses,
 }
 
 #[derive(Clone, Debug)]
@@ -138,7 +141,13 @@ impl Timeline {
             replication,
             until_s: until_s - from_s,
             lines,
+            losses: Vec::new(),
         }
+    }
+
+    /// The same, with what its replicated systems have lost.
+    pub fn with_losses(self, losses: Losses) -> Timeline {
+        Timeline { losses, ..self }
     }
 
     /// What happens, each with its time in seconds.
@@ -210,6 +219,15 @@ impl Timeline {
             tell(&mut text, rule);
         }
         let _ = writeln!(text, "{:>10.3} s  end", self.until_s);
+        for (name, losses) in &self.losses {
+            for loss in losses {
+                let (lost, at) = (numbers::length(loss.lost.seconds()), loss.at.seconds());
+                let _ = writeln!(
+                    text,
+                    "{name} lost {lost} of acknowledged writes at {at:.3} s"
+                );
+            }
+        }
         for rule in self.rules(services).filter(|rule| rule.at_end) {
             let names = rule.services.iter().filter(|name| asked(services, name));
             let names: Vec<&str> = names.map(String::as_str).collect();
@@ -297,6 +315,14 @@ struct JsonTimeline<'a> {
     services: BTreeMap<&'a str, Vec<JsonState<'a>>>,
     signals: BTreeMap<&'a str, Vec<JsonNodes<'a>>>,
     reasons: Vec<&'a RuleLine>,
+    #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
+    data_loss: Vec<(String, JsonLoss)>,
+}
+
+#[derive(Serialize)]
+struct JsonLoss {
+    data_loss_events: usize,
+    lost_seconds: f64,
 }
 
 #[derive(Serialize)]
@@ -342,7 +368,18 @@ struct JsonNodes<'a> {
 
 impl<'a> JsonTimeline<'a> {
     fn new(timeline: &'a Timeline) -> Self {
+        let total = |losses: &[DataLoss]| JsonLoss {
+            data_loss_events: losses.len(),
+            lost_seconds: losses
+                .iter()
+                .fold(0.0, |sum, loss| sum + loss.lost.seconds()),
+        };
         let mut json = JsonTimeline {
+            data_loss: timeline
+                .losses
+                .iter()
+                .map(|(name, losses)| (name.clone(), total(losses)))
+                .collect(),
             schema: crate::runner::outcome::SCHEMA,
             replication: timeline.replication,
             until_s: timeline.until_s,

@@ -1,5 +1,6 @@
 //! Tables for people, at most 100 columns wide.
 
+use super::data_loss;
 use crate::estimate::Estimate;
 use crate::report::comparison::{Comparison, is_claim};
 use crate::report::load;
@@ -30,6 +31,7 @@ pub fn run(outcome: &RunOutcome) -> String {
         let _ = writeln!(text, "{table}");
     }
     text.push_str(&planned::tables(std::slice::from_ref(outcome)));
+    text.push_str(&data_loss::table(std::slice::from_ref(outcome)));
     text.push_str(&load::of_run(outcome));
     text.push_str(&tallies(outcome));
     text.push_str(&folded(&remarks(std::slice::from_ref(outcome))));
@@ -55,6 +57,7 @@ pub fn comparison(comparison: &Comparison) -> String {
     }
     let _ = writeln!(text, "{table}");
     text.push_str(&planned::tables(&comparison.designs));
+    text.push_str(&data_loss::table(&comparison.designs));
     text.push_str(&differences(comparison));
     text.push_str(&folded(&remarks(&comparison.designs)));
     for sentence in sentence::more_is_worse(comparison) {

@@ -46,6 +46,7 @@ impl Read {
     /// The design without what none of this depends on.
     pub fn of(&self, scenario: &Scenario, files: &dyn Files) -> Scenario {
         let mut asked = scenario.clone();
+        asked.counts_data_loss = false;
         // Levels of load are signals, which anything may read.
         if self.no_requests && asked.load.levels.is_empty() {
             asked.services.iter_mut().for_each(|s| s.demand = None);

@@ -240,6 +240,7 @@ impl Sum {
             downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),
             outages_per_year: outages_per_s.scaled(Nanos::SECONDS_PER_YEAR),
             planned: None,
+            lost_writes: None,
             up_at_end: unavailability.complement(),
             mttf_s: Estimate {
                 estimate: 1.0 / rate.estimate,

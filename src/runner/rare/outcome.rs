@@ -27,6 +27,7 @@ pub fn blank(scenario: &Scenario, effort: &Effort) -> RunOutcome {
         interrupted: false,
         services: Vec::new(),
         maintenance: Vec::new(),
+        data_loss: Vec::new(),
         load: None,
         tallies: BTreeMap::new(),
         tally_means: BTreeMap::new(),

@@ -131,6 +131,7 @@ impl ServiceSum {
         let unavailability = self.unavailability(scale);
         let ever = scale.probability(&self.first_outage);
         ServiceOutcome {
+            lost_writes: None,
             availability: unavailability.complement(),
             unavailability,
             request_availability: scale.share(&self.failed).complement(),

@@ -89,6 +89,7 @@ impl<const W: usize> Solver<'_, W> {
             attribution,
             nodes_down: Vec::new(),
             planned: None,
+            lost_writes: None,
             load: None,
             claimed: spec.claimed,
             failover_steps: Vec::new(),

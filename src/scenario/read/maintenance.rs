@@ -58,6 +58,10 @@ fn maintenance(
         .help("add processes to the scenario, or write do = \"reboot\""));
     }
     let check = condition(&t, "check", places)?;
+    let drain = match t.item("drain") {
+        Some(item) => Some((reader::text(item)?.to_owned(), item.origin.clone())),
+        None => None,
+    };
     let spec = MaintenanceSpec {
         name: name.to_owned(),
         first: time("first", every.clone())?,
@@ -67,7 +71,8 @@ fn maintenance(
         work,
         takes: time("takes", now.clone())?,
         pause: time("pause", now)?,
-        gives_up: gives_up(&t, check.is_some(), around)?,
+        gives_up: gives_up(&t, check.is_some() || drain.is_some(), around)?,
+        drain,
         begins_if: condition(&t, "begins_if", places)?.or_else(|| check.clone()),
         check,
         postponed_for: match t.item("postponed_for") {

@@ -123,6 +123,7 @@ pub fn scenario(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Sce
         name: title,
         description,
         profile: profile.name.clone(),
+        counts_data_loss: true,
         arithmetic: r.flag_if_any("arithmetic")?,
         run: run::settings(&r)?,
         ages: ages::ages(&r)?,

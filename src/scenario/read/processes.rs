@@ -3,6 +3,7 @@
 use super::names::{Names, NodeNames, named_tables};
 use super::{Surroundings, ages, pace};
 use crate::automaton::{Distribution, Nanos};
+use crate::scenario::defaults::presets;
 use crate::scenario::document::{self, Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
@@ -257,7 +258,12 @@ pub fn protocols(
                 "write [protocol.{name}] and below it kind = \"...\""
             )));
         };
-        let kinds = || around.catalogue.iter().map(|(kind, _)| *kind);
+        let kinds = || {
+            around
+                .catalogue
+                .iter()
+                .flat_map(|(kind, model)| [*kind].into_iter().chain(presets(model)))
+        };
         let kind_item = table.get("kind").ok_or_else(|| {
             let help = suggestion("", kinds()).unwrap_or_default();
             ScenarioError::at(
@@ -268,10 +274,16 @@ pub fn protocols(
             .help(help)
         })?;
         let kind = reader::text(kind_item)?;
-        let (_, defaults) = around
+        let (rules, defaults) = around
             .catalogue
             .iter()
             .find(|(known, _)| *known == kind)
+            .or_else(|| {
+                around
+                    .catalogue
+                    .iter()
+                    .find(|(_, model)| presets(model).any(|known| known == kind))
+            })
             .ok_or_else(|| {
                 ScenarioError::at(
                     &kind_item.origin,
@@ -280,12 +292,12 @@ pub fn protocols(
                 )
                 .maybe_help(suggestion(kind, kinds()))
             })?;
-        let defaults = document::parse(&format!("models/{kind}.toml"), defaults)?;
+        let defaults = document::parse(&format!("models/{rules}.toml"), defaults)?;
         protocols.push(ProtocolSpec {
             name: name.to_owned(),
-            kind: kind.to_owned(),
+            kind: (*rules).to_owned(),
             nodes: places.resolve(table.get("on"))?,
-            parameters: Parameters::new(name, &defaults, item)?,
+            parameters: Parameters::of_preset(name, &defaults, kind, item)?,
         });
     }
     Ok(protocols)

@@ -43,11 +43,15 @@ pub const MEASURES: [&str; 6] = [
 ];
 /// See [`MEASURES`].
 pub const SCRIPT_MEASURES: [&str; 3] = ["interruption_s", "recovery_s", "up_at_end"];
+/// What a study without fault scripts keeps if it asks for it.
+pub const LOSS_MEASURES: [&str; 2] = ["data_loss_events", "lost_seconds"];
 const MAX_FIGURES: usize = 64;
 
 /// Does a measure count seconds?
 pub fn is_time(measure: &str) -> bool {
-    measure.split('_').any(|word| word == "s")
+    measure
+        .split('_')
+        .any(|word| word == "s" || word == "seconds")
 }
 
 /// A study that has been read.
@@ -107,14 +111,13 @@ impl Study {
         let profiles = r.item("profiles").map_or(Ok(Vec::new()), names)?;
         let services = r.item("services").map_or(Ok(Vec::new()), names)?;
         let faults = r.item("faults").map_or(Ok(Vec::new()), names)?;
-        let possible: &[&str] = if faults.is_empty() {
-            &MEASURES
-        } else {
-            &SCRIPT_MEASURES
+        let (usual, more): (&[&str], &[&str]) = match faults.is_empty() {
+            true => (&MEASURES, &LOSS_MEASURES),
+            false => (&SCRIPT_MEASURES, &[]),
         };
-        let measures = r
-            .item("measures")
-            .map_or(Ok(possible.to_vec()), |item| measures(item, possible))?;
+        let measures = r.item("measures").map_or(Ok(usual.to_vec()), |item| {
+            measures(item, &[usual, more].concat())
+        })?;
         let effort = StudyEffort {
             engine: r.word_if_any(
                 "engine",

@@ -1,0 +1,41 @@
+//! Where writes go: to the disks that are connected and up to date.
+
+use super::Drbd;
+use super::settings::Protocol;
+use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State};
+
+impl<const W: usize> Replication<W> for Drbd<W> {
+    fn watched(&self) -> Vec<SetId> {
+        let s = &self.signals;
+        let mut all = vec![
+            s.writable,
+            s.up_to_date,
+            s.alone,
+            s.syncing,
+            self.world.running,
+        ];
+        all.extend(self.members.iter().map(|node| self.world.reach.at(node)));
+        all
+    }
+
+    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+        let (current, writable) = (
+            state.set(self.signals.up_to_date),
+            state.set(self.signals.writable),
+        );
+        let running = state.set(self.world.running);
+        for node in current | writable {
+            let linked = state.set(self.own.linked.at(node)) & state.set(self.world.reach.at(node));
+            let copies = linked.with(node) & current & running;
+            let waits = self.settings.protocol != Protocol::A || !current.contains(node);
+            found.push(match waits {
+                true => Flow::among(copies, writable & NodeSet::single(node)),
+                false => Flow::of(node, copies.when(running.contains(node)), writable),
+            });
+        }
+    }
+
+    fn lag(&self, _: Node) -> Nanos {
+        self.settings.lag
+    }
+}

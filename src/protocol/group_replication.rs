@@ -1,0 +1,601 @@
+//! MySQL Group Replication (InnoDB Cluster): a majority of the current view agrees on every commit.
+//!
+//! # Specification
+//!
+//! Sources: (D) the manual of MySQL 8.4, "Responses to Failure Detection and Network Partitioning";
+//! (S) `gcs_xcom_control_interface.cc`; (M) this project's measurements of MySQL 9.6.0.
+//!
+//! **Expulsion.** A member that is silent for 5 s is unreachable, and is expelled `member_expel_timeout`
+//! later (D). But suspicions are looked at when one arises and every 15 s from then on (S), so the
+//! defaults take 21 to 22 s and not 10, for a killed process too (M). Only then is another primary
+//! elected, the heaviest member. The loss of any other member holds up commits for a second or two (M).
+//!
+//! **Majority** is that of the view. It shrinks by expulsion, which takes a majority, and by orderly
+//! leaving. Without one everything waits for ever, or for `unreachable_majority_timeout`. A process
+//! that restarts is a new member and no vote: two of three that crash together never come back by
+//! themselves. Nor does a group all of whose members have stopped.
+//!
+//! **Joining.** A server that starts tries for `join_timeout` and then stays outside. One that learns
+//! of its expulsion tries `autorejoin_tries` times, 5 minutes apart, and then follows
+//! `exit_state_action` (D). It recovers from a member that is online.
+//!
+//! **Consistency.** Above `EVENTUAL` a new primary holds all queries until it has applied its
+//! `backlog`. With `AFTER` commits wait for every member that is online in the view, so for an expulsion.
+//!
+//! # Not modelled
+//!
+//! Conflicts between several primaries, flow control, a message cache that runs over, a second group
+//! after `force_members` on the wrong side (those left out are expelled here), ClusterSet.
+
+use super::daemons::Daemons;
+use super::generations::Generations;
+use super::{About, Protocol, Site, by_node, names};
+use crate::automaton::{
+    Automaton, Blueprint, Command, Counters, Delay, Flow, Mark, Nanos, Node, NodeSet,
+    ProcessCommand, Reason, Replication, SetId, State, Step, Timer, Waits,
+};
+use crate::scenario::error::{Result, ScenarioError};
+use crate::sort::OrderBy;
+use crate::{signals, variables};
+
+/// One group.
+pub struct GroupReplication<const W: usize> {
+    name: String,
+    process: String,
+    servers: Daemons<W>,
+    /// In the order in which they are elected.
+    by_weight: Vec<Node>,
+    settings: Settings,
+    signals: Signals,
+    own: Own,
+    waits: GroupWaits,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Consistency {
+    Eventual,
+    Before,
+    After,
+}
+
+const LEVELS: [(&str, Consistency); 5] = [
+    ("EVENTUAL", Consistency::Eventual),
+    ("BEFORE_ON_PRIMARY_FAILOVER", Consistency::Before),
+    ("BEFORE", Consistency::Before),
+    ("AFTER", Consistency::After),
+    ("BEFORE_AND_AFTER", Consistency::After),
+];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Exit {
+    ReadOnly,
+    Offline,
+    Abort,
+}
+
+struct Settings {
+    single_primary: bool,
+    consistency: Consistency,
+    exit: Exit,
+    start_on_boot: bool,
+    tries: u64,
+    stall: Delay,
+    /// From the beginning of the silence.
+    expel: Delay,
+    majority_timeout: Option<Delay>,
+    backlog: Delay,
+    leaving: Nanos,
+    join: Delay,
+    join_timeout: Delay,
+    rejoin_pause: Delay,
+    recovery: Delay,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// The members of the group, dead ones included until they are expelled.
+        view,
+        /// Members that are ONLINE and see a majority.
+        online,
+        /// Those of them that are a primary: what MySQL Router looks for.
+        primary,
+        /// Primaries on which a COMMIT completes now.
+        writable,
+        /// Servers that answer queries, however old their data.
+        readable,
+        /// Members that fetch what they have missed.
+        recovering,
+        /// Members that see no majority.
+        blocked,
+        /// Servers that run outside of the group and have given up joining it.
+        outside,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "MySQL Group Replication",
+    version: "9.6.0",
+    models: "one primary or several, expulsion, a majority that shrinks, auto-rejoin, exit actions, consistency levels, forced membership",
+    leaves_out: "conflicts, flow control, ClusterSet",
+    evidence: "lab (single losses); documentation",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and loss of nodes.",
+    signals: &[("NAME", Signals::MEANINGS)],
+    actions: &[
+        (
+            "force_members",
+            "group_replication_force_members: the blocked members named, or the most advanced and those in its reach, are the group.",
+        ),
+        (
+            "bootstrap",
+            "Where no group has a majority: a new one, from the most advanced of the servers named or of all that run.",
+        ),
+        (
+            "rejoin",
+            "START GROUP_REPLICATION on the servers named, or on all outside.",
+        ),
+        ("recover", "Whichever of these three it takes."),
+    ],
+};
+
+const ACTIONS: [&str; 4] = names(ABOUT.actions);
+
+variables! {
+    struct Own {
+        /// Members of the view whose process is the one that joined; those of them that have recovered.
+        active: SetId,
+        recovered: SetId,
+        /// The majority, if there is one.
+        majority: SetId,
+        elected: SetId,
+        /// Missing members around which the consensus has found its way.
+        bypassed: SetId,
+        /// Expelled, and not told yet.
+        unaware: SetId,
+        /// Those that try to join, or will when they run; those that pause between two tries.
+        joining: SetId,
+        pausing: SetId,
+        /// Those that have left against their will.
+        failed: SetId,
+        tries: Counters,
+        position: Counters,
+        behind: SetId,
+    }
+}
+
+variables! {
+    struct GroupWaits {
+        stall: Waits,
+        expel: Waits,
+        majority_timeout: Waits,
+        backlog: Waits,
+        join: Waits,
+        join_timeout: Waits,
+        rejoin_pause: Waits,
+        recovery: Waits,
+    }
+}
+
+impl Settings {
+    fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let p = site.parameters;
+        let (detection, period) = (
+            p.duration("detection")?,
+            p.positive_duration("suspicion_period")?,
+        );
+        let looks = p.duration("member_expel_timeout")?.0.div_ceil(period.0);
+        let patience = p.duration("unreachable_majority_timeout")?;
+        let single_primary = p.flag("single_primary_mode")?;
+        Ok(Settings {
+            single_primary,
+            consistency: p.word("consistency", &LEVELS)?,
+            exit: p.word(
+                "exit_state_action",
+                &[
+                    ("READ_ONLY", Exit::ReadOnly),
+                    ("OFFLINE_MODE", Exit::Offline),
+                    ("ABORT_SERVER", Exit::Abort),
+                ],
+            )?,
+            start_on_boot: p.flag("start_on_boot")?,
+            tries: p.integer("autorejoin_tries", 0, 2016)? as u64,
+            stall: site.delay(
+                if single_primary {
+                    "stall"
+                } else {
+                    "multi_primary_stall"
+                },
+                blueprint,
+            )?,
+            expel: site
+                .delay("view_change", blueprint)?
+                .plus(detection + period.times(looks)),
+            majority_timeout: (patience > Nanos::ZERO).then(|| Delay::Fixed(detection + patience)),
+            backlog: site.delay("backlog", blueprint)?,
+            leaving: p.duration("leaving")?,
+            join: site.delay("join", blueprint)?,
+            join_timeout: site.delay("join_timeout", blueprint)?,
+            rejoin_pause: site.delay("rejoin_pause", blueprint)?,
+            recovery: site.delay("recovery", blueprint)?,
+        })
+    }
+}
+
+/// The members that a group can have.
+const MOST: usize = 9;
+
+impl<const W: usize> GroupReplication<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (p, name) = (site.parameters, site.name);
+        if site.nodes.len() > MOST {
+            let message = format!(
+                "a group has at most {MOST} members, not {}",
+                site.nodes.len()
+            );
+            return Err(ScenarioError::at(p.origin(), message, "too many")
+                .help("name its members with `on`"));
+        }
+        let weights = by_node::numbers_or(site, blueprint, "member_weight", &site.nodes, 100, 50)?;
+        let mut by_weight = site.nodes.clone();
+        by_weight.order_by(|a, b| weights[b.index()].cmp(&weights[a.index()]));
+        site.may_need_somebody(blueprint);
+        Ok(GroupReplication {
+            name: name.to_owned(),
+            process: p.text("process")?.to_owned(),
+            servers: Daemons::of(site, "process")?,
+            by_weight,
+            settings: Settings::read(site, blueprint)?,
+            signals: Signals::register(name, site.members(), blueprint),
+            own: Own::register(name, blueprint),
+            waits: GroupWaits::register(name, blueprint),
+        })
+    }
+
+    fn positions(&self) -> Generations {
+        Generations {
+            row: self.own.position,
+            old: self.own.behind,
+        }
+    }
+
+    /// The members that one of them hears.
+    fn heard(&self, by: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        self.servers.answering(by, step) & step.get(self.own.active)
+    }
+
+    fn settle(&self, step: &mut Step<'_, W>) {
+        self.follow_ends(step);
+        let size = step.get(self.signals.view).len();
+        // Where they disagree on who is missing, the first member decides.
+        let members = (step.get(self.own.active) & self.servers.live(step)).iter();
+        let majority = members
+            .map(|node| self.heard(node, step))
+            .find(|heard| 2 * heard.len() > size);
+        step.put(self.own.majority, majority.unwrap_or(NodeSet::EMPTY));
+        self.tend_outsiders(step);
+        self.tend_view(step);
+        self.publish(step);
+    }
+
+    fn follow_ends(&self, step: &mut Step<'_, W>) {
+        let (own, ended) = (&self.own, self.servers.ended(step));
+        step.remove_all(
+            self.signals.view,
+            step.get(own.majority) & self.servers.stopped(step),
+        );
+        for id in [
+            own.active,
+            own.recovered,
+            own.unaware,
+            own.joining,
+            own.pausing,
+            own.failed,
+        ] {
+            step.remove_all(id, ended);
+        }
+        step.insert_all(own.joining, ended.when(self.settings.start_on_boot));
+        for node in ended {
+            step.set_count(own.tries.at(node), 0);
+        }
+    }
+
+    fn tend_view(&self, step: &mut Step<'_, W>) {
+        let (own, w, s) = (&self.own, &self.waits, &self.settings);
+        let (view, majority) = (step.get(self.signals.view), step.get(own.majority));
+        let missing = (view - majority).when(!majority.is_empty());
+        step.retain(own.bypassed, missing);
+        w.stall
+            .keep(missing - step.get(own.bypassed), s.stall, step);
+        w.expel.keep(missing, s.expel, step);
+        let online = majority & step.get(own.recovered);
+        w.recovery.keep(
+            (majority - online).when(!online.is_empty()),
+            s.recovery,
+            step,
+        );
+        let has_left = step.get(own.elected).intersects(self.servers.stopped(step));
+        step.retain(own.elected, view);
+        let mut applying = w.backlog.nodes(step) & step.get(own.elected);
+        if s.single_primary && step.get(own.elected).is_empty() {
+            applying = self
+                .by_weight
+                .iter()
+                .copied()
+                .filter(|node| online.contains(*node))
+                .take(1)
+                .collect();
+            step.put(own.elected, applying);
+        }
+        w.backlog.keep(
+            applying,
+            s.backlog.plus(s.leaving.times(u64::from(has_left))),
+            step,
+        );
+        if !online.is_empty() && step.get(own.behind) != self.servers.members - online {
+            self.positions().renew(online, self.servers.members, step);
+            self.positions().close_gaps(self.servers.members, step);
+        }
+    }
+
+    fn tend_outsiders(&self, step: &mut Step<'_, W>) {
+        let (own, w, s) = (&self.own, &self.waits, &self.settings);
+        let (live, majority) = (self.servers.live(step), step.get(own.majority));
+        for node in self.servers.reaching(majority, step) & step.get(own.unaware) {
+            self.fails(node, step);
+        }
+        let blocked = ((step.get(own.active) | step.get(own.unaware)) & live) - majority;
+        step.put(self.signals.blocked, blocked);
+        if let Some(patience) = s.majority_timeout {
+            w.majority_timeout.keep(blocked, patience, step);
+        }
+        let trying = step.get(own.joining) & live;
+        let welcome = (trying - step.get(self.signals.view)).filter(|node| {
+            !majority.is_empty() && majority.is_subset(self.servers.reach(node, step))
+        });
+        w.join.keep(welcome, s.join, step);
+        w.join_timeout.keep(trying - welcome, s.join_timeout, step);
+        w.rejoin_pause
+            .keep(step.get(own.pausing), s.rejoin_pause, step);
+    }
+
+    /// These are taken out of the view.
+    fn expel(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.insert_all(self.own.unaware, nodes & step.get(self.own.active));
+        for id in [self.signals.view, self.own.active, self.own.recovered] {
+            step.remove_all(id, nodes);
+        }
+    }
+
+    /// A member finds that it is none, and goes to the state ERROR.
+    fn fails(&self, node: Node, step: &mut Step<'_, W>) {
+        for id in [self.own.active, self.own.recovered, self.own.unaware] {
+            step.remove(id, node);
+        }
+        step.insert(self.own.failed, node);
+        step.set_count(self.own.tries.at(node), self.settings.tries);
+        self.next_try(node, self.own.joining, step);
+    }
+
+    /// Puts a server among those that try, now or after a pause, if it has a try left.
+    fn next_try(&self, node: Node, among: SetId, step: &mut Step<'_, W>) {
+        step.remove(self.own.joining, node);
+        if let Some(left) = step.count(self.own.tries.at(node)).checked_sub(1) {
+            step.set_count(self.own.tries.at(node), left);
+            step.insert(among, node);
+        } else if self.settings.exit == Exit::Abort && step.has(self.own.failed, node) {
+            step.order(Command::Process(
+                ProcessCommand::Exit,
+                self.process.clone(),
+                NodeSet::single(node),
+            ));
+        }
+    }
+
+    fn joins(&self, node: Node, step: &mut Step<'_, W>) {
+        for id in [
+            self.own.joining,
+            self.own.pausing,
+            self.own.failed,
+            self.own.unaware,
+        ] {
+            step.remove(id, node);
+        }
+        step.set_count(self.own.tries.at(node), 0);
+        step.insert(self.signals.view, node);
+        step.insert(self.own.active, node);
+    }
+
+    fn publish(&self, step: &mut Step<'_, W>) {
+        let (own, s, level) = (&self.own, &self.signals, self.settings.consistency);
+        let (live, majority) = (self.servers.live(step), step.get(own.majority));
+        let online = majority & step.get(own.recovered);
+        let primary = if self.settings.single_primary {
+            online & step.get(own.elected)
+        } else {
+            online
+        };
+        let held = self
+            .waits
+            .backlog
+            .nodes(step)
+            .when(level != Consistency::Eventual);
+        let awaited = if level == Consistency::After {
+            self.waits.expel
+        } else {
+            self.waits.stall
+        };
+        let outside = live
+            - step.get(own.active)
+            - step.get(own.unaware)
+            - step.get(own.joining)
+            - step.get(own.pausing);
+        let closed = (outside & step.get(own.failed)).when(self.settings.exit != Exit::ReadOnly);
+        step.put(s.online, online);
+        step.put(s.primary, primary);
+        step.put(
+            s.writable,
+            (primary - held).when(awaited.nodes(step).is_empty()),
+        );
+        step.put(s.readable, live - held - closed);
+        step.put(s.recovering, majority - online);
+        step.put(s.outside, outside);
+    }
+
+    fn most_advanced(&self, among: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
+        among
+            .iter()
+            .find(|node| self.positions().against(*node, among, step).0.is_empty())
+    }
+
+    /// What a person does, at the running servers `among`.
+    fn operate(&self, action: &str, among: NodeSet<W>, step: &mut Step<'_, W>) {
+        let may = |what: &str| action == what || action == "recover";
+        if step.get(self.signals.online).is_empty() {
+            let survivor = self.most_advanced(among & step.get(self.own.recovered), step);
+            let best = self.most_advanced(among, step);
+            let is_good = |node: &Node| {
+                !may("bootstrap")
+                    || best.is_none_or(|best| !self.positions().is_newer(best, *node, step))
+            };
+            if let Some(node) = survivor.filter(|node| may("force_members") && is_good(node)) {
+                self.expel(
+                    self.servers.members - (self.heard(node, step) & among),
+                    step,
+                );
+            } else if let Some(node) = best.filter(|_| may("bootstrap")) {
+                self.expel(self.servers.members, step);
+                self.joins(node, step);
+                step.insert(self.own.recovered, node);
+            }
+        }
+        let idle = (step.get(self.signals.outside) | step.get(self.own.pausing))
+            - step.get(self.own.active);
+        self.try_again((among & idle).when(may("rejoin")), step);
+    }
+
+    fn try_again(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.remove_all(self.own.pausing, nodes);
+        step.insert_all(self.own.joining, nodes);
+    }
+
+    fn tell(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+        let (live, active) = (self.servers.live(step), step.get(self.own.active));
+        if live.is_empty() || !step.get(self.signals.online).is_empty() {
+            return None;
+        }
+        if step.get(self.own.recovered).is_empty() {
+            return Some(
+                Reason::new(
+                    "there is no group to join: somebody has to bootstrap one",
+                    live,
+                )
+                .until_somebody_acts(),
+            );
+        }
+        let size = step.get(self.signals.view).len();
+        let most = (active & live)
+            .iter()
+            .map(|node| self.heard(node, step).len())
+            .max()?;
+        let says = "{} of {} members are no majority, and servers that have restarted do not count (force_members)";
+        let reason = Reason::new(says, active & live).with([most, size]);
+        (2 * most <= size).then_some(if 2 * active.len() <= size {
+            reason.until_somebody_acts()
+        } else {
+            reason
+        })
+    }
+}
+
+impl<const W: usize> Replication<W> for GroupReplication<W> {
+    fn watched(&self) -> Vec<SetId> {
+        vec![self.own.majority, self.signals.writable]
+    }
+
+    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+        found.push(Flow::among(
+            state.set(self.own.majority),
+            state.set(self.signals.writable),
+        ));
+    }
+}
+
+impl<const W: usize> Protocol<W> for GroupReplication<W> {}
+
+impl<const W: usize> Automaton<W> for GroupReplication<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        self.servers.reads()
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
+    }
+
+    fn commands(&self) -> Vec<&str> {
+        vec!["proc"]
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        for id in [self.signals.view, self.own.active, self.own.recovered] {
+            step.put(id, self.servers.members);
+        }
+        step.insert(self.own.elected, self.by_weight[0]);
+        self.settle(step);
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        self.settle(step);
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let w = &self.waits;
+        if let Some(node) = w.stall.over(timer, step) {
+            step.insert(self.own.bypassed, node);
+        } else if let Some(node) = w.expel.over(timer, step) {
+            self.expel(NodeSet::single(node), step);
+        } else if let Some(node) = w.majority_timeout.over(timer, step) {
+            self.fails(node, step);
+        } else if let Some(node) = w.join.over(timer, step) {
+            self.joins(node, step);
+        } else if let Some(node) = w.join_timeout.over(timer, step) {
+            self.next_try(node, self.own.pausing, step);
+        } else if let Some(node) = w.rejoin_pause.over(timer, step) {
+            self.try_again(NodeSet::single(node), step);
+        } else if let Some(node) = w.recovery.over(timer, step) {
+            step.insert(self.own.recovered, node);
+        } else {
+            w.backlog.over(timer, step);
+        }
+        self.settle(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell(step).into_iter().collect()
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        let Some((action, nodes)) = command.action_for(&self.name) else {
+            return;
+        };
+        if ACTIONS.contains(&action) {
+            let live = self.servers.live(step);
+            self.operate(
+                action,
+                if nodes.is_empty() { live } else { live & nodes },
+                step,
+            );
+            step.mark(Mark::Return);
+        }
+        self.settle(step);
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        &ACTIONS
+    }
+}

@@ -1,0 +1,56 @@
+//! Where writes go: from the owner of each shard to its replicas. Copies are instances here.
+
+use super::RedisCluster;
+use super::election::View;
+use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State};
+
+impl<const W: usize> Replication<W> for RedisCluster<W> {
+    fn watched(&self) -> Vec<SetId> {
+        let k = &self.known;
+        vec![
+            k.alive,
+            k.ok,
+            k.refusing,
+            k.synced,
+            self.signals.owners,
+            self.signals.masters,
+        ]
+    }
+
+    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+        let k = &self.known;
+        let alive = state.set(k.alive);
+        let accepting = state.set(k.ok) - state.set(k.refusing);
+        for shard in 0..self.layout.shards {
+            let view = |i| View(state.counter(self.view_at(i, shard)));
+            let newest = self.all.iter().map(view).max().map(View::owner);
+            for owner in alive.filter(|i| view(i).owner() == i) {
+                let master = |i| {
+                    View(state.counter(self.view_at(i, state.counter(self.shard.at(i)) as usize)))
+                        .owner()
+                };
+                let replicas = (alive & state.set(k.synced)).filter(|i| master(i) == owner);
+                found.push(Flow {
+                    shard,
+                    writers: NodeSet::single(self.node(owner)).when(accepting.contains(owner)),
+                    is_stale: Some(owner) != newest,
+                    ..Flow::of(owner, replicas, NodeSet::EMPTY)
+                });
+            }
+        }
+    }
+
+    fn shards(&self) -> usize {
+        self.layout.shards
+    }
+
+    fn lag(&self, _: Node) -> Nanos {
+        self.settings.lag
+    }
+
+    fn flushed_to(&self, from: Node, state: &State<W>) -> NodeSet<W> {
+        let instance = &self.layout.instances[from.index()];
+        self.on(state.set(self.reach.at(instance.node)))
+            .when(instance.process.has_time(instance.node, state))
+    }
+}

@@ -1,0 +1,38 @@
+//! Where writes go: from the newest master to its replicas, and nowhere from any other.
+
+use super::{RedisSentinel, claimed};
+use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State};
+
+impl<const W: usize> Replication<W> for RedisSentinel<W> {
+    fn watched(&self) -> Vec<SetId> {
+        let s = &self.signals;
+        vec![s.master, s.writable, s.stale, s.replicas]
+    }
+
+    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+        let s = &self.signals;
+        let newest = self
+            .sentinels
+            .iter()
+            .map(|node| state.counter(self.known.config.at(node)))
+            .max();
+        let newest = claimed(newest.unwrap_or(0));
+        for master in state.set(s.master) {
+            let replicas = state.set(s.replicas).when(master == newest);
+            found.push(Flow {
+                is_stale: master != newest,
+                ..Flow::of(master, replicas, state.set(s.writable) | state.set(s.stale))
+            });
+        }
+    }
+
+    fn lag(&self, _: Node) -> Nanos {
+        self.settings.lag
+    }
+
+    fn flushed_to(&self, from: Node, state: &State<W>) -> NodeSet<W> {
+        state
+            .set(self.reach.at(from))
+            .when(self.redis.has_time(from, state))
+    }
+}

@@ -1,0 +1,69 @@
+//! Whom a commit waits for.
+
+use crate::automaton::{Blueprint, Node, NodeSet};
+use crate::configuration::standby_names::StandbyNames;
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use crate::scenario::nearest::suggestion;
+
+/// A commit is acknowledged when so many of these replicas have it.
+#[derive(Clone, Copy)]
+pub struct Quorum<const W: usize> {
+    pub count: usize,
+    pub of: NodeSet<W>,
+}
+
+/// The parameter `synchronous_standby_names`.
+pub struct Standbys {
+    count: usize,
+    is_quorum: bool,
+    by_priority: Vec<Node>,
+}
+
+const PATH: &str = "synchronous_standby_names";
+
+impl Standbys {
+    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
+        let p = site.parameters;
+        let written = StandbyNames::parse(p.text(PATH)?).ok_or_else(|| {
+            p.error(PATH, "this is no list of standbys").help("write it as PostgreSQL does: \"ANY 1 (db2, db3)\", \"FIRST 1 (db2, db3)\" or \"*\"")
+        })?;
+        let mut by_priority = Vec::new();
+        for name in &written.names {
+            let is_meant = |node: &&Node| {
+                name == "*" || blueprint.node_name(**node).eq_ignore_ascii_case(name)
+            };
+            let mut meant: Vec<Node> = site.nodes.iter().filter(is_meant).copied().collect();
+            if meant.is_empty() {
+                let known = site.nodes.iter().map(|node| blueprint.node_name(*node));
+                let message = format!("`{}` has no member `{name}`", site.name);
+                return Err(p.error(PATH, message).maybe_help(suggestion(name, known)));
+            }
+            meant.retain(|node| !by_priority.contains(node));
+            by_priority.extend(meant);
+        }
+        Ok(Standbys {
+            count: written.count,
+            is_quorum: written.is_quorum,
+            by_priority,
+        })
+    }
+
+    /// For a primary that believes these replicas to be connected. With `FIRST` one that has gone
+    /// silent keeps its place until its connection times out.
+    pub fn quorum<const W: usize>(&self, connected: NodeSet<W>) -> Quorum<W> {
+        let listed = self
+            .by_priority
+            .iter()
+            .filter(|node| connected.contains(**node));
+        let most = if self.is_quorum {
+            usize::MAX
+        } else {
+            self.count
+        };
+        Quorum {
+            count: self.count,
+            of: listed.take(most).copied().collect(),
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! How much the replicated systems of a run lose and how often: RPO and RTO.
+
+use super::Effort;
+use crate::engine::ledger::LedgerRecord;
+use crate::estimate::{Durations, Estimate, Moments, Quantiles, open_total, rare_total};
+use crate::model::Model;
+use serde::Serialize;
+
+/// Acknowledged writes that are lost in a year of 8766 h.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct LostWrites {
+    /// How often some are.
+    pub data_loss_events: Estimate,
+    /// Of how many seconds, all events together.
+    pub lost_seconds: Estimate,
+}
+
+/// What was found about one replicated system.
+#[derive(Clone, Debug, Serialize)]
+pub struct DataLossOutcome {
+    #[serde(flatten)]
+    pub per_year: LostWrites,
+    /// Seconds of writes that one event loses; none if there was none.
+    pub rpo_s: Option<Quantiles>,
+    /// Seconds for which it takes no writes, each time; none if it always did.
+    pub rto_s: Option<Quantiles>,
+}
+
+/// The losses of some systems together, replication by replication.
+struct Total {
+    systems: Vec<usize>,
+    events: Moments,
+    seconds: Moments,
+}
+
+struct SystemSum {
+    name: String,
+    total: Total,
+    losses: Durations,
+    interruptions: Durations,
+}
+
+/// Sums up the ledgers of replications.
+pub(super) struct LossSum {
+    systems: Vec<SystemSum>,
+    /// For each service: the systems that it rests on.
+    services: Vec<Total>,
+}
+
+impl Total {
+    fn of(systems: Vec<usize>) -> Total {
+        Total {
+            systems,
+            events: Moments::new(),
+            seconds: Moments::new(),
+        }
+    }
+
+    fn add(&mut self, records: &[LedgerRecord]) {
+        let records = self
+            .systems
+            .iter()
+            .filter_map(|system| records.get(*system));
+        let losses = records.flat_map(|record| &record.losses);
+        self.events.push(losses.clone().count() as f64);
+        self.seconds
+            .push(losses.fold(0.0, |sum, loss| sum + loss.lost.seconds()));
+    }
+
+    /// A loss of `unseen_s`, all that was written during a repair, need not have been seen.
+    fn per_year(&self, effort: &Effort, unseen_s: f64) -> LostWrites {
+        let yearly = 1.0 / effort.horizon.years();
+        LostWrites {
+            data_loss_events: rare_total(&self.events, 1.0, effort.confidence).scaled(yearly),
+            lost_seconds: open_total(&self.seconds, unseen_s, effort.confidence).scaled(yearly),
+        }
+    }
+}
+
+impl LossSum {
+    pub fn new<const W: usize>(model: &Model<W>) -> LossSum {
+        let all = model.replicated();
+        let systems = all.iter().enumerate().map(|(place, one)| SystemSum {
+            name: one.name.clone(),
+            total: Total::of(vec![place]),
+            losses: Durations::new(),
+            interruptions: Durations::new(),
+        });
+        let services = (0..model.services().len())
+            .filter(|_| !all.is_empty())
+            .map(|service| {
+                let read = model.read_by(service);
+                Total::of(
+                    (0..all.len())
+                        .filter(|place| read >> all[*place].automaton & 1 == 1)
+                        .collect(),
+                )
+            });
+        LossSum {
+            systems: systems.collect(),
+            services: services.collect(),
+        }
+    }
+
+    pub fn add(&mut self, records: &[LedgerRecord]) {
+        for (sum, record) in self.systems.iter_mut().zip(records) {
+            sum.total.add(records);
+            for loss in &record.losses {
+                sum.losses.record(loss.lost.0);
+            }
+            for length in &record.interruptions {
+                sum.interruptions.record(length.0);
+            }
+        }
+        self.services
+            .iter_mut()
+            .for_each(|total| total.add(records));
+    }
+
+    pub fn of_systems(&self, effort: &Effort, unseen_s: f64) -> Vec<(String, DataLossOutcome)> {
+        let outcome = |sum: &SystemSum| DataLossOutcome {
+            per_year: sum.total.per_year(effort, unseen_s),
+            rpo_s: sum.losses.quantiles(effort.confidence),
+            rto_s: sum.interruptions.quantiles(effort.confidence),
+        };
+        self.systems
+            .iter()
+            .map(|sum| (sum.name.clone(), outcome(sum)))
+            .collect()
+    }
+
+    pub fn of_service(&self, service: usize, effort: &Effort, unseen_s: f64) -> Option<LostWrites> {
+        let total = self
+            .services
+            .get(service)
+            .filter(|total| !total.systems.is_empty())?;
+        Some(total.per_year(effort, unseen_s))
+    }
+}
