@@ -35,14 +35,14 @@ fn outages(scenario: &Path, service: &str, fault: &str) -> Vec<f64> {
         ]);
         let told: Value = serde_json::from_str(&told).expect("JSON");
         let course = told["services"][service].as_array().expect("the service");
-        let at = |state: &str, after: f64| {
+        let at = |is_up: bool, after: f64| {
             let mut all = course
                 .iter()
                 .map(|one| (one["t_s"].as_f64(), &one["state"]));
-            all.find_map(|(t, s)| t.filter(|t| *t > after && *s == state))
+            all.find_map(|(t, s)| t.filter(|t| *t > after && (*s == "up") == is_up))
         };
-        let down = at("down", 1.0).expect("an outage");
-        let up = at("up", down).expect("an end");
+        let down = at(false, 1.0).expect("an outage");
+        let up = at(true, down).expect("an end");
         found.push(up - down);
     }
     found
@@ -63,6 +63,33 @@ fn an_address_moves_after_three_advertisements_and_the_skew() {
     let found = outages(&file, "pages", "do = \"power_off\"\nnodes = [\"lb1\"]");
     // advert_int 1, priority 140: 3 s + 116/256 s after the last advertisement.
     assert_within(&found, 2.4, 3.7);
+}
+
+#[test]
+fn databases_and_pods_fail_over_in_the_times_of_their_files() {
+    for (name, service, nodes, low, high) in [
+        // ttl 60 from the election of etcd, 2 s for the race, two checks.
+        ("patroni", "primary", "'pg1'", 67.0, 73.0),
+        // Expelled at once after 5 s, and half a second until ProxySQL looks.
+        ("group", "database", "'my1'", 6.0, 7.8),
+        // Three attempts of 2 s, 5 s apart.
+        ("repmgr", "postgresql", "'pg1'", 17.0, 21.0),
+        // Four passes of 3 s, 1 s apart.
+        ("maxscale", "database", "'db1'", 16.0, 20.0),
+        // 40 s of grace and 60 s of toleration.
+        ("kubeadm", "pods", "'worker', 'worker1'", 95.0, 124.0),
+    ] {
+        let found = outages(
+            &imported(name),
+            service,
+            &format!("do = 'power_off'\nnodes = [{nodes}]"),
+        );
+        assert_within(&found, low, high);
+        for words in [["import", "--format", "json"], ["audit", "--no-cost", "-q"]] {
+            let told = succeeds(&[&words[..], &[&cluster(name)]].concat());
+            assert!(!told.contains("hunter2"), "{name}: {told}");
+        }
+    }
 }
 
 #[test]

@@ -256,6 +256,21 @@ pub struct Proxy {
     pub needs: Option<String>,
 }
 
+impl Proxy {
+    /// What the protocol `name`, of the kind `router`, offers of a database.
+    pub fn router(name: String, machines: Vec<usize>, work: Backend) -> Proxy {
+        Proxy {
+            name: work.name,
+            writes: format!("{name}.target & {}", work.writes),
+            reads: Some(work.reads.unwrap_or(work.writes)),
+            balancer: name,
+            machines,
+            binds: Vec::new(),
+            needs: None,
+        }
+    }
+}
+
 /// A daemon, and where it runs.
 #[derive(Clone, Debug, Default)]
 pub struct Process {
@@ -318,6 +333,13 @@ impl<'a> Draft<'a> {
             table.header = numbered.next().unwrap_or_default();
         }
         self.tables.push((part, table));
+    }
+
+    /// Somebody who does what a protocol does not do by itself.
+    pub fn person(&mut self, when: &str, protocol: &str, action: &str) {
+        let mut table = Table::new(format!("operator.{action}"));
+        table.put("when", quoted(when), "").person(protocol, action);
+        self.add(Part::People, table);
     }
 
     /// Says what is assumed where no file says anything; once.

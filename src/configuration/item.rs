@@ -64,6 +64,19 @@ impl Item {
         self.items.iter().rfind(|item| item.is(key))
     }
 
+    /// The item that a path of keys leads to.
+    pub fn below(&self, path: &[&str]) -> Option<&Item> {
+        path.iter().try_fold(self, |item, key| item.get(key))
+    }
+
+    /// One value of a connection string of PostgreSQL: `host=db1 port=5432`.
+    pub fn connection(&self, key: &str) -> Option<&str> {
+        let value = self
+            .words()
+            .find_map(|word| word.strip_prefix(key)?.strip_prefix('='));
+        value.map(|value| value.trim_matches('\''))
+    }
+
     /// The value of an item inside.
     pub fn text(&self, key: &str) -> Option<&str> {
         self.get(key).map(|item| item.value.as_str())

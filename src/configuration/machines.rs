@@ -349,6 +349,21 @@ fn own_names(host: &Host) -> BTreeSet<String> {
         say(Some(item).filter(|item| item.key == "name"));
         say(item.get("connect_address"));
     }
+    say(host.setting("repmgr", &["node_name"]));
+    say(host.setting("kubeadm", &["localAPIEndpoint", "advertiseAddress"]));
+    say(host.setting("kubeadm", &["nodeRegistration", "name"]));
+    for item in host.items("mysql") {
+        say(item.get("group_replication_local_address"));
+        say(item.get("report_host"));
+    }
+    for item in host.items("postgresql") {
+        say(Some(item)
+            .filter(|item| item.is("listen_addresses") && !item.value.contains([',', '*'])));
+    }
+    let own = host
+        .setting("repmgr", &["conninfo"])
+        .and_then(|item| item.connection("host"));
+    found.extend(own.map(bare));
     found.retain(|name| {
         !name.contains('$') && !name.contains('{') && name != "default" && !is_self(name)
     });

@@ -3,7 +3,7 @@
 use super::item::Item;
 
 /// Parts of keys that name something secret.
-const SECRET: [&str; 23] = [
+const SECRET: [&str; 25] = [
     "passw",
     "passphrase",
     "secret",
@@ -27,6 +27,8 @@ const SECRET: [&str; 23] = [
     "routing_key",
     "service_key",
     "rediscli_auth",
+    "certificatekey",
+    "tlsbootstraptoken",
 ];
 
 /// Is this the key of a password, or of something like it?
@@ -43,6 +45,16 @@ fn is_secret_key(key: &str) -> bool {
 
 /// Does a text have a password in it: `--requirepass abc`, `user:abc@host`?
 pub fn has_secret(text: &str) -> bool {
+    // A token with which a node joins Kubernetes; its key, `token`, is a time to Corosync.
+    let is_part = |part: &str, length| {
+        part.len() == length && part.bytes().all(|c| c.is_ascii_alphanumeric())
+    };
+    if text
+        .split_once('.')
+        .is_some_and(|(id, secret)| is_part(id, 6) && is_part(secret, 16))
+    {
+        return true;
+    }
     let mut words = text
         .split([' ', '\t', ';', '&', '?', ',', '"', '\'', '[', ']'])
         .filter(|word| !word.is_empty())

@@ -21,6 +21,13 @@ impl Host {
             .filter(move |file| file.format.name == format)
     }
 
+    /// What a path of keys leads to in the last of its files of one format that has it.
+    pub fn setting<'a>(&'a self, format: &'a str, path: &[&str]) -> Option<&'a Item> {
+        self.of(format)
+            .filter_map(|file| file.root.below(path))
+            .last()
+    }
+
     /// The services of its Compose files.
     pub fn containers(&self) -> impl Iterator<Item = &Item> {
         let services = self.items("compose").filter(|item| item.key == "services");

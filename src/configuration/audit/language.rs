@@ -2,6 +2,7 @@
 
 use crate::configuration::amount;
 use crate::configuration::machines::bare;
+use crate::configuration::standby_names::StandbyNames;
 use minijinja::value::ValueKind;
 use minijinja::{Environment, UndefinedBehavior, Value};
 use std::collections::BTreeSet;
@@ -19,6 +20,15 @@ pub fn environment() -> Environment<'static> {
         text.contains(&part)
     });
     environment.add_test("saying", |all: Value, key: String| says(&all, &key));
+    // Does `synchronous_standby_names` leave no standby to spare, among so many hosts?
+    environment.add_test("awaiting_all", |text: String, hosts: usize| {
+        StandbyNames::parse(&text).is_some_and(|read| {
+            match read.names.iter().any(|name| name == "*") {
+                true => hosts > 1 && read.count >= hosts - 1,
+                false => read.count >= read.names.len().max(1),
+            }
+        })
+    });
     // Those of a list that do not have this setting, which may be one inside another.
     environment.add_filter("without", |all: Vec<Value>, path: String| {
         let has = |one: &Value| {

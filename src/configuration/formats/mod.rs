@@ -10,9 +10,11 @@ mod gluster;
 mod haproxy;
 mod heartbeat;
 mod keepalived;
+mod maxscale;
 mod mysql;
 mod pacemaker;
 mod plain;
+mod postgresql;
 mod proxysql;
 mod redis;
 mod slurm;
@@ -44,7 +46,7 @@ pub struct Format {
 }
 
 /// The first that fits is the one, so those that are sure come first.
-pub const FORMATS: [&Format; 28] = [
+pub const FORMATS: [&Format; 32] = [
     &pacemaker::CIB,
     &pacemaker::PCS_CONFIG,
     &keepalived::FORMAT,
@@ -55,6 +57,10 @@ pub const FORMATS: [&Format; 28] = [
     &drbd::FORMAT,
     &proxysql::FORMAT,
     &documents::PATRONI,
+    &documents::KUBEADM,
+    &maxscale::FORMAT,
+    &postgresql::REPMGR,
+    &postgresql::SERVER,
     &pacemaker::PCS_COMMANDS,
     &pacemaker::CRM,
     &haproxy::FORMAT,

@@ -23,6 +23,11 @@ pub const FORMAT: Format = Format {
         ("gmcast.peer_timeout", Unit::Seconds),
         ("pc.wait_prim_timeout", Unit::Seconds),
         ("slave_net_timeout", Unit::Seconds),
+        ("group_replication_member_expel_timeout", Unit::Seconds),
+        (
+            "group_replication_unreachable_majority_timeout",
+            Unit::Seconds,
+        ),
         ("connect_timeout", Unit::Seconds),
         ("wait_timeout", Unit::Seconds),
         ("interactive_timeout", Unit::Seconds),
@@ -72,6 +77,14 @@ fn read(source: &Arc<Source>) -> Reading {
 /// `wsrep_provider_options = "a=1; b=2"`: every option with its own place.
 fn split_options(item: &mut Item) {
     item.items.iter_mut().for_each(split_options);
+    // The prefix only says that the server need not know the option.
+    if let Some(key) = item
+        .key
+        .strip_prefix("loose")
+        .and_then(|rest| rest.strip_prefix(['-', '_']))
+    {
+        item.key = key.to_owned();
+    }
     let start = item.place.span.start;
     if !item.is("wsrep_provider_options") {
         return;

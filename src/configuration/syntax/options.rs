@@ -45,7 +45,12 @@ pub fn read(source: &Arc<Source>, dialect: &Dialect) -> (Vec<Item>, Vec<Problem>
             continue;
         }
         let (key, value) = line.split_once(dialect.separators).unwrap_or((line, ""));
-        let value = value_of(value.trim(), dialect);
+        // Where blanks will do, `=` may stand among them.
+        let sign = value
+            .trim_start()
+            .strip_prefix('=')
+            .filter(|_| dialect.separators.contains(&' '));
+        let value = value_of(sign.unwrap_or(value).trim(), dialect);
         let item = Item::new(key.trim(), &value, source, at..at + line.len());
         put(item, is_inside, &mut found);
     }
@@ -96,8 +101,18 @@ fn value_of(value: &str, dialect: &Dialect) -> String {
         .chars()
         .next()
         .filter(|c| dialect.quotes && "\"'".contains(*c));
-    if let Some((quoted, _)) = quote.and_then(|quote| value[1..].split_once(quote)) {
-        return quoted.to_owned();
+    if let Some(quote) = quote
+        && value[1..].contains(quote)
+    {
+        // A quote that is doubled stands for itself.
+        let (mut text, mut rest) = (String::new(), value[1..].chars());
+        while let Some(next) = rest
+            .next()
+            .filter(|next| *next != quote || rest.next() == Some(quote))
+        {
+            text.push(next);
+        }
+        return text;
     }
     let value = match value.find('#') {
         Some(at) if dialect.inline_comments => value[..at].trim_end(),

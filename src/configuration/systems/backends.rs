@@ -1,36 +1,8 @@
 //! Databases that are in no cluster.
 
 use super::server_options::{option, port};
-use crate::configuration::draft::{Backend, Draft, Part, quoted};
+use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::site::Host;
-
-/// MySQL Group Replication: a majority has to agree, as with Raft.
-fn group(draft: &mut Draft<'_>, machines: Vec<usize>, port: u16) {
-    draft.unknown.push("Group Replication".to_owned());
-    draft.process("mysql", &machines);
-    let name = draft.name("group");
-    let mut protocol = draft.protocol(&name, "raft", &machines);
-    let remark =
-        "Group Replication has no model yet; this is Raft, which needs a majority as well.";
-    protocol.table.remark(remark);
-    protocol.put("process", quoted("mysql"), "");
-    protocol.put(
-        "election_timeout",
-        quoted("10s"),
-        "5 s of silence, and 5 s until a member is expelled",
-    );
-    draft.add(Part::Protocols, protocol.table);
-    draft.backends.push(Backend {
-        reads: Some("proc.mysql".to_owned()),
-        ..Backend::new(
-            "database",
-            port,
-            machines,
-            "mysql",
-            format!("{name}.writable"),
-        )
-    });
-}
 
 /// Hosts with MariaDB or MySQL without Galera. Those that are read-only are copies of the others.
 pub fn databases(draft: &mut Draft<'_>) {
@@ -67,10 +39,6 @@ pub fn databases(draft: &mut Draft<'_>) {
     let Some(host) = hosts.first().filter(|_| !machines.is_empty()) else {
         return;
     };
-    if let Some(item) = option(&site.hosts[*host], "group_replication_group_name") {
-        item.used("protocol.group");
-        return group(draft, machines, port(&site.hosts[*host], 3306));
-    }
     let has_copies = !writers.is_empty() && writers.len() < machines.len();
     if machines.len() > 1 {
         draft.assume(match has_copies {

@@ -53,9 +53,6 @@ pub fn write(draft: &mut Draft<'_>) {
             }
         }
     }
-    if machines.is_empty() && site.with("etcd").next().is_none() {
-        return of_patroni(draft);
-    }
     // Without a list each host with such files is a member.
     let Some(first) = with_list.or_else(|| site.with("etcd").next().map(|(at, _)| at)) else {
         return;
@@ -65,51 +62,53 @@ pub fn write(draft: &mut Draft<'_>) {
             machines.extend(draft.running(host, "etcd"));
         }
     }
-    machines.sort_unstable();
-    draft.process("etcd", &machines);
-    let name = draft.name("dcs");
-    let mut protocol = draft.protocol(&name, "raft", &machines);
-    let host = &site.hosts[first];
-    protocol.time("election_timeout", setting(host, "election-timeout"));
-    protocol.time("heartbeat_interval", setting(host, "heartbeat-interval"));
-    protocol.flag("pre_vote", setting(host, "pre-vote"));
-    draft.add(Part::Protocols, protocol.table);
-    offer(draft, &name, machines);
+    write_store(draft, "etcd", machines, &|flag| {
+        setting(&site.hosts[first], flag)
+    });
 }
 
-/// The members that Patroni asks, where no file of their own tells of them.
-fn of_patroni(draft: &mut Draft<'_>) {
-    let site = draft.site;
-    let mut machines: Vec<usize> = Vec::new();
-    for (place, host) in site.with("patroni") {
-        let stores = host
-            .items("patroni")
-            .filter(|item| ["etcd", "etcd3"].contains(&item.key.as_str()));
-        let lists = stores.flat_map(|store| store.all("hosts").chain(store.all("host")));
-        for item in lists {
-            let members = item.used("protocol.dcs.on").value.split([',', ' ']);
-            for member in members.filter(|member| !member.is_empty()) {
-                let machine = draft.machines.meet(member, place);
-                if !machines.contains(&machine) {
-                    machines.push(machine);
-                }
-            }
-        }
-    }
-    if machines.is_empty() {
-        return;
-    }
-    machines.sort_unstable();
-    draft.process("etcd", &machines);
-    let name = draft.name("dcs");
-    let protocol = draft.protocol(&name, "raft", &machines);
-    draft.add(Part::Protocols, protocol.table);
-    offer(draft, &name, machines);
+/// The signal of the members that take writes, if a store has been written.
+pub fn known(draft: &Draft<'_>) -> Option<String> {
+    let store = draft.backends.iter().find(|backend| backend.name == "etcd");
+    store.map(|store| store.writes.clone())
 }
 
-fn offer(draft: &mut Draft<'_>, name: &str, machines: Vec<usize>) {
+/// The machines that a client on a host lists as the members of its store.
+pub fn members<'a>(
+    draft: &mut Draft<'_>,
+    lists: impl Iterator<Item = &'a Item>,
+    host: usize,
+) -> Vec<usize> {
+    let members = lists.flat_map(|item| item.used("protocol.dcs.on").value.split([',', ' ']));
+    members
+        .filter(|member| !member.is_empty())
+        .map(|member| draft.machines.meet(member, host))
+        .collect()
+}
+
+/// Writes etcd or one of its relatives; returns the signal of the members that take writes.
+pub fn write_store<'a>(
+    draft: &mut Draft<'_>,
+    program: &str,
+    mut machines: Vec<usize>,
+    flag: &dyn Fn(&str) -> Option<&'a Item>,
+) -> String {
+    machines.sort_unstable();
+    machines.dedup();
+    draft.process(program, &machines);
+    let name = draft.name("dcs");
+    let mut protocol = draft.protocol(
+        &name,
+        if program == "etcd" { "raft" } else { program },
+        &machines,
+    );
+    protocol.time("election_timeout", flag("election-timeout"));
+    protocol.time("heartbeat_interval", flag("heartbeat-interval"));
+    protocol.flag("pre_vote", flag("pre-vote"));
+    draft.add(Part::Protocols, protocol.table);
     let works = format!("{name}.writable");
     draft
         .backends
-        .push(Backend::new("etcd", 2379, machines, "etcd", works));
+        .push(Backend::new("etcd", 2379, machines, program, works.clone()));
+    works
 }

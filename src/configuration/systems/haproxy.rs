@@ -245,6 +245,8 @@ impl<'a> Pool<'a> {
                 "/master",
                 "/leader",
                 "/read-write",
+                "/readyz",
+                "/healthz",
                 "role:master",
             ])
     }

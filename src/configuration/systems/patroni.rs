@@ -1,20 +1,24 @@
-//! PostgreSQL with Patroni. No model knows it yet: a pair of an active node and its spares stands in
-//! for it, with the times of Patroni.
+//! PostgreSQL with Patroni, and the store that it names.
 
 use super::haproxy::looks_for_postgres;
+use super::{etcd, postgresql};
 use crate::configuration::amount;
-use crate::configuration::draft::{Backend, Draft, Part, quoted};
+use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::site::Host;
 
-/// What `patroni/config.py` takes at least.
-const LEAST_TTL: f64 = 20.0;
-
-fn dynamic<'a>(host: &'a Host, key: &str) -> Option<&'a Item> {
-    let bootstrap = host.items("patroni").find(|item| item.key == "bootstrap");
-    let dcs = bootstrap.and_then(|item| item.get("dcs"));
-    dcs.and_then(|item| item.get(key))
-        .or_else(|| host.items("patroni").find(|item| item.key == key))
+/// A setting that is kept in the store. Those of PostgreSQL in the file itself win; old releases have
+/// the others there.
+fn dynamic<'a>(host: &'a Host, path: &[&str]) -> Option<&'a Item> {
+    let (stored, own) = (
+        host.setting("patroni", &[&["bootstrap", "dcs"], path].concat()),
+        host.setting("patroni", path),
+    );
+    if path[0] == "postgresql" {
+        own.or(stored)
+    } else {
+        stored.or(own)
+    }
 }
 
 /// Writes the members, if there are any.
@@ -41,49 +45,171 @@ pub fn write(draft: &mut Draft<'_>) {
         machines.push(draft.machines.invent("replica"));
     }
     draft.process("patroni", &machines);
-    draft.unknown.push("Patroni".to_owned());
-    let name = draft.name("postgresql");
-    let host = &site.hosts[first];
-    let seconds = |key: &str, otherwise: f64| {
-        let item = dynamic(host, key);
-        let used = item.map(|item| item.used(format!("protocol.{name}.takes_over")));
-        used.and_then(Item::seconds).unwrap_or(otherwise)
+    draft.process("postgres", &machines);
+    let (host, name) = (&site.hosts[first], draft.name("postgresql"));
+    let mut protocol = draft.protocol(&name, "patroni", &machines);
+    protocol.put("release", quoted("4.1"), "assumed");
+    write_store(draft, &mut protocol, first);
+    write_settings(&mut protocol, host);
+    write_tags(draft, &mut protocol, &machines);
+    let parameter = |key| {
+        dynamic(host, &["postgresql", "parameters", key]).or_else(|| postgresql::setting(host, key))
     };
-    let (ttl, pause) = (
-        seconds("ttl", 30.0).max(LEAST_TTL),
-        seconds("loop_wait", 10.0),
+    postgresql::standbys(
+        draft,
+        &mut protocol,
+        &machines,
+        parameter("synchronous_standby_names"),
+        parameter("synchronous_commit"),
     );
-    let (low, high) = (
-        amount::written((ttl - pause).max(1.0)),
-        amount::written(ttl + 2.0),
+    protocol.time(
+        "link_timeout",
+        parameter("wal_sender_timeout").filter(|item| item.seconds() != Some(0.0)),
     );
-    let mut protocol = draft.protocol(&name, "standby", &machines);
-    protocol
-        .table
-        .remark("PostgreSQL with Patroni has no model yet; this is an active node with spares.");
-    // Without the store Patroni makes every PostgreSQL read-only.
-    let store = draft.backends.iter().find(|backend| backend.name == "etcd");
-    let needs = store.map(|store| format!("any({})", store.writes));
-    protocol.table.put("alive", quoted("proc.patroni"), "");
-    if let Some(item) = dynamic(host, "standby_cluster") {
+    if let Some(item) = dynamic(host, &["standby_cluster"]) {
         item.used(format!("protocol.{name}"));
         draft.assume("what a standby cluster is for: to be read; it takes no writes until somebody promotes it");
     }
-    let takes = format!("{{ dist = \"uniform\", low = \"{low}\", high = \"{high}\" }}");
-    protocol
-        .table
-        .put("takes_over", takes, "ttl less loop_wait, to ttl");
     draft.add(Part::Protocols, protocol.table);
+    draft.person(
+        &format!("any({name}.broken) and any({name}.primary)"),
+        &name,
+        "reinit",
+    );
     draft.backends.push(Backend {
-        needs,
+        reads: Some(format!("{name}.readable")),
+        healthy: format!("{name}.leader"),
         ..Backend::new(
             "postgresql",
             5432,
             machines,
             "patroni",
-            format!("{name}.active"),
+            format!("{name}.writable"),
         )
     });
+}
+
+/// The store that has files of its own, or else the members that Patroni asks.
+fn write_store(draft: &mut Draft<'_>, protocol: &mut Protocol, first: usize) {
+    let site = draft.site;
+    let stores = ["etcd3", "etcd", "consul", "zookeeper", "kubernetes"];
+    let section = stores
+        .into_iter()
+        .find(|key| site.hosts[first].setting("patroni", &[key]).is_some())
+        .unwrap_or("etcd");
+    let program = section.trim_end_matches('3');
+    protocol.put("dcs", quoted(program), "");
+    let store = etcd::known(draft)
+        .filter(|_| program == "etcd")
+        .or_else(|| {
+            let mut members = Vec::new();
+            for (place, host) in site.with("patroni") {
+                let said = host
+                    .setting("patroni", &[section])
+                    .into_iter()
+                    .flat_map(|store| &store.items);
+                members.extend(etcd::members(
+                    draft,
+                    said.filter(|item| ["hosts", "host", "url"].contains(&item.key.as_str())),
+                    place,
+                ));
+            }
+            if program == "consul" {
+                draft.assume(
+                    "which servers Consul has (Patroni names an agent): three of their own",
+                );
+                members = (0..3).map(|_| draft.machines.invent("consul")).collect();
+            }
+            (!members.is_empty() && program != "kubernetes")
+                .then(|| etcd::write_store(draft, program, members, &|_| None))
+        });
+    if store.is_none() {
+        draft.assume("where the store of Patroni is: beside the clients, and it never fails");
+    }
+    protocol.put(
+        "store",
+        quoted(store.as_deref().unwrap_or("net.clients")),
+        "",
+    );
+}
+
+fn write_settings(protocol: &mut Protocol, host: &Host) {
+    let said = |key| dynamic(host, &[key]);
+    for key in ["ttl", "loop_wait", "retry_timeout"] {
+        protocol.time(key, said(key));
+    }
+    protocol.time(
+        "primary_start_timeout",
+        said("primary_start_timeout").or(said("master_start_timeout")),
+    );
+    if let Some(item) = said("maximum_lag_on_failover")
+        && let Ok(bytes) = item.value.parse::<u64>()
+    {
+        protocol.from(
+            "maximum_lag_on_failover",
+            quoted(&format!("{bytes}B")),
+            item,
+        );
+    }
+    match said("synchronous_mode") {
+        Some(item) if item.value == "quorum" => {
+            protocol.from("synchronous_mode", quoted("quorum"), item)
+        }
+        item => protocol.flag("synchronous_mode", item),
+    };
+    protocol.number("synchronous_node_count", said("synchronous_node_count"));
+    for key in ["synchronous_mode_strict", "failsafe_mode", "pause"] {
+        protocol.flag(key, said(key));
+    }
+    for key in [
+        "use_pg_rewind",
+        "remove_data_directory_on_diverged_timelines",
+    ] {
+        protocol.flag(key, dynamic(host, &["postgresql", key]));
+    }
+    let modes = [
+        ("off", "off"),
+        ("false", "off"),
+        ("automatic", "automatic"),
+        ("required", "required"),
+    ];
+    protocol.word(
+        "watchdog.mode",
+        host.setting("patroni", &["watchdog", "mode"]),
+        &modes,
+    );
+    match host.setting("patroni", &["watchdog", "safety_margin"]) {
+        Some(item) if item.value == "-1" => {
+            let half = said("ttl").and_then(Item::seconds).unwrap_or(30.0) / 2.0;
+            protocol.from(
+                "watchdog.safety_margin",
+                quoted(&amount::written(half)),
+                item,
+            )
+        }
+        item => protocol.time("watchdog.safety_margin", item),
+    };
+}
+
+fn write_tags(draft: &mut Draft<'_>, protocol: &mut Protocol, members: &[usize]) {
+    let site = draft.site;
+    for tag in ["nofailover", "nosync", "noloadbalance"] {
+        let (mut tagged, mut place) = (Vec::new(), None);
+        for (at, host) in site.with("patroni") {
+            let said = |tag| host.setting("patroni", &["tags", tag]);
+            let no_priority =
+                said("failover_priority").filter(|item| tag == "nofailover" && item.value == "0");
+            if let Some(item) = said(tag).filter(|item| item.is_on()).or(no_priority) {
+                tagged.extend(draft.running(at, "patroni"));
+                place = Some(item);
+            }
+        }
+        tagged.retain(|machine| members.contains(machine));
+        // A file that stands for all members is not that of their primary.
+        if let Some(item) = place.filter(|_| (1..members.len()).contains(&tagged.len())) {
+            protocol.from(&format!("tags.{tag}"), quoted(&draft.set(&tagged)), item);
+        }
+    }
 }
 
 /// Members that only HAProxy names.

@@ -35,7 +35,7 @@ const fn known(
     }
 }
 
-const KNOWN: [Known; 19] = [
+const KNOWN: [Known; 25] = [
     known(
         "mariadb",
         &["mariadb", "mysql", "mysqld"],
@@ -58,7 +58,25 @@ const KNOWN: [Known; 19] = [
         "300ms",
     ),
     known("etcd", &["etcd", "etcd-server"], "on-abnormal", "", "1s"),
-    known("patroni", &["patroni"], "no", "", "3s"),
+    known("patroni", &["patroni"], "on-failure", "", "3s"),
+    known("repmgrd", &["repmgrd"], "no", "", "1s"),
+    known("maxscale", &["maxscale"], "on-abort", "", "1s"),
+    known("mysql", &["mysql", "mysqld"], "on-failure", "", "5s"),
+    known("kubelet", &["kubelet"], "always", "10s", "2s"),
+    known(
+        "kube_apiserver",
+        &["kube-apiserver", "apiserver"],
+        "always",
+        "",
+        "10s",
+    ),
+    known(
+        "kube_controller",
+        &["kube-controller-manager"],
+        "always",
+        "",
+        "5s",
+    ),
     known("haproxy", &["haproxy"], "always", "", "500ms"),
     known("keepalived", &["keepalived"], "no", "", "100ms"),
     known("nginx", &["nginx"], "no", "", "200ms"),
@@ -144,6 +162,7 @@ fn table(draft: &mut Draft<'_>, process: &Process) -> Table {
     } else if !is_whole
         && let Some(known) = known
         && known.restart != "no"
+        && process.settings.iter().all(|(key, ..)| *key != "restart")
     {
         table.put("restart", quoted(restart(known.restart)), "Debian's unit");
         if !known.delay.is_empty() {

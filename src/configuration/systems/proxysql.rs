@@ -1,5 +1,4 @@
-//! ProxySQL: a balancer that knows who takes writes. The model of HAProxy stands in for it, with the
-//! times of its monitor.
+//! ProxySQL: a balancer that knows who takes writes.
 
 use super::pools::behind;
 use crate::configuration::draft::{Draft, Part, Proxy, quoted};
@@ -70,39 +69,25 @@ pub fn write(draft: &mut Draft<'_>) {
         machines.extend(draft.running(*host, "proxysql"));
     }
     draft.process("proxysql", &machines);
-    draft.unknown.push("ProxySQL".to_owned());
+
     let work = behind(draft, "database", 3306, &all);
     let name = draft.name("proxysql");
     let set = draft.set(&all);
-    let mut protocol = draft.protocol(&name, "haproxy", &machines);
-    protocol
-        .table
-        .remark("ProxySQL has no model of its own; this is HAProxy with the times of its monitor.");
-    protocol.put("process", quoted("proxysql"), "");
+    let mut protocol = draft.protocol(&name, "proxysql", &machines);
+    protocol.put("server_process", quoted(&work.process), "");
     let said = servers
         .first()
         .map_or("assumed".to_owned(), |one| one.place.to_string());
     protocol.table.put("servers", quoted(&set), &said);
-    protocol.put(
-        "redispatch",
-        "true",
-        "ProxySQL asks another server of the group",
-    );
-    protocol.put("check.ok", quoted(&work.healthy), "");
-    let variables = host
-        .items("proxysql")
-        .find(|item| item.is("mysql_variables"));
-    match variables.and_then(|all| all.get("monitor_ping_interval")) {
-        Some(item) => protocol.time("check.inter", Some(item)),
-        None => protocol.put(
-            "check.inter",
-            quoted("10s"),
-            "the default of monitor_ping_interval",
+    protocol.time(
+        "retry",
+        host.setting(
+            "proxysql",
+            &["mysql_variables", "monitor_read_only_interval"],
         ),
-    };
-    draft.add(Part::Protocols, protocol.table);
+    );
     let has_groups = servers.len() > 1 && writers(host).is_some();
-    let writes = match has_groups && work.writes == format!("proc.{}", work.process) {
+    let primary = match has_groups && work.writes == format!("proc.{}", work.process) {
         // Without a cluster below, writes go to the servers of one group.
         true => {
             let wanted = writers(host);
@@ -127,18 +112,15 @@ pub fn write(draft: &mut Draft<'_>) {
                 false => format!("{} & {}", work.writes, draft.set(&group)),
             }
         }
-        false => work.writes.clone(),
+        false => work.healthy.clone(),
     };
-    draft.proxies.push(Proxy {
-        name: work.name.clone(),
-        balancer: name.clone(),
-        machines,
-        binds: Vec::new(),
-        writes: format!("{name}.pool & {writes}"),
-        reads: Some(format!(
-            "{name}.pool & {}",
-            work.reads.unwrap_or(work.writes)
-        )),
-        needs: None,
-    });
+    // A plain server that is read-only passes every check but this one.
+    let primary = if work.writers.is_empty() {
+        &primary
+    } else {
+        &work.writes
+    };
+    protocol.put("primary", quoted(primary), "");
+    draft.add(Part::Protocols, protocol.table);
+    draft.proxies.push(Proxy::router(name, machines, work));
 }

@@ -172,6 +172,19 @@ fn passes(draft: &mut Draft<'_>, script: &str, machines: &[usize]) -> Option<Str
             healthy.unwrap_or_else(|| format!("proc.{}", process(draft, "mariadb", machines))),
         );
     }
+    let asks_patroni = port(script) == Some(8008)
+        || parts
+            .iter()
+            .any(|part| ["leader", "primary", "master"].contains(&part.as_str()));
+    if let Some(database) = draft.backends.iter().find(|one| {
+        asks_patroni
+            && one.process == "patroni"
+            && machines
+                .iter()
+                .any(|machine| one.machines.contains(machine))
+    }) {
+        return Some(database.healthy.clone());
+    }
     let command = words
         .iter()
         .position(|word| COMMANDS.contains(&file(word).as_str()));

@@ -1,0 +1,60 @@
+//! postgresql.conf, and repmgr.conf, which is written alike.
+
+use super::{Format, Looks, Reading};
+use crate::configuration::amount::Unit;
+use crate::configuration::source::Source;
+use crate::configuration::syntax::options::{self, Dialect};
+use std::sync::Arc;
+
+pub const SERVER: Format = Format {
+    name: "postgresql",
+    says: "configuration of PostgreSQL",
+    is: |looks: &Looks<'_>| {
+        let own = [
+            "listen_addresses",
+            "shared_buffers",
+            "wal_level",
+            "max_wal_senders",
+            "hot_standby",
+            "primary_conninfo",
+            "synchronous_standby_names",
+            "synchronous_commit",
+        ];
+        // The same names stand in the YAML of operators and of Ansible.
+        looks.any(&own)
+            && !own
+                .iter()
+                .any(|key| looks.text.contains(&format!("{key}:")))
+    },
+    read,
+    apart: false,
+    times: &[
+        ("wal_sender_timeout", Unit::Milliseconds),
+        ("wal_receiver_timeout", Unit::Milliseconds),
+        ("recovery_min_apply_delay", Unit::Milliseconds),
+    ],
+};
+
+pub const REPMGR: Format = Format {
+    name: "repmgr",
+    says: "configuration of repmgr",
+    is: |looks: &Looks<'_>| looks.all(&["node_id", "conninfo"]),
+    read,
+    apart: true,
+    times: &[
+        ("reconnect_interval", Unit::Seconds),
+        ("monitor_interval_secs", Unit::Seconds),
+    ],
+};
+
+const DIALECT: Dialect = Dialect {
+    comments: &['#'],
+    inline_comments: true,
+    separators: &['=', ' ', '\t'],
+    quotes: true,
+    joins: false,
+};
+
+fn read(source: &Arc<Source>) -> Reading {
+    options::read(source, &DIALECT)
+}

@@ -1,0 +1,220 @@
+//! PostgreSQL without Patroni: one server, streaming replicas, or repmgr.
+
+use super::replicated;
+use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
+use crate::configuration::item::Item;
+use crate::configuration::site::Host;
+use crate::configuration::standby_names::StandbyNames;
+
+/// Replicas of which no file tells, at most.
+const MOST_INVENTED: usize = 8;
+
+/// A setting of the server: `ALTER SYSTEM` wins over included files, and these over the main one.
+pub fn setting<'a>(host: &'a Host, key: &str) -> Option<&'a Item> {
+    let rank = |path: &str| {
+        (
+            path.ends_with("auto.conf"),
+            !path.ends_with("base.conf"),
+            !path.ends_with("postgresql.conf"),
+        )
+    };
+    let files = host
+        .of("postgresql")
+        .filter(|file| file.root.get(key).is_some());
+    files.max_by_key(|file| rank(file.path()))?.root.get(key)
+}
+
+/// Writes `synchronous_standby_names` with the names of the scenario, unless commits do not wait.
+pub fn standbys(
+    draft: &mut Draft<'_>,
+    protocol: &mut Protocol,
+    machines: &[usize],
+    names: Option<&Item>,
+    commit: Option<&Item>,
+) {
+    let waits = commit.is_none_or(|item| item.is_on() || item.value.starts_with("remote"));
+    let read = names.and_then(|item| Some((item, StandbyNames::parse(&item.value)?)));
+    let Some((item, mut read)) = read.filter(|(_, read)| waits && read.count > 0) else {
+        return;
+    };
+    let known = read.names.iter().map(|name| {
+        machines
+            .iter()
+            .copied()
+            .find(|machine| draft.machines.is_known_as(*machine, name))
+    });
+    match known.collect::<Option<Vec<usize>>>() {
+        Some(known) => read.names = draft.nodes(&known),
+        None if read.names == ["*"] => {}
+        None => {
+            draft.assume("which servers synchronous_standby_names means: any replica");
+            read.names = vec!["*".to_owned()];
+        }
+    }
+    protocol.from("synchronous_standby_names", quoted(&read.to_string()), item);
+}
+
+/// The servers, the primary first.
+fn servers(draft: &mut Draft<'_>, hosts: &[usize]) -> Vec<usize> {
+    let (mut machines, mut sources) = (Vec::new(), Vec::new());
+    for host in hosts {
+        let machine = draft.running(*host, "postgres")[0];
+        let link = setting(draft.host(*host), "primary_conninfo")
+            .map(|item| item.used("protocol.postgresql.on"));
+        match link.and_then(|item| item.connection("host")) {
+            Some(source) => sources.push((source, *host, machine)),
+            None => machines.push(machine),
+        }
+        if let Some(name) = link.and_then(|item| item.connection("application_name")) {
+            draft.machines.call(machine, name);
+        }
+    }
+    for (source, host, replica) in sources {
+        match machines.first() {
+            Some(primary) => draft.machines.call(*primary, source),
+            None => machines.push(draft.machines.meet(source, host)),
+        }
+        if !machines.contains(&replica) {
+            machines.push(replica);
+        }
+    }
+    machines.dedup();
+    machines
+}
+
+/// Writes the servers, unless Patroni has them.
+pub fn write(draft: &mut Draft<'_>) {
+    let site = draft.site;
+    let has_files = |host: &usize| {
+        ["postgresql", "repmgr"]
+            .iter()
+            .any(|format| site.hosts[*host].of(format).next().is_some())
+    };
+    let is_witness = |host: &usize| {
+        site.hosts[*host]
+            .setting("repmgr", &["node_name"])
+            .is_some_and(|name| name.value.contains("witness"))
+    };
+    let (witnesses, hosts): (Vec<usize>, Vec<usize>) = (0..site.hosts.len())
+        .filter(has_files)
+        .partition(is_witness);
+    if hosts.is_empty() || draft.backends.iter().any(|one| one.process == "patroni") {
+        return;
+    }
+    let said = |key: &str| {
+        hosts
+            .iter()
+            .find_map(|host| setting(&site.hosts[*host], key))
+    };
+    let repmgr = |key: &str| {
+        hosts
+            .iter()
+            .find_map(|host| site.hosts[*host].setting("repmgr", &[key]))
+    };
+    let names = said("synchronous_standby_names");
+    let awaited = names
+        .and_then(|item| StandbyNames::parse(&item.value))
+        .map_or(0, |read| {
+            read.count.max(read.names.len()).min(MOST_INVENTED)
+        });
+    let least = awaited.max(usize::from(repmgr("node_id").is_some()));
+    let is_replicated = least > 0 || said("primary_conninfo").is_some();
+    // Without a stream, servers under Pacemaker share a disk, and are its resource.
+    if !is_replicated
+        && site
+            .with("corosync")
+            .chain(site.with("drbd"))
+            .next()
+            .is_some()
+    {
+        return;
+    }
+    let mut machines = servers(draft, &hosts);
+    for _ in 0..if machines.len() == 1 { least } else { 0 } {
+        draft.assume("which replicas PostgreSQL has: as many as its settings speak of");
+        machines.push(draft.machines.invent("replica"));
+    }
+    draft.process("postgres", &machines);
+    let port =
+        said("port").and_then(|item| item.used("the port of the database").value.parse().ok());
+    let backend = |works| {
+        Backend::new(
+            "postgresql",
+            port.unwrap_or(5432),
+            machines.clone(),
+            "postgres",
+            works,
+        )
+    };
+    if machines.len() == 1 {
+        return draft.backends.push(backend("proc.postgres".to_owned()));
+    }
+    if !is_replicated {
+        draft.assume("who streams from whom (no file has primary_conninfo): all from the first");
+    }
+    let name = draft.name("postgresql");
+    let automatic = repmgr("failover").filter(|item| item.value == "automatic");
+    let mut protocol = draft.protocol(
+        &name,
+        if automatic.is_some() {
+            "repmgr"
+        } else {
+            "postgresql"
+        },
+        &machines,
+    );
+    standbys(
+        draft,
+        &mut protocol,
+        &machines,
+        names,
+        said("synchronous_commit"),
+    );
+    if let Some(item) = automatic {
+        let witnesses: Vec<usize> = witnesses
+            .iter()
+            .map(|host| draft.machines.of_host(*host))
+            .collect();
+        draft.process("repmgrd", &[&machines[..], &witnesses].concat());
+        protocol.from("managers", quoted("proc.repmgrd"), item);
+        protocol.number("reconnect_attempts", repmgr("reconnect_attempts"));
+        protocol.time("reconnect_interval", repmgr("reconnect_interval"));
+        protocol.time("monitor.interval", repmgr("monitor_interval_secs"));
+        protocol.flag(
+            "primary_visibility_consensus",
+            repmgr("primary_visibility_consensus"),
+        );
+        let home = repmgr("location").map(|item| item.value.as_str());
+        let with = |key: &str, value: Option<&str>| -> Vec<usize> {
+            let found = site.with("repmgr").filter(|(_, host)| {
+                host.setting("repmgr", &[key]).is_some_and(|item| {
+                    Some(item.used(format!("protocol.{name}")).value.as_str()) == value
+                })
+            });
+            found
+                .map(|(host, _)| draft.machines.of_host(host))
+                .collect()
+        };
+        for (key, nodes) in [
+            ("witness", witnesses),
+            ("location", with("location", home)),
+            ("never_promoted", with("priority", Some("0"))),
+        ] {
+            if !nodes.is_empty() {
+                protocol.put(key, quoted(&draft.set(&nodes)), "repmgr.conf");
+            }
+        }
+    } else {
+        protocol.time(
+            "link_timeout",
+            said("wal_sender_timeout").filter(|item| item.seconds() != Some(0.0)),
+        );
+    }
+    draft.add(Part::Protocols, protocol.table);
+    replicated::offer(
+        draft,
+        &name,
+        automatic.is_some(),
+        backend(format!("{name}.writable")),
+    );
+}

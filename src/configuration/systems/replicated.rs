@@ -1,0 +1,27 @@
+//! What a primary with replicas needs, whoever promotes them.
+
+use crate::configuration::draft::{Backend, Draft};
+
+/// Adds the people who look after the protocol `name`, and offers it to balancers as `backend`.
+pub fn offer(draft: &mut Draft<'_>, name: &str, is_managed: bool, backend: Backend) -> Backend {
+    if !is_managed {
+        draft.assume("who promotes a replica when the primary is lost: a person, within an hour");
+        draft.person(
+            &format!("not any({name}.primary) and any({name}.readable)"),
+            name,
+            "promote",
+        );
+    }
+    draft.person(
+        &format!("any({name}.astray) and any({name}.primary)"),
+        name,
+        "rejoin",
+    );
+    let backend = Backend {
+        reads: Some(format!("{name}.readable")),
+        healthy: format!("{name}.primary"),
+        ..backend
+    };
+    draft.backends.push(backend.clone());
+    backend
+}
