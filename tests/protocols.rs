@@ -62,3 +62,23 @@ fn the_command_explains_every_kind() {
         wrong.stderr
     );
 }
+
+#[test]
+fn presets_have_names_of_their_own_and_change_only_parameters_that_exist() {
+    use quorate::scenario::{defaults, document, parameters::Parameters};
+    let catalogue = quorate::protocol::CATALOGUE;
+    let mut kinds: Vec<&str> = catalogue.iter().map(|(kind, _)| *kind).collect();
+    for (kind, model) in catalogue {
+        let [file, nothing] = [model, ""].map(|text| document::parse(kind, text).unwrap());
+        let paths = |preset| -> Vec<String> {
+            let all = Parameters::of_preset(kind, &file, preset, &nothing).unwrap();
+            all.iter().map(|(path, _)| path.to_owned()).collect()
+        };
+        for preset in defaults::presets(model) {
+            assert!(!kinds.contains(&preset), "{preset}");
+            kinds.push(preset);
+            assert_eq!(paths(preset), paths(""), "{preset}");
+        }
+    }
+    assert!(kinds.contains(&"consul"));
+}
