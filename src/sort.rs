@@ -21,6 +21,17 @@ impl<T> OrderBy<T> for [T] {
     }
 }
 
+/// `collect` for a `BTreeSet` or `BTreeMap`, whose own brings a sort with it for each type.
+pub(crate) trait IntoTree: Iterator + Sized {
+    fn into_tree<T: Default + Extend<Self::Item>>(self) -> T {
+        let mut tree = T::default();
+        tree.extend(self);
+        tree
+    }
+}
+
+impl<I: Iterator> IntoTree for I {}
+
 #[inline(never)]
 fn sorted_places(count: usize, compare: &mut dyn FnMut(usize, usize) -> Ordering) -> Vec<usize> {
     let mut places: Vec<usize> = (0..count).collect();

@@ -322,12 +322,27 @@ impl<'a, const W: usize> Step<'a, W> {
     /// Writes a node set variable; its readers run again if it changed.
     #[inline]
     pub fn put(&mut self, id: SetId, value: NodeSet<W>) {
+        if W == 1 {
+            self.replace(id, &value)
+        } else {
+            self.replace_wide(id, &value)
+        }
+    }
+
+    #[inline(always)]
+    fn replace(&mut self, id: SetId, value: &NodeSet<W>) {
         self.writes(id);
         let slot = &mut self.state.sets[id.0 as usize];
-        if *slot != value {
-            *slot = value;
+        if slot != value {
+            *slot = *value;
             self.has_changed(id);
         }
+    }
+
+    // A call: written out for 16 words at each use it would fill the program.
+    #[inline(never)]
+    fn replace_wide(&mut self, id: SetId, value: &NodeSet<W>) {
+        self.replace(id, value);
     }
 
     /// Those who read a set are to run again.
@@ -383,16 +398,19 @@ impl<'a, const W: usize> Step<'a, W> {
     }
 
     /// Adds nodes to a set.
+    #[inline(never)]
     pub fn insert_all(&mut self, id: SetId, nodes: NodeSet<W>) {
         self.put(id, self.get(id) | nodes);
     }
 
     /// Takes nodes out of a set.
+    #[inline(never)]
     pub fn remove_all(&mut self, id: SetId, nodes: NodeSet<W>) {
         self.put(id, self.get(id) - nodes);
     }
 
     /// Takes all but these nodes out of a set.
+    #[inline(never)]
     pub fn retain(&mut self, id: SetId, nodes: NodeSet<W>) {
         self.put(id, self.get(id) & nodes);
     }

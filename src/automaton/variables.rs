@@ -9,6 +9,7 @@ pub trait Variable {
 }
 
 /// `instance.what`, or the instance alone where there is nothing to add.
+#[inline(never)]
 pub fn full_name(instance: &str, what: &str) -> String {
     match what {
         "" => instance.to_owned(),
@@ -17,12 +18,14 @@ pub fn full_name(instance: &str, what: &str) -> String {
 }
 
 impl Variable for SetId {
+    #[inline(never)]
     fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
         blueprint.private_set(&full_name(instance, what))
     }
 }
 
 impl Variable for Sets {
+    #[inline(never)]
     fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
         blueprint.private_sets(&full_name(instance, what))
     }
@@ -47,6 +50,7 @@ impl Variable for Timer {
 }
 
 impl Variable for Timers {
+    #[inline(never)]
     fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
         blueprint.timers_per_node(&full_name(instance, what), TimerClass::Reaction)
     }

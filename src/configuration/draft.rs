@@ -5,7 +5,7 @@ use super::amount;
 use super::item::Item;
 use super::machines::{Machines, free_name, is_of_world};
 use super::site::{Host, Site};
-use crate::sort::OrderBy;
+use crate::sort::{IntoTree, OrderBy};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
@@ -312,7 +312,7 @@ impl<'a> Draft<'a> {
         let machines = 0..self.machines.count();
         let nodes: BTreeSet<&str> = machines
             .map(|at| self.machines.get(at).name.as_str())
-            .collect();
+            .into_tree();
         let name = free_name(wanted, "part", |name| {
             is_of_world(name) || self.names.contains(name) || nodes.contains(name)
         });
@@ -510,7 +510,7 @@ impl<'a> Draft<'a> {
                 .inside
                 .iter()
                 .filter(|(inner, one)| *one == outer && used.contains(inner));
-            let inner: BTreeSet<usize> = inner.map(|(inner, _)| *inner).collect();
+            let inner: BTreeSet<usize> = inner.map(|(inner, _)| *inner).into_tree();
             let inner: Vec<String> = (inner.iter())
                 .map(|inner| self.machines.get(*inner).name.clone())
                 .collect();

@@ -70,8 +70,8 @@ impl<'m, const W: usize> Ledger<'m, W> {
             .and_then(|one| one.replication());
         let [old, new] = states.map(|state| {
             let mut flows = Vec::new();
-            system?.flows(state, &mut flows);
-            Some((flows, system?.merging(state), state.set(model.clients())))
+            read_flows(system?, state, model.clients(), &mut flows);
+            Some((flows, system?.merging(state)))
         });
         old != new
     }
@@ -100,11 +100,7 @@ impl<'m, const W: usize> Ledger<'m, W> {
 
     /// The flows may have changed.
     pub fn follow(&mut self, state: &State<W>, now: Nanos) {
-        self.next.clear();
-        self.system.flows(state, &mut self.next);
-        for flow in &mut self.next {
-            flow.writers &= state.set(self.clients);
-        }
+        read_flows(self.system, state, self.clients, &mut self.next);
         if self.next != self.flows {
             self.book(state, now);
             std::mem::swap(&mut self.flows, &mut self.next);
@@ -229,5 +225,19 @@ impl<'m, const W: usize> Ledger<'m, W> {
         self.record
             .interruptions
             .extend(counted.map(|began| now.since(began)));
+    }
+}
+
+/// Which of its writers the clients reach makes no difference to a flow, only whether any.
+fn read_flows<const W: usize>(
+    system: &dyn Replication<W>,
+    state: &State<W>,
+    clients: SetId,
+    flows: &mut Vec<Flow<W>>,
+) {
+    flows.clear();
+    system.flows(state, flows);
+    for flow in flows {
+        flow.writers = flow.from.when(flow.writers.intersects(state.set(clients)));
     }
 }

@@ -1,7 +1,7 @@
 //! Exercises as they are written: texts, a cluster, a fault script, a question, and numbers that differ
 //! from one variation to the next. What is right is nowhere in them: the engine finds it out.
 
-use crate::sort::OrderBy;
+use crate::sort::{IntoTree, OrderBy};
 use include_dir::{Dir, include_dir};
 use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, Value};
@@ -115,7 +115,7 @@ impl Exercise {
         let at = variation.max(1) - 1;
         let numbers: BTreeMap<&String, &toml::Value> = (self.numbers.iter())
             .map(|(name, list)| (name, &list[at % list.len()]))
-            .collect();
+            .into_tree();
         let numbers = Value::from(Serde(&numbers));
         let mut environment = Environment::new();
         environment.set_undefined_behavior(UndefinedBehavior::Strict);

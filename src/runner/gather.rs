@@ -18,7 +18,7 @@ use crate::estimate::{
 };
 use crate::model::Model;
 use crate::scenario::{Scenario, ServiceSpec};
-use crate::sort::OrderBy;
+use crate::sort::{IntoTree, OrderBy};
 use std::collections::BTreeMap;
 
 /// At most this many single months are kept for the distributions of monthly and yearly
@@ -262,12 +262,12 @@ impl Gatherer {
                     .collect();
                 (tally.name.clone(), shares)
             })
-            .collect::<BTreeMap<_, Vec<TallyLevel>>>();
+            .into_tree::<BTreeMap<_, Vec<TallyLevel>>>();
         let tally_means = self
             .tallies
             .iter()
             .map(|tally| (tally.name.clone(), tally.mean(self.effort.confidence)))
-            .collect();
+            .into_tree();
         RunOutcome {
             schema: SCHEMA,
             version: env!("CARGO_PKG_VERSION"),

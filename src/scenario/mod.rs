@@ -42,6 +42,7 @@ pub mod units;
 pub mod waits;
 
 use crate::automaton::{Distribution, Nanos};
+use crate::sort::IntoTree;
 use ages::Ages;
 use coverage::CoverageSpec;
 use error::Origin;
@@ -148,7 +149,7 @@ impl Scenario {
             })
             .collect();
         let names = self.processes.iter().map(|p| p.name.as_str());
-        let places: BTreeMap<&str, usize> = names.zip(0..).collect();
+        let places: BTreeMap<&str, usize> = names.zip(0..).into_tree();
         loop {
             let mut more = false;
             for (index, process) in self.processes.iter().enumerate() {

@@ -6,6 +6,7 @@ use crate::configuration::amount;
 use crate::configuration::item::Item;
 use crate::configuration::site::{File, Site};
 use crate::scenario::nearest;
+use crate::sort::IntoTree;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,11 +39,12 @@ struct Language {
 /// Everything that looks like a slip of the finger, and values that do not fit.
 pub fn findings(site: &Site) -> Result<Vec<Finding>, String> {
     let text = include_str!("../../../models/keywords.toml");
-    let languages: BTreeMap<String, Language> =
-        toml::from_str(text).map_err(|error| format!("the keywords: {error}"))?;
+    let languages: BTreeMap<String, Language> = toml::from_str(text)
+        .and_then(toml::Table::try_into)
+        .map_err(|error| format!("the keywords: {error}"))?;
     let mut found = Vec::new();
     for (name, language) in &languages {
-        let words: BTreeSet<&str> = language.words.split_whitespace().collect();
+        let words: BTreeSet<&str> = language.words.split_whitespace().into_tree();
         for file in site.files().filter(|file| file.format.name == name) {
             let look = Look {
                 file,

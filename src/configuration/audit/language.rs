@@ -3,6 +3,7 @@
 use crate::configuration::amount;
 use crate::configuration::machines::bare;
 use crate::configuration::standby_names::StandbyNames;
+use crate::sort::IntoTree;
 use minijinja::value::ValueKind;
 use minijinja::{Environment, UndefinedBehavior, Value};
 use std::collections::BTreeSet;
@@ -98,10 +99,10 @@ fn unfenced(nodes: Vec<Value>, primitives: Vec<Value>) -> Vec<String> {
         return Vec::new();
     }
     let words = lists.iter().flat_map(|list| list.split([' ', ',', ';']));
-    let known: BTreeSet<String> = words.map(bare).collect();
+    let known: BTreeSet<String> = words.map(bare).into_tree();
     let names = nodes.iter().map(|node| text(node, "name"));
     let names = names.filter(|name| !name.is_empty() && !known.contains(&bare(name)));
-    names.collect::<BTreeSet<String>>().into_iter().collect()
+    names.into_tree::<BTreeSet<String>>().into_iter().collect()
 }
 
 /// Containers of these programs that keep nothing: all that they mount are files and configuration.

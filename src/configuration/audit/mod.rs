@@ -16,7 +16,7 @@ use super::mounts;
 use super::site::{File, Host, Site};
 use super::source::Place;
 use super::syntax::statements::CUT_OFF;
-use crate::sort::OrderBy;
+use crate::sort::{IntoTree, OrderBy};
 use language::environment;
 use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
@@ -101,7 +101,7 @@ pub fn findings(site: &Site, rules: &Rules) -> Result<Vec<Finding>, String> {
     let told: BTreeSet<(String, usize)> = (found.iter())
         .filter(|one| one.code != keywords::UNFIT && one.severity == Severity::Error)
         .map(|one| (one.place.source.path.clone(), one.place.span.start))
-        .collect();
+        .into_tree();
     found.retain(|one| {
         let place = (one.place.source.path.clone(), one.place.span.start);
         one.code != keywords::UNFIT || !told.contains(&place)
@@ -116,7 +116,7 @@ pub fn findings(site: &Site, rules: &Rules) -> Result<Vec<Finding>, String> {
 }
 
 fn formats_of(host: &Host) -> BTreeSet<&'static str> {
-    host.files.iter().map(|file| file.format.name).collect()
+    host.files.iter().map(|file| file.format.name).into_tree()
 }
 
 /// What rules can ask about other files.
@@ -144,7 +144,7 @@ impl Around {
             hosts.push(Value::from(here));
         }
         let containers = site.hosts.iter().flat_map(Host::containers);
-        let containers: BTreeSet<String> = containers.flat_map(mounts::names).collect();
+        let containers: BTreeSet<String> = containers.flat_map(mounts::names).into_tree();
         Around {
             cluster: Value::from(cluster),
             hosts,

@@ -165,7 +165,9 @@ impl Rules {
 
     /// Reads rules.
     pub fn read(text: &str) -> Result<Rules, String> {
-        let file: File = toml::from_str(text).map_err(|error| format!("the rules: {error}"))?;
+        let file: File = toml::from_str(text)
+            .and_then(toml::Table::try_into)
+            .map_err(|error| format!("the rules: {error}"))?;
         let rule = |written: Written| Rule {
             code: written.code,
             severity: written.severity,

@@ -5,7 +5,7 @@ use crate::configuration::amount;
 use crate::configuration::draft::{Draft, Part, Process, Table, list, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::site::{File, Host};
-use crate::sort::OrderBy;
+use crate::sort::{IntoTree, OrderBy};
 use std::collections::BTreeSet;
 
 /// What Debian's packages say of a unit, where the files do not have it.
@@ -229,7 +229,7 @@ fn restart(word: &str) -> &'static str {
 
 /// The service of a Compose file that one of these machines is.
 fn container<'a>(draft: &Draft<'a>, machines: &[usize]) -> Option<(&'a Host, &'a Item)> {
-    let inside: BTreeSet<usize> = draft.inside.iter().map(|(inner, _)| *inner).collect();
+    let inside: BTreeSet<usize> = draft.inside.iter().map(|(inner, _)| *inner).into_tree();
     let machine = machines.iter().find(|machine| inside.contains(machine))?;
     let hosts = draft.site.hosts.iter();
     let services = hosts.flat_map(|host| host.containers().map(move |service| (host, service)));

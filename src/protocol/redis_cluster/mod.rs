@@ -373,7 +373,8 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
     }
 
     fn replication(&self) -> Option<&dyn Replication<W>> {
-        Some(self)
+        let has_replicas = self.count() > self.layout.shards;
+        has_replicas.then_some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -23,16 +23,17 @@ pub fn made_with(settings: impl FnOnce() -> Option<Settings>) {
 
 /// Indented JSON with a newline at the end. What is not finite becomes `null`.
 pub fn pretty(value: &impl Serialize) -> String {
-    let text = match ASKED.get() {
-        Some(Some(settings)) => serde_json::to_value(value).and_then(|mut result| {
-            sign(&mut result, settings);
-            serde_json::to_string_pretty(&result)
-        }),
-        _ => serde_json::to_string_pretty(value),
-    };
-    let mut text = text.expect("results have text keys and no failing serializer");
-    text.push('\n');
-    text
+    pretty_value(
+        serde_json::to_value(value).expect("results have text keys and no failing serializer"),
+    )
+}
+
+#[inline(never)]
+fn pretty_value(mut result: Value) -> String {
+    if let Some(Some(settings)) = ASKED.get() {
+        sign(&mut result, settings);
+    }
+    format!("{result:#}\n")
 }
 
 /// A result says which version made it, and so it says with which settings. Of a comparison

@@ -5,6 +5,7 @@ use crate::report::numbers;
 use crate::report::sweep::{Columns, Row};
 use crate::report::table;
 use crate::scenario::study::is_time;
+use crate::sort::IntoTree;
 use comfy_table::{CellAlignment, ColumnConstraint, ContentArrangement, Width};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -155,7 +156,7 @@ fn cells(columns: &Columns, row: &Row, value: impl Fn(usize, &str) -> String) ->
 fn shown<'r>(columns: &Columns, rows: &[&'r Row]) -> Vec<BTreeMap<&'r str, String>> {
     let of = |column| {
         let values = rows.iter().filter_map(|row| row.values().nth(column));
-        let values: BTreeSet<&str> = values.collect();
+        let values: BTreeSet<&str> = values.into_tree();
         told_apart(&values.into_iter().collect::<Vec<_>>())
     };
     (0..columns.paths().len()).map(of).collect()
@@ -193,7 +194,7 @@ fn told_apart<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
         values.iter().map(|value| (*value, text(value))).collect()
     };
     let differ = |shown: &BTreeMap<&str, String>| {
-        let texts: BTreeSet<&String> = shown.values().collect();
+        let texts: BTreeSet<&String> = shown.values().into_tree();
         texts.len() == shown.len()
     };
     let cut = shown(&|value| clipped(value));

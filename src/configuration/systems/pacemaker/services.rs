@@ -3,6 +3,7 @@
 use super::{Writer, agent, score};
 use crate::configuration::draft::{Address, Draft};
 use crate::configuration::item::Item;
+use crate::sort::IntoTree;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Agents that move an address.
@@ -39,7 +40,8 @@ const HELPERS: [&str; 14] = [
 impl<'a> Writer<'a, '_> {
     pub(super) fn write_services(&self, draft: &mut Draft<'_>) {
         let resources = self.configuration.resources();
-        let ids: BTreeMap<&str, &Item> = resources.map(|item| (item.name.as_str(), item)).collect();
+        let ids: BTreeMap<&str, &Item> =
+            resources.map(|item| (item.name.as_str(), item)).into_tree();
         for set in self.sets() {
             let all: Vec<&Item> = set.iter().filter_map(|id| ids.get(id).copied()).collect();
             let is_address = |item: &&&Item| ADDRESSES.contains(&agent(item));

@@ -14,7 +14,7 @@ use crate::runner::parallel;
 use crate::runner::{Effort, RunError, Watcher};
 use crate::scenario::waits::WaitWords;
 use crate::scenario::{Files, Scenario};
-use crate::sort::OrderBy;
+use crate::sort::{IntoTree, OrderBy};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
@@ -222,7 +222,7 @@ fn waited<const W: usize>(
     let timers: BTreeSet<Option<Timer>> = all
         .iter()
         .flat_map(|times| times.waited_ns.keys().copied())
-        .collect();
+        .into_tree();
     let mut rules: BTreeMap<Option<Rule>, Vec<Option<Timer>>> = BTreeMap::new();
     for timer in timers {
         let rule = timer.map(|timer| Rule::of(model, scenario, &words, timer));
