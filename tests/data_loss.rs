@@ -39,6 +39,9 @@ fn a_primary_loses_its_lag_as_often_as_it_fails() {
     // 40 s, half a period of 10 s, and 2 s for the promotion.
     support::within(&[system["rto_s"]["p50"].as_f64().unwrap()], 46.5, 47.5);
 
+    let page = program::succeeds(&["run", &path("pair.toml"), "--format", "md"]);
+    assert!(page.contains("| pair | pg | "), "{page}");
+
     let study = "schema = 1\nscenarios = [\"pair.toml\"]\nservices = [\"write\"]\nmeasures = [\"lost_seconds\"]\n";
     std::fs::write(path("study.toml"), study).unwrap();
     let rows = program::succeeds(&["study", &path("study.toml"), "--format", "csv"]);

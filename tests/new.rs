@@ -44,7 +44,7 @@ fn every_template_runs_at_once() {
         assert!(table.contains("downtime/year"), "{table}");
         count += 1;
     }
-    assert_eq!(count, 6);
+    assert_eq!(count, 9);
 }
 
 #[test]

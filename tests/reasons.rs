@@ -62,6 +62,23 @@ fn every_protocol_says_why() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+#[test]
+fn a_rule_of_one_workload_is_not_told_of_another() {
+    let case = CASES
+        .iter()
+        .find(|case| case.kind == "kubernetes")
+        .expect("a case");
+    let more = "[protocol.k8s.workload.web]\n[service.web]\nup = 'any(k8s.web)'\n";
+    let (text, json) = play(&(case.scenario() + more), &case.script());
+    assert!(
+        text.contains("web is down") && text.contains("StatefulSet"),
+        "{text}"
+    );
+    for reason in json["reasons"].as_array().expect("a list") {
+        assert_eq!(reason["services"], serde_json::json!(["work"]), "{text}");
+    }
+}
+
 const WEB: &str = r#"
 schema = 1
 name = "web"

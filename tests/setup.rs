@@ -82,6 +82,7 @@ fn the_schema_knows_what_scenarios_say() {
     }
     assert!(seen > 100, "{seen}");
     for wrong in [
+        "schema = 1\nname = \"x\"\n[protocol.g]\n",
         "schema = 1\nname = \"x\"\nnodes = 3\n",
         "schema = 1\nname = \"x\"\n[[node]]\nname = \"a\"\nfialure = \"2y\"\n",
         "schema = 1\nname = \"x\"\n[protocol.g]\nkind = \"galera\"\nevs.suspect = \"2s\"\n",

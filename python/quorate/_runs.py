@@ -80,6 +80,16 @@ class Service:
         return self._estimate("outages_per_year", "1/year")
 
     @property
+    def data_loss_events(self) -> Estimate | None:
+        """How often a year its replicated systems lose acknowledged writes; simulation tells."""
+        return self._perhaps("data_loss_events", "1/year")
+
+    @property
+    def lost_seconds(self) -> Estimate | None:
+        """The writes of how many seconds they lose in a year."""
+        return self._perhaps("lost_seconds", "s/year")
+
+    @property
     def planned_downtime(self) -> Estimate | None:
         """Seconds of planned downtime a year, where there is maintenance."""
         return self._perhaps("planned_downtime_s_per_year", "s/year")

@@ -15,6 +15,13 @@ def sweep():
     return quorate.sweep(PAIR, {"nodes": [1, 2, 3]}, engine="simulate", replications=50)
 
 
+def test_lost_writes(pair):
+    write = quorate.run("@patroni/three-nodes", replications=10)["write"]
+    assert 1.5 < write.data_loss_events.estimate < 3.5
+    assert write.lost_seconds.estimate == pytest.approx(0.01 * write.data_loss_events.estimate)
+    assert quorate.run(pair, engine="simulate")["both"].lost_seconds is None
+
+
 def test_estimates(pair):
     site = quorate.run(pair, engine="simulate")["both"]
     down = site.unavailability

@@ -4,7 +4,7 @@
 //! sentence that tells of the rule, with its numbers. Only engines that tell a story ask for it
 //! ([`Automaton::reasons`](super::Automaton::reasons)); no step ever does.
 
-use super::NodeSet;
+use super::{NodeSet, SetId};
 use std::fmt;
 
 /// Numbers at most in one sentence.
@@ -23,6 +23,8 @@ pub struct Reason<'a, const W: usize> {
     pub needs_somebody: bool,
     /// The nodes that the rule is about, such as those that it keeps waiting.
     pub nodes: NodeSet<W>,
+    /// The signals that it holds down; none: whichever its system has.
+    pub signals: &'a [SetId],
 }
 
 /// What a reason says, without the nodes: two that say the same are one line of a story.
@@ -77,6 +79,7 @@ impl<'a, const W: usize> Reason<'a, W> {
             about: "",
             is_consequence: false,
             needs_somebody: false,
+            signals: &[],
             nodes,
         }
     }
@@ -103,6 +106,12 @@ impl<'a, const W: usize> Reason<'a, W> {
     /// Nothing in the model ever gets round the rule, no repair either: a person has to act.
     pub fn until_somebody_acts(mut self) -> Self {
         self.needs_somebody = true;
+        self
+    }
+
+    /// The rule says nothing about services that depend on none of these signals.
+    pub fn only_for(mut self, signals: &'a [SetId]) -> Self {
+        self.signals = signals;
         self
     }
 

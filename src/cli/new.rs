@@ -101,7 +101,7 @@ fn list() -> String {
     let mut text =
         "Templates, e.g. quorate new galera --nodes 3 --fails-every 2y --repair 4h\n".to_owned();
     for template in &TEMPLATES {
-        let _ = writeln!(text, "  {:16} {}", template.name, template.about);
+        let _ = writeln!(text, "  {:18} {}", template.name, template.about);
     }
     text += "Shipped designs, e.g. quorate run @full-copy/4-node, or quorate new full-copy/4-node for a copy\n";
     for name in library::shipped_names() {
@@ -182,7 +182,7 @@ fn from_shipped(name: &str, arguments: &NewArguments) -> Result<String, Failure>
 /// Asks what the command line leaves open. Enter takes what stands in brackets.
 fn ask(arguments: &mut NewArguments, answers: &mut dyn BufRead) -> Result<(), Failure> {
     for (number, template) in TEMPLATES.iter().enumerate() {
-        eprintln!("  {} {:16} {}", number + 1, template.name, template.about);
+        eprintln!("  {} {:18} {}", number + 1, template.name, template.about);
     }
     let template = question(answers, "Which one is nearest?", "1", |answer| {
         let number = answer
@@ -273,7 +273,7 @@ mod tests {
             name: None,
             output: None,
         };
-        let mut typed: &[u8] = b"9\n3\n\nsoon\n2y\n";
+        let mut typed: &[u8] = b"99\n3\n\nsoon\n2y\n";
         ask(&mut arguments, &mut typed).expect("enough answers");
         assert_eq!(arguments.template.as_deref(), Some("galera"));
         assert_eq!(arguments.nodes, Some(3));

@@ -108,6 +108,12 @@ impl<const W: usize> RuleFinder<W> {
         let mut found: Vec<Held<'a, W>> = Vec::new();
         for &part in &scope.parts {
             let held = model.reasons(part, state).into_iter();
+            let matters = |id: &SetId| {
+                let is_read =
+                    ones(model.readers(id.0 as usize)).any(|by| scope.parts.contains(&by));
+                is_read || model.services()[service].blame.missing(state).contains(id)
+            };
+            let held = held.filter(|one| one.signals.is_empty() || one.signals.iter().any(matters));
             found.extend(held.map(|reason| Held {
                 by: Some(part),
                 reason,

@@ -17,6 +17,7 @@ use crate::scenario::disk::{DiskFiles, read_text};
 use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::faults::FaultScript;
 use crate::scenario::nearest::suggestion;
+use crate::scenario::study::LOSS_MEASURES;
 use crate::scenario::{Files, Scenario, read};
 use std::collections::HashSet;
 use std::path::Path;
@@ -298,7 +299,16 @@ impl Batch<'_> {
             Failure::Other(why) => format!("{}: {why}", self.points.name(index)).into(),
             other => other,
         };
-        let (scenario, files) = (&self.scenario(index)?, self.files(index));
+        let counts_data_loss = self
+            .columns
+            .measures()
+            .iter()
+            .any(|measure| LOSS_MEASURES.contains(measure));
+        let scenario = &Scenario {
+            counts_data_loss,
+            ..self.scenario(index)?
+        };
+        let files = self.files(index);
         let (values, making) = (self.points.point(index), self.making(index, scenario));
         let effort = &self.request.effort(scenario, u64::MAX);
         if let Some(script) = self.script(index) {

@@ -46,6 +46,8 @@ pub struct Workload<const W: usize> {
     signals: Signals,
     available: Level,
     endpoints: Level,
+    /// All that services can ask of it.
+    outputs: [SetId; 4],
     own: Own,
 }
 
@@ -180,6 +182,9 @@ impl<const W: usize> Workload<W> {
             (true, false) => replicas.saturating_sub(count("max_unavailable", 0)?),
             _ => count("min_available", 0)?,
         };
+        let signals = Signals::register(&full, nodes, blueprint);
+        let [available, endpoints] = ["available", "endpoints"]
+            .map(|what| blueprint.level(&format!("{full}.{what}"), replicas));
         Ok(Workload {
             name: name.to_owned(),
             nodes,
@@ -202,9 +207,15 @@ impl<const W: usize> Workload<W> {
             start: site.delay(&path("start"), blueprint)?,
             toleration: site.delay(&path("toleration"), blueprint)?,
             detach: site.delay("force_detach", blueprint)?,
-            signals: Signals::register(&full, nodes, blueprint),
-            available: blueprint.level(&format!("{full}.available"), replicas),
-            endpoints: blueprint.level(&format!("{full}.endpoints"), replicas),
+            signals,
+            available,
+            endpoints,
+            outputs: [
+                signals.serving,
+                signals.stuck,
+                available.changed,
+                endpoints.changed,
+            ],
             own: Own::register(&full, blueprint),
         })
     }
@@ -360,6 +371,6 @@ impl<const W: usize> Workload<W> {
         } else {
             return None;
         };
-        Some(reason.about(&self.name))
+        Some(reason.about(&self.name).only_for(&self.outputs))
     }
 }

@@ -132,6 +132,11 @@ impl<const W: usize> Patroni<W> {
         if live.is_empty() {
             return None;
         }
+        let gone = step.get(self.signals.key) - live;
+        if !gone.is_empty() {
+            let says = "the leader key names a member that is gone: nobody is promoted before the store lets it run out (ttl)";
+            return Some(Reason::new(says, gone).follows());
+        }
         if step.get(self.own.connected).is_empty() {
             let says = "no Patroni reaches a store that works: without the leader key every PostgreSQL is read-only";
             return Some(Reason::new(says, live).follows());

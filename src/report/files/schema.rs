@@ -337,7 +337,10 @@ pub fn schema() -> Result<Value> {
     }
     let signals = json!({ "type": "object", "additionalProperties": { "type": "string" } });
     properties.insert("signals".to_owned(), signals);
-    let kinds = protocols::all()?;
+    let mut kinds = Vec::new();
+    for kind in protocols::all()?.iter().flat_map(Protocol::kinds) {
+        kinds.extend(protocols::named(kind)?);
+    }
     let named = json!({ "type": "object", "additionalProperties": reference("protocol") });
     properties.insert("protocol".to_owned(), named);
     definitions.insert("protocol".to_owned(), instance(&kinds));
@@ -351,6 +354,9 @@ pub fn schema() -> Result<Value> {
         "required": ["schema", "name"],
         "properties": properties,
         "additionalProperties": false,
+        // A scenario that extends another one need not repeat the kinds.
+        "if": { "not": { "required": ["extends"] } },
+        "then": { "properties": { "protocol": { "additionalProperties": { "required": ["kind"] } } } },
         "definitions": definitions,
     }))
 }
@@ -430,20 +436,19 @@ fn distribution() -> Value {
 
 /// `[protocol.NAME]`: its kind says which parameters there are.
 fn instance(kinds: &[Protocol]) -> Value {
-    let words: Vec<&str> = kinds.iter().flat_map(Protocol::kinds).collect();
+    let words: Vec<&str> = kinds.iter().map(|one| one.kind).collect();
     let says: Vec<String> = kinds
         .iter()
         .map(|one| format!("{}: {}", one.kind, one.system))
         .collect();
     let rules = kinds.iter().map(|one| {
         json!({
-            "if": { "properties": { "kind": { "enum": one.kinds().collect::<Vec<_>>() } } },
+            "if": { "properties": { "kind": { "const": one.kind } }, "required": ["kind"] },
             "then": reference(&definition_of(one.kind)),
         })
     });
     json!({
         "type": "object",
-        "required": ["kind"],
         "properties": { "kind": { "enum": words, "description": says.join("\n") } },
         "allOf": rules.collect::<Vec<_>>(),
     })
@@ -460,9 +465,15 @@ fn parameters(kind: &Protocol) -> Value {
         "properties": { "kind": {}, "on": values(&Names) },
         "additionalProperties": false,
     });
-    for parameter in &kind.parameters {
+    let named = kind.parameters.iter().flat_map(|one| {
+        [&one.name]
+            .into_iter()
+            .chain(&one.also)
+            .map(move |name| (name, one))
+    });
+    for (name, parameter) in named {
         let mut at = &mut top;
-        for part in parameter.name.split('.') {
+        for part in name.split('.') {
             if at.get("type").is_none() {
                 at["type"] = json!("object");
                 at["additionalProperties"] = json!(false);

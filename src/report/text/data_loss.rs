@@ -4,6 +4,7 @@ use crate::estimate::Estimate;
 use crate::report::numbers;
 use crate::report::table::{folded, plain_table};
 use crate::runner::RunOutcome;
+use crate::runner::data_loss::DataLossOutcome;
 
 /// A row for each system that has lost writes, and a line about the others.
 pub fn table(designs: &[RunOutcome]) -> String {
@@ -28,12 +29,7 @@ pub fn table(designs: &[RunOutcome]) -> String {
                 at_most = found.per_year.data_loss_events.high.max(at_most);
                 continue;
             }
-            let cells = [
-                numbers::plain(&found.per_year.data_loss_events),
-                lost(&found.per_year.lost_seconds),
-                numbers::quantiles(found.rpo_s.as_ref()),
-                numbers::quantiles(found.rto_s.as_ref()),
-            ];
+            let cells = cells(found);
             let mut row = vec![format!("{name}{place}")];
             row.extend(cells.map(|(above, below)| format!("{above}\n{below}")));
             table.add_row(row);
@@ -54,6 +50,16 @@ pub fn table(designs: &[RunOutcome]) -> String {
         ));
     }
     text
+}
+
+/// How often, how much in a year, RPO and RTO.
+pub fn cells(found: &DataLossOutcome) -> [numbers::TwoLines; 4] {
+    [
+        numbers::plain(&found.per_year.data_loss_events),
+        lost(&found.per_year.lost_seconds),
+        numbers::quantiles(found.rpo_s.as_ref()),
+        numbers::quantiles(found.rto_s.as_ref()),
+    ]
 }
 
 /// The interval allows for one loss of hours beside many of milliseconds: then each end has its unit.

@@ -30,6 +30,8 @@ pub struct Entry {
 pub struct Default {
     /// As scenarios write it below `[protocol.NAME]`.
     pub name: String,
+    /// Other names of it.
+    pub also: Vec<String>,
     /// As TOML.
     pub default: String,
     /// What it is, where its name and its source do not say it.
@@ -164,6 +166,7 @@ fn default(path: &str, declared: &Parameter, parameter: &Parameter) -> (usize, D
     });
     let default = Default {
         name: path.replace('*', "NAME"),
+        also: parameter.also.clone(),
         default: as_written(&parameter.item),
         says: comment_before(text, origin.span.start),
         source: parameter.source.clone(),
@@ -267,7 +270,11 @@ pub fn detail(one: &Protocol) -> String {
                 later.since, later.default, later.source
             )
         });
-        let more = more.chain(later).chain(one.limits.iter().cloned());
+        let also = one.also.iter().map(|name| format!("also written {name}"));
+        let more = more
+            .chain(also)
+            .chain(later)
+            .chain(one.limits.iter().cloned());
         let more = more.filter(|text| !text.is_empty());
         (format!("{} = {}", one.name, one.default), more.collect())
     });
