@@ -6,10 +6,9 @@
 //! Replicas that are `remote` are behind the others, and all behind those that commits waited for.
 //!
 //! **Timelines.** A promotion begins a new one. Whoever was ahead of the promoted replica has
-//! *diverged*, and so has a primary that still runs or is written to, with its replicas.
-//! Such a node is rewound or
-//! rebuilt before it streams again, or stays *broken* until somebody sees to it. So does one that
-//! was away for longer than the primary keeps its log.
+//! *diverged*, and so has a primary that still runs or is written to, with its replicas. Such a node
+//! is rewound or rebuilt before it streams again, or stays *broken* until somebody sees to it. One that
+//! was away for longer than the primary keeps its log is broken too.
 //!
 //! **Connections** that break without a word are believed in for `link_timeout`.
 //!
