@@ -52,9 +52,10 @@ fn play<const W: usize>(
             return Err(RunError::Interrupted.into());
         }
         watch.progress(number, replications);
-        let changes = replay::replay(&model, &plan, seed, number, scenario.run.max_events)
-            .map_err(|error| RunError::of_replication(number, error))?;
-        timelines.push(Timeline::new(&model, &plan, number, &changes));
+        let (changes, losses) =
+            replay::replay_with_losses(&model, &plan, seed, number, scenario.run.max_events)
+                .map_err(|error| RunError::of_replication(number, error))?;
+        timelines.push(Timeline::new(&model, &plan, number, &changes).with_losses(losses));
     }
     let title = format!("{} on {}", script.name, scenario.name);
     let used = timeline::signals_of_services(&model, &[]);
