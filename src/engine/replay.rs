@@ -440,7 +440,12 @@ pub fn replay<const W: usize>(
     replication: u64,
     max_events: u64,
 ) -> Result<Vec<Change<W>>, PlayError> {
-    replay_with_losses(model, plan, seed, replication, max_events).map(|(changes, _)| changes)
+    let mut player = Player::new(model, false, max_events);
+    player.begin(seed, replication)?;
+    let mut writer = Writer::default();
+    play(&mut player, plan, &mut writer)?;
+    writer.end_at_rest(&player, plan.until);
+    Ok(writer.changes)
 }
 
 /// The same, with the writes that were lost.
