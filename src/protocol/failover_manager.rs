@@ -129,8 +129,8 @@ variables! {
     struct Own {
         /// The old primary of a switchover.
         yielding: SetId,
-/// Primaries whose process has ended and has not started again.
-ended: SetId,
+        /// Primaries whose process has ended and has not started again.
+        ended: SetId,
     }
 }
 

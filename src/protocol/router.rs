@@ -53,9 +53,9 @@ signals! {
         target,
         /// Routers that have such a server.
         connected,
-/// Routers to which any server answers, primary or not.
-serving,
-/// Routers that wait for a server that has gone silent.
+        /// Routers to which any server answers, primary or not.
+        serving,
+        /// Routers that wait for a server that has gone silent.
         hanging,
     }
 }

@@ -128,8 +128,13 @@ impl<const W: usize> Builder<'_, W> {
             let tests = (check, begins_if);
             let mut maintenance = Maintenance::new(&mut self.blueprint, spec, tests, around);
             if let Some((protocol, origin)) = &spec.drain {
-                let drained = self.blueprint.signal_named(&format!("{protocol}.drained")).ok_or_else(|| {
-ScenarioError::at(origin, format!("`{protocol}` is no protocol that can drain a node"), "here").help("name a protocol that has the action `drain`; quorate protocols lists them") })?;
+                let drained = self.blueprint.signal_named(&format!("{protocol}.drained"));
+                let drained = drained.ok_or_else(|| {
+                    let message = format!("`{protocol}` is no protocol that can drain a node");
+                    ScenarioError::at(origin, message, "here").help(
+                        "name a protocol that has the action `drain`; quorate protocols lists them",
+                    )
+                })?;
                 maintenance.drain_by(protocol, drained, &mut self.blueprint);
             }
             self.add(maintenance);

@@ -121,16 +121,16 @@ variables! {
         opened: SetId,
         present: SetId,
         /// Patronis that were found stopped at the last look.
-left: SetId,
-/// Patronis whose loop runs and reaches the store.
+        left: SetId,
+        /// Patronis whose loop runs and reaches the store.
         connected: SetId,
 
         /// Those that believe that they hold the key, and those of them that have missed a renewal.
         believing: SetId,
         overdue: SetId,
         /// Those whose watchdog is open, and those that it has just reset.
-guarded: SetId,
-reset: SetId,
+        guarded: SetId,
+        reset: SetId,
         /// Old leaders that stand still with the key in their cache.
         dreaming: SetId,
         /// Whose member key exists; and whose did at the leader's last renewal.
