@@ -123,6 +123,17 @@ impl Disturbance {
         (self.marks & RUNAWAY != 0).then_some((self.marks >> AUTOMATON) as u8)
     }
 
+    /// Adds what a later call within the same step has disturbed.
+    #[inline]
+    pub(crate) fn join(&mut self, mut later: Disturbance) {
+        self.measures |= later.measures;
+        self.blames |= later.blames;
+        later.marks &= !(FAULT & self.marks >> 1);
+        let returns = u64::from(later.restorations());
+        self.marks += returns * u64::from(self.marks & BY_ITSELF == 0);
+        self.marks |= later.marks - returns;
+    }
+
     fn plan(&mut self) {
         self.marks |= PLANNED;
     }
@@ -577,6 +588,27 @@ mod tests {
         assert_eq!(disturbance.restorations(), 0);
         assert!(disturbance.fault() && !disturbance.planned());
         assert_eq!(disturbance.runaway(), None);
+    }
+
+    #[test]
+    fn calls_that_are_joined_mark_as_one_step_does() {
+        let acts: [fn(&mut Disturbance); 4] = [
+            |one| one.mark(Mark::Fault),
+            |one| one.mark(Mark::Return),
+            Disturbance::plan,
+            Disturbance::act_by_itself,
+        ];
+        for code in 0..256 {
+            let (mut whole, mut halves) = (Disturbance::default(), [Disturbance::default(); 2]);
+            for place in 0..4 {
+                let act = acts[code >> (2 * place) & 3];
+                act(&mut whole);
+                act(&mut halves[place / 2]);
+            }
+            let [mut joined, later] = halves;
+            joined.join(later);
+            assert_eq!(joined, whole);
+        }
     }
 
     #[test]

@@ -186,6 +186,12 @@ impl Agenda {
     // Inlined by force into the few places that arm timers: a call would save all registers.
     #[inline(always)]
     pub fn arm(&mut self, timer: Timer, delay: Nanos) {
+        self.start(timer, delay);
+    }
+
+    /// The same; says whether it runs.
+    #[inline(always)]
+    pub(super) fn start(&mut self, timer: Timer, delay: Nanos) -> bool {
         if self.firing == timer {
             self.firing = NOBODY;
         }
@@ -194,7 +200,7 @@ impl Agenda {
         let time = self.now.0 + delay.0;
         if time >= Nanos::NEVER.0 {
             self.silence(timer);
-            return;
+            return false;
         }
         let key = Key {
             time,
@@ -206,6 +212,7 @@ impl Agenda {
         } else {
             self.place(timer, key);
         }
+        true
     }
 
     #[inline(never)]

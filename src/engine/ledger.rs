@@ -33,6 +33,14 @@ struct Entry<const W: usize> {
     length: Nanos,
 }
 
+/// See [`Ledger::sources`].
+#[derive(PartialEq)]
+pub(super) struct Sources<const W: usize> {
+    pub bit: u64,
+    flows: Vec<Flow<W>>,
+    merging: NodeSet<W>,
+}
+
 /// Follows one replicated system through a replication.
 pub struct Ledger<'m, const W: usize> {
     system: &'m dyn Replication<W>,
@@ -62,18 +70,25 @@ impl<'m, const W: usize> Ledger<'m, W> {
         model.replicated().iter().filter_map(of).collect()
     }
 
-    /// Is there anything to enter after a step from one state to another?
-    pub fn has_news(model: &Model<W>, of: &Replicated, states: [&State<W>; 2]) -> bool {
-        let system = model
-            .automata()
-            .nth(of.automaton)
-            .and_then(|one| one.replication());
-        let [old, new] = states.map(|state| {
-            let mut flows = Vec::new();
-            read_flows(system?, state, model.clients(), &mut flows);
-            Some((flows, system?.merging(state)))
-        });
-        old != new
+    /// What the ledger of an automaton goes by, if it has one with a bit of its own: a call that
+    /// leaves this as it is leaves nothing to enter.
+    pub(super) fn sources(
+        model: &Model<W>,
+        automaton: usize,
+        state: &State<W>,
+    ) -> Option<Sources<W>> {
+        let all = model.replicated();
+        let bit = all.iter().find(|one| one.automaton == automaton)?.bit;
+        let system = model.automata().nth(automaton)?.replication()?;
+        let mut flows = Vec::new();
+        system.flows(state, &mut flows);
+        let merging = system.merging(state);
+        let is_alone = all.iter().filter(|one| one.bit == bit).count() == 1;
+        is_alone.then_some(Sources {
+            bit,
+            flows,
+            merging,
+        })
     }
 
     fn new(system: &'m dyn Replication<W>, bit: u64, clients: SetId, from: Nanos) -> Self {

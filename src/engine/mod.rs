@@ -8,6 +8,7 @@
 pub mod agenda;
 pub mod branch;
 pub mod changes;
+mod clock;
 pub mod components;
 pub mod critical_path;
 pub mod explore;
@@ -19,7 +20,7 @@ pub mod memory;
 pub mod play;
 mod pulse;
 pub mod rare;
-pub mod readings;
+mod readings;
 pub mod record;
 pub mod replay;
 pub mod simulate;

@@ -1,15 +1,18 @@
 //! Plays a model: pops the next timer, lets the model make its step, and does
 //! what the step asks of time and chance.
 
-use super::agenda::{Agenda, MAX_ARMINGS};
-use super::memory::{Learnt, Memo};
+use super::agenda::MAX_ARMINGS;
+use super::clock::Clock;
+use super::memory::{Calls, Learner, Memory, Outcome, Stage};
 use super::pulse::{Halt, Pulse};
+use super::readings;
 use super::streams::Streams;
-use crate::automaton::{
-    Command, Delay, DistributionId, Disturbance, Driver, Nanos, State, StreamId, Timer, TimerClass,
-};
+use crate::automaton::{Command, Disturbance, Nanos, State, Timer};
 use crate::model::{Cause, Model, Runaway};
 use std::sync::atomic::AtomicBool;
+
+/// A model with no more timers than this is likely to have few states.
+const FEW_TIMERS: usize = 16;
 
 /// Why a replication cannot go on.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -75,49 +78,6 @@ impl PlayError {
     }
 }
 
-/// Time and chance of one replication: samples delays, draws choices.
-struct Clock {
-    agenda: Agenda,
-    streams: Streams,
-    /// Timers that never run: the spontaneous ones, under a fault script. Empty where
-    /// all run, so that by chance there is little to ask.
-    silent: Vec<bool>,
-}
-
-impl Driver for Clock {
-    #[inline]
-    fn arm(&mut self, timer: Timer, delay: Delay, stream: StreamId) {
-        if self.silent.get(timer.0 as usize) != Some(&true) {
-            let delay = self.streams.delay(delay, stream);
-            self.agenda.arm(timer, delay);
-        }
-    }
-
-    #[inline(always)]
-    fn arm_drawn(&mut self, timer: Timer, delay: DistributionId, stream: StreamId) {
-        if self.silent.get(timer.0 as usize) != Some(&true) {
-            let delay = self.streams.drawn(delay, stream);
-            self.agenda.arm(timer, delay);
-        }
-    }
-
-    fn cancel(&mut self, timer: Timer) {
-        self.agenda.cancel(timer);
-    }
-
-    fn pace(&mut self, timer: Timer, factor: f64) {
-        self.agenda.pace(timer, factor);
-    }
-
-    fn is_armed(&self, timer: Timer) -> bool {
-        self.agenda.is_armed(timer)
-    }
-
-    fn choose(&mut self, stream: StreamId, weights: &[f64]) -> usize {
-        self.streams.choose(stream, weights)
-    }
-}
-
 /// The measures that an event has touched (see [`Model::step`]), one bit each.
 #[derive(Clone, Copy, Debug)]
 pub struct Touched {
@@ -130,11 +90,15 @@ pub struct Touched {
 /// Plays one model, replication after replication, in the same memory.
 pub struct Player<'m, const W: usize> {
     model: &'m Model<W>,
-    /// The state, where there is no memory.
+    /// The state, unless `steps` has it under `number`.
     state: State<W>,
-    /// Steps that were made before. None under a script, where few come again, and where it
-    /// was not worth its price.
-    memory: Option<Box<Memo<W>>>,
+    /// What was done before: whole steps while states are few, else calls of automata. Neither where
+    /// it was not worth its price.
+    steps: Option<Box<Memory<W>>>,
+    number: u32,
+    calls: Option<Box<Calls<W>>>,
+    /// All events when `steps` was last found to be worth it.
+    tried_at: u64,
     /// How often the numbers of states have lost their meaning.
     epoch: u32,
     clock: Clock,
@@ -153,20 +117,22 @@ impl<'m, const W: usize> Player<'m, W> {
     pub fn new(model: &'m Model<W>, by_chance: bool, max_events: u64) -> Self {
         let blueprint = model.blueprint();
         let timers = blueprint.timer_count();
-        let silent = |i| blueprint.timer_info(Timer(i as u32)).class == TimerClass::Chance;
+        let is_small = timers <= FEW_TIMERS;
         Player {
             model,
             state: blueprint.blank_state(),
-            memory: by_chance.then(|| Memo::new(model)).flatten().map(Box::new),
+            steps: (by_chance && is_small).then(|| {
+                let mut steps = Box::new(Memory::new(timers));
+                steps.number(&blueprint.blank_state());
+                steps
+            }),
+            number: 0,
+            calls: (by_chance && !is_small)
+                .then(|| Calls::new(model))
+                .flatten(),
+            tried_at: 0,
             epoch: 0,
-            clock: Clock {
-                agenda: Agenda::new(timers),
-                streams: Streams::new(blueprint),
-                silent: match by_chance {
-                    true => Vec::new(),
-                    false => (0..timers).map(silent).collect(),
-                },
-            },
+            clock: Clock::new(blueprint, by_chance),
             pulse: Pulse::new(timers, max_events.min(MAX_ARMINGS)),
             events: 0,
             earlier_events: 0,
@@ -179,7 +145,16 @@ impl<'m, const W: usize> Player<'m, W> {
 
     /// The same without a memory: every step is made by the transition function.
     pub fn without_memory(mut self) -> Self {
-        self.memory = None;
+        self.forget_steps();
+        self.calls = None;
+        self
+    }
+
+    /// The same with a memory under a script too: for one that is played many times.
+    pub fn remembering(mut self) -> Self {
+        if self.steps.is_none() {
+            self.remember_calls();
+        }
         self
     }
 
@@ -191,7 +166,7 @@ impl<'m, const W: usize> Player<'m, W> {
 
     /// Starts a replication: everything runs, the clock shows zero.
     pub fn begin(&mut self, seed: u64, replication: u64) -> Result<(), PlayError> {
-        self.state.clear();
+        self.calls.take_if(|calls| !calls.is_worth_it());
         self.clock.agenda.clear();
         self.clock.streams.seed(seed, replication);
         self.earlier_events += self.events;
@@ -244,14 +219,15 @@ impl<'m, const W: usize> Player<'m, W> {
             return None;
         }
         self.clock.agenda.begin_event(time, timer);
-        let Some(memory) = &mut self.memory else {
+        let Some(steps) = &mut self.steps else {
+            return Some(self.make_step(timer));
+        };
+        let Some(&outcome) = steps.play(self.number, timer, &mut self.clock) else {
             return Some(self.find_out(timer));
         };
-        let Some(&disturbance) = memory.play(timer, &mut self.clock) else {
-            return Some(self.find_out(timer));
-        };
+        self.number = outcome.state;
         self.clock.agenda.end_event();
-        Some(self.note(disturbance))
+        Some(self.note(outcome.disturbance))
     }
 
     /// Gives an order at this time, which must not lie before the last event.
@@ -270,53 +246,96 @@ impl<'m, const W: usize> Player<'m, W> {
         self.failure()
     }
 
-    /// Makes the step of a timer that asks questions, or that nobody has made, or to which
-    /// no memory belongs.
+    /// The step of a timer, automaton by automaton.
     // Never inlined: what it needs would crowd out what a known step needs.
     #[inline(never)]
-    fn find_out(&mut self, timer: Timer) -> Touched {
-        let disturbance = match &mut self.memory {
-            None => {
-                let cause = Cause::Fire(timer);
-                self.model.step(&mut self.state, cause, &mut self.clock)
-            }
-            Some(memory) => match memory.play_on(timer, &mut self.clock) {
-                Some(known) => known,
-                None => {
-                    let event = self.earlier_events + self.events;
-                    let made = memory.learn(self.model, timer, event, &mut self.clock);
-                    self.follow(made)
-                }
-            },
+    fn make_step(&mut self, timer: Timer) -> Touched {
+        let (model, state, clock) = (self.model, &mut self.state, &mut self.clock);
+        let disturbance = match &mut self.calls {
+            Some(calls) if const { W == 1 } => calls.step(
+                &mut Stage {
+                    model,
+                    state,
+                    clock,
+                },
+                timer,
+            ),
+            _ => model.step(state, Cause::Fire(timer), clock),
         };
         self.clock.agenda.end_event();
         self.note(disturbance)
     }
 
+    /// A whole step that asks questions, or that nobody has made.
+    #[inline(never)]
+    fn find_out(&mut self, timer: Timer) -> Touched {
+        let steps = self.steps.as_mut().expect("whole steps are remembered");
+        let mut is_worth_it = true;
+        let known = steps.play_on(self.number, timer, &mut self.clock);
+        let outcome = known.unwrap_or_else(|segment| {
+            self.state.copy_from(steps.state(self.number));
+            let mut learner = Learner::new(steps, &mut self.clock, segment);
+            let mut disturbance =
+                self.model
+                    .step(&mut self.state, Cause::Fire(timer), &mut learner);
+            let segment = learner.segment();
+            readings::spare_unchanged(
+                self.model,
+                &mut disturbance,
+                [steps.state(self.number), &self.state],
+            );
+            let state = steps.number(&self.state);
+            let outcome = Outcome { state, disturbance };
+            steps.learnt(segment, outcome);
+            if steps.is_on_trial() {
+                let events = self.earlier_events + self.events;
+                is_worth_it = steps.is_worth_it(events - self.tried_at) && !steps.is_full();
+                self.tried_at = events;
+            }
+            outcome
+        });
+        self.number = outcome.state;
+        self.clock.agenda.end_event();
+        if !is_worth_it {
+            self.forget_steps();
+            self.remember_calls();
+        }
+        self.note(outcome.disturbance)
+    }
+
+    fn forget_steps(&mut self) {
+        if let Some(steps) = self.steps.take() {
+            self.state.copy_from(steps.state(self.number));
+            self.number = 0;
+            self.epoch += 1;
+        }
+    }
+
+    fn remember_calls(&mut self) {
+        self.calls = Calls::new(self.model);
+        self.show_state();
+    }
+
     /// Makes a step that is not worth remembering.
     fn step(&mut self, cause: Cause<'_, W>) {
-        let disturbance = match &mut self.memory {
-            None => self.model.step(&mut self.state, cause, &mut self.clock),
-            Some(memory) => {
-                let made = memory.pass(self.model, cause, &mut self.clock);
-                self.follow(made)
-            }
-        };
+        match (cause, &self.steps) {
+            (Cause::Begin, _) => self.state.clear(),
+            (_, Some(steps)) => self.state.copy_from(steps.state(self.number)),
+            (_, None) => {}
+        }
+        let disturbance = self.model.step(&mut self.state, cause, &mut self.clock);
+        self.show_state();
         self.note(disturbance);
     }
 
-    /// Goes along with what a step has made of the memory.
-    fn follow(&mut self, (disturbance, learnt): (Disturbance, Learnt)) -> Disturbance {
-        match learnt {
-            Learnt::Added => {}
-            Learnt::BegunAnew => self.epoch += 1,
-            Learnt::NotWorthIt => {
-                self.state = self.state().clone();
-                self.memory = None;
-                self.epoch += 1;
-            }
+    /// Shows the memory a state that it has not led to.
+    fn show_state(&mut self) {
+        if let Some(steps) = &mut self.steps {
+            self.number = steps.number(&self.state);
         }
-        disturbance
+        if let Some(calls) = &mut self.calls {
+            calls.survey(self.model, &self.state, &self.clock);
+        }
     }
 
     /// Takes note of what a step has disturbed.
@@ -379,24 +398,28 @@ impl<'m, const W: usize> Player<'m, W> {
     /// The state as it is now.
     #[inline]
     pub fn state(&self) -> &State<W> {
-        match &self.memory {
-            Some(memory) => memory.state(),
-            None => &self.state,
+        self.numbered(self.number())
+    }
+
+    /// The same number means that services and the load are as they were; none without a memory.
+    #[inline]
+    pub(super) fn served(&self) -> Option<u128> {
+        match &self.calls {
+            Some(calls) => Some(calls.served()),
+            None => self.steps.as_ref().map(|_| u128::from(self.number)),
         }
     }
 
     /// Do the states have numbers in this [`Player::epoch`]?
     pub fn counts_states(&self) -> bool {
-        self.memory.is_some()
+        self.steps.is_some()
     }
 
     /// The number of the state, if the states have numbers: the same one means the same state
     /// until the next [`Player::epoch`].
     #[inline]
     pub fn number(&self) -> usize {
-        self.memory
-            .as_ref()
-            .map_or(0, |memory| memory.number() as usize)
+        self.number as usize
     }
 
     /// How often the numbers of states have lost their meaning.
@@ -405,10 +428,11 @@ impl<'m, const W: usize> Player<'m, W> {
         self.epoch
     }
 
-    /// The state of one of the first 64 numbers that have been given since the last epoch began.
+    /// The state of a number that has been given since the last epoch began.
+    #[inline]
     pub fn numbered(&self, number: usize) -> &State<W> {
-        match &self.memory {
-            Some(memory) => memory.numbered(number),
+        match &self.steps {
+            Some(steps) => steps.state(number as u32),
             None => &self.state,
         }
     }

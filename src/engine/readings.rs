@@ -1,18 +1,17 @@
-//! How the services of a design were read before.
+//! How the services and the load of a design were read before.
 //!
-//! The services of one design mostly ask the same few signals, and those are mostly as they have been
-//! before: to look at them once takes less time than to evaluate every service.
+//! They ask a few signals, which are mostly as they have been before; and most changes of these
+//! change nothing.
 
-use crate::automaton::mix::mixed;
-use crate::automaton::{Counter, SetId, State};
+use super::branch::hash::{Numbers, hash_of};
+use super::play::Player;
+use crate::automaton::{Disturbance, NodeSet, State};
 use crate::model::Model;
-use crate::model::measure::{Condition, Reading, Service};
-use crate::sort::OrderBy;
+use crate::model::measure::{Reading, Service};
 
-/// So many answers are kept, each at a place that its signals decide.
-const ROWS: usize = 1024;
-/// To look at a signal and compare it costs as much as a part of an evaluation.
-const WORTH: usize = 3;
+/// So many states of the signals are kept, each at a place that its fingerprint decides, and no more
+/// different sights.
+const ROWS: usize = 2048;
 
 /// How a service is doing, and the number of the cause (see `Blame`) where it is down.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -33,68 +32,94 @@ impl Found {
     }
 }
 
-/// What all services were found to be, by the signals that they depend on.
-pub struct Readings {
-    sets: Vec<SetId>,
-    counters: Vec<Counter>,
-    keys: Vec<u64>,
-    /// The one that is looked for; its first word says that there is something.
-    key: Vec<u64>,
-    found: Vec<Found>,
+/// All services, in the order of the scenario, and where work lands.
+#[derive(Clone, Default, PartialEq)]
+pub struct Sight<const W: usize> {
+    pub services: Vec<Found>,
+    pub places: Vec<NodeSet<W>>,
+    is_planned: bool,
 }
 
-impl Readings {
-    /// Nothing is known yet; none where it would not be worth it.
-    pub fn new<const W: usize>(model: &Model<W>) -> Option<Readings> {
-        let mut sets = Vec::new();
+impl<const W: usize> Sight<W> {
+    fn read(&mut self, model: &Model<W>, state: &State<W>) {
+        self.services.clear();
         for service in model.services() {
-            service.signals(&mut sets);
-            sets.push(service.blame.alive());
+            self.services.push(Found::of(service, state));
         }
-        let asked = sets.len();
-        sets.order_by(Ord::cmp);
-        sets.dedup();
-        let behind = |set: &SetId| model.blueprint().level_behind(*set);
-        let counters: Vec<Counter> = sets.iter().filter_map(behind).collect();
-        let words = 1 + sets.len() * W + counters.len();
-        let services = model.services().len();
-        let nothing = Found {
-            reading: Reading {
-                condition: Condition::Up,
-                success: 1.0,
-            },
-            cause: 0,
-        };
-        (asked >= WORTH * words).then(|| Readings {
-            sets,
-            counters,
-            keys: vec![0; ROWS * words],
-            key: vec![1; words],
-            found: vec![nothing; ROWS * services],
-        })
+        if let Some(load) = model.load() {
+            load.places(state, &mut self.places);
+        }
+        self.is_planned = model.is_planned(state);
     }
 
-    /// All services in this state, in the order of the scenario.
-    pub fn look<const W: usize>(&mut self, model: &Model<W>, state: &State<W>) -> &[Found] {
-        let (sets, counters) = self.key[1..].split_at_mut(self.sets.len() * W);
-        for (place, set) in self.sets.iter().enumerate() {
-            sets[place * W..][..W].copy_from_slice(&state.set(*set).words());
+    fn hash(&self) -> u64 {
+        let add =
+            |hash, found: &Found| hash_of(&(hash, found.cause, found.reading.success.to_bits()));
+        self.services.iter().fold(hash_of(&self.places), add)
+    }
+}
+
+/// Takes services and the load out of what a step has touched where it has left them as they were.
+pub fn spare_unchanged<const W: usize>(
+    model: &Model<W>,
+    step: &mut Disturbance,
+    states: [&State<W>; 2],
+) {
+    let (mut old, mut new) = (Sight::default(), Sight::default());
+    old.read(model, states[0]);
+    new.read(model, states[1]);
+    if old == new {
+        step.measures &= !(model.service_bits() | model.load_bit());
+        step.blames = 0;
+    }
+}
+
+/// Sights by the fingerprint of the signals behind them.
+#[derive(Default)]
+pub struct Readings<const W: usize> {
+    rows: Vec<Option<(u128, u32)>>,
+    /// Each once.
+    sights: Vec<Sight<W>>,
+    numbers: Numbers,
+    draft: Sight<W>,
+    /// The one that was seen last.
+    last: Option<u32>,
+}
+
+impl<const W: usize> Readings<W> {
+    /// A replication begins.
+    pub fn begin(&mut self) {
+        self.last = None;
+    }
+
+    /// How things are where the player's signals have this fingerprint, unless they are as they were.
+    #[inline]
+    pub fn news(&mut self, player: &Player<'_, W>, served: u128) -> Option<&Sight<W>> {
+        let number = match self.rows.get(served as usize % ROWS) {
+            Some(Some((known, number))) if *known == served => *number,
+            _ => self.learn(player, served),
+        };
+        (self.last.replace(number) != Some(number)).then(|| &self.sights[number as usize])
+    }
+
+    #[inline(never)]
+    fn learn(&mut self, player: &Player<'_, W>, served: u128) -> u32 {
+        if self.sights.len() == ROWS {
+            *self = Readings::default();
         }
-        for (place, counter) in self.counters.iter().enumerate() {
-            counters[place] = state.counter(*counter);
+        self.draft.read(player.model(), player.state());
+        let hash = self.draft.hash();
+        let known = self
+            .numbers
+            .find(hash, |number| self.sights[number as usize] == self.draft);
+        let number = known.unwrap_or(self.sights.len() as u32);
+        if known.is_none() {
+            self.numbers.insert(hash, number);
+            self.sights.push(self.draft.clone());
         }
-        let hash = mixed(self.key.len(), |place| self.key[place]);
-        // A product is best in its high bits.
-        let row = (hash >> 32) as usize % ROWS;
-        let (words, services) = (self.key.len(), model.services().len());
-        let known = &mut self.keys[row * words..][..words];
-        let found = &mut self.found[row * services..][..services];
-        if *known != *self.key {
-            known.copy_from_slice(&self.key);
-            for (found, service) in found.iter_mut().zip(model.services()) {
-                *found = Found::of(service, state);
-            }
-        }
-        found
+        let row = served as usize % ROWS;
+        self.rows.resize(self.rows.len().max(row + 1), None);
+        self.rows[row] = Some((served, number));
+        number
     }
 }

@@ -3,10 +3,9 @@
 use super::ledger::LedgerRecord;
 use super::load::record::LoadRecord;
 use super::play::Player;
-use super::readings::{Found, Readings};
+use super::readings::Found;
 use super::tallies::Tallies;
 use crate::automaton::Nanos;
-use crate::model::Model;
 use crate::model::measure::{Condition, Reading};
 
 /// Outages are told apart by 0, 1, 2, and 3 or more nodes that were down at their start.
@@ -96,7 +95,6 @@ pub struct Recorder {
     /// Services that are down, one bit each.
     down: u64,
     record: ReplicationRecord,
-    readings: Option<Readings>,
 }
 
 /// Months in a year.
@@ -112,14 +110,7 @@ impl Recorder {
             tallies: Tallies::new(warm_up),
             down: 0,
             record: ReplicationRecord::default(),
-            readings: None,
         }
-    }
-
-    /// The same with a memory of how the services of this model were read.
-    pub fn remembering<const W: usize>(mut self, model: &Model<W>) -> Recorder {
-        self.readings = Readings::new(model);
-        self
     }
 
     /// Starts a record with the state in which the player begins.
@@ -195,23 +186,23 @@ impl Recorder {
     #[inline]
     pub fn update<const W: usize>(&mut self, player: &Player<'_, W>, mut touched: u64) {
         let (model, state) = (player.model(), player.state());
-        if touched == 0 {
-            return;
-        }
-        let mut readings = self.readings.take();
-        let known = readings.as_mut().map(|known| known.look(model, state));
         while touched != 0 {
             let index = touched.trailing_zeros() as usize;
             touched &= touched - 1;
-            let found = match &known {
-                Some(known) => known[index],
-                None => Found::of(&model.services()[index], state),
-            };
+            let found = Found::of(&model.services()[index], state);
             self.update_service(player, index, found);
         }
-        self.readings = readings;
     }
 
+    /// The same where all have been read.
+    #[inline]
+    pub(super) fn update_to<const W: usize>(&mut self, player: &Player<'_, W>, all: &[Found]) {
+        for (index, found) in all.iter().enumerate() {
+            self.update_service(player, index, *found);
+        }
+    }
+
+    #[inline(always)]
     fn update_service<const W: usize>(
         &mut self,
         player: &Player<'_, W>,

@@ -3,6 +3,7 @@
 use super::ledger::Ledger;
 use super::load::recorder::LoadRecorder;
 use super::play::{PlayError, Player};
+use super::readings::Readings;
 use super::record::{Recorder, ReplicationRecord};
 use crate::automaton::Nanos;
 use crate::model::Model;
@@ -12,6 +13,7 @@ use std::sync::atomic::AtomicBool;
 pub struct Simulator<'m, const W: usize> {
     player: Player<'m, W>,
     recorder: Recorder,
+    readings: Readings<W>,
     /// Where there are demands.
     load: Option<LoadRecorder<W>>,
     ledgers: Vec<Ledger<'m, W>>,
@@ -31,7 +33,8 @@ impl<'m, const W: usize> Simulator<'m, W> {
     ) -> Self {
         Simulator {
             player: Player::new(model, true, max_events),
-            recorder: Recorder::new(warm_up).remembering(model),
+            recorder: Recorder::new(warm_up),
+            readings: Readings::default(),
             load: model.load().map(|load| LoadRecorder::new(load, warm_up)),
             ledgers: Ledger::all(model, warm_up),
             seed,
@@ -58,11 +61,7 @@ impl<'m, const W: usize> Simulator<'m, W> {
     #[inline(always)]
     fn play(&mut self) {
         let model = self.player.model();
-        let mut watched = model.service_bits();
-        // The load is a measure of its own, after services and tallies.
-        if self.load.is_some() {
-            watched |= 1 << (model.services().len() + model.tallies().len());
-        }
+        let mut watched = model.service_bits() | model.load_bit();
         watched |= self.ledgers.iter().fold(0, |all, ledger| all | ledger.bit);
         let apart = self.warm_up > Nanos::ZERO && !model.rounds().is_empty();
         let mut until = if apart { self.warm_up } else { self.end };
@@ -86,23 +85,28 @@ impl<'m, const W: usize> Simulator<'m, W> {
     // Never inlined: most events touch none, and the loop would load all that this needs.
     #[inline(never)]
     fn look(&mut self, touched: u64) {
-        let model = self.player.model();
-        let services = touched & model.service_bits();
-        self.recorder.update(&self.player, services);
-        let mut rest = touched & !services;
-        for ledger in self
-            .ledgers
-            .iter_mut()
-            .filter(|ledger| touched & ledger.bit != 0)
-        {
-            ledger.follow(self.player.state(), self.player.now());
-            rest &= !ledger.bit;
+        let (player, model) = (&self.player, self.player.model());
+        for ledger in &mut self.ledgers {
+            if touched & ledger.bit != 0 {
+                ledger.follow(player.state(), player.now());
+            }
         }
-        if rest == 0 {
+        let load = model
+            .load()
+            .zip(self.load.as_mut())
+            .filter(|_| touched & model.load_bit() != 0);
+        let Some(served) = player.served() else {
+            self.recorder.update(player, touched & model.service_bits());
+            if let Some((load, recorder)) = load {
+                recorder.update(load, player, &self.recorder);
+            }
             return;
-        }
-        if let (Some(load), Some(recorder)) = (model.load(), &mut self.load) {
-            recorder.update(load, &self.player, &self.recorder);
+        };
+        if let Some(sight) = self.readings.news(player, served) {
+            self.recorder.update_to(player, &sight.services);
+            if let Some((load, recorder)) = load {
+                recorder.update_to(load, &sight.places, player.now(), &self.recorder);
+            }
         }
     }
 
@@ -112,6 +116,7 @@ impl<'m, const W: usize> Simulator<'m, W> {
     pub fn replicate(&mut self, replication: u64) -> Result<ReplicationRecord, PlayError> {
         self.player.begin(self.seed, replication)?;
         self.recorder.begin(&self.player, replication, self.end);
+        self.readings.begin();
         let load = self.player.model().load();
         if let (Some(load), Some(recorder)) = (load, &mut self.load) {
             recorder.begin(load, &self.player, &self.recorder);

@@ -10,7 +10,7 @@ use crate::automaton::Nanos;
 
 /// As many states are told apart; they are settled at the end of each replication, and
 /// more of them would cost more than they save.
-const MAX_STATES: usize = super::memory::KEPT;
+const MAX_STATES: usize = 64;
 
 /// Something that is always at one of several places: where it is, since when, and the
 /// times at all of them.

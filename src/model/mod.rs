@@ -41,6 +41,22 @@ pub enum Cause<'a, const W: usize> {
     Obey(&'a Command<W>),
 }
 
+/// Why one automaton is called within a step.
+#[derive(Clone, Copy)]
+pub(crate) enum Call<'a, const W: usize> {
+    Fire(Timer),
+    React,
+    Obey(&'a Command<W>),
+}
+
+/// What one call leaves to the rest of its step.
+pub(crate) struct Called<const W: usize> {
+    /// Automata that have to react, one bit each.
+    pub pending: u128,
+    pub disturbance: Disturbance,
+    pub orders: Vec<Command<W>>,
+}
+
 /// The automata of a model react to each other without end at one instant.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
@@ -92,7 +108,7 @@ impl<const W: usize> Model<W> {
         let mut step = Step::new(state, &self.interest, driver);
         match cause {
             Cause::Fire(timer) => {
-                let owner = self.owners[timer.0 as usize] as usize;
+                let owner = self.owner(timer);
                 let (automaton, stream) = &self.automata[owner];
                 step.run(owner, *stream, &self.rights);
                 automaton.fire(timer, &mut step);
@@ -110,6 +126,36 @@ impl<const W: usize> Model<W> {
             self.settle(&mut step, |automaton, step| automaton.react(step));
         }
         step.disturbance
+    }
+
+    /// One call of [`Model::step`], for an engine that knows the outcome of the others.
+    #[inline]
+    pub(crate) fn call(
+        &self,
+        place: usize,
+        call: Call<'_, W>,
+        state: &mut State<W>,
+        driver: &mut dyn Driver,
+    ) -> Called<W> {
+        let mut step = Step::new(state, &self.interest, driver);
+        let (automaton, stream) = &self.automata[place];
+        step.run(place, *stream, &self.rights);
+        match call {
+            Call::Fire(timer) => automaton.fire(timer, &mut step),
+            Call::React => automaton.react(&mut step),
+            Call::Obey(command) => automaton.obey(command, &mut step),
+        }
+        Called {
+            pending: step.pending,
+            disturbance: step.disturbance,
+            orders: step.orders.unwrap_or_default(),
+        }
+    }
+
+    /// The place of the automaton that a timer belongs to.
+    #[inline]
+    pub(crate) fn owner(&self, timer: Timer) -> usize {
+        self.owners[timer.0 as usize] as usize
     }
 
     fn each<'a>(
@@ -175,6 +221,21 @@ impl<const W: usize> Model<W> {
     pub fn service_bits(&self) -> u64 {
         let others = u64::BITS - self.services.len() as u32;
         u64::MAX.checked_shr(others).unwrap_or(0)
+    }
+
+    /// The load among the measures, where there is one.
+    #[inline]
+    pub(crate) fn load_bit(&self) -> u64 {
+        match self.load {
+            Some(_) => 1 << (self.services.len() + self.tallies.len()),
+            None => 0,
+        }
+    }
+
+    /// Does a service, its blame or the load depend on a set?
+    pub(crate) fn is_served_by(&self, set: SetId) -> bool {
+        let interest = &self.interest[set.0 as usize];
+        interest.blames != 0 || interest.measures & (self.service_bits() | self.load_bit()) != 0
     }
 
     /// The tallies of the scenario, in its order.

@@ -44,8 +44,8 @@ pub struct LoadRecorder<const W: usize> {
     since: Nanos,
     places: Vec<NodeSet<W>>,
     readings: Vec<Reading>,
-    /// The same, as they will be; kept for its memory.
-    next: (Vec<NodeSet<W>>, Vec<Reading>),
+    /// The places as they will be; kept for its memory.
+    next: Vec<NodeSet<W>>,
     sums: Vec<f64>,
     peaks: Vec<f64>,
     backlogs: Vec<Backlog>,
@@ -65,7 +65,7 @@ impl<const W: usize> LoadRecorder<W> {
             since: Nanos::ZERO,
             places: Vec::new(),
             readings: Vec::new(),
-            next: (Vec::new(), Vec::new()),
+            next: Vec::new(),
             sums: vec![0.0; columns],
             peaks: vec![0.0; columns],
             backlogs: vec![Backlog::default(); load.demands.len()],
@@ -87,16 +87,30 @@ impl<const W: usize> LoadRecorder<W> {
 
     /// Something has changed that may matter. The services have been read before.
     pub fn update(&mut self, load: &Load<W>, player: &Player<'_, W>, services: &Recorder) {
-        let (mut places, mut readings) = std::mem::take(&mut self.next);
+        let mut places = std::mem::take(&mut self.next);
         load.places(player.state(), &mut places);
-        read(load, services, &mut readings);
-        if places != self.places || readings != self.readings {
-            self.pass(load, player.now());
-            std::mem::swap(&mut self.places, &mut places);
-            std::mem::swap(&mut self.readings, &mut readings);
+        self.update_to(load, &places, player.now(), services);
+        self.next = places;
+    }
+
+    /// The same where it is known where work lands.
+    pub(crate) fn update_to(
+        &mut self,
+        load: &Load<W>,
+        places: &[NodeSet<W>],
+        now: Nanos,
+        services: &Recorder,
+    ) {
+        let mut is_same = places == self.places;
+        for (place, demand) in load.demands.iter().enumerate() {
+            let reading = services.reading(demand.service);
+            is_same &= std::mem::replace(&mut self.readings[place], reading) == reading;
+        }
+        if !is_same {
+            self.pass(load, now);
+            self.places.copy_from_slice(places);
             self.find_chart(load);
         }
-        self.next = (places, readings);
     }
 
     /// Ends the record at the horizon and hands it over.
@@ -138,9 +152,12 @@ impl<const W: usize> LoadRecorder<W> {
     fn find_chart(&mut self, load: &Load<W>) {
         let key = &mut self.key;
         key.clear();
-        key.extend(self.places.iter().flat_map(|set| set.words()));
+        for set in &self.places {
+            key.extend_from_slice(&set.words());
+        }
         for reading in &self.readings {
-            key.extend([reading.condition as u64, reading.success.to_bits()]);
+            key.push(reading.condition as u64);
+            key.push(reading.success.to_bits());
         }
         if let Some(at) = self.known.get(key) {
             self.at = *at;

@@ -53,7 +53,9 @@ fn run_words<const W: usize>(
 ) -> Result<Scripted, RunError> {
     let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
     let plan = Plan::new(script, &model, scenario).map_err(RunError::Scenario)?;
-    let mut player = Player::new(&model, false, effort.max_events).heeding(watcher.stop());
+    let mut player = Player::new(&model, false, effort.max_events)
+        .remembering()
+        .heeding(watcher.stop());
     let mut seen = vec![(Moments::new(), Vec::new(), 0); model.services().len()];
     let mut events = 0;
     for replication in 0..effort.replications {

@@ -151,7 +151,7 @@ impl Task<'_> {
         let plans: Vec<Plan<W>> = plans
             .collect::<Result<_, _>>()
             .map_err(RunError::Scenario)?;
-        let idle = Idle::new(|| Player::new(model, false, scenario.run.max_events));
+        let idle = Idle::new(|| Player::new(model, false, scenario.run.max_events).remembering());
         parallel::try_map(&plans, |plan| {
             parallel::try_count(self.replications as usize, &|number| {
                 idle.with(|player| self.play_once(player, plan, number as u64))

@@ -1,10 +1,9 @@
-//! A memory of steps for programs that play a model by a loop of their own: items that the library
-//! has promised. It keeps every state whole, so it suits models with a few thousand; the engines
-//! use the one beside it.
+//! A memory of whole steps. It keeps every state, so it suits models with a few thousand.
 
 mod learner;
 
-use crate::automaton::{Delay, DistributionId, Disturbance, Driver, State, StreamId, Timer};
+use super::effect::Effect;
+use crate::automaton::{DistributionId, Disturbance, Driver, State, StreamId, Timer};
 use crate::engine::branch::hash::BuildWordHasher;
 pub use learner::Learner;
 use std::collections::HashMap;
@@ -23,19 +22,6 @@ const SHORTEST_TRIAL: u64 = 32;
 const WORTH: u64 = 16;
 /// So many more trials may fail than succeed, because at first everything is new.
 const PATIENCE: u32 = 4;
-
-/// Something that a step does to time.
-#[derive(Clone, Copy, Debug)]
-enum Effect {
-    /// A timer starts with a delay drawn from a distribution.
-    ArmDrawn(Timer, DistributionId, StreamId),
-    /// A timer starts.
-    Arm(Timer, Delay, StreamId),
-    /// A timer stops.
-    Cancel(Timer),
-    /// A timer changes its pace.
-    Pace(Timer, f64),
-}
 
 /// How a run of effects ends.
 #[derive(Clone, Copy, Debug)]
@@ -187,12 +173,7 @@ impl<const W: usize> Memory<W> {
             driver.arm_drawn(timer, delay, stream);
         }
         for place in segment.others() {
-            match self.effects[place] {
-                Effect::ArmDrawn(timer, delay, stream) => driver.arm_drawn(timer, delay, stream),
-                Effect::Arm(timer, delay, stream) => driver.arm(timer, delay, stream),
-                Effect::Cancel(timer) => driver.cancel(timer),
-                Effect::Pace(timer, factor) => driver.pace(timer, factor),
-            }
+            self.effects[place].enact(driver);
         }
     }
 
@@ -283,6 +264,7 @@ impl<const W: usize> Memory<W> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::automaton::Delay;
 
     struct Log(Vec<Timer>);
 

@@ -1,0 +1,273 @@
+//! A memory of what single automata have done, by what they saw and why they were called.
+//!
+//! [`Calls::step`] is [`Model::step`] with each call looked up first. An automaton whose views hardly
+//! ever come back (opinions of everybody about everybody, counters that only grow) is given up and
+//! simply called; the others go on from memory.
+
+mod action;
+mod fingerprint;
+mod learner;
+mod table;
+mod views;
+mod worth;
+
+use crate::automaton::{Command, Disturbance, Driver, State, Timer};
+use crate::engine::clock::Clock;
+use crate::engine::ledger::Ledger;
+use crate::model::{Call, MAX_REACTIONS, Model};
+use action::{Action, Actions, More, Order};
+use fingerprint::{Fingerprint, Word};
+use learner::{Course, Learner};
+use std::sync::Arc;
+use table::Table;
+use views::{MAX_VIEWS, Views};
+use worth::Worth;
+
+/// A memory holds no more than this, by a rough count; then it begins anew.
+const MAX_BYTES: usize = 32 << 20;
+
+pub struct Calls<const W: usize> {
+    views: Views,
+    /// The number of the action by the fingerprint of a view, a cause and the answers so far.
+    known: Table,
+    actions: Actions<W>,
+    /// The fingerprint of each timer as a cause.
+    fired: Vec<Fingerprint>,
+    worth: Vec<Worth>,
+    is_worth_it: bool,
+    /// Of the step at hand: who has to react, what it has disturbed, what nobody has heard yet.
+    pending: u128,
+    disturbance: Disturbance,
+    orders: Vec<Order<W>>,
+    /// Of the call at hand.
+    course: Course,
+    flips: Vec<(Word, u64)>,
+}
+
+/// What a step works on.
+pub struct Stage<'a, const W: usize> {
+    pub model: &'a Model<W>,
+    pub state: &'a mut State<W>,
+    pub clock: &'a mut Clock,
+}
+
+impl<const W: usize> Calls<W> {
+    /// An empty memory, to be [shown](Calls::survey) a state. None above 64 nodes, where little comes back.
+    pub fn new(model: &Model<W>) -> Option<Box<Calls<W>>> {
+        let automata = model.automata().count();
+        let timers = (0..model.blueprint().timer_count() as u32).map(Timer);
+        (W == 1 && automata < MAX_VIEWS).then(|| {
+            Box::new(Calls {
+                views: Views::new(model),
+                known: Table::new(),
+                actions: Actions::default(),
+                fired: timers.map(fingerprint::of_fired).collect(),
+                worth: vec![Worth::default(); automata],
+                is_worth_it: true,
+                pending: 0,
+                disturbance: Disturbance::default(),
+                orders: Vec::new(),
+                course: Course::default(),
+                flips: Vec::new(),
+            })
+        })
+    }
+
+    /// The state or the timers have changed by other means than [`Calls::step`].
+    pub fn survey(&mut self, model: &Model<W>, state: &State<W>, clock: &Clock) {
+        self.views.survey(model, state, clock);
+    }
+
+    /// The fingerprint of all that services and the load depend on.
+    #[inline]
+    pub fn served(&self) -> Fingerprint {
+        self.views.fingerprints[self.worth.len()]
+    }
+
+    /// False when nearly all calls go to automata that were given up.
+    pub fn is_worth_it(&self) -> bool {
+        self.is_worth_it
+    }
+
+    /// The step of a timer that has run out.
+    #[inline(always)]
+    pub fn step(&mut self, stage: &mut Stage<'_, W>, timer: Timer) -> Disturbance {
+        self.disturbance = Disturbance::default();
+        let (owner, cause) = (stage.model.owner(timer), self.fired[timer.0 as usize]);
+        self.call(stage, owner, Call::Fire(timer), cause);
+        let mut reactions = 0;
+        loop {
+            if !self.orders.is_empty() {
+                self.obey(stage);
+            } else if self.pending != 0 {
+                let automaton = self.pending.trailing_zeros() as usize;
+                self.pending &= self.pending - 1;
+                self.call(stage, automaton, Call::React, 0);
+                if reactions >= MAX_REACTIONS {
+                    self.run_away(automaton);
+                }
+            } else {
+                return self.disturbance;
+            }
+            reactions += 1;
+        }
+    }
+
+    #[inline(never)]
+    fn obey(&mut self, stage: &mut Stage<'_, W>) {
+        for order in std::mem::take(&mut self.orders) {
+            for automaton in 0..self.worth.len() {
+                self.call(stage, automaton, Call::Obey(&order.0), order.1);
+            }
+        }
+    }
+
+    #[cold]
+    fn run_away(&mut self, automaton: usize) {
+        self.disturbance.run_away(automaton as u8);
+        self.pending = 0;
+        self.orders.clear();
+    }
+
+    /// Plays a call back as far as it is known, and leaves the rest to the automaton.
+    #[inline(always)]
+    fn call(
+        &mut self,
+        stage: &mut Stage<'_, W>,
+        automaton: usize,
+        call: Call<'_, W>,
+        cause: Fingerprint,
+    ) {
+        self.worth[automaton].calls += 1;
+        if self.worth[automaton].is_given_up() {
+            return self.pass_on(stage, automaton, call);
+        }
+        let mut key = self.views.fingerprints[automaton] ^ cause;
+        self.course.clear();
+        while let Some(number) = self.known.get(key) {
+            let action = self.actions.get(number);
+            for (place, deed) in action.deeds.iter().enumerate() {
+                if !deed.repeat(stage.clock) {
+                    self.course.leave(&action.deeds[..=place]);
+                    return self.learn(stage, automaton, call, None);
+                }
+            }
+            action.flip(stage.state);
+            self.views.fingerprints[automaton] ^= action.seen;
+            let Some(more) = &action.more else { return };
+            if let Some((stream, weights)) = &more.choice {
+                key ^= self
+                    .course
+                    .answer(&action.deeds, stage.clock.choose(*stream, weights));
+                continue;
+            }
+            more.flip(stage.state);
+            for (viewer, change) in &more.seen {
+                self.views.fingerprints[*viewer] ^= change;
+            }
+            self.pending |= more.pending;
+            self.disturbance.join(more.disturbance);
+            if !more.orders.is_empty() {
+                self.orders.extend_from_slice(&more.orders);
+            }
+            return;
+        }
+        self.learn(stage, automaton, call, Some(key));
+    }
+
+    /// Makes a call, and keeps what is new of it from this key on. There is none where a known call has
+    /// turned out otherwise.
+    #[inline(never)]
+    fn learn(
+        &mut self,
+        stage: &mut Stage<'_, W>,
+        automaton: usize,
+        call: Call<'_, W>,
+        key: Option<Fingerprint>,
+    ) {
+        let (model, answered) = (stage.model, self.course.answers.len());
+        self.views.note(automaton, stage.state);
+        let flows = Ledger::sources(model, automaton, stage.state);
+        let mut learner = Learner::new(&mut self.course, stage.clock);
+        let made = model.call(automaton, call, stage.state, &mut learner);
+        let Learner { since, choices, .. } = learner;
+
+        let mut more = More::default();
+        (more.pending, more.disturbance) = (made.pending, made.disturbance);
+        more.orders.extend(made.orders.into_iter().map(order));
+        if let Some(before) = &flows
+            && flows == Ledger::sources(model, automaton, stage.state)
+        {
+            more.disturbance.measures &= !before.bit;
+        }
+        let mut seen = self.course.change_of_timers();
+        if let Call::Fire(timer) = call {
+            seen ^= fingerprint::of_running(timer);
+        }
+        self.views.fingerprints[automaton] ^= seen;
+        self.follow(
+            automaton,
+            stage.state,
+            &mut |viewer, change| match viewer == automaton {
+                true => seen ^= change,
+                false => more.show(viewer, change),
+            },
+        );
+        self.pending |= more.pending;
+        self.disturbance.join(more.disturbance);
+        self.orders.extend_from_slice(&more.orders);
+
+        if let Some(mut key) = key {
+            for (place, action) in (answered..).zip(choices) {
+                self.known.insert(key, self.actions.number(action));
+                key ^= fingerprint::of_answer(place, self.course.answers[place]);
+            }
+            let last = Action::new(seen, &self.course.deeds[since..], &self.flips, more);
+            self.known.insert(key, self.actions.number(last));
+        }
+        self.pay(automaton);
+    }
+
+    /// Makes a call of an automaton that was given up.
+    #[inline(never)]
+    fn pass_on(&mut self, stage: &mut Stage<'_, W>, automaton: usize, call: Call<'_, W>) {
+        self.views.note(automaton, stage.state);
+        let made = stage.model.call(automaton, call, stage.state, stage.clock);
+        self.follow(automaton, stage.state, &mut |_, _| {});
+        self.pending |= made.pending;
+        self.disturbance.join(made.disturbance);
+        for command in made.orders {
+            self.orders.push(order(command));
+        }
+    }
+
+    /// Brings the views up to what an automaton has written.
+    fn follow(
+        &mut self,
+        automaton: usize,
+        state: &State<W>,
+        tell: &mut dyn FnMut(usize, Fingerprint),
+    ) {
+        self.views.compare(automaton, state, &mut self.flips);
+        for &(word, bits) in &self.flips {
+            self.views.flip(word, bits, tell);
+        }
+    }
+
+    /// Books the time and the room that learning has taken.
+    fn pay(&mut self, automaton: usize) {
+        self.worth[automaton].pay();
+        if self.worth[automaton].is_given_up() {
+            self.views.close(automaton);
+            self.is_worth_it = worth::is_enough_left(&self.worth);
+        }
+        if self.known.bytes() + self.actions.bytes() > MAX_BYTES {
+            (self.known, self.actions) = (Table::new(), Actions::default());
+        }
+    }
+}
+
+fn order<const W: usize>(command: Command<W>) -> Order<W> {
+    let fingerprint = fingerprint::of_order(&command);
+    Arc::new((command, fingerprint))
+}

@@ -1,0 +1,35 @@
+//! What an automaton does to time, as it is written down.
+
+use crate::automaton::{Delay, DistributionId, Driver, StreamId, Timer};
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Effect {
+    /// A timer starts with a delay drawn from a distribution.
+    ArmDrawn(Timer, DistributionId, StreamId),
+    /// A timer starts.
+    Arm(Timer, Delay, StreamId),
+    /// A timer stops.
+    Cancel(Timer),
+    /// A timer changes its pace.
+    Pace(Timer, f64),
+}
+
+impl Effect {
+    #[inline(always)]
+    pub fn enact(&self, driver: &mut impl Driver) {
+        match *self {
+            Effect::ArmDrawn(timer, delay, stream) => driver.arm_drawn(timer, delay, stream),
+            Effect::Arm(timer, delay, stream) => driver.arm(timer, delay, stream),
+            Effect::Cancel(timer) => driver.cancel(timer),
+            Effect::Pace(timer, factor) => driver.pace(timer, factor),
+        }
+    }
+
+    pub fn timer(&self) -> Timer {
+        let (Effect::ArmDrawn(timer, ..)
+        | Effect::Arm(timer, ..)
+        | Effect::Cancel(timer)
+        | Effect::Pace(timer, _)) = *self;
+        timer
+    }
+}
