@@ -153,8 +153,13 @@ impl<const W: usize> NodeSet<W> {
     }
 
     /// The members of which something is true.
+    #[inline]
     pub fn filter(self, test: impl Fn(Node) -> bool) -> Self {
-        self.iter().filter(|node| test(*node)).collect()
+        let mut found = Self::EMPTY;
+        for node in self {
+            found.0[Self::word(node)] |= u64::from(test(node)) << (node.0 % 64);
+        }
+        found
     }
 
     /// All members if something is true, else nobody.

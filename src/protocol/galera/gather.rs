@@ -29,7 +29,7 @@ impl<const W: usize> Galera<W> {
         step: &mut Step<'_, W>,
     ) -> Option<Node> {
         let s = &self.settings;
-        let waits = joined.iter().any(|n| !self.lost(n, step).is_empty());
+        let waits = !self.lost_by_any(joined, step).is_empty();
         if why == FormationCause::Crash || waits {
             let extra = step.choose(s.after_crash.of(joined.len()));
             // The ticks of who waits for the silent keep to the whole rounds.
@@ -162,10 +162,9 @@ impl<const W: usize> Galera<W> {
     fn has_consensus(&self, slot: Node, step: &Step<'_, W>) -> bool {
         let gone = step.get(self.slots.gone.at(slot));
         step.get(self.slots.dead.at(slot)).is_empty()
-            && step
-                .get(self.slots.joined.at(slot))
-                .iter()
-                .all(|node| self.lost(node, step).is_subset(gone))
+            && self
+                .lost_by_any(step.get(self.slots.joined.at(slot)), step)
+                .is_subset(gone)
     }
 
     /// A retransmission tick.
@@ -191,10 +190,7 @@ impl<const W: usize> Galera<W> {
     pub(super) fn install_expired(&self, slot: Node, step: &mut Step<'_, W>) {
         let dead = step.get(self.slots.dead.at(slot));
         let joined = step.get(self.slots.joined.at(slot));
-        let mut gone = step.get(self.slots.gone.at(slot)) | dead;
-        for node in joined {
-            gone |= self.lost(node, step);
-        }
+        let gone = step.get(self.slots.gone.at(slot)) | dead | self.lost_by_any(joined, step);
         step.put(self.slots.gone.at(slot), gone);
         step.put(self.slots.dead.at(slot), NodeSet::EMPTY);
         step.set_count(self.slots.extra_rounds.at(slot), 0);

@@ -82,8 +82,8 @@ impl<const W: usize> Galera<W> {
             }
             for node in component {
                 let id = self.known.component.at(node);
-                changed |= step.get(id) != component;
-                step.put(id, component);
+                changed = changed || step.get(id) != component;
+                step.put_private(id, component);
             }
             rest -= component;
         }
@@ -97,6 +97,9 @@ impl<const W: usize> Galera<W> {
         for node in self.members {
             let seen = self.known.paths.at(node);
             let now = step.get(self.reach.at(node)) & self.members;
+            if now == step.get(seen) {
+                continue;
+            }
             let cut = step.get(seen) - now;
             step.put(seen, now);
             let mates = self.component(node, step) & self.view(node, step);
@@ -126,6 +129,38 @@ impl<const W: usize> Galera<W> {
         // they installed together last: every later one would have been joint.
         let mutual = self.view(node, step) & step.get(self.known.viewers.at(node));
         (mutual & self.component(node, step)).with(node)
+    }
+
+    /// Takes the first of some members, and with it those that have the same view, component and formation, and
+    /// miss the same peers. Mostly that is all of them, however many they are.
+    pub(super) fn take_alike(
+        &self,
+        rest: &mut NodeSet<W>,
+        step: &Step<'_, W>,
+    ) -> Option<(Node, NodeSet<W>)> {
+        let (k, node) = (&self.known, rest.first()?);
+        let plain = step.get(k.alive) - step.get(k.bereft);
+        let mut alike = (self.together(node, step) & *rest & plain).when(plain.contains(node));
+        for slot in step.get(self.slots.busy) {
+            let joined = step.get(self.slots.joined.at(slot));
+            alike = if joined.contains(node) {
+                alike & joined
+            } else {
+                alike - joined
+            };
+        }
+        alike.insert(node);
+        *rest -= alike;
+        Some((node, alike))
+    }
+
+    /// Whom any of these has [lost](Self::lost).
+    pub(super) fn lost_by_any(&self, mut nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let mut lost = NodeSet::EMPTY;
+        while let Some((node, _)) = self.take_alike(&mut nodes, step) {
+            lost |= self.lost(node, step);
+        }
+        lost
     }
 
     /// The members of a node's view that have gone without a word: unreachable,
@@ -170,9 +205,10 @@ impl<const W: usize> Galera<W> {
         }
         // Only who misses somebody, or whom somebody has left behind, is not together with its view.
         let suspects = step.get(k.one_sided) | self.observers(step.get(k.alive), step);
-        for node in suspects & serving {
+        let mut rest = suspects & serving;
+        while let Some((node, alike)) = self.take_alike(&mut rest, step) {
             if self.together(node, step) != self.view(node, step) {
-                stalled.insert(node);
+                stalled |= alike;
             }
         }
         stalled
@@ -200,6 +236,7 @@ impl<const W: usize> Galera<W> {
             for peer in component & alive {
                 if self.view(peer, step).contains(node) {
                     step.insert(k.left.at(peer), node);
+                    step.insert_private(k.bereft, peer);
                 }
             }
             // Where all leave at one instant, the last sees itself alone first.
@@ -218,9 +255,8 @@ impl<const W: usize> Galera<W> {
 
     /// After a goodbye the others form a view at once.
     fn close_ranks(&self, alive: NodeSet<W>, step: &mut Step<'_, W>) {
-        for node in alive {
-            let goodbye = !step.get(self.known.left.at(node)).is_empty();
-            if goodbye && self.slot_of(node, step).is_none() {
+        for node in alive & step.get(self.known.bereft) {
+            if self.slot_of(node, step).is_none() {
                 let mates = self.together(node, step);
                 self.gather(mates, FormationCause::Leave, step);
             }
@@ -235,7 +271,7 @@ impl<const W: usize> Galera<W> {
             step.remove(id, node);
         }
         self.install(NodeSet::single(node), NodeSet::EMPTY, step);
-        step.put(k.left.at(node), NodeSet::EMPTY);
+
         let t = &self.timers;
         for timers in [t.check, t.wait_prim, t.bootstrap, t.contact, t.hang] {
             step.cancel(timers.at(node));
@@ -249,10 +285,11 @@ impl<const W: usize> Galera<W> {
         let alive = step.get(k.alive);
         let (mut missing, mut wrote) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let observers = self.observers(alive, step);
-        for node in observers & alive {
+        let mut rest = observers & alive;
+        while let Some((node, alike)) = self.take_alike(&mut rest, step) {
             let unexplained = self.unexplained(node, step);
             missing |= unexplained;
-            if step.has(k.prim, node) {
+            if step.get(k.prim).intersects(alike) {
                 wrote |= unexplained;
             }
         }
@@ -276,16 +313,24 @@ impl<const W: usize> Galera<W> {
         step.put(k.missing, missing);
         self.found_again((before - missing) & alive, step);
         self.time_the_cut(missing, step);
-        let silent = step.get(k.silent);
-        let mut checking = NodeSet::EMPTY;
-        for node in (observers | step.get(k.thawed) | step.get(k.checking)) & alive {
+        self.tend_checks(observers & alive, step);
+    }
+
+    /// Who misses a silent member, or has missed a view, is about to check.
+    fn tend_checks(&self, mut observers: NodeSet<W>, step: &mut Step<'_, W>) {
+        let k = &self.known;
+        let (alive, silent) = (step.get(k.alive), step.get(k.silent));
+        let thawed = step.get(k.thawed) & alive;
+        let before = (step.get(k.checking) | thawed) & alive;
+        let mut checking = thawed.filter(|node| self.missed_a_view(node, step));
+        while let Some((node, alike)) = self.take_alike(&mut observers, step) {
+            checking |= alike.when(self.unexplained(node, step).intersects(silent));
+        }
+        for node in before - checking {
+            step.cancel(self.timers.check.at(node));
+        }
+        for node in checking {
             let check = self.timers.check.at(node);
-            let alarmed = self.unexplained(node, step).intersects(silent);
-            if !alarmed && !self.missed_a_view(node, step) {
-                step.cancel(check);
-                continue;
-            }
-            checking.insert(node);
             if !step.is_armed(check) {
                 step.arm(check, self.settings.check);
             }
@@ -388,14 +433,9 @@ impl<const W: usize> Galera<W> {
         while let Some(leader) = rest.first() {
             let component = self.component(leader, step);
             rest -= component;
-            let settled = self.is_gathering(component, step)
-                || component.iter().all(|n| self.view(n, step) == component);
-            let strangers = || {
-                component
-                    .iter()
-                    .any(|n| self.together(n, step) != component || self.view(n, step).is_empty())
-            };
-            if settled || !strangers() {
+            let is_one =
+                step.has(self.known.in_view, leader) && self.together(leader, step) == component;
+            if is_one || self.is_gathering(component, step) {
                 continue;
             }
             leaders.insert(leader);

@@ -177,8 +177,9 @@ variables! {
         viewers: Sets,
         in_view: SetId,
         one_sided: SetId,
-        /// Who has said goodbye to each member since its view was installed.
+        /// Who has said goodbye to each member since its view was installed, and to whom anybody has.
         left: Sets,
+        bereft: SetId,
         /// The last primary view of each member, and its place in the order of all.
         last: Sets,
         sequence: Counters,

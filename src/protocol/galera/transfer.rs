@@ -14,7 +14,10 @@ impl<const W: usize> Galera<W> {
     ) {
         let k = &self.known;
         let t = &self.transfers;
-        for node in current {
+        let settled = (step.get(k.synced) & step.get(k.opened) & step.get(k.complete))
+            - step.get(t.stale)
+            - step.get(t.absent);
+        for node in current - settled {
             self.synced(node, step);
         }
         let under_way = self.in_transfer(step);

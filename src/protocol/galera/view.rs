@@ -36,13 +36,12 @@ impl<const W: usize> Galera<W> {
 
     fn of_same_view(&self, nodes: NodeSet<W>, head: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let age = |node: Node| step.count(self.known.sequence.at(node));
-        let same = nodes.iter().filter(|node| age(*node) == age(head));
-        same.collect()
+        nodes.filter(|node| age(node) == age(head))
     }
 
     fn goodbyes(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let left = |node| step.get(self.known.left.at(node));
-        nodes
+        (nodes & step.get(self.known.bereft))
             .iter()
             .fold(NodeSet::EMPTY, |all, node| all | left(node))
     }
@@ -70,10 +69,14 @@ impl<const W: usize> Galera<W> {
     /// The view of these members is this one from now on.
     pub(super) fn install(&self, nodes: NodeSet<W>, view: NodeSet<W>, step: &mut Step<'_, W>) {
         let k = &self.known;
+        for node in nodes & step.get(k.bereft) {
+            step.put_private(k.left.at(node), NodeSet::EMPTY);
+        }
+        step.remove_all(k.bereft, nodes);
         let mut changed = nodes;
         for node in nodes {
             changed |= self.view(node, step) ^ view;
-            step.put(k.view.at(node), view);
+            step.put_private(k.view.at(node), view);
         }
         let others = step.get(k.in_view) - nodes;
         step.put(
@@ -92,7 +95,7 @@ impl<const W: usize> Galera<W> {
             } else {
                 others
             };
-            step.put(k.viewers.at(one), viewers);
+            step.put_private(k.viewers.at(one), viewers);
             if self.view(one, step) == viewers {
                 one_sided.remove(one);
             } else {
@@ -126,7 +129,7 @@ impl<const W: usize> Galera<W> {
         self.install(nodes, nodes, step);
         for node in nodes {
             self.lose_primary(node, step);
-            step.put(self.known.left.at(node), NodeSet::EMPTY);
+
             if nodes.len() > 1 {
                 step.remove(self.known.thawed, node);
             }
@@ -169,12 +172,15 @@ impl<const W: usize> Galera<W> {
         let sequence = self.next_sequence(step);
         self.install(nodes, nodes, step);
         for node in nodes {
-            step.put(k.last.at(node), nodes);
-            step.put(k.left.at(node), NodeSet::EMPTY);
+            step.put_private(k.last.at(node), nodes);
+
             step.set_count(k.sequence.at(node), sequence);
             step.cancel(self.timers.wait_prim.at(node));
-            step.assign(k.safe, node, nodes.len() == 1);
         }
+        step.put(
+            k.safe,
+            (step.get(k.safe) - nodes) | nodes.when(nodes.len() == 1),
+        );
         for id in [k.prim, k.memory, k.record] {
             step.put(id, step.get(id) | nodes);
         }

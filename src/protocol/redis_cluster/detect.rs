@@ -2,18 +2,7 @@
 
 use super::layout::MOST;
 use super::{Instance, RedisCluster};
-use crate::automaton::{Delay, Node, NodeSet, Step};
-
-/// What an instance goes by when it hears others, and what it tells them.
-#[derive(Clone, Copy, Default)]
-struct Gossiper<const W: usize> {
-    /// The masters with slots in its view.
-    owners: NodeSet<W>,
-    /// The peers with PFAIL about which it has heard enough: the next message makes them FAIL.
-    proven: NodeSet<W>,
-    fail: NodeSet<W>,
-    accused: NodeSet<W>,
-}
+use crate::automaton::{Delay, NodeSet, Step};
 
 impl<const W: usize> RedisCluster<W> {
     /// The instances that execute, and those whose process exists.
@@ -178,8 +167,7 @@ impl<const W: usize> RedisCluster<W> {
     /// `i` no longer says that `x` fails.
     fn withdraw(&self, i: Instance, x: Instance, step: &mut Step<'_, W>) {
         for other in self.all {
-            let id = self.reports(other, x);
-            step.put(id, step.get(id).without(i));
+            step.remove_private(self.reports(other, x), i);
         }
     }
 
@@ -200,8 +188,7 @@ impl<const W: usize> RedisCluster<W> {
             step.insert(self.opinions.pfail.at(i), x);
             // Reports of a peer that is silent itself are not renewed.
             for other in self.all {
-                let id = self.reports(i, other);
-                step.put(id, step.get(id).without(x));
+                step.remove_private(self.reports(i, other), x);
             }
         }
     }
@@ -219,10 +206,11 @@ impl<const W: usize> RedisCluster<W> {
         }
         // Whom a restarted peer accused before, it accuses no more.
         for other in self.all - self.accused(x, step) {
-            let id = self.reports(i, other);
-            step.put(id, step.get(id).without(x));
+            step.remove_private(self.reports(i, other), x);
         }
-        self.merge_views(i, x, step);
+        if !self.agree(i, x, step) {
+            self.merge_views(i, x, step);
+        }
         if step.has(self.opinions.fail.at(i), x)
             && (!step.has(self.opinions.held.at(i), x) || !self.sees_owner(i, x, step))
         {
@@ -239,36 +227,9 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// Whom `i` calls failing, one way or the other.
+    #[inline]
     pub(super) fn accused(&self, i: Instance, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.opinions.pfail.at(i)) | step.get(self.opinions.fail.at(i))
-    }
-
-    /// Would a message of `from` tell `to` something, or make it mark FAIL?
-    fn has_news(
-        &self,
-        (from, speaker): (Instance, &Gossiper<W>),
-        (to, listener): (Instance, &Gossiper<W>),
-        step: &Step<'_, W>,
-    ) -> bool {
-        let news = (speaker.accused - listener.fail).without(to);
-        listener.owners.contains(from)
-            && news
-                .iter()
-                .any(|x| listener.proven.contains(x) || !step.has(self.reports(to, x), from))
-    }
-
-    fn gossiper(&self, i: Instance, step: &Step<'_, W>) -> Gossiper<W> {
-        let pfail = step.get(self.opinions.pfail.at(i));
-        let fail = step.get(self.opinions.fail.at(i));
-        Gossiper {
-            owners: self.owners(i, step),
-            proven: pfail
-                .iter()
-                .filter(|x| self.is_proven(i, *x, step))
-                .collect(),
-            fail,
-            accused: pfail | fail,
-        }
     }
 
     /// Does `i` hold reports about `x` from a majority, itself included?
@@ -279,35 +240,50 @@ impl<const W: usize> RedisCluster<W> {
         (reports & owners).len() > owners.len() / 2
     }
 
-    /// Keeps an exchange on its way between every pair that has news.
-    pub(super) fn tend_gossip(&self, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let alive = step.get(k.alive);
-        let mut all = [Gossiper::default(); MOST];
+    /// For each instance the later peers with which a message, one way or the other, would bring a report or
+    /// make a FAIL.
+    fn news(&self, step: &Step<'_, W>) -> [NodeSet<W>; MOST] {
+        let (o, alive) = (&self.opinions, step.get(self.known.alive));
+        let mut accused = NodeSet::EMPTY;
         for i in alive {
-            all[i.index()] = self.gossiper(i, step);
+            accused |= self.accused(i, step);
         }
-        for i in self.all {
-            let contact = step.get(self.opinions.contact.at(i));
-            for x in self.all.iter().skip(i.index() + 1) {
-                let timer = self.timers.gossip.nth(self.pair(i, x));
-                let hear = contact.contains(x)
-                    && alive.contains(i)
-                    && step.has(self.opinions.contact.at(x), i);
-                let (at_i, at_x) = ((i, &all[i.index()]), (x, &all[x.index()]));
-                let news =
-                    hear && (self.has_news(at_i, at_x, step) || self.has_news(at_x, at_i, step));
-                if !news {
-                    step.cancel(timer);
-                } else if !step.is_armed(timer) {
-                    step.arm(timer, self.settings.gossip(contact.len()));
+        let mut peers = [NodeSet::EMPTY; MOST];
+        for x in accused {
+            let accusers = alive.filter(|i| self.accused(i, step).contains(x));
+            for to in alive.without(x).filter(|to| !step.has(o.fail.at(to), x)) {
+                let is_proven = step.has(o.pfail.at(to), x) && self.is_proven(to, x, step);
+                let heard = step.get(self.reports(to, x)).when(!is_proven);
+                for from in (accusers & self.owners(to, step) & step.get(o.contact.at(to))) - heard
+                {
+                    if step.has(o.contact.at(from), to) {
+                        peers[from.min(to).index()].insert(from.max(to));
+                    }
                 }
             }
+        }
+        peers
+    }
+
+    /// Keeps an exchange on its way between every pair that has news.
+    pub(super) fn tend_gossip(&self, step: &mut Step<'_, W>) {
+        let (o, news) = (&self.opinions, self.news(step));
+        for i in self.all {
+            let peers = news[i.index()];
+            for x in peers ^ step.get(o.gossiping.at(i)) {
+                let timer = self.timers.gossip.nth(self.pair(i, x));
+                match peers.contains(x) {
+                    true => step.arm(timer, self.settings.gossip(step.get(o.contact.at(i)).len())),
+                    false => step.cancel(timer),
+                }
+            }
+            step.put_private(o.gossiping.at(i), peers);
         }
     }
 
     /// A ping and its pong carry what both know.
     pub(super) fn exchange(&self, i: Instance, x: Instance, step: &mut Step<'_, W>) {
+        step.remove_private(self.opinions.gossiping.at(i), x);
         self.deliver(i, x, step);
         self.deliver(x, i, step);
     }
@@ -351,13 +327,14 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// The instances on these nodes.
+    #[inline]
     pub(super) fn on(&self, nodes: NodeSet<W>) -> NodeSet<W> {
         if self.layout.in_order {
             return nodes & self.all;
         }
-        self.all
-            .iter()
-            .filter(|i: &Node| nodes.contains(self.node(*i)))
-            .collect()
+        if self.hosts.is_subset(nodes) {
+            return self.all;
+        }
+        self.all.filter(|i| nodes.contains(self.node(i)))
     }
 }

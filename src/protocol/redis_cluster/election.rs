@@ -34,6 +34,7 @@ impl<const W: usize> RedisCluster<W> {
         self.views.nth(i.index() * self.layout.shards + shard)
     }
 
+    #[inline]
     pub(super) fn view(&self, i: Instance, shard: usize, step: &Step<'_, W>) -> View {
         View(step.count(self.view_at(i, shard)))
     }
@@ -58,10 +59,12 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// Is `x` a master with slots, as `i` sees it?
+    #[inline]
     pub(super) fn sees_owner(&self, i: Instance, x: Instance, step: &Step<'_, W>) -> bool {
         self.owners(i, step).contains(x)
     }
 
+    #[inline]
     pub(super) fn is_owner(&self, i: Instance, step: &Step<'_, W>) -> bool {
         self.sees_owner(i, i, step)
     }
@@ -70,6 +73,11 @@ impl<const W: usize> RedisCluster<W> {
     pub(super) fn master(&self, i: Instance, step: &Step<'_, W>) -> Instance {
         let shard = step.count(self.shard.at(i)) as usize;
         self.view(i, shard, step).owner()
+    }
+
+    /// Do the two believe the same of all shards?
+    pub(super) fn agree(&self, i: Instance, x: Instance, step: &Step<'_, W>) -> bool {
+        (0..self.layout.shards).all(|shard| self.view(i, shard, step) == self.view(x, shard, step))
     }
 
     /// `i` and `x` tell each other what they know of the shards.
@@ -311,11 +319,10 @@ impl<const W: usize> RedisCluster<W> {
             return;
         };
         let moved = shards as u64 + 1;
-        let believed = |i, shard, step: &Step<'_, W>| self.view(i, shard, step);
-        let is_late = (0..shards).any(|shard| believed(any, shard, step).epoch() > moved);
-        let agree =
-            |i| (0..shards).all(|shard| believed(i, shard, step) == believed(any, shard, step));
-        if !is_late || !self.all.iter().all(agree) {
+
+        let is_late = (0..shards).any(|shard| self.view(any, shard, step).epoch() > moved);
+
+        if !is_late || !self.all.iter().all(|i| self.agree(i, any, step)) {
             return;
         }
         for shard in 0..shards {

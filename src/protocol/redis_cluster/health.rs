@@ -67,12 +67,11 @@ impl<const W: usize> RedisCluster<W> {
         let bad = self.nodes_of(alive - step.get(k.ok));
         step.put(s.ok, self.nodes_of(alive) - bad);
         let (mut masters, mut stale) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        let (mut suspected, mut failed) = (NodeSet::EMPTY, NodeSet::EMPTY);
+
         let (mut whole, mut readable) = (NodeSet::EMPTY, NodeSet::EMPTY);
         for i in alive {
             let node = self.node(i);
-            suspected |= step.get(self.opinions.pfail.at(i));
-            failed |= step.get(self.opinions.fail.at(i));
+
             if self.is_owner(i, step) {
                 masters.insert(node);
                 if self.takes_doomed_writes(i, step) {
@@ -91,10 +90,19 @@ impl<const W: usize> RedisCluster<W> {
         step.put(s.masters, masters);
         step.put(s.replicas, self.nodes_of(step.get(k.synced) & alive));
         step.put(s.accepting_stale, stale);
-        step.put(s.suspected, self.nodes_of(suspected));
-        step.put(s.failed, self.nodes_of(failed));
+        self.publish_accused(step);
         step.put(s.whole, whole);
         step.put(s.readable, readable);
+    }
+
+    pub(super) fn publish_accused(&self, step: &mut Step<'_, W>) {
+        let (mut suspected, mut failed) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        for i in step.get(self.known.alive) {
+            suspected |= step.get(self.opinions.pfail.at(i));
+            failed |= step.get(self.opinions.fail.at(i));
+        }
+        step.put(self.signals.suspected, self.nodes_of(suspected));
+        step.put(self.signals.failed, self.nodes_of(failed));
     }
 
     fn publish_owners(&self, step: &mut Step<'_, W>) {

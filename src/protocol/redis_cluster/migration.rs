@@ -8,8 +8,8 @@ impl<const W: usize> RedisCluster<W> {
     /// The replicas of a shard that `i` takes for working, and whether there are others.
     fn replicas_of(&self, shard: usize, i: Instance, step: &Step<'_, W>) -> (NodeSet<W>, bool) {
         let owner = self.view(i, shard, step).owner();
-        let follows = |x: &Instance| step.count(self.shard.at(*x)) as usize == shard;
-        let all: NodeSet<W> = self.all.without(owner).iter().filter(follows).collect();
+        let follows = |x| step.count(self.shard.at(x)) as usize == shard;
+        let all: NodeSet<W> = self.all.without(owner).filter(follows);
         let working = (all & step.get(self.opinions.contact.at(i)).with(i)) - self.accused(i, step);
         (working, working != all)
     }
@@ -32,12 +32,14 @@ impl<const W: usize> RedisCluster<W> {
     fn goes(&self, i: Instance, step: &Step<'_, W>) -> bool {
         let own = step.count(self.shard.at(i)) as usize;
         let (siblings, _) = self.replicas_of(own, i, step);
-        let most = (0..self.layout.shards)
-            .map(|shard| self.replicas_of(shard, i, step).0.len())
-            .max();
+        let most = || {
+            (0..self.layout.shards)
+                .map(|shard| self.replicas_of(shard, i, step).0.len())
+                .max()
+        };
         siblings.first() == Some(i)
             && siblings.len() > self.settings.migration_barrier.max(1)
-            && Some(siblings.len()) == most
+            && Some(siblings.len()) == most()
     }
 
     /// Begins or gives up a migration of `i`.

@@ -97,6 +97,8 @@ pub struct RedisCluster<const W: usize> {
     up: SetId,
     frozen: SetId,
     all: NodeSet<W>,
+    /// The nodes with instances.
+    hosts: NodeSet<W>,
     /// Nodes whose replicas never ask for votes.
     never_promoted: NodeSet<W>,
     opinions: Opinions,
@@ -219,6 +221,8 @@ struct Opinions {
     barred: Sets,
     /// The masters with slots: the owners of all shards in its view.
     owners: Sets,
+    /// The later peers with which an exchange is on its way.
+    gossiping: Sets,
 }
 
 struct AllTimers {
@@ -266,6 +270,7 @@ impl Opinions {
             reports: rows("reports", count * count),
             barred: rows("barred", count),
             owners: rows("owners", count),
+            gossiping: rows("gossiping", count),
         }
     }
 }
@@ -312,6 +317,7 @@ impl<const W: usize> RedisCluster<W> {
             up: site.signals.up,
             frozen: site.signals.frozen,
             all: NodeSet::first_n(count),
+            hosts: layout.nodes(),
             never_promoted: site.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
             opinions,
             known,
@@ -339,6 +345,7 @@ impl<const W: usize> RedisCluster<W> {
         SetId(self.opinions.reports.0 + self.pair(i, x) as u32)
     }
 
+    #[inline]
     fn node(&self, i: Instance) -> Node {
         self.layout.instances[i.index()].node
     }
@@ -364,6 +371,24 @@ impl<const W: usize> RedisCluster<W> {
         self.tend_gossip(step);
         self.forget_epochs(step);
         self.publish(step);
+    }
+
+    /// The same where nothing has changed but reports, and what `i` hears and thinks of others. Most events
+    /// are of that kind, and their number grows with the square of the instances.
+    fn follow_opinion(&self, i: Instance, step: &mut Step<'_, W>) {
+        let k = &self.known;
+        if self.settings.enough.matter() {
+            return self.follow_up(step);
+        }
+        let was_ok = step.has(k.ok, i);
+        self.judge_state(i, step);
+        self.tend_replica(i, step);
+        self.tend_migration(i, step);
+        self.tend_gossip(step);
+        match step.has(k.ok, i) == was_ok {
+            true => self.publish_accused(step),
+            false => self.publish(step),
+        }
     }
 }
 
@@ -439,10 +464,25 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
         let split = |place: usize| (Node((place / count) as u16), Node((place % count) as u16));
         if let Some((i, x)) = t.watch.position(timer).map(split) {
             self.watch_ends(i, x, step);
+            return self.follow_opinion(i, step);
         } else if let Some((i, x)) = t.contact.position(timer).map(split) {
+            let agree = self.agree(i, x, step);
             self.meet(i, x, step);
+            if agree {
+                return self.follow_opinion(i, step);
+            }
         } else if let Some((i, x)) = t.gossip.position(timer).map(split) {
+            let failed = |step: &Step<'_, W>| {
+                (
+                    step.get(self.opinions.fail.at(i)),
+                    step.get(self.opinions.fail.at(x)),
+                )
+            };
+            let before = failed(step);
             self.exchange(i, x, step);
+            if failed(step) == before && !self.settings.enough.matter() {
+                return self.tend_gossip(step);
+            }
         } else if let Some(i) = t.election.node(timer) {
             self.ask_for_votes(i, step);
         } else if let Some(i) = t.vote.node(timer) {
