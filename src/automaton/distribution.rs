@@ -70,6 +70,22 @@ impl Distribution {
         }
     }
 
+    /// Turns shares into their quantiles, to the same bits as one by one. Stage by stage, so that the
+    /// processor works on several at once.
+    #[inline]
+    pub fn quantiles(&self, values: &mut [f64]) {
+        #[inline(always)]
+        fn stage(values: &mut [f64], turn: impl Fn(f64) -> f64) {
+            for value in values {
+                *value = turn(*value);
+            }
+        }
+        match *self {
+            Distribution::Exponential { mean } => stage(values, |u| -mean * ln(1.0 - u)),
+            _ => stage(values, |u| self.quantile(u)),
+        }
+    }
+
     fn slow_quantile(&self, u: f64) -> f64 {
         match self {
             Distribution::Never => f64::INFINITY,

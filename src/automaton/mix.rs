@@ -10,17 +10,27 @@ pub fn mix(hash: u64, word: u64) -> u64 {
     (hash.rotate_left(23) ^ word).wrapping_mul(FACTOR)
 }
 
-/// The hash of so many words: four chains side by side, because each link waits for the one before.
-#[inline]
-pub fn mixed(words: usize, word: impl Fn(usize) -> u64) -> u64 {
-    let mut chains = [1, 2, 3, 4];
-    let rest = words - words % chains.len();
-    for place in (0..rest).step_by(chains.len()) {
-        for (offset, chain) in chains.iter_mut().enumerate() {
-            *chain = mix(*chain, word(place + offset));
+/// The hash of a row of things of `N` words each: four chains side by side, because each link waits for the
+/// one before.
+#[inline(always)]
+pub fn mixed<T: Copy, const N: usize>(all: &[T], words: impl Fn(T) -> [u64; N]) -> u64 {
+    let add = |mut hash, one| {
+        for word in &words(one) {
+            hash = mix(hash, *word);
         }
+        hash
+    };
+    let (fours, rest) = all.as_chunks();
+    let mut chains = [1, 2, 3, 4];
+    for &[a, b, c, d] in fours {
+        chains = [
+            add(chains[0], a),
+            add(chains[1], b),
+            add(chains[2], c),
+            add(chains[3], d),
+        ];
     }
-    let last = (rest..words).fold(words as u64, |hash, place| mix(hash, word(place)));
+    let last = rest.iter().copied().fold(all.len() as u64, add);
     chains.into_iter().fold(last, mix)
 }
 
@@ -32,9 +42,10 @@ mod tests {
     #[test]
     fn every_word_counts_and_so_does_its_place() {
         for words in 0..10 {
-            let mut seen = BTreeSet::from([mixed(words, |_| 0)]);
+            let places: Vec<usize> = (0..words).collect();
+            let mut seen = BTreeSet::from([mixed(&places, |_| [0])]);
             for changed in 0..words {
-                assert!(seen.insert(mixed(words, |place| u64::from(place == changed))));
+                assert!(seen.insert(mixed(&places, |place| [u64::from(place == changed)])));
             }
         }
     }

@@ -60,9 +60,8 @@ pub struct State<const W: usize> {
 
 impl<const W: usize> Hash for State<W> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        let word = |place: usize| self.sets[place / W].words()[place % W];
-        hasher.write_u64(mixed(self.sets.len() * W, word));
-        hasher.write_u64(mixed(self.counters.len(), |place| self.counters[place]));
+        hasher.write_u64(mixed(&self.sets, NodeSet::words));
+        hasher.write_u64(mixed(&self.counters, |counter| [counter]));
     }
 }
 

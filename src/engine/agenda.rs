@@ -35,9 +35,9 @@ const IDLE: u64 = Nanos::NEVER.0 + 1;
 const NOBODY: Timer = Timer(u32::MAX);
 
 /// With more timers than this, delays shorter than this go into the list while it is shorter than this.
-const FEW_TIMERS: usize = 16;
+pub(super) const FEW_TIMERS: usize = 16;
 const SOON: Nanos = Nanos(600 * Nanos::SECOND.0);
-const LIST: usize = 32;
+const LIST: usize = 64;
 
 /// When a timer runs out; of those that run out together the one that was armed first
 /// comes first.
@@ -74,6 +74,42 @@ impl Key {
     }
 }
 
+/// Keys in their order, the least one last, after one that never runs out.
+#[derive(Clone, Debug)]
+struct Soon {
+    keys: Box<[Key; LIST]>,
+    last: usize,
+}
+
+impl Soon {
+    #[inline(always)]
+    fn next(&self) -> Key {
+        self.keys[self.last % LIST]
+    }
+
+    /// Of equal times the newcomer runs out last.
+    #[inline(always)]
+    fn insert(&mut self, key: Key) {
+        let (keys, mut place) = (&mut *self.keys, self.last.min(LIST - 2));
+        self.last += 1;
+        while place > 0 && keys[place].time <= key.time {
+            keys[place + 1] = keys[place];
+            place -= 1;
+        }
+        keys[place + 1] = key;
+    }
+
+    #[inline(always)]
+    fn remove(&mut self, timer: Timer) {
+        let (mut carried, mut place) = (self.next(), self.last);
+        self.last -= 1;
+        while carried.timer() != timer {
+            place -= 1;
+            std::mem::swap(&mut carried, &mut self.keys[place]);
+        }
+    }
+}
+
 /// What is kept of a timer whose pace was changed.
 #[derive(Clone, Copy, Debug, Default)]
 struct Pace {
@@ -96,9 +132,9 @@ pub struct Agenda {
     leaves: usize,
     /// The winner of the last match.
     winner: Key,
-    /// Timers that run out soon, the next one last; their slots are idle. Whether each timer is
+    /// Timers that run out soon; their slots are idle. Whether each timer is
     /// among them, and how short a delay has to be for that.
-    soon: Vec<Key>,
+    soon: Soon,
     is_soon: Vec<bool>,
     soon_below: Nanos,
     /// The timer whose event is at hand: it does not run, but its slot still holds it.
@@ -119,7 +155,10 @@ impl Agenda {
             matches: vec![[Key::idle(0); 4]; matches],
             leaves: matches - 1,
             winner: Key::idle(0),
-            soon: Vec::new(),
+            soon: Soon {
+                keys: Box::new([Key::idle(MAX_TIMERS * 2); LIST]),
+                last: 0,
+            },
             is_soon: vec![false; if has_list { timers } else { 0 }],
             soon_below: if has_list { SOON } else { Nanos::ZERO },
             firing: NOBODY,
@@ -137,7 +176,9 @@ impl Agenda {
         self.paces.clone_from(&other.paces);
         self.leaves = other.leaves;
         self.winner = other.winner;
-        self.soon.clone_from(&other.soon);
+        self.soon.last = other.soon.last;
+        let listed = ..=other.soon.last;
+        self.soon.keys[listed].copy_from_slice(&other.soon.keys[listed]);
         self.is_soon.clone_from(&other.is_soon);
         self.soon_below = other.soon_below;
         self.firing = other.firing;
@@ -158,12 +199,12 @@ impl Agenda {
             *key = Key::idle(place);
         }
         for number in (1..self.matches.len()).rev() {
-            let winner = least_of(&self.matches[number], 0);
+            let winner = least_of(&self.matches[number]);
             let place = number - 1;
             self.matches[place / 4][place % 4] = winner;
         }
-        self.winner = least_of(&self.matches[0], 0);
-        self.soon.clear();
+        self.winner = least_of(&self.matches[0]);
+        self.soon.last = 0;
         self.is_soon.fill(false);
         self.firing = NOBODY;
         self.paces.fill(Pace::default());
@@ -207,7 +248,7 @@ impl Agenda {
             arming: self.armings << 24 | u64::from(timer.0),
         };
         self.unlist(timer);
-        if delay < self.soon_below && self.soon.len() < LIST {
+        if delay < self.soon_below && self.soon.last + 1 < LIST {
             self.list(timer, key);
         } else {
             self.place(timer, key);
@@ -215,20 +256,13 @@ impl Agenda {
         true
     }
 
-    #[inline(never)]
+    #[inline(always)]
     fn list(&mut self, timer: Timer, key: Key) {
         if !self.slot(timer).is_idle() {
             self.vacate(timer);
         }
         self.is_soon[timer.0 as usize] = true;
-        let mut place = self.soon.len();
-        self.soon.push(key);
-        // It was armed last, so of equal times it comes last.
-        while place > 0 && self.soon[place - 1].time <= key.time {
-            self.soon[place] = self.soon[place - 1];
-            place -= 1;
-        }
-        self.soon[place] = key;
+        self.soon.insert(key);
     }
 
     #[inline]
@@ -243,12 +277,7 @@ impl Agenda {
             return false;
         }
         self.is_soon[timer.0 as usize] = false;
-        let mut carried = self.soon.pop().expect("it is listed");
-        let mut place = self.soon.len();
-        while carried.timer() != timer {
-            place -= 1;
-            std::mem::swap(&mut carried, &mut self.soon[place]);
-        }
+        self.soon.remove(timer);
         true
     }
 
@@ -361,10 +390,10 @@ impl Agenda {
 
     #[inline(always)]
     fn next(&self) -> Key {
-        match self.soon.last() {
-            Some(soon) if *soon < self.winner => *soon,
-            _ => self.winner,
-        }
+        let soon = self.soon.next();
+        let is_first = soon.time < self.winner.time
+            || soon.time == self.winner.time && soon.arming < self.winner.arming;
+        if is_first { soon } else { self.winner }
     }
 
     /// Moves the clock to the event of [`Agenda::peek`]. The timer keeps its
@@ -377,12 +406,44 @@ impl Agenda {
     }
 
     /// Takes out the timer that has just fired, unless the event armed it again.
-    #[inline]
+    #[inline(always)]
     pub fn end_event(&mut self) {
         if self.firing != NOBODY {
             let timer = std::mem::replace(&mut self.firing, NOBODY);
-            self.silence(timer);
+            if !self.unlist(timer) {
+                self.vacate(timer);
+            }
         }
+    }
+
+    /// Plays events before `end` that only arm their own timer again, as long as `renew` has a delay for
+    /// the next one. For agendas with few timers.
+    #[inline(always)]
+    pub(super) fn renew(
+        &mut self,
+        end: Nanos,
+        mut renew: impl FnMut(Nanos, Timer) -> Option<Nanos>,
+    ) {
+        debug_assert!(self.is_soon.is_empty());
+        let (mut next, mut now, mut armings) = (self.winner, self.now, self.armings);
+        let (matches, leaves) = (&mut self.matches[..], self.leaves);
+        while next.time < end.0
+            && let Some(delay) = renew(Nanos(next.time), next.timer())
+        {
+            now = Nanos(next.time);
+            armings += 1;
+            let (timer, time) = (next.timer().0, next.time + delay.0);
+            let place = leaves + timer as usize;
+            let key = match time < Nanos::NEVER.0 {
+                true => Key {
+                    time,
+                    arming: armings << 24 | u64::from(timer),
+                },
+                false => Key::idle(place),
+            };
+            next = climb(matches, place, key).unwrap_or(next);
+        }
+        (self.winner, self.now, self.armings) = (next, now, armings);
     }
 
     /// The key of a timer, wherever it is.
@@ -391,7 +452,10 @@ impl Agenda {
         if !self.is_listed(timer) {
             return self.slot(timer);
         }
-        *(self.soon.iter().rfind(|key| key.timer() == timer)).expect("it is listed")
+        *(self.soon.keys[..=self.soon.last]
+            .iter()
+            .rfind(|key| key.timer() == timer))
+        .expect("it is listed")
     }
 
     /// The key in the slot of a timer.
@@ -404,32 +468,40 @@ impl Agenda {
     /// Writes the slot of a timer and replays its path to the last match.
     #[inline(always)]
     fn place(&mut self, timer: Timer, key: Key) {
-        let mut place = self.leaves + timer.0 as usize;
-        let mut winner = key;
-        loop {
-            let (number, slot) = (place / 4, place % 4);
-            let four = &mut self.matches[number];
-            four[slot] = winner;
-            winner = least_of(four, slot);
-            if number == 0 {
-                break;
-            }
-            place = number - 1;
-            if self.matches[place / 4][place % 4] == winner {
-                // Nobody further up can tell the difference.
-                return;
-            }
+        if let Some(winner) = climb(&mut self.matches, self.leaves + timer.0 as usize, key) {
+            self.winner = winner;
         }
-        self.winner = winner;
     }
 }
 
-/// The least key of a match in which one slot is new: the best of the others is known
-/// before the newcomer is.
-#[inline]
-fn least_of(four: &[Key; 4], slot: usize) -> Key {
-    let others = least(four[slot ^ 2], four[slot ^ 3]);
-    least(least(four[slot], four[slot ^ 1]), others)
+/// Puts a key at a place. Returns the winner of the last match, unless it has stopped below.
+#[inline(always)]
+fn climb(matches: &mut [[Key; 4]], mut place: usize, mut winner: Key) -> Option<Key> {
+    loop {
+        let (number, slot) = (place / 4, place % 4);
+        let four = &mut matches[number];
+        let others = least_beside(four, slot);
+        four[slot] = winner;
+        winner = least(winner, others);
+        if number == 0 {
+            return Some(winner);
+        }
+        place = number - 1;
+        if matches[place / 4][place % 4] == winner {
+            // Nobody further up can tell the difference.
+            return None;
+        }
+    }
+}
+
+/// The least of the three other keys of a match, which is known before the newcomer is.
+#[inline(always)]
+fn least_beside(four: &[Key; 4], slot: usize) -> Key {
+    least(four[slot ^ 1], least(four[slot ^ 2], four[slot ^ 3]))
+}
+
+fn least_of(four: &[Key; 4]) -> Key {
+    least(four[0], least_beside(four, 0))
 }
 
 /// The smaller key, without a branch: who wins is a coin toss that no branch

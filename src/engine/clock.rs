@@ -2,7 +2,9 @@
 
 use super::agenda::Agenda;
 use super::streams::Streams;
-use crate::automaton::{Blueprint, Delay, DistributionId, Driver, StreamId, Timer, TimerClass};
+use crate::automaton::{
+    Blueprint, Delay, DistributionId, Driver, Nanos, StreamId, Timer, TimerClass,
+};
 
 pub struct Clock {
     pub agenda: Agenda,
@@ -27,26 +29,39 @@ impl Clock {
         }
     }
 
-    /// Arms a timer, and says whether it runs.
+    /// Does a timer never run?
     #[inline(always)]
-    pub fn start(&mut self, timer: Timer, delay: Delay, stream: StreamId) -> bool {
-        if self.silent.get(timer.0 as usize) == Some(&true) {
-            return false;
-        }
-        let delay = self.streams.delay(delay, stream);
+    pub fn is_silent(&self, timer: Timer) -> bool {
+        self.silent.get(timer.0 as usize) == Some(&true)
+    }
+
+    /// Arms a timer that is not silent, and says whether it runs.
+    #[inline(always)]
+    pub fn start(&mut self, timer: Timer, delay: &Delay, stream: StreamId) -> bool {
+        let delay = match delay {
+            Delay::Fixed(time) => *time,
+            _ => self.draw(delay, stream),
+        };
         self.agenda.start(timer, delay)
+    }
+
+    #[inline(never)]
+    fn draw(&mut self, delay: &Delay, stream: StreamId) -> Nanos {
+        self.streams.delay(*delay, stream)
     }
 }
 
 impl Driver for Clock {
     #[inline]
     fn arm(&mut self, timer: Timer, delay: Delay, stream: StreamId) {
-        self.start(timer, delay, stream);
+        if !self.is_silent(timer) {
+            self.start(timer, &delay, stream);
+        }
     }
 
     #[inline(always)]
     fn arm_drawn(&mut self, timer: Timer, delay: DistributionId, stream: StreamId) {
-        if self.silent.get(timer.0 as usize) != Some(&true) {
+        if !self.is_silent(timer) {
             let delay = self.streams.drawn(delay, stream);
             self.agenda.arm(timer, delay);
         }

@@ -1,7 +1,7 @@
 //! Plays a model: pops the next timer, lets the model make its step, and does
 //! what the step asks of time and chance.
 
-use super::agenda::MAX_ARMINGS;
+use super::agenda::{FEW_TIMERS, MAX_ARMINGS};
 use super::clock::Clock;
 use super::memory::{Calls, Learner, Memory, Outcome, Stage};
 use super::pulse::{Halt, Pulse};
@@ -10,9 +10,6 @@ use super::streams::Streams;
 use crate::automaton::{Command, Disturbance, Nanos, State, Timer};
 use crate::model::{Cause, Model, Runaway};
 use std::sync::atomic::AtomicBool;
-
-/// A model with no more timers than this is likely to have few states.
-const FEW_TIMERS: usize = 16;
 
 /// Why a replication cannot go on.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -117,6 +114,7 @@ impl<'m, const W: usize> Player<'m, W> {
     pub fn new(model: &'m Model<W>, by_chance: bool, max_events: u64) -> Self {
         let blueprint = model.blueprint();
         let timers = blueprint.timer_count();
+        // It is likely to have few states.
         let is_small = timers <= FEW_TIMERS;
         Player {
             model,
@@ -213,21 +211,94 @@ impl<'m, const W: usize> Player<'m, W> {
     // Inlined by force: every event would pay for a call, and for the option that it returns.
     #[inline(always)]
     pub fn advance(&mut self, end: Nanos) -> Option<Touched> {
-        let (time, timer) = self.clock.agenda.peek_before(end)?;
-        self.events += 1;
-        if self.events > self.pulse.due() && !self.is_alive(time, timer) {
-            return None;
+        if self.steps.is_none() {
+            return self.advance_by_calls(end, None);
         }
-        self.clock.agenda.begin_event(time, timer);
-        let Some(steps) = &mut self.steps else {
-            return Some(self.make_step(timer));
-        };
+        let timer = self.begin_event(end)?;
+        let steps = self.steps.as_mut()?;
         let Some(&outcome) = steps.play(self.number, timer, &mut self.clock) else {
             return Some(self.find_out(timer));
         };
         self.number = outcome.state;
         self.clock.agenda.end_event();
         Some(self.note(outcome.disturbance))
+    }
+
+    /// Moves the clock to the next event, and returns its timer.
+    #[inline(always)]
+    fn begin_event(&mut self, end: Nanos) -> Option<Timer> {
+        let (time, timer) = self.clock.agenda.peek_before(end)?;
+        self.events += 1;
+        if self.events > self.pulse.due() && !self.is_alive(time, timer) {
+            return None;
+        }
+        self.clock.agenda.begin_event(time, timer);
+        Some(timer)
+    }
+
+    /// [`Player::advance`] where states have no numbers, past events that touch nothing of what is `heeded`.
+    // Never inlined: what it needs would crowd out what a known step needs.
+    #[inline(never)]
+    pub(super) fn advance_by_calls(
+        &mut self,
+        end: Nanos,
+        heeded: Option<Touched>,
+    ) -> Option<Touched> {
+        loop {
+            let timer = self.begin_event(end)?;
+            let (model, state, clock) = (self.model, &mut self.state, &mut self.clock);
+            let disturbance = match &mut self.calls {
+                Some(calls) if const { W == 1 } => calls.step(
+                    &mut Stage {
+                        model,
+                        state,
+                        clock,
+                    },
+                    timer,
+                ),
+                _ => model.step(state, Cause::Fire(timer), clock),
+            };
+            self.clock.agenda.end_event();
+            let touched = self.note(disturbance);
+            match heeded {
+                Some(heeded)
+                    if touched.measures & heeded.measures | touched.blames & heeded.blames == 0 => {
+                }
+                _ => return Some(touched),
+            }
+        }
+    }
+
+    /// Plays on while the events are known renewals, and `enter` agrees to the time of each and the number of the
+    /// state that it leads to.
+    #[inline(always)]
+    pub(super) fn renew(&mut self, end: Nanos, mut enter: impl FnMut(Nanos, usize) -> bool) {
+        let Some(steps) = self.steps.as_deref() else {
+            return;
+        };
+        // All that changes is local meanwhile, and so stays in registers.
+        let (mut number, mut events, mut restorations) =
+            (self.number, self.events, self.restorations);
+        let mut fault = (self.last_fault, self.restorations_at_fault);
+        let (streams, due) = (&mut self.clock.streams, self.pulse.due());
+        self.clock.agenda.renew(
+            end,
+            #[inline(always)]
+            |now, timer| {
+                let step = steps.renewal(number, timer)?;
+                if events >= due || !enter(now, step.state as usize) {
+                    return None;
+                }
+                (number, events) = (step.state, events + 1);
+                restorations += u64::from(step.restorations);
+                if step.is_fault {
+                    fault = (now, restorations);
+                }
+                Some(streams.drawn(step.law, step.stream))
+            },
+        );
+        (self.number, self.events, self.restorations) = (number, events, restorations);
+        (self.last_fault, self.restorations_at_fault) = fault;
     }
 
     /// Gives an order at this time, which must not lie before the last event.
@@ -244,26 +315,6 @@ impl<'m, const W: usize> Player<'m, W> {
         self.clock.agenda.cancel(timer);
         self.step(Cause::Fire(timer));
         self.failure()
-    }
-
-    /// The step of a timer, automaton by automaton.
-    // Never inlined: what it needs would crowd out what a known step needs.
-    #[inline(never)]
-    fn make_step(&mut self, timer: Timer) -> Touched {
-        let (model, state, clock) = (self.model, &mut self.state, &mut self.clock);
-        let disturbance = match &mut self.calls {
-            Some(calls) if const { W == 1 } => calls.step(
-                &mut Stage {
-                    model,
-                    state,
-                    clock,
-                },
-                timer,
-            ),
-            _ => model.step(state, Cause::Fire(timer), clock),
-        };
-        self.clock.agenda.end_event();
-        self.note(disturbance)
     }
 
     /// A whole step that asks questions, or that nobody has made.
@@ -287,6 +338,7 @@ impl<'m, const W: usize> Player<'m, W> {
             let state = steps.number(&self.state);
             let outcome = Outcome { state, disturbance };
             steps.learnt(segment, outcome);
+            steps.note_renewal(self.number, timer, self.model.tally_bits());
             if steps.is_on_trial() {
                 let events = self.earlier_events + self.events;
                 is_worth_it = steps.is_worth_it(events - self.tried_at) && !steps.is_full();
@@ -406,7 +458,10 @@ impl<'m, const W: usize> Player<'m, W> {
     pub(super) fn served(&self) -> Option<u128> {
         match &self.calls {
             Some(calls) => Some(calls.served()),
-            None => self.steps.as_ref().map(|_| u128::from(self.number)),
+            None => self
+                .steps
+                .as_ref()
+                .map(|_| u128::from(self.number + 1) << 64),
         }
     }
 

@@ -4,14 +4,15 @@
 //! change nothing.
 
 use super::branch::hash::{Numbers, hash_of};
+use super::memory::Table;
 use super::play::Player;
 use crate::automaton::{Disturbance, NodeSet, State};
 use crate::model::Model;
 use crate::model::measure::{Reading, Service};
 
-/// So many states of the signals are kept, each at a place that its fingerprint decides, and no more
-/// different sights.
-const ROWS: usize = 2048;
+/// With more sights than this, or bytes of their fingerprints, all begins anew.
+const MAX_SIGHTS: usize = 4096;
+const MAX_BYTES: usize = 4 << 20;
 
 /// How a service is doing, and the number of the cause (see `Blame`) where it is down.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -77,7 +78,7 @@ pub fn spare_unchanged<const W: usize>(
 /// Sights by the fingerprint of the signals behind them.
 #[derive(Default)]
 pub struct Readings<const W: usize> {
-    rows: Vec<Option<(u128, u32)>>,
+    known: Table,
     /// Each once.
     sights: Vec<Sight<W>>,
     numbers: Numbers,
@@ -95,16 +96,16 @@ impl<const W: usize> Readings<W> {
     /// How things are where the player's signals have this fingerprint, unless they are as they were.
     #[inline]
     pub fn news(&mut self, player: &Player<'_, W>, served: u128) -> Option<&Sight<W>> {
-        let number = match self.rows.get(served as usize % ROWS) {
-            Some(Some((known, number))) if *known == served => *number,
-            _ => self.learn(player, served),
+        let number = match self.known.get(served) {
+            Some(number) => number,
+            None => self.learn(player, served),
         };
         (self.last.replace(number) != Some(number)).then(|| &self.sights[number as usize])
     }
 
     #[inline(never)]
     fn learn(&mut self, player: &Player<'_, W>, served: u128) -> u32 {
-        if self.sights.len() == ROWS {
+        if self.sights.len() == MAX_SIGHTS || self.known.bytes() > MAX_BYTES {
             *self = Readings::default();
         }
         self.draft.read(player.model(), player.state());
@@ -117,9 +118,7 @@ impl<const W: usize> Readings<W> {
             self.numbers.insert(hash, number);
             self.sights.push(self.draft.clone());
         }
-        let row = served as usize % ROWS;
-        self.rows.resize(self.rows.len().max(row + 1), None);
-        self.rows[row] = Some((served, number));
+        self.known.insert(served, number);
         number
     }
 }

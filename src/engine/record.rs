@@ -91,7 +91,7 @@ struct Current {
 pub struct Recorder {
     from: Nanos,
     services: Vec<Current>,
-    tallies: Tallies,
+    pub(super) tallies: Tallies,
     /// Services that are down, one bit each.
     down: u64,
     record: ReplicationRecord,
@@ -249,11 +249,12 @@ impl Recorder {
     }
 
     /// Books the time since the last change of a service.
+    #[inline(always)]
     fn close_segment(&mut self, index: usize, now: Nanos) {
         let current = self.services[index];
         let begin = current.since.max(self.from);
         let length = now.since(begin).0;
-        if length == 0 {
+        if length == 0 || current.reading.condition == Condition::Up {
             return;
         }
         let record = &mut self.record.services[index];
@@ -330,6 +331,7 @@ fn month(since: Nanos) -> u32 {
     (since.0 / MONTH_NS) as u32
 }
 
+#[inline]
 fn spread_over_months(months: &mut [u64], mut offset: u64, mut length: u64) {
     while length > 0 {
         let month = ((offset / MONTH_NS) as usize).min(months.len() - 1);

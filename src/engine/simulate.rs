@@ -2,7 +2,7 @@
 
 use super::ledger::Ledger;
 use super::load::recorder::LoadRecorder;
-use super::play::{PlayError, Player};
+use super::play::{PlayError, Player, Touched};
 use super::readings::Readings;
 use super::record::{Recorder, ReplicationRecord};
 use crate::automaton::Nanos;
@@ -66,7 +66,7 @@ impl<'m, const W: usize> Simulator<'m, W> {
         let apart = self.warm_up > Nanos::ZERO && !model.rounds().is_empty();
         let mut until = if apart { self.warm_up } else { self.end };
         loop {
-            while let Some(touched) = self.player.advance(until) {
+            while let Some(touched) = self.advance(until) {
                 let touched = touched.measures | touched.blames & self.recorder.down();
                 self.recorder.follow(&self.player, touched);
                 if touched & watched != 0 {
@@ -79,6 +79,20 @@ impl<'m, const W: usize> Simulator<'m, W> {
             self.recorder.begin_counting(&self.player);
             until = self.end;
         }
+    }
+
+    /// Plays up to an event that may be worth a look.
+    #[inline(always)]
+    fn advance(&mut self, end: Nanos) -> Option<Touched> {
+        if self.player.counts_states() {
+            self.recorder.tallies.renew(&mut self.player, end);
+            return self.player.advance(end);
+        }
+        let heeded = Touched {
+            measures: u64::MAX,
+            blames: self.recorder.down(),
+        };
+        self.player.advance_by_calls(end, Some(heeded))
     }
 
     /// Reads the services, the ledgers and the load that an event has touched.

@@ -7,7 +7,7 @@
 
 use crate::automaton::blueprint::StreamInfo;
 use crate::automaton::fnv::fnv1a;
-use crate::automaton::logarithm::ln;
+
 use crate::automaton::{Blueprint, Delay, Distribution, DistributionId, Nanos, StreamId};
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -16,7 +16,7 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 pub const GENERATOR: &str = "xoshiro256++ (SplitMix64 seeded)";
 
 /// Numbers that a stream in use draws at once.
-const BLOCK: usize = 8;
+const BLOCK: usize = 16;
 /// The law of a block that was drawn for something else than delays.
 const NO_LAW: DistributionId = DistributionId(u32::MAX);
 
@@ -29,7 +29,9 @@ const NO_LAW: DistributionId = DistributionId(u32::MAX);
 /// are used once or twice in a replication: blocks begin with one number and double.
 #[derive(Clone, Debug)]
 struct Stream {
+    /// Seeded with the first block: most streams of a large design never draw one.
     generator: Xoshiro256PlusPlus,
+    seed: u64,
     /// The numbers of a block stand at the end.
     uniforms: [f64; BLOCK],
     /// The delay that belongs to each by the law of the block, if it has one.
@@ -45,6 +47,7 @@ impl Stream {
     fn new() -> Stream {
         Stream {
             generator: Xoshiro256PlusPlus::seed_from_u64(0),
+            seed: 0,
             uniforms: [0.0; BLOCK],
             delays: [Nanos::ZERO; BLOCK],
             law: NO_LAW,
@@ -54,7 +57,7 @@ impl Stream {
     }
 
     fn seed(&mut self, seed: u64) {
-        self.generator = Xoshiro256PlusPlus::seed_from_u64(seed);
+        self.seed = seed;
         self.law = NO_LAW;
         self.next = BLOCK as u8;
         self.drawn = 0;
@@ -64,7 +67,7 @@ impl Stream {
     #[inline]
     fn uniform(&mut self) -> f64 {
         if usize::from(self.next) == BLOCK {
-            self.refill(|_| Nanos::ZERO);
+            self.refill();
             self.law = NO_LAW;
         }
         let place = self.take();
@@ -79,18 +82,19 @@ impl Stream {
         place
     }
 
-    /// Draws a block, and computes a delay for each number.
-    #[inline(always)]
-    fn refill(&mut self, delay: impl Fn(f64) -> Nanos) {
+    /// Draws the uniform numbers of a block.
+    #[inline(never)]
+    fn refill(&mut self) {
         let size = (2 * usize::from(self.drawn)).clamp(1, BLOCK);
         let first = BLOCK - size;
-        let mut generator = self.generator.clone();
-        let places = self.uniforms[first..].iter_mut();
-        for (uniform, place) in places.zip(&mut self.delays[first..]) {
+        let mut generator = match self.drawn {
+            0 => Xoshiro256PlusPlus::seed_from_u64(self.seed),
+            _ => self.generator.clone(),
+        };
+        for uniform in &mut self.uniforms[first..] {
             // 53 bits fit into a signed number, from which the conversion is cheaper.
             let bits = (generator.next_u64() >> 11) as i64;
             *uniform = bits as f64 * (1.0 / (1u64 << 53) as f64);
-            *place = delay(*uniform);
         }
         self.generator = generator;
         self.next = first as u8;
@@ -114,24 +118,21 @@ impl Stream {
     #[inline(never)]
     fn first_delay(&mut self, id: DistributionId, distributions: &[Distribution]) -> Nanos {
         let law = &distributions[id.0 as usize];
-        match law {
-            _ if usize::from(self.next) < BLOCK => {}
-            // Apart, so that there is no question in the loop.
-            Distribution::Exponential { mean } => {
-                return self.block(id, |u| Nanos::from_seconds(-mean * ln(1.0 - u)));
-            }
-            Distribution::Weibull { .. } | Distribution::Lognormal { .. } => {
-                return self.block(id, |u| Nanos::from_seconds(law.quantile(u)));
-            }
-            _ => {}
+        let is_cheap = matches!(
+            law,
+            Distribution::Exponential { .. }
+                | Distribution::Weibull { .. }
+                | Distribution::Lognormal { .. }
+        );
+        if usize::from(self.next) < BLOCK || !is_cheap {
+            return Nanos::from_seconds(law.quantile(self.uniform()));
         }
-        Nanos::from_seconds(law.quantile(self.uniform()))
-    }
-
-    /// The first delay of a block of one law. The same numbers as [`Distribution::quantile`].
-    #[inline]
-    fn block(&mut self, id: DistributionId, delay: impl Fn(f64) -> Nanos) -> Nanos {
-        self.refill(delay);
+        self.refill();
+        let (first, mut times_s) = (usize::from(self.next) % BLOCK, self.uniforms);
+        law.quantiles(&mut times_s[first..]);
+        for (place, time_s) in times_s[first..].iter().enumerate() {
+            self.delays[first + place] = Nanos::from_seconds(*time_s);
+        }
         self.law = id;
         let place = self.take();
         self.delays[place]
@@ -184,7 +185,7 @@ impl Streams {
     }
 
     /// A uniform number, 0 <= u < 1.
-    #[inline]
+    #[inline(always)]
     pub fn uniform(&mut self, stream: StreamId) -> f64 {
         self.stream(stream).uniform()
     }
@@ -197,7 +198,7 @@ impl Streams {
             Delay::Fixed(time) => return time,
             Delay::Uniform { low, high } => {
                 let u = self.uniform(stream);
-                return Nanos(low.0 + ((high.0 - low.0) as f64 * u) as u64);
+                return Nanos(low.0 + ((high.0 - low.0) as i64 as f64 * u) as i64 as u64);
             }
             Delay::Drawn(id) => (Nanos::ZERO, id),
             Delay::FixedThenDrawn(fixed, id) => (fixed, id),

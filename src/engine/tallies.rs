@@ -1,16 +1,15 @@
 //! How long each tally has been at each of its values.
 //!
 //! Two ways to the same nanoseconds. While the player numbers its states (see
-//! [`super::memory`]) and they are few, it is enough to add up how long each state has
+//! [`super::memory`]), it is enough to add up how long each state has
 //! lasted: what the tallies read in it is found once. Otherwise a tally is read again
 //! after each event that touches it.
 
 use super::play::Player;
 use crate::automaton::Nanos;
 
-/// As many states are told apart; they are settled at the end of each replication, and
-/// more of them would cost more than they save.
-const MAX_STATES: usize = 64;
+/// The time of a state that has not been seen in this replication.
+const UNSEEN: u64 = u64::MAX;
 
 /// Something that is always at one of several places: where it is, since when, and the
 /// times at all of them.
@@ -40,7 +39,8 @@ struct Stays {
     /// The numbers hold as long as the player says so.
     epoch: u32,
     states: Occupancy,
-    /// What the tallies read in each state, one state after the other.
+    /// The states that were seen, and what the tallies read in one after the other.
+    seen: Vec<usize>,
     readings: Vec<usize>,
 }
 
@@ -69,8 +69,7 @@ impl Tallies {
             })
             .collect();
         self.first = model.services().len();
-        let bits = self.first..self.first + self.levels.len();
-        self.bits = bits.fold(0, |all, bit| all | 1 << bit);
+        self.bits = model.tally_bits();
         self.stays = None;
         if player.counts_states() && self.bits != 0 {
             self.stays = Some(Stays {
@@ -80,6 +79,7 @@ impl Tallies {
                     since: self.from,
                     at_ns: Vec::new(),
                 },
+                seen: Vec::new(),
                 readings: Vec::new(),
             });
             self.enter(player);
@@ -98,11 +98,34 @@ impl Tallies {
         };
         stays.states.last_until(player.now());
         let number = player.number();
-        if number < stays.states.at_ns.len() && stays.epoch == player.epoch() {
+        if is_seen(&stays.states.at_ns, number) && stays.epoch == player.epoch() {
             stays.states.now_at = number;
         } else {
             self.enter(player);
         }
+    }
+
+    /// Follows the player through renewals, of which nobody else needs to hear.
+    #[inline(never)]
+    pub(super) fn renew<const W: usize>(&mut self, player: &mut Player<'_, W>, end: Nanos) {
+        let Some(Stays { states, .. }) = &mut self.stays else {
+            return player.renew(end, |_, _| true);
+        };
+        let (at_ns, mut now_at, mut since) = (&mut states.at_ns[..], states.now_at, states.since.0);
+        player.renew(
+            end,
+            #[inline(always)]
+            |now, next| {
+                if !is_seen(at_ns, next) {
+                    return false;
+                }
+                let now = since.max(now.0);
+                at_ns[now_at] += now - since;
+                (now_at, since) = (next, now);
+                true
+            },
+        );
+        (states.now_at, states.since) = (now_at, Nanos(since));
     }
 
     /// Comes into a state that has not been seen in this replication, or to the end of
@@ -119,12 +142,13 @@ impl Tallies {
         }
         let tallies = player.model().tallies();
         let number = player.number();
-        if player.counts_states() && number < MAX_STATES {
-            for known in stays.states.at_ns.len()..=number {
-                let state = player.numbered(known);
-                let readings = tallies.iter().map(|tally| tally.of.value(state) as usize);
-                stays.readings.extend(readings);
-                stays.states.at_ns.push(0);
+        if player.counts_states() {
+            let at_ns = &mut stays.states.at_ns;
+            at_ns.resize(at_ns.len().max(number + 1), UNSEEN);
+            at_ns[number] = 0;
+            stays.seen.push(number);
+            for tally in tallies {
+                stays.readings.push(tally.of.value(player.state()) as usize);
             }
             stays.states.now_at = number;
             self.stays = Some(stays);
@@ -165,6 +189,11 @@ impl Tallies {
     }
 }
 
+#[inline(always)]
+fn is_seen(at_ns: &[u64], state: usize) -> bool {
+    state < at_ns.len() && at_ns[state] != UNSEEN
+}
+
 impl Occupancy {
     fn change(&mut self, value: usize, now: Nanos) {
         if value != self.now_at {
@@ -185,12 +214,13 @@ impl Stays {
     /// Books the time of all states on the values that the tallies have in them.
     fn settle(&mut self, levels: &mut [Occupancy]) {
         let readings = self.readings.chunks(levels.len());
-        for (time_ns, readings) in self.states.at_ns.iter().zip(readings) {
+        for (state, readings) in self.seen.iter().zip(readings) {
             for (level, value) in levels.iter_mut().zip(readings) {
-                level.at_ns[*value] += time_ns;
+                level.at_ns[*value] += self.states.at_ns[*state];
             }
         }
         self.states.at_ns.clear();
         self.readings.clear();
+        self.seen.clear();
     }
 }

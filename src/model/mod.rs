@@ -223,6 +223,12 @@ impl<const W: usize> Model<W> {
         u64::MAX.checked_shr(others).unwrap_or(0)
     }
 
+    /// The tallies among the measures.
+    pub(crate) fn tally_bits(&self) -> u64 {
+        let first = self.services.len();
+        (first..first + self.tallies.len()).fold(0, |all, bit| all | 1 << bit)
+    }
+
     /// The load among the measures, where there is one.
     #[inline]
     pub(crate) fn load_bit(&self) -> u64 {

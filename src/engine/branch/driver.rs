@@ -1,7 +1,7 @@
 //! Runs the transition function once for every combination of alternatives.
 
 use super::gathered::Gathered;
-use super::situation::{Pending, Situation, Wait};
+use super::situation::{Before, Pending, Situation, Wait};
 use super::waiting::{Fit, Treatment, Waiting};
 use crate::automaton::{Command, Delay, Disturbance, Driver, Nanos, StreamId, Timer, TimerClass};
 use crate::engine::streams::split_mix;
@@ -374,13 +374,13 @@ impl<'m, const W: usize> Brancher<'m, W> {
 
     /// The situations in which the model can begin.
     pub fn begin(&mut self) -> Result<Vec<Successor<W>>, Overflow> {
-        self.branch(&self.blank(), Cause::Begin)
+        self.branch(&self.blank().before(None), Cause::Begin)
     }
 
     /// One of the situations in which the model can begin, drawn by a generator in
     /// this state.
     pub fn begin_drawn(&mut self, seed: u64) -> Result<Successor<W>, Overflow> {
-        self.draw(&self.blank(), Cause::Begin, seed)
+        self.draw(&self.blank().before(None), Cause::Begin, seed)
     }
 
     fn blank(&self) -> Situation<W> {
@@ -397,7 +397,7 @@ impl<'m, const W: usize> Brancher<'m, W> {
         from: &Situation<W>,
         command: &Command<W>,
     ) -> Result<Vec<Successor<W>>, Overflow> {
-        self.branch(from, Cause::Obey(command))
+        self.branch(&from.before(None), Cause::Obey(command))
     }
 
     /// What follows when a timer runs out now, whatever it waits for.
@@ -406,7 +406,7 @@ impl<'m, const W: usize> Brancher<'m, W> {
         from: &Situation<W>,
         timer: Timer,
     ) -> Result<Vec<Successor<W>>, Overflow> {
-        self.branch(&from.without(timer), Cause::Fire(timer))
+        self.branch(&from.before(Some(timer)), Cause::Fire(timer))
     }
 
     /// One of the situations that follow when a timer runs out now, drawn by a generator
@@ -417,7 +417,7 @@ impl<'m, const W: usize> Brancher<'m, W> {
         timer: Timer,
         seed: u64,
     ) -> Result<Successor<W>, Overflow> {
-        self.draw(&from.without(timer), Cause::Fire(timer), seed)
+        self.draw(&from.before(Some(timer)), Cause::Fire(timer), seed)
     }
 
     /// What follows when the first clock runs out. A clock before a stage makes way
@@ -426,10 +426,12 @@ impl<'m, const W: usize> Brancher<'m, W> {
     /// # Panics
     /// Where no clock runs: ask [`Situation::next_clock`] first.
     pub fn run_clock(&mut self, from: &Situation<W>) -> Result<Vec<Successor<W>>, Overflow> {
-        let (next, first) = from.after_clock();
+        let (left, first) = from.next_clock().expect("a clock runs");
         match first.wait {
-            Wait::ClockThenStage(_, fit) => Ok(self.begin_stage(next, first.timer, fit)),
-            _ => self.fire(&next, first.timer),
+            Wait::ClockThenStage(_, fit) => {
+                Ok(self.begin_stage(from.after(left), first.timer, fit))
+            }
+            _ => self.branch(&from.before_clock(left), Cause::Fire(first.timer)),
         }
     }
 
@@ -443,12 +445,12 @@ impl<'m, const W: usize> Brancher<'m, W> {
         from: &Situation<W>,
         seed: u64,
     ) -> Result<Successor<W>, Overflow> {
-        let (next, first) = from.after_clock();
+        let (left, first) = from.next_clock().expect("a clock runs");
         match first.wait {
-            Wait::ClockThenStage(_, fit) => {
-                Ok(self.begin_stage(next, first.timer, fit).swap_remove(0))
-            }
-            _ => self.fire_drawn(&next, first.timer, seed),
+            Wait::ClockThenStage(_, fit) => Ok(self
+                .begin_stage(from.after(left), first.timer, fit)
+                .swap_remove(0)),
+            _ => self.draw(&from.before_clock(left), Cause::Fire(first.timer), seed),
         }
     }
 
@@ -508,7 +510,7 @@ impl<'m, const W: usize> Brancher<'m, W> {
 
     fn branch(
         &mut self,
-        from: &Situation<W>,
+        from: &Before<'_, W>,
         cause: Cause<'_, W>,
     ) -> Result<Vec<Successor<W>>, Overflow> {
         let mut successors = Gathered::default();
@@ -545,7 +547,11 @@ impl<'m, const W: usize> Brancher<'m, W> {
 
     /// Are there clearly more alternatives than allowed? One over the probability of a way
     /// that was drawn is, in the mean, the number of ways (Knuth 1975).
-    fn are_too_many(&mut self, from: &Situation<W>, cause: Cause<'_, W>) -> Result<bool, Overflow> {
+    fn are_too_many(
+        &mut self,
+        from: &Before<'_, W>,
+        cause: Cause<'_, W>,
+    ) -> Result<bool, Overflow> {
         let tape = std::mem::take(&mut self.tape);
         let too_many = CLEARLY * self.max_alternatives as f64;
         let mut all = true;
@@ -558,7 +564,7 @@ impl<'m, const W: usize> Brancher<'m, W> {
 
     fn draw(
         &mut self,
-        from: &Situation<W>,
+        from: &Before<'_, W>,
         cause: Cause<'_, W>,
         seed: u64,
     ) -> Result<Successor<W>, Overflow> {
@@ -574,7 +580,7 @@ impl<'m, const W: usize> Brancher<'m, W> {
     /// What follows with the answers on the tape.
     fn step(
         &mut self,
-        from: &Situation<W>,
+        from: &Before<'_, W>,
         cause: Cause<'_, W>,
     ) -> Result<(Situation<W>, Disturbance), Overflow> {
         self.steps += 1;

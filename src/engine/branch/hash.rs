@@ -16,38 +16,43 @@ pub type BuildWordHasher = BuildHasherDefault<WordHasher>;
 pub struct WordHasher(u64);
 
 impl Hasher for WordHasher {
+    #[inline]
     fn write(&mut self, bytes: &[u8]) {
-        let mut words = bytes.chunks_exact(8);
-        for word in &mut words {
-            let mut eight = [0; 8];
-            eight.copy_from_slice(word);
-            self.write_u64(u64::from_le_bytes(eight));
+        let (words, rest) = bytes.as_chunks();
+        for word in words {
+            self.write_u64(u64::from_le_bytes(*word));
         }
-        for byte in words.remainder() {
+        for byte in rest {
             self.write_u64(u64::from(*byte));
         }
     }
 
+    #[inline]
     fn write_u8(&mut self, word: u8) {
         self.write_u64(u64::from(word));
     }
 
+    #[inline]
     fn write_u16(&mut self, word: u16) {
         self.write_u64(u64::from(word));
     }
 
+    #[inline]
     fn write_u32(&mut self, word: u32) {
         self.write_u64(u64::from(word));
     }
 
+    #[inline]
     fn write_u64(&mut self, word: u64) {
         self.0 = mix(self.0, word);
     }
 
+    #[inline]
     fn write_usize(&mut self, word: usize) {
         self.write_u64(word as u64);
     }
 
+    #[inline]
     fn finish(&self) -> u64 {
         // A product is best in its high bits; a table wants the low ones as well.
         self.0 ^ self.0 >> 29
@@ -55,6 +60,7 @@ impl Hasher for WordHasher {
 }
 
 /// The hash of one value.
+#[inline]
 pub fn hash_of(value: &impl Hash) -> u64 {
     let mut hasher = WordHasher::default();
     value.hash(&mut hasher);
@@ -73,6 +79,7 @@ impl Numbers {
     }
 
     /// The number with this hash that `is` the right one.
+    #[inline]
     pub fn find(&self, hash: u64, is: impl Fn(u32) -> bool) -> Option<u32> {
         let found = self
             .0

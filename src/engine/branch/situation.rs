@@ -1,7 +1,7 @@
 //! A state and the timers that run in it.
 
 use super::hash::WordHasher;
-use crate::automaton::mix::mixed;
+use crate::automaton::mix::mix;
 use crate::automaton::{Nanos, State, Timer};
 use std::hash::{Hash, Hasher};
 
@@ -18,6 +18,7 @@ pub enum Wait {
 
 impl Wait {
     /// The time that it has exactly, if it has one.
+    #[inline]
     pub fn clock(self) -> Option<Nanos> {
         match self {
             Wait::Clock(left) | Wait::ClockThenStage(left, _) => Some(left),
@@ -74,6 +75,7 @@ impl Pending {
     }
 
     /// The time until it runs out, if it is a clock that runs.
+    #[inline]
     pub fn time_left(&self) -> Option<Nanos> {
         let left = self.wait.clock()?;
         match self.pace() {
@@ -98,12 +100,20 @@ pub struct Situation<const W: usize> {
     pub interruptions: u8,
 }
 
+/// A situation from which a step is made. The state is large, and copied for each alternative only.
+pub(super) struct Before<'a, const W: usize> {
+    pub state: &'a State<W>,
+    pub pending: Vec<Pending>,
+    pub interruptions: u8,
+}
+
 impl<const W: usize> Hash for Situation<W> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.state.hash(hasher);
-        // Three words for each timer.
-        let word = |place: usize| self.pending[place / 3].words()[place % 3];
-        hasher.write_u64(mixed(self.pending.len() * 3, word));
+        for pending in &self.pending {
+            let [what, left, pace] = pending.words();
+            hasher.write_u64(mix(mix(what, left), pace));
+        }
         hasher.write_u8(self.interruptions);
     }
 }
@@ -122,12 +132,24 @@ impl<const W: usize> Situation<W> {
         }
     }
 
-    /// The same without one of the timers.
-    pub(super) fn without(&self, timer: Timer) -> Situation<W> {
-        let others = self.pending.iter().filter(|one| one.timer != timer);
-        Situation {
-            state: self.state.clone(),
-            pending: others.copied().collect(),
+    /// As a step finds it, in which one of the timers may have run out.
+    pub(super) fn before(&self, fired: Option<Timer>) -> Before<'_, W> {
+        let mut pending = self.pending.clone();
+        pending.retain(|one| Some(one.timer) != fired);
+        Before {
+            state: &self.state,
+            pending,
+            interruptions: self.interruptions,
+        }
+    }
+
+    /// The same when its first clock runs out after so long.
+    pub(super) fn before_clock(&self, left: Nanos) -> Before<'_, W> {
+        let mut pending = self.pending[1..].to_vec();
+        pass(&mut pending, left);
+        Before {
+            state: &self.state,
+            pending,
             interruptions: self.interruptions,
         }
     }
@@ -153,13 +175,11 @@ impl<const W: usize> Situation<W> {
         first.time_left().map(|left| (left, first))
     }
 
-    /// The clock that runs out first, and the situation at that moment.
-    pub(super) fn after_clock(&self) -> (Situation<W>, Pending) {
-        let (left, first) = self.next_clock().expect("a clock runs");
-        let first = *first;
+    /// The same so much later.
+    pub(super) fn after(&self, time: Nanos) -> Situation<W> {
         let mut next = self.clone();
-        next.pass(left);
-        (next, first)
+        next.pass(time);
+        next
     }
 
     /// Does nothing happen by itself before a stage ends?
@@ -169,14 +189,18 @@ impl<const W: usize> Situation<W> {
 
     /// Lets time pass: clocks have less left. Stages do not age.
     pub(super) fn pass(&mut self, time: Nanos) {
-        for pending in &mut self.pending {
-            let pace = pending.pace();
-            let passed = if pace == 1.0 {
-                time
-            } else {
-                Nanos::from_seconds(time.seconds() * pace)
-            };
-            pending.wait = pending.wait.later(passed);
-        }
+        pass(&mut self.pending, time);
+    }
+}
+
+fn pass(timers: &mut [Pending], time: Nanos) {
+    for pending in timers {
+        let pace = pending.pace();
+        let passed = if pace == 1.0 {
+            time
+        } else {
+            Nanos::from_seconds(time.seconds() * pace)
+        };
+        pending.wait = pending.wait.later(passed);
     }
 }

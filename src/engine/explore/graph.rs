@@ -5,11 +5,10 @@ use crate::automaton::{Disturbance, Nanos};
 use crate::engine::branch::hash::{Numbers, hash_of};
 use crate::engine::branch::{Brancher, Situation};
 use crate::engine::solve::stationary::Components;
-use std::sync::Arc;
 
 /// The situations that follow each other by themselves, and where that ends.
 pub(super) struct Graph<const W: usize> {
-    situations: Vec<Arc<Situation<W>>>,
+    situations: Vec<Situation<W>>,
     /// The longest time since the event after which each was found.
     after: Vec<Nanos>,
     rows: Vec<Vec<(u32, f64)>>,
@@ -78,11 +77,11 @@ impl<const W: usize> Graph<W> {
                 graph.cut_off = true;
                 break;
             }
-            let situation = graph.situations[next].clone();
+            let situation = &graph.situations[next];
             let mut row: Vec<(u32, f64)> = Vec::new();
             if let Some((left, _)) = situation.next_clock() {
                 let after = graph.after[next] + left;
-                let followers = brancher.run_clock(&situation)?;
+                let followers = brancher.run_clock(situation)?;
                 pulse.beat()?;
                 for follower in followers {
                     graph.marks.add(&follower.disturbance);
@@ -102,7 +101,7 @@ impl<const W: usize> Graph<W> {
 
     fn number(&mut self, numbers: &mut Numbers, situation: Situation<W>, after: Nanos) -> u32 {
         let hash = hash_of(&situation);
-        let known = numbers.find(hash, |state| *self.situations[state as usize] == situation);
+        let known = numbers.find(hash, |state| self.situations[state as usize] == situation);
         if let Some(state) = known {
             let known = &mut self.after[state as usize];
             *known = (*known).max(after);
@@ -110,7 +109,7 @@ impl<const W: usize> Graph<W> {
         }
         let state = self.situations.len() as u32;
         numbers.insert(hash, state);
-        self.situations.push(Arc::new(situation));
+        self.situations.push(situation);
         self.after.push(after);
         state
     }
@@ -129,7 +128,7 @@ impl<const W: usize> Graph<W> {
                 probability: probability * total,
                 situations: part
                     .iter()
-                    .map(|state| self.situations[*state as usize].as_ref())
+                    .map(|state| &self.situations[*state as usize])
                     .collect(),
                 after: part
                     .iter()
@@ -150,7 +149,7 @@ impl<const W: usize> Graph<W> {
         End {
             probability: self.total(),
             // The last one first: from there it goes on.
-            situations: later.iter().rev().map(Arc::as_ref).collect(),
+            situations: later.iter().rev().collect(),
             after: self.after.last().copied().unwrap_or(Nanos::ZERO),
         }
     }

@@ -54,8 +54,8 @@ pub fn longest_until<const W: usize>(
         while !stopped() && player.advance(end).is_some() {}
         player.failure().map(|()| !stopped())
     };
-    let stops = |apart: Nanos| -> Result<bool, PlayError> {
-        let mut player = Player::new(model, false, MAX_EVENTS);
+    let mut player = Player::new(model, false, MAX_EVENTS).remembering();
+    let mut stops = |apart: Nanos| -> Result<bool, PlayError> {
         player.begin(seed, replication)?;
         let at = BEGIN + apart;
         for (node, at) in [(first, BEGIN), (second, at)] {

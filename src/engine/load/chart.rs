@@ -39,6 +39,8 @@ pub struct Chart {
     /// Nothing builds up or waits at any hour: rates times time are all there is.
     pub is_steady: bool,
     columns: usize,
+    /// Hours of the day: 24, or 1 where all are alike.
+    hours: u64,
     /// Row by row: what each hour adds per second.
     rates: Vec<f64>,
     /// Row by row: what the hours before this one add, per second of an hour; one row more
@@ -74,6 +76,7 @@ impl Chart {
         });
         let mut chart = Chart {
             columns: columns(load),
+            hours: day.len() as u64,
             demands,
             is_steady,
             rates: Vec::new(),
@@ -102,26 +105,29 @@ impl Chart {
         chart
     }
 
-    /// Hours of the day: 24, or 1 where all are alike.
-    fn hours(&self) -> u64 {
-        (self.rates.len() / self.columns) as u64
-    }
-
     /// The row of an hour.
+    #[inline]
     pub fn row(&self, hour: u64) -> &[f64] {
-        let at = (hour % self.hours()) as usize * self.columns;
+        let at = self.hour_of_day(hour) * self.columns;
         &self.rates[at..at + self.columns]
     }
 
     /// The hour of the day, as a number of a flow.
+    #[inline]
     pub fn hour_of_day(&self, hour: u64) -> usize {
-        (hour % self.hours()) as usize
+        match hour < self.hours {
+            true => hour as usize,
+            false => (hour % self.hours) as usize,
+        }
     }
 
     /// Adds what the time from `from` to `to` brings, to every column.
     pub fn integrate(&self, from: Nanos, to: Nanos, sums: &mut [f64]) {
         let (first, last) = (from.0 / HOUR.0, to.0 / HOUR.0);
-        if first == last || self.hours() == 1 {
+        if self.hours == 1 {
+            return add(sums, &self.rates, (to - from).seconds());
+        }
+        if first == last {
             add(sums, self.row(first), (to - from).seconds());
             return;
         }
@@ -139,24 +145,25 @@ impl Chart {
         let hour_s = HOUR.seconds();
         add(
             sums,
-            before(self.hours()),
-            (whole / self.hours()) as f64 * hour_s,
+            before(self.hours),
+            (whole / self.hours) as f64 * hour_s,
         );
-        let begin = (first + 1) % self.hours();
-        let end = begin + whole % self.hours();
+        let begin = (first + 1) % self.hours;
+        let end = begin + whole % self.hours;
         add(sums, before(begin), -hour_s);
-        if end <= self.hours() {
+        if end <= self.hours {
             add(sums, before(end), hour_s);
         } else {
-            add(sums, before(self.hours()), hour_s);
-            add(sums, before(end - self.hours()), hour_s);
+            add(sums, before(self.hours), hour_s);
+            add(sums, before(end - self.hours), hour_s);
         }
     }
 
     /// Raises `peaks` to the largest value that each column has between `from` and `to`.
     pub fn raise(&self, from: Nanos, to: Nanos, peaks: &mut [f64]) {
         let (first, last) = (from.0 / HOUR.0, to.0 / HOUR.0);
-        for hour in first..=last.min(first + self.hours() - 1) {
+
+        for hour in first..(last + 1).min(first + self.hours) {
             for (peak, value) in peaks.iter_mut().zip(self.row(hour)) {
                 *peak = peak.max(*value);
             }

@@ -9,13 +9,13 @@
 
 use super::chart::{self, Chart, DEMAND_COLUMNS, HOUR, NODE_COLUMNS};
 use super::record::{DemandRecord, Disruption, LoadRecord, NodeRecord};
+use crate::automaton::mix::mix;
 use crate::automaton::{Nanos, NodeSet};
-use crate::engine::branch::hash::BuildWordHasher;
+use crate::engine::branch::hash::{Numbers, hash_of};
 use crate::engine::play::Player;
 use crate::engine::record::Recorder;
 use crate::model::measure::{Condition, Reading};
 use crate::world::load::Load;
-use std::collections::HashMap;
 
 /// Charts that are kept; a cluster that has more states than this begins anew.
 const MAX_CHARTS: usize = 1024;
@@ -37,9 +37,9 @@ struct Backlog {
 pub struct LoadRecorder<const W: usize> {
     from: Nanos,
     charts: Vec<Chart>,
-    known: HashMap<Vec<u64>, usize, BuildWordHasher>,
-    /// The key of the present chart: where work lands, and how the services are.
-    key: Vec<u64>,
+    /// Where work lands in each, and whether the peaks of this replication have seen all of it.
+    landed: Vec<(Vec<NodeSet<W>>, bool)>,
+    known: Numbers,
     at: usize,
     since: Nanos,
     places: Vec<NodeSet<W>>,
@@ -59,8 +59,8 @@ impl<const W: usize> LoadRecorder<W> {
         LoadRecorder {
             from: warm_up,
             charts: Vec::new(),
-            known: HashMap::default(),
-            key: Vec::new(),
+            landed: Vec::new(),
+            known: Numbers::default(),
             at: 0,
             since: Nanos::ZERO,
             places: Vec::new(),
@@ -78,6 +78,9 @@ impl<const W: usize> LoadRecorder<W> {
         self.since = Nanos::ZERO;
         self.sums.fill(0.0);
         self.peaks.fill(0.0);
+        self.landed
+            .iter_mut()
+            .for_each(|(_, is_seen)| *is_seen = false);
         self.backlogs.fill(Backlog::default());
         self.troubles.iter_mut().for_each(Vec::clear);
         load.places(player.state(), &mut self.places);
@@ -150,27 +153,30 @@ impl<const W: usize> LoadRecorder<W> {
 
     /// The chart of the present state, made if it is new.
     fn find_chart(&mut self, load: &Load<W>) {
-        let key = &mut self.key;
-        key.clear();
-        for set in &self.places {
-            key.extend_from_slice(&set.words());
-        }
+        let mut hash = 0;
         for reading in &self.readings {
-            key.push(reading.condition as u64);
-            key.push(reading.success.to_bits());
+            hash = mix(hash, reading.success.to_bits() ^ reading.condition as u64);
         }
-        if let Some(at) = self.known.get(key) {
-            self.at = *at;
+        let hash = hash_of(&(hash, &self.places));
+        let is_it = |at: u32| {
+            let mut demands = self.charts[at as usize].demands.iter().enumerate();
+            self.landed[at as usize].0 == self.places
+                && demands.all(|(place, demand)| demand.reading == self.readings[place])
+        };
+        if let Some(at) = self.known.find(hash, is_it) {
+            self.at = at as usize;
             return;
         }
         if self.charts.len() >= MAX_CHARTS {
             self.charts.clear();
-            self.known.clear();
+            self.landed.clear();
+            self.known = Numbers::default();
         }
         self.at = self.charts.len();
         self.charts
             .push(Chart::new(load, &self.places, &self.readings));
-        self.known.insert(self.key.clone(), self.at);
+        self.landed.push((self.places.clone(), false));
+        self.known.insert(hash, self.at as u32);
     }
 
     /// Books the time since the last change.
@@ -181,7 +187,9 @@ impl<const W: usize> LoadRecorder<W> {
             return;
         }
         let chart = &self.charts[self.at];
-        chart.raise(begin, now, &mut self.peaks);
+        if !std::mem::replace(&mut self.landed[self.at].1, load.settings.day.len() == 1) {
+            chart.raise(begin, now, &mut self.peaks);
+        }
         if chart.is_steady && self.backlogs.iter().all(|b| b.requests == 0.0) {
             for demand in 0..load.demands.len() {
                 if self.charts[self.at].demands[demand].reading.condition == Condition::Up {
@@ -324,6 +332,7 @@ impl<const W: usize> LoadRecorder<W> {
         });
     }
 
+    #[inline]
     fn close_trouble(&mut self, demand: usize) {
         let sums = &self.sums[demand * DEMAND_COLUMNS..];
         if let Some(begin) = self.backlogs[demand].trouble.take() {

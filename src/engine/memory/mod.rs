@@ -12,6 +12,8 @@
 mod calls;
 mod effect;
 mod steps;
+mod table;
 
 pub(super) use calls::{Calls, Stage};
 pub use steps::{Learner, Memory, Outcome};
+pub(super) use table::Table;

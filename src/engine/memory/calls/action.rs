@@ -2,6 +2,7 @@
 //! few thousand actions serve all calls of a large design.
 
 use super::fingerprint::{Fingerprint, Word};
+use super::views::MAX_VIEWS;
 use crate::automaton::{Command, Disturbance, State, StreamId};
 use crate::engine::branch::hash::{Numbers, hash_of};
 use crate::engine::clock::Clock;
@@ -9,7 +10,7 @@ use crate::engine::memory::effect::Effect;
 use std::sync::Arc;
 
 /// An effect, and whether its timer runs before and after it. One that is armed does not run where its
-/// delay reaches beyond the end of time.
+/// delay reaches beyond the end of time. Every arming is an [`Effect::Arm`].
 #[derive(Clone, Copy, PartialEq)]
 pub struct Deed {
     pub effect: Effect,
@@ -21,14 +22,17 @@ impl Deed {
     /// Does it again; false where that turns out otherwise.
     #[inline(always)]
     pub fn repeat(&self, clock: &mut Clock) -> bool {
-        match self.effect {
-            Effect::Arm(timer, delay, stream) => clock.start(timer, delay, stream) == self.runs,
-            Effect::ArmDrawn(..) => unreachable!("every arming is written down with its delay"),
-            Effect::Cancel(_) | Effect::Pace(..) => {
-                self.effect.enact(clock);
-                true
-            }
-        }
+        // Branches, and the commonest first: the processor guesses them better than a jump through a table.
+        let Effect::Arm(timer, delay, stream) = &self.effect else {
+            self.stop_or_pace(clock);
+            return true;
+        };
+        clock.start(*timer, delay, *stream) == self.runs
+    }
+
+    #[inline(never)]
+    fn stop_or_pace(&self, clock: &mut Clock) {
+        self.effect.enact(clock);
     }
 }
 
@@ -36,7 +40,7 @@ impl Deed {
 pub type Order<const W: usize> = Arc<(Command<W>, Fingerprint)>;
 
 /// One line of the cache has all that most calls do.
-#[derive(Default, PartialEq)]
+#[derive(PartialEq)]
 #[repr(align(64))]
 pub struct Action<const W: usize> {
     /// The change of the automaton's own view.
@@ -51,15 +55,20 @@ pub struct Action<const W: usize> {
 
 /// What concerns others, and what has no room in an action.
 #[derive(Default, PartialEq)]
+#[repr(C)]
 pub struct More<const W: usize> {
-    /// The call goes on after this choice, and nothing else is said here.
-    pub choice: Option<(StreamId, Box<[f64]>)>,
-    flips: Vec<(Word, u64)>,
-    /// The changes of other views.
-    pub seen: Vec<(usize, Fingerprint)>,
     pub pending: u128,
     pub disturbance: Disturbance,
+    /// The first other views that change, as many as there are places, and their changes.
+    viewers: [u8; 3],
+    /// Is there nothing after `changes`?
+    pub is_plain: bool,
+    changes: [Fingerprint; 3],
+    seen: Vec<(usize, Fingerprint)>,
+    flips: Vec<(Word, u64)>,
     pub orders: Vec<Order<W>>,
+    /// The call goes on after this choice, and nothing else is said here.
+    pub choice: Option<(StreamId, Box<[f64]>)>,
 }
 
 impl<const W: usize> Action<W> {
@@ -72,7 +81,10 @@ impl<const W: usize> Action<W> {
         let mut action = Action {
             seen,
             deeds: deeds.into(),
-            ..Action::default()
+            // Flips of one word would wait for each other.
+            sets: [0, 1, 2, 3].map(|place| (place, 0)),
+            counters: [(0, 0), (1, 0)],
+            more: None,
         };
         let (mut sets, mut counters) = (action.sets.iter_mut(), action.counters.iter_mut());
         for &(word, bits) in flips {
@@ -85,7 +97,7 @@ impl<const W: usize> Action<W> {
                 _ => more.flips.push((word, bits)),
             }
         }
-        action.more = (more != More::default()).then(|| Box::new(more));
+        action.more = (more != More::default()).then(|| Box::new(more.packed()));
         action
     }
 
@@ -100,10 +112,11 @@ impl<const W: usize> Action<W> {
     #[inline(always)]
     pub fn flip(&self, state: &mut State<W>) {
         let (sets, counters) = state.variables_mut();
-        for &(place, bits) in &self.sets {
+        let (of_sets, of_counters) = (self.sets, self.counters);
+        for &(place, bits) in &of_sets {
             sets[usize::from(place)].flip(0, u64::from(bits));
         }
-        for &(place, bits) in &self.counters {
+        for &(place, bits) in &of_counters {
             if let Some(counter) = counters.get_mut(usize::from(place)) {
                 *counter ^= u64::from(bits);
             }
@@ -136,8 +149,31 @@ impl<const W: usize> Action<W> {
 }
 
 impl<const W: usize> More<W> {
+    fn packed(mut self) -> Self {
+        for place in 0..self.viewers.len() {
+            let (viewer, change) = self.seen.pop().unwrap_or((MAX_VIEWS - 1 - place, 0));
+            (self.viewers[place], self.changes[place]) = (viewer as u8, change);
+        }
+        self.is_plain = self.seen.is_empty()
+            && self.flips.is_empty()
+            && self.orders.is_empty()
+            && self.choice.is_none();
+        self
+    }
+
     #[inline(always)]
-    pub fn flip(&self, state: &mut State<W>) {
+    pub fn change_first_views(&self, views: &mut [Fingerprint; MAX_VIEWS]) {
+        let (viewers, changes) = (self.viewers, self.changes);
+        for (place, &viewer) in viewers.iter().enumerate() {
+            views[usize::from(viewer) % MAX_VIEWS] ^= changes[place];
+        }
+    }
+
+    #[inline(always)]
+    pub fn change_the_rest(&self, views: &mut [Fingerprint; MAX_VIEWS], state: &mut State<W>) {
+        for (viewer, change) in &self.seen {
+            views[viewer % MAX_VIEWS] ^= change;
+        }
         let (sets, counters) = state.variables_mut();
         for &(word, bits) in &self.flips {
             match word {
@@ -160,14 +196,26 @@ impl<const W: usize> More<W> {
 }
 
 /// All actions, each kept once under a number.
-#[derive(Default)]
 pub struct Actions<const W: usize> {
     all: Vec<Action<W>>,
     numbers: Numbers,
     bytes: usize,
 }
 
+/// The number of the action that does nothing, as half of all reactions do.
+pub const NOTHING: u32 = 0;
+
 impl<const W: usize> Actions<W> {
+    pub fn new() -> Self {
+        let mut actions = Actions {
+            all: Vec::new(),
+            numbers: Numbers::default(),
+            bytes: 0,
+        };
+        actions.number(Action::new(0, &[], &[], More::default()));
+        actions
+    }
+
     #[inline(always)]
     pub fn get(&self, number: u32) -> &Action<W> {
         &self.all[number as usize]

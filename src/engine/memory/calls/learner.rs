@@ -83,7 +83,9 @@ impl<'a, const W: usize> Learner<'a, W> {
 
 impl<const W: usize> Driver for Learner<'_, W> {
     fn arm(&mut self, timer: Timer, delay: Delay, stream: StreamId) {
-        self.enact(Effect::Arm(timer, delay, stream));
+        if !self.clock.is_silent(timer) {
+            self.enact(Effect::Arm(timer, delay, stream));
+        }
     }
 
     fn cancel(&mut self, timer: Timer) {

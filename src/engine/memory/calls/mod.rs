@@ -7,19 +7,19 @@
 mod action;
 mod fingerprint;
 mod learner;
-mod table;
+
 mod views;
 mod worth;
 
+use super::Table;
 use crate::automaton::{Command, Disturbance, Driver, State, Timer};
 use crate::engine::clock::Clock;
 use crate::engine::ledger::Ledger;
 use crate::model::{Call, MAX_REACTIONS, Model};
-use action::{Action, Actions, More, Order};
+use action::{Action, Actions, More, NOTHING, Order};
 use fingerprint::{Fingerprint, Word};
 use learner::{Course, Learner};
 use std::sync::Arc;
-use table::Table;
 use views::{MAX_VIEWS, Views};
 use worth::Worth;
 
@@ -31,9 +31,10 @@ pub struct Calls<const W: usize> {
     /// The number of the action by the fingerprint of a view, a cause and the answers so far.
     known: Table,
     actions: Actions<W>,
-    /// The fingerprint of each timer as a cause.
-    fired: Vec<Fingerprint>,
-    worth: Vec<Worth>,
+    /// The fingerprint of each timer as a cause, and its automaton.
+    fired: Vec<(Fingerprint, usize)>,
+    automata: usize,
+    worth: [Worth; MAX_VIEWS],
     is_worth_it: bool,
     /// Of the step at hand: who has to react, what it has disturbed, what nobody has heard yet.
     pending: u128,
@@ -59,10 +60,13 @@ impl<const W: usize> Calls<W> {
         (W == 1 && automata < MAX_VIEWS).then(|| {
             Box::new(Calls {
                 views: Views::new(model),
-                known: Table::new(),
-                actions: Actions::default(),
-                fired: timers.map(fingerprint::of_fired).collect(),
-                worth: vec![Worth::default(); automata],
+                known: Table::default(),
+                actions: Actions::new(),
+                fired: timers
+                    .map(|timer| (fingerprint::of_fired(timer), model.owner(timer)))
+                    .collect(),
+                worth: [Worth::default(); MAX_VIEWS],
+                automata,
                 is_worth_it: true,
                 pending: 0,
                 disturbance: Disturbance::default(),
@@ -81,7 +85,7 @@ impl<const W: usize> Calls<W> {
     /// The fingerprint of all that services and the load depend on.
     #[inline]
     pub fn served(&self) -> Fingerprint {
-        self.views.fingerprints[self.worth.len()]
+        self.views.fingerprints[self.automata]
     }
 
     /// False when nearly all calls go to automata that were given up.
@@ -93,7 +97,7 @@ impl<const W: usize> Calls<W> {
     #[inline(always)]
     pub fn step(&mut self, stage: &mut Stage<'_, W>, timer: Timer) -> Disturbance {
         self.disturbance = Disturbance::default();
-        let (owner, cause) = (stage.model.owner(timer), self.fired[timer.0 as usize]);
+        let (cause, owner) = self.fired[timer.0 as usize];
         self.call(stage, owner, Call::Fire(timer), cause);
         let mut reactions = 0;
         loop {
@@ -116,7 +120,7 @@ impl<const W: usize> Calls<W> {
     #[inline(never)]
     fn obey(&mut self, stage: &mut Stage<'_, W>) {
         for order in std::mem::take(&mut self.orders) {
-            for automaton in 0..self.worth.len() {
+            for automaton in 0..self.automata {
                 self.call(stage, automaton, Call::Obey(&order.0), order.1);
             }
         }
@@ -138,13 +142,16 @@ impl<const W: usize> Calls<W> {
         call: Call<'_, W>,
         cause: Fingerprint,
     ) {
+        let automaton = automaton % MAX_VIEWS;
         self.worth[automaton].calls += 1;
         if self.worth[automaton].is_given_up() {
             return self.pass_on(stage, automaton, call);
         }
         let mut key = self.views.fingerprints[automaton] ^ cause;
-        self.course.clear();
         while let Some(number) = self.known.get(key) {
+            if number == NOTHING {
+                return self.course.clear();
+            }
             let action = self.actions.get(number);
             for (place, deed) in action.deeds.iter().enumerate() {
                 if !deed.repeat(stage.clock) {
@@ -154,23 +161,23 @@ impl<const W: usize> Calls<W> {
             }
             action.flip(stage.state);
             self.views.fingerprints[automaton] ^= action.seen;
-            let Some(more) = &action.more else { return };
-            if let Some((stream, weights)) = &more.choice {
-                key ^= self
-                    .course
-                    .answer(&action.deeds, stage.clock.choose(*stream, weights));
-                continue;
+            if let Some(more) = &action.more {
+                more.change_first_views(&mut self.views.fingerprints);
+                self.pending |= more.pending;
+                self.disturbance.join(more.disturbance);
+                if !more.is_plain {
+                    if let Some((stream, weights)) = &more.choice {
+                        let answer = stage.clock.choose(*stream, weights);
+                        key ^= self.course.answer(&action.deeds, answer);
+                        continue;
+                    }
+                    more.change_the_rest(&mut self.views.fingerprints, stage.state);
+                    for order in &more.orders {
+                        self.orders.push(order.clone());
+                    }
+                }
             }
-            more.flip(stage.state);
-            for (viewer, change) in &more.seen {
-                self.views.fingerprints[*viewer] ^= change;
-            }
-            self.pending |= more.pending;
-            self.disturbance.join(more.disturbance);
-            if !more.orders.is_empty() {
-                self.orders.extend_from_slice(&more.orders);
-            }
-            return;
+            return self.course.clear();
         }
         self.learn(stage, automaton, call, Some(key));
     }
@@ -225,6 +232,7 @@ impl<const W: usize> Calls<W> {
             let last = Action::new(seen, &self.course.deeds[since..], &self.flips, more);
             self.known.insert(key, self.actions.number(last));
         }
+        self.course.clear();
         self.pay(automaton);
     }
 
@@ -262,7 +270,7 @@ impl<const W: usize> Calls<W> {
             self.is_worth_it = worth::is_enough_left(&self.worth);
         }
         if self.known.bytes() + self.actions.bytes() > MAX_BYTES {
-            (self.known, self.actions) = (Table::new(), Actions::default());
+            (self.known, self.actions) = (Table::default(), Actions::new());
         }
     }
 }

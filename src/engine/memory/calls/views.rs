@@ -9,7 +9,7 @@ use crate::model::Model;
 pub const MAX_VIEWS: usize = 128;
 
 pub struct Views {
-    pub fingerprints: Vec<Fingerprint>,
+    pub fingerprints: [Fingerprint; MAX_VIEWS],
     /// Who sees each set and each counter, one bit for each view.
     of_sets: Vec<u128>,
     of_counters: Vec<u128>,
@@ -47,7 +47,7 @@ impl Views {
             });
         }
         Views {
-            fingerprints: vec![0; automata + 1],
+            fingerprints: [0; MAX_VIEWS],
             before: vec![0; of_sets.len() + of_counters.len()],
             of_sets,
             of_counters,
@@ -62,7 +62,10 @@ impl Views {
         state: &State<W>,
         clock: &impl Driver,
     ) {
-        for (viewer, sum) in self.fingerprints.iter_mut().enumerate() {
+        for (viewer, sum) in self.fingerprints[..=self.written.len()]
+            .iter_mut()
+            .enumerate()
+        {
             *sum = fingerprint::of_viewer(viewer);
         }
         for (place, set) in state.sets().iter().enumerate() {

@@ -6,7 +6,7 @@ const PRICE: u64 = 2;
 /// At first everything is new: so much may be spent before anything is saved.
 const ADVANCE: u64 = 16_000;
 
-#[derive(Clone, Default)]
+#[derive(Clone, Copy, Default)]
 pub struct Worth {
     /// All calls, and all when the last one was learnt.
     pub calls: u64,

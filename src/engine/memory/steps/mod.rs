@@ -47,6 +47,17 @@ pub struct Outcome {
     pub disturbance: Disturbance,
 }
 
+/// A step that does nothing to time but arm its own timer again, and concerns no service: most of those
+/// of a model without protocols.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Renewal {
+    pub state: u32,
+    pub law: DistributionId,
+    pub stream: StreamId,
+    pub restorations: u16,
+    pub is_fault: bool,
+}
+
 /// A run of effects without a question.
 #[derive(Clone, Copy, Debug)]
 struct Segment {
@@ -86,6 +97,8 @@ pub struct Memory<const W: usize> {
     /// The first segment of the step of each timer in each state, a row for each state;
     /// zero where nobody has made it.
     steps: Vec<u32>,
+    /// The same places, as far as there are any.
+    renewals: Vec<Option<Renewal>>,
     timers: usize,
     /// The first one belongs to no step.
     segments: Vec<Segment>,
@@ -108,6 +121,7 @@ impl<const W: usize> Memory<W> {
             states: Vec::new(),
             numbers: HashMap::default(),
             steps: Vec::new(),
+            renewals: Vec::new(),
             timers,
             segments: vec![Segment::BLANK],
             effects: Vec::new(),
@@ -228,6 +242,38 @@ impl<const W: usize> Memory<W> {
         self.new += 1;
     }
 
+    /// Keeps a step that was learnt as a renewal too, if it is one; it may touch these measures.
+    pub(crate) fn note_renewal(&mut self, state: u32, timer: Timer, harmless: u64) {
+        let place = self.place(state, timer);
+        let segment = self.segments[self.steps[place] as usize];
+        let (Some((armed, law, stream)), End::Done(outcome)) = (segment.arms, segment.end) else {
+            return;
+        };
+        let Outcome { state, disturbance } = self.outcomes[outcome as usize];
+        let is_quiet = disturbance.measures & !harmless | disturbance.blames == 0
+            && !disturbance.planned()
+            && disturbance.runaway().is_none();
+        if armed == timer
+            && segment.len() == 1
+            && is_quiet
+            && let Ok(restorations) = disturbance.restorations().try_into()
+        {
+            self.renewals.resize(self.steps.len(), None);
+            self.renewals[place] = Some(Renewal {
+                state,
+                law,
+                stream,
+                restorations,
+                is_fault: disturbance.fault(),
+            });
+        }
+    }
+
+    #[inline(always)]
+    pub(crate) fn renewal(&self, state: u32, timer: Timer) -> Option<Renewal> {
+        *self.renewals.get(self.place(state, timer))?
+    }
+
     /// Is it time to ask [`Memory::is_worth_it`]?
     pub fn is_on_trial(&self) -> bool {
         self.new >= self.trial
@@ -255,6 +301,7 @@ impl<const W: usize> Memory<W> {
         let steps = self.segments.len() * size_of::<Segment>()
             + self.effects.len() * size_of::<Effect>()
             + self.outcomes.len() * size_of::<Outcome>()
+            + size_of_val(&self.renewals[..])
             + self.weights.len() * size_of::<f64>()
             + self.steps.len() * size_of::<u32>();
         states + steps > MAX_BYTES

@@ -114,9 +114,11 @@ pub fn cut_sequences(
             ..Limits::default()
         },
     };
-    let found = run(scenario, files, &question, watcher)?;
-    let cuts = found.minimal_cut_sequences.into_iter();
-    Ok(cuts.map(|cut| cut.stages).collect())
+    let cuts = match build::set_width(scenario) {
+        1 => Search::<1>::new(scenario, files, &question, watcher)?.cut_sequences(),
+        _ => Search::<16>::new(scenario, files, &question, watcher)?.cut_sequences(),
+    }?;
+    Ok(cuts.into_iter().map(|cut| cut.stages).collect())
 }
 
 /// Cut sequences, and what it cost to find them.
@@ -196,14 +198,26 @@ impl<'a, const W: usize> Search<'a, W> {
         })
     }
 
-    fn run(&self, further: bool) -> Result<Exploration, RunError> {
-        let mut notes = self.notes.clone();
-        let starts: Vec<(Explorer<'_, W>, Rests<W>)> = parallel::try_map(&self.groups, |group| {
+    /// The fresh cluster, for each group.
+    fn starts(&self) -> Result<Vec<(Explorer<'_, W>, Rests<W>)>, RunError> {
+        parallel::try_map(&self.groups, |group| {
             let mut explorer = Explorer::new(&group.model, &group.services, self.question.limits);
             explorer.heed(self.watcher.stop());
             let rests = explorer.start().map_err(refused)?;
             Ok::<_, RunError>((explorer, rests))
-        })?;
+        })
+    }
+
+    fn cut_sequences(&self) -> Result<Vec<CutSequence>, RunError> {
+        let starts = self.starts()?;
+        Ok(self
+            .name_cuts(&starts, &self.cuts(&starts)?, &mut Vec::new())
+            .1)
+    }
+
+    fn run(&self, further: bool) -> Result<Exploration, RunError> {
+        let mut notes = self.notes.clone();
+        let starts = self.starts()?;
         let (found, cuts) = parallel::join(|| self.losses(&starts), || self.cuts(&starts));
         let (found, cuts) = (found?, cuts?);
         let (distance, minimal_cut_sequences) = self.name_cuts(&starts, &cuts, &mut notes);
