@@ -233,6 +233,22 @@ impl Gatherer {
 
     /// The result.
     pub fn finish(self, interrupted: bool) -> RunOutcome {
+        let sums = self.sums(interrupted);
+        RunOutcome {
+            per_replication: self.rows,
+            ..sums
+        }
+    }
+
+    /// The result of a run that may go on.
+    pub(super) fn so_far(&self) -> RunOutcome {
+        RunOutcome {
+            per_replication: self.rows.clone(),
+            ..self.sums(false)
+        }
+    }
+
+    fn sums(&self, interrupted: bool) -> RunOutcome {
         let replications = self.replications();
         let mut warnings = Vec::new();
         if interrupted {
@@ -295,7 +311,7 @@ impl Gatherer {
             tally_means,
             notes: Vec::new(),
             warnings,
-            per_replication: self.rows,
+            per_replication: Vec::new(),
         }
     }
 

@@ -174,9 +174,27 @@ pub fn run(
     effort: &Effort,
     watcher: &dyn Watcher,
 ) -> Result<RunOutcome, RunError> {
+    run_until(scenario, files, effort, None, watcher)
+}
+
+/// A question that may be settled before all replications are played.
+#[derive(Clone, Copy)]
+struct Looks<'a> {
+    /// It is asked after so many, and again each time that they have doubled.
+    first: u64,
+    is_enough: &'a dyn Fn(&RunOutcome) -> bool,
+}
+
+fn run_until(
+    scenario: &Scenario,
+    files: &dyn Files,
+    effort: &Effort,
+    looks: Option<Looks<'_>>,
+    watcher: &dyn Watcher,
+) -> Result<RunOutcome, RunError> {
     match build::set_width(scenario) {
-        1 => run_words::<1>(scenario, files, effort, watcher),
-        _ => run_words::<16>(scenario, files, effort, watcher),
+        1 => run_words::<1>(scenario, files, effort, looks, watcher),
+        _ => run_words::<16>(scenario, files, effort, looks, watcher),
     }
 }
 
@@ -184,6 +202,7 @@ fn run_words<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
     effort: &Effort,
+    looks: Option<Looks<'_>>,
     watcher: &dyn Watcher,
 ) -> Result<RunOutcome, RunError> {
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
@@ -195,7 +214,7 @@ fn run_words<const W: usize>(
         gatherer = gatherer.without_rows();
     }
     let target = target(effort, scenario.services.len(), most)?;
-    let mut look = FIRST_LOOK.min(target);
+    let mut look = looks.map_or(FIRST_LOOK, |looks| looks.first).min(target);
     // Towards a precision nobody knows yet how long it takes.
     let mut expected = effort.relative_error.map_or(target, |_| look);
     let mut interrupted = false;
@@ -209,6 +228,12 @@ fn run_words<const W: usize>(
         let played = gatherer.replications();
         if played >= target {
             break;
+        }
+        if let Some(looks) = looks.filter(|_| !interrupted) {
+            let so_far = gatherer.so_far();
+            if (looks.is_enough)(&so_far) {
+                return Ok(so_far);
+            }
         }
         if let Some(wanted) = effort.relative_error {
             let reached = gatherer.worst_relative_error();

@@ -15,6 +15,11 @@ const ROUNDING: f64 = 1e-9;
 
 /// Fewer replications of a change than this say little.
 pub const FEWEST: u64 = 48;
+/// But so few do where they have so many outages, and so much alike a downtime that they count for this
+/// part of as many equal ones.
+pub const GLANCE: u64 = 12;
+const MANY_OUTAGES: f64 = 1000.0;
+const EVEN: f64 = 0.95;
 /// What a change saves is clear when its interval reaches no further than this part of it, or when
 /// it is nothing within this part of the downtime.
 const CLEAR: f64 = 0.5;
@@ -49,6 +54,11 @@ pub fn is_clear(saved: &Estimate, before: f64) -> bool {
     is_nothing || saved.high < 0.0 || off <= CLEAR * saved.estimate
 }
 
+/// Does a [`GLANCE`] show the downtime of a service, because every replication has much the same?
+pub fn is_even(run: &RunOutcome, service: &str) -> bool {
+    Side::of(run, service).is_some_and(|side| side.is_of_its_rows() && side.is_even())
+}
+
 /// What replications alone tell of a change.
 pub struct Seen {
     /// The share of time in which the service is down with the change.
@@ -65,17 +75,23 @@ pub struct Seen {
 pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Option<Seen> {
     let (a, b) = (Side::of(before, service)?, Side::of(first, service)?);
     let (was, is): (Vec<f64>, Vec<f64>) = a.down_s().zip(b.down_s()).unzip();
-    if !a.is_of_its_rows() || Concentration::of(&was).warning().is_some() {
+    let has_seen_enough = a.is_even() || Concentration::of(&was).warning().is_none();
+    if !(a.is_of_its_rows() && has_seen_enough) {
         return None;
     }
     let saved = by_rows(&a, &b);
     let down = &a.found.unavailability;
     let differ: f64 = was.iter().zip(&is).map(|(was, is)| (was - is).abs()).sum();
     let is_alike = differ <= ALIKE * was.iter().sum::<f64>();
+    let is_clear = is_alike || is_clear(&saved, down.estimate);
+    let down = left(down, &saved, &b.found.unavailability);
+    // What is left when the usual outages are gone is rare, and not seen at a glance.
+    let is_known =
+        first.replications >= FEWEST || down.high - down.estimate <= NOTHING * down.estimate;
     Some(Seen {
-        down: left(down, &saved, &b.found.unavailability),
-        is_clear: is_alike || is_clear(&saved, down.estimate),
+        down,
         saved,
+        is_clear: is_clear && is_known,
     })
 }
 
@@ -110,6 +126,13 @@ impl<'a> Side<'a> {
         let place = self.place;
         let rows = self.run.per_replication.iter();
         rows.map(move |row| row.services[place].0)
+    }
+
+    fn is_even(&self) -> bool {
+        let outages = self.found.outages_per_year.estimate * self.run.horizon_years * GLANCE as f64;
+        let all: Vec<f64> = self.down_s().collect();
+        outages >= MANY_OUTAGES
+            && Concentration::of(&all).effective_events >= EVEN * all.len() as f64
     }
 
     /// Is the mean that of the replications?

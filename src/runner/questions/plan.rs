@@ -274,9 +274,6 @@ impl Search<'_> {
         };
         // The tail of failovers needs them all.
         let soon = self.soon && self.targets.failover_s.is_none();
-        let first = (soon && few.replications >= paired::FEWEST)
-            .then(|| crate::runner::run(part, self.files, &few, watcher))
-            .transpose()?;
         let allowed = 1.0 - self.targets.availability;
         let decides = |down: &Estimate| down.high <= allowed || down.low > allowed;
         let scales = Scales {
@@ -285,6 +282,17 @@ impl Search<'_> {
             files: self.files,
             effort: self.effort,
         };
+        if soon && paired::is_even(before, service) {
+            return scales.weigh_from(
+                (few.replications / PART).max(paired::GLANCE),
+                part,
+                &decides,
+                watcher,
+            );
+        }
+        let first = (soon && few.replications >= paired::FEWEST)
+            .then(|| crate::runner::run(part, self.files, &few, watcher))
+            .transpose()?;
         scales.weigh(part, first, &decides, watcher)
     }
 

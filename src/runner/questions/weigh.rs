@@ -1,9 +1,9 @@
-//! What a change of a design is worth for one service: few replications first, and all of them where
+//! What a change of a design is worth for one service: few replications first, and twice as many as long as
 //! those leave it open.
 
 use crate::estimate::Estimate;
 use crate::runner::downtime::{self, Budget};
-use crate::runner::{Effort, RunError, RunOutcome, Watcher, paired};
+use crate::runner::{Effort, Looks, RunError, RunOutcome, Watcher, paired};
 use crate::scenario::{Files, Scenario};
 
 /// A service of a design beside which changes are laid.
@@ -40,15 +40,10 @@ impl Scales<'_> {
         };
         let is_all = run.replications >= self.effort.replications;
         if !is_all && let Some(seen) = paired::first_look(self.before, &run, self.service) {
-            if !(seen.is_clear && decides(&seen.down)) {
-                return self.weigh_all(changed, watcher);
-            }
-            let mut services = run.services.iter_mut();
-            if let Some((_, found)) = services.find(|(name, _)| name == self.service) {
-                found.put_downtime(seen.down);
-            }
-            let saved = Some(seen.saved);
-            return Ok(Weighed { run, saved });
+            return match seen.is_clear && decides(&seen.down) {
+                true => Ok(self.as_seen(run, &seen)),
+                false => self.weigh_from(2 * run.replications, changed, decides, watcher),
+            };
         }
         // Outages that are too rare for replications are known by other engines.
         self.settle(&mut run, changed, watcher)?;
@@ -57,6 +52,41 @@ impl Scales<'_> {
             return Ok(weighed);
         }
         self.weigh_all(changed, watcher)
+    }
+
+    /// The same where replications show the outages, with a look after the `first` ones.
+    pub fn weigh_from(
+        &self,
+        first: u64,
+        changed: &Scenario,
+        decides: &dyn Fn(&Estimate) -> bool,
+        watcher: &dyn Watcher,
+    ) -> Result<Weighed, RunError> {
+        let clear = |run: &RunOutcome| {
+            let seen = paired::first_look(self.before, run, self.service)?;
+            (run.replications < self.effort.replications && seen.is_clear && decides(&seen.down))
+                .then_some(seen)
+        };
+        let looks = Looks {
+            first,
+            is_enough: &|run| clear(run).is_some(),
+        };
+        let mut run =
+            crate::runner::run_until(changed, self.files, self.effort, Some(looks), watcher)?;
+        if let Some(seen) = clear(&run) {
+            return Ok(self.as_seen(run, &seen));
+        }
+        self.settle(&mut run, changed, watcher)?;
+        Ok(self.weighed(run))
+    }
+
+    fn as_seen(&self, mut run: RunOutcome, seen: &paired::Seen) -> Weighed {
+        let mut services = run.services.iter_mut();
+        if let Some((_, found)) = services.find(|(name, _)| name == self.service) {
+            found.put_downtime(seen.down);
+        }
+        let saved = Some(seen.saved);
+        Weighed { run, saved }
     }
 
     fn is_enough(&self, weighed: &Weighed, decides: &dyn Fn(&Estimate) -> bool) -> bool {
