@@ -4,9 +4,10 @@
 //! larger uniform a larger variate. That keeps two designs on the same random
 //! numbers comparable, which rejection methods would not.
 
+use super::exponential;
 use super::logarithm::ln;
 use super::residual::Residual;
-use super::special::{exp, gamma, gamma_quantile, normal_quantile, pow};
+use super::special::{exp, gamma, gamma_quantile, normal_quantile};
 use std::sync::Arc;
 
 /// A distribution of a time in seconds. All parameters have been checked
@@ -42,6 +43,16 @@ pub enum Distribution {
     Residual(Arc<Residual>),
 }
 
+/// The logarithm of a cumulative hazard, which may be nothing.
+#[inline(always)]
+fn log_of(hazard: f64) -> f64 {
+    if hazard > 0.0 {
+        ln(hazard)
+    } else {
+        f64::NEG_INFINITY
+    }
+}
+
 impl Distribution {
     /// A Weibull distribution with a given mean.
     pub fn weibull_with_mean(shape: f64, mean: f64) -> Distribution {
@@ -65,7 +76,9 @@ impl Distribution {
     pub fn quantile(&self, u: f64) -> f64 {
         match self {
             Distribution::Exponential { mean } => -mean * ln(1.0 - u),
-            Distribution::Weibull { shape, scale } => scale * pow(-ln(1.0 - u), 1.0 / shape),
+            Distribution::Weibull { shape, scale } => {
+                scale * exponential::exp(log_of(-ln(1.0 - u)) * (1.0 / shape))
+            }
             other => other.slow_quantile(u),
         }
     }
@@ -82,6 +95,15 @@ impl Distribution {
         }
         match *self {
             Distribution::Exponential { mean } => stage(values, |u| -mean * ln(1.0 - u)),
+            Distribution::Weibull { shape, scale } => {
+                stage(values, |u| -ln(1.0 - u));
+                stage(values, log_of);
+                stage(values, |log| scale * exponential::exp(log * (1.0 / shape)));
+            }
+            Distribution::Lognormal { median, sigma } => {
+                stage(values, normal_quantile);
+                stage(values, |z| median * exponential::exp(sigma * z));
+            }
             _ => stage(values, |u| self.quantile(u)),
         }
     }
@@ -91,7 +113,9 @@ impl Distribution {
             Distribution::Never => f64::INFINITY,
             Distribution::Deterministic { value } => *value,
             Distribution::Uniform { low, high } => low + (high - low) * u,
-            Distribution::Lognormal { median, sigma } => median * exp(sigma * normal_quantile(u)),
+            Distribution::Lognormal { median, sigma } => {
+                median * exponential::exp(sigma * normal_quantile(u))
+            }
             Distribution::Gamma { shape, mean } => gamma_quantile(*shape, u) * mean / shape,
             Distribution::Empirical { sorted } => {
                 let place = (u * sorted.len() as f64) as usize;
@@ -275,6 +299,25 @@ mod tests {
             .map(|i| distribution.quantile((f64::from(i) + 0.5) / f64::from(n)))
             .sum::<f64>()
             / f64::from(n)
+    }
+
+    #[test]
+    fn quantiles_of_a_block_are_those_of_single_draws() {
+        let shares = [0.0, 1e-9, 0.03, 0.5, 0.97, 1.0 - f64::EPSILON];
+        let weibull = Distribution::Weibull {
+            shape: 0.5,
+            scale: 3.0,
+        };
+        assert!((weibull.quantile(0.97) / (3.0 * 0.03f64.ln().powi(2)) - 1.0).abs() < 1e-14);
+        for law in [
+            weibull,
+            Distribution::Exponential { mean: 2.0 },
+            Distribution::lognormal_with_mean(5.0, 1.0),
+        ] {
+            let mut block = shares;
+            law.quantiles(&mut block);
+            assert_eq!(block, shares.map(|u| law.quantile(u)), "{law:?}");
+        }
     }
 
     #[test]

@@ -42,9 +42,9 @@ const fn slow_ln(x: f64) -> f64 {
     2.0 * s + 2.0 * s * sum
 }
 
-/// The natural logarithm of `x` with 2^-1022 <= x <= 1, to within 4e-16 of the
+/// The natural logarithm of a finite `x` from 2^-1022 on, to within 4e-16 of the
 /// larger of 1 and its own size. For a uniform `x` that is as exact as `x` itself.
-#[inline]
+#[inline(always)]
 pub fn ln(x: f64) -> f64 {
     const MANTISSA: u64 = (1 << 52) - 1;
     const ONE: u64 = 1023 << 52;
@@ -100,6 +100,7 @@ mod tests {
         fn agrees_with_the_platform(x in 1e-17f64..1.0, y in 0.9f64..1.0) {
             prop_assert!(error(x) <= BOTH);
             prop_assert!(error(y) <= BOTH);
+            prop_assert!(error(40.0 * x) <= BOTH);
         }
     }
 }

@@ -12,6 +12,7 @@ pub mod command;
 pub mod delay;
 pub mod distribution;
 pub mod evaluate;
+mod exponential;
 pub mod fnv;
 mod hazard;
 pub mod logarithm;

@@ -41,9 +41,13 @@ pub fn normal_quantile(p: f64) -> f64 {
 /// Coefficients of a numerator and a denominator, the constant ones first.
 type Ratio = [[f64; 8]; 2];
 
+#[inline(always)]
 fn ratio(x: f64, [above, below]: &Ratio) -> f64 {
-    let sum = |of: &[f64; 8]| of.iter().rev().fold(0.0, |sum, one| sum * x + one);
-    sum(above) / sum(below)
+    let mut sums = (above[7], below[7]);
+    for power in (0..7).rev() {
+        sums = (sums.0 * x + above[power], sums.1 * x + below[power]);
+    }
+    sums.0 / sums.1
 }
 
 #[allow(clippy::excessive_precision)] // As they are printed.
