@@ -1,8 +1,9 @@
 //! The downtime of a service in each replication as things are, and in variants of the design, which
-//! are played no further than it takes to see that they change nothing.
+//! are played no further than it takes to see that they change nothing, or every replication alike.
 
 use crate::automaton::Nanos;
 use crate::engine::simulate::Simulator;
+use crate::estimate::{Moments, mean};
 use crate::model::{Model, build};
 use crate::runner::idle::Idle;
 use crate::runner::{Effort, RunError, Watcher, parallel};
@@ -20,15 +21,30 @@ const FEWEST: usize = 5;
 const MANY_EVENTS: u64 = 1_000_000;
 const NOTHING: f64 = 1e-3;
 
+/// There, so large a part of the replications, and so many at least, stand for the others where a change is
+/// steady: it moves each, the worst ones too, by the same within this part.
+const SAMPLE: usize = 10;
+const STEADY: f64 = 0.5;
+
+/// Seconds of downtime of each replication.
+#[derive(Clone)]
+pub struct Downtimes {
+    pub each_s: Vec<f64>,
+    /// How far their mean may be off because some were inferred and not played.
+    pub margin_s: f64,
+}
+
 pub struct Baseline<'a> {
     effort: &'a Effort,
     watcher: &'a dyn Watcher,
-    /// Seconds of downtime of each replication.
-    pub down_s: Vec<f64>,
+    pub down: Downtimes,
     /// So many seconds more or less in a replication are no change.
     pub nothing_s: f64,
-    /// The replications in groups, those with most downtime first.
-    looks: Vec<Vec<u64>>,
+    /// The replications with most downtime in groups, the worst first.
+    looks: [Vec<u64>; 2],
+    /// The others in the order of their numbers, which is that of chance, and how many are a sample.
+    others: Vec<u64>,
+    sample: usize,
 }
 
 impl<'a> Baseline<'a> {
@@ -42,53 +58,107 @@ impl<'a> Baseline<'a> {
         let played = parallel::try_count(effort.replications as usize, &play)?;
         let is_large = played.iter().map(|(_, events)| events).sum::<u64>() >= MANY_EVENTS;
         let down_s: Vec<f64> = played.iter().map(|(down_s, _)| *down_s).collect();
+        Ok(Self::of(down_s, is_large, effort, watcher))
+    }
+
+    fn of(down_s: Vec<f64>, is_large: bool, effort: &'a Effort, watcher: &'a dyn Watcher) -> Self {
         let mean_s = down_s.iter().sum::<f64>() / down_s.len() as f64;
-        Ok(Baseline {
+        let (looks, others) = worst_first(&down_s, is_large);
+        let sample = if is_large {
+            (down_s.len() / SAMPLE).max(SAMPLE)
+        } else {
+            usize::MAX
+        };
+        Baseline {
             effort,
             watcher,
             nothing_s: if is_large { NOTHING * mean_s } else { 0.0 },
-            looks: worst_first(&down_s, is_large),
-            down_s,
-        })
+            looks,
+            sample: sample.min(others.len()),
+            others,
+            down: Downtimes {
+                each_s: down_s,
+                margin_s: 0.0,
+            },
+        }
     }
 
     /// The downtimes with another model. One that changes nothing where there was most downtime
     /// changes nothing: the others are not played.
-    pub fn beside<const W: usize>(&self, part: &Part<W>) -> Result<Vec<f64>, RunError> {
-        let mut found = self.down_s.clone();
+    pub fn beside<const W: usize>(&self, part: &Part<W>) -> Result<Downtimes, RunError> {
         let mut simulator = part.simulator(self.effort, self.watcher);
-        let (mut moved_s, mut played) = (0.0, 0);
-        for look in &self.looks {
-            for &replication in look {
-                let (down_s, _) = part.downtime(&mut simulator, replication, self.watcher)?;
-                moved_s +=
-                    (down_s - std::mem::replace(&mut found[replication as usize], down_s)).abs();
-            }
-            played += look.len();
+        self.follow(&mut |replication| {
+            Ok(part.downtime(&mut simulator, replication, self.watcher)?.0)
+        })
+    }
 
-            if played < found.len() && moved_s <= self.nothing_s * played as f64 {
-                return Ok(self.down_s.clone());
+    fn follow(
+        &self,
+        downtime: &mut dyn FnMut(u64) -> Result<f64, RunError>,
+    ) -> Result<Downtimes, RunError> {
+        let (mut found, mut moves_s) = (self.down.clone(), Vec::new());
+        let mut play = |replications: &[u64], moves_s: &mut Vec<f64>| {
+            for &replication in replications {
+                let down_s = downtime(replication)?;
+                moves_s.push(
+                    down_s - std::mem::replace(&mut found.each_s[replication as usize], down_s),
+                );
+            }
+            Ok::<(), RunError>(())
+        };
+        let all = self.down.each_s.len();
+        for look in &self.looks {
+            play(look, &mut moves_s)?;
+            let moved_s: f64 = moves_s.iter().map(|one| one.abs()).sum();
+            if moves_s.len() < all && moved_s <= self.nothing_s * moves_s.len() as f64 {
+                return Ok(self.down.clone());
             }
         }
+        let (sample, rest) = self.others.split_at(self.sample);
+        play(sample, &mut moves_s)?;
+        if rest.is_empty() || !is_steady(&moves_s) {
+            play(rest, &mut moves_s)?;
+            return Ok(found);
+        }
+        // The worst ones have more failures than the rest, and tell nothing of its mean.
+        let mut sampled = Moments::new();
+        moves_s[moves_s.len() - sample.len()..]
+            .iter()
+            .for_each(|one| sampled.push(*one));
+        let usual = mean(&sampled, self.effort.confidence);
+        for &replication in rest {
+            found.each_s[replication as usize] += usual.estimate;
+        }
+        found.margin_s = usual.half_width() * self.others.len() as f64 / all as f64;
         Ok(found)
     }
 }
 
+/// Do all go the same way, with a standard deviation of a small part of their mean?
+fn is_steady(moves_s: &[f64]) -> bool {
+    let count = moves_s.len() as f64;
+    let mean_s = moves_s.iter().sum::<f64>() / count;
+    let squares: f64 = moves_s.iter().map(|one| (one - mean_s).powi(2)).sum();
+    moves_s.iter().all(|one| one * mean_s > 0.0)
+        && (squares / count).sqrt() <= STEADY * mean_s.abs()
+}
+
 /// The replications that decide whether the others have to be played, and the others. All decide
 /// where there was no downtime.
-fn worst_first(base: &[f64], is_large: bool) -> Vec<Vec<u64>> {
+fn worst_first(base: &[f64], is_large: bool) -> ([Vec<u64>; 2], Vec<u64>) {
     let mut order: Vec<u64> = (0..base.len() as u64).collect();
     order.order_by(|a, b| base[*b as usize].total_cmp(&base[*a as usize]));
     let few = match base.iter().any(|time| *time > 0.0) {
         true => (order.len() / WORST).max(FEWEST).min(order.len()),
         false => order.len(),
     };
-    let others = order.split_off(few);
+    let mut others = order.split_off(few);
+    others.order_by(Ord::cmp);
     let worse = match is_large && !others.is_empty() {
         true => order.split_off((few / 4).max(FEWEST)),
         false => Vec::new(),
     };
-    vec![order, worse, others]
+    ([order, worse], others)
 }
 
 /// What a service depends on.
@@ -135,5 +205,57 @@ impl<const W: usize> Part<W> {
             Nanos(record.services[self.service].down_ns).seconds(),
             record.events,
         ))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::branch::uniform;
+    use crate::runner::Alone;
+
+    const EFFORT: Effort = Effort {
+        replications: 100,
+        relative_error: None,
+        limit: 100,
+        horizon: Nanos::SECOND,
+        warm_up: Nanos::ZERO,
+        seed: 1,
+        confidence: 0.95,
+        max_events: 1,
+    };
+
+    /// How many are played of a change, and whether the mean of all is within the margin.
+    fn tried(seed: u64, change: impl Fn(f64) -> f64) -> (usize, bool) {
+        let (mut state, mut played, alone) = (seed << 32, 0, Alone::default());
+        let base: Vec<f64> = (0..100)
+            .map(|_| 100.0 + 50.0 * uniform(&mut state))
+            .collect();
+        let found = Baseline::of(base.clone(), true, &EFFORT, &alone)
+            .follow(&mut |number| {
+                played += 1;
+                Ok(change(base[number as usize]))
+            })
+            .unwrap();
+        let off = found.each_s.iter().sum::<f64>() - base.into_iter().map(change).sum::<f64>();
+        (played, off.abs() / 100.0 <= found.margin_s)
+    }
+
+    #[test]
+    fn only_a_change_that_differs_between_replications_is_played_in_all() {
+        assert_eq!(tried(1, |down| down), (5, true));
+        assert_eq!(tried(1, |down| down * 1.1).0, 30);
+        assert_eq!(
+            tried(1, |down| down + if down > 148.0 { 500.0 } else { 5.0 }),
+            (100, true)
+        );
+    }
+
+    #[test]
+    fn the_margin_of_a_steady_change_covers_what_was_not_played() {
+        let covered = (0..1000)
+            .filter(|seed| tried(*seed, |down| down * 1.1).1)
+            .count();
+        assert!((940..1000).contains(&covered), "{covered}");
     }
 }

@@ -2,7 +2,7 @@
 //! a little larger and a little smaller, every count one more and one less, every option
 //! another way, all on the same random numbers.
 
-use super::baseline::{Baseline, Part};
+use super::baseline::{Baseline, Downtimes, Part};
 use crate::estimate::{Estimate, Joint, open_difference};
 use crate::model::{Model, build};
 use crate::runner::parallel;
@@ -166,8 +166,8 @@ fn turn<const W: usize>(
         Err(RunError::Interrupted) => return Ok(lab.found),
         played => played?,
     };
-    let seen_s: f64 = base.down_s.iter().sum();
-    lab.found.seen_s_per_year = seen_s / base.down_s.len() as f64 / effort.horizon.years();
+    let seen_s: f64 = base.down.each_s.iter().sum();
+    lab.found.seen_s_per_year = seen_s / base.down.each_s.len() as f64 / effort.horizon.years();
     let size = BATCH * parallel::current_num_threads();
     for (number, batch) in tried.chunks(size).enumerate() {
         watcher.progress((number * size) as u64, tried.len() as u64);
@@ -176,7 +176,7 @@ fn turn<const W: usize>(
         let played = parallel::map(&trials, |trial| {
             let found = parallel::map(&trial.variants, |variant| match variant {
                 Variant::Refused => None,
-                Variant::Same => Some(base.down_s.clone()),
+                Variant::Same => Some(base.down.clone()),
                 Variant::Other(part) => base.beside(part).ok(),
             });
             // After a stop one may be missing for that reason alone.
@@ -186,10 +186,10 @@ fn turn<const W: usize>(
             match (trial.turn, found) {
                 (_, None) => {}
                 (Turn::By(factor), Some(found)) => {
-                    lab.stretch(trial.setting, factor, &found, &base.down_s)
+                    lab.stretch(trial.setting, factor, &found, &base.down)
                 }
                 (Turn::To(to), Some(found)) => {
-                    lab.flip(trial.setting, to, found[0].as_deref(), &base.down_s)
+                    lab.flip(trial.setting, to, found[0].as_ref(), &base.down)
                 }
             }
         }
@@ -365,21 +365,23 @@ impl Lab<'_> {
         &mut self,
         setting: &Setting,
         factor: f64,
-        found: &[Option<Vec<f64>>],
-        base: &[f64],
+        found: &[Option<Downtimes>],
+        base: &Downtimes,
     ) {
         // A probability cannot be more than 1: then it is compared with what it is.
-        let (larger, smaller, ratio) = match (found[0].as_deref(), found[1].as_deref()) {
+        let (larger, smaller, ratio) = match (found[0].as_ref(), found[1].as_ref()) {
             (Some(larger), Some(smaller)) => (larger, smaller, factor * factor),
             (Some(larger), None) => (larger, base, factor),
             (None, Some(smaller)) => (base, smaller, factor),
             (None, None) => return self.refused.push(setting.path.clone()),
         };
         let mut joint = Joint::<2>::default();
-        for (larger, smaller) in larger.iter().zip(smaller) {
+        for (larger, smaller) in larger.each_s.iter().zip(&smaller.each_s) {
             joint.push([*larger, *smaller]);
         }
-        let elasticity = elasticity(&joint, ratio, self.effort.confidence);
+        let [longer, shorter] = joint.means();
+        let margin = (larger.margin_s / longer + smaller.margin_s / shorter) / ratio.ln();
+        let elasticity = widened(elasticity(&joint, ratio, self.effort.confidence), margin);
         if !leaves_out_zero(&elasticity) {
             self.found.without_effect += 1;
             return;
@@ -391,14 +393,18 @@ impl Lab<'_> {
         });
     }
 
-    fn flip(&mut self, setting: &Setting, to: &str, other: Option<&[f64]>, base: &[f64]) {
+    fn flip(&mut self, setting: &Setting, to: &str, other: Option<&Downtimes>, base: &Downtimes) {
         let Some(other) = other else {
             return self.refused.push(format!("{}={to}", setting.path));
         };
-        let paired = other.iter().zip(base).map(|(other, base)| other - base);
+        let paired = other
+            .each_s
+            .iter()
+            .zip(&base.each_s)
+            .map(|(other, base)| other - base);
         let years = self.effort.horizon.years();
-        let minutes = open_difference(paired, self.unseen_s, self.effort.confidence)
-            .scaled(1.0 / 60.0 / years);
+        let seconds = open_difference(paired, self.unseen_s, self.effort.confidence);
+        let minutes = widened(seconds, other.margin_s).scaled(1.0 / 60.0 / years);
         if !leaves_out_zero(&minutes) {
             self.found.without_effect += 1;
             return;
@@ -443,14 +449,17 @@ impl Lab<'_> {
                 self.refused.join(", ")
             ));
         }
-        let little = match base.nothing_s > 0.0 {
-            true => "less than a thousandth in those",
-            false => "nothing in the fifth",
+        let (little, steady) = match base.nothing_s > 0.0 {
+            true => (
+                "less than a thousandth in those",
+                ", and what changes all alike only in a sample",
+            ),
+            false => ("nothing in the fifth", ""),
         };
         notes.push(format!(
             "sensitivity: {} replications; times and quantities {} times larger and smaller, \
              counts one more and one less; lists are not turned; what changes {little} \
-             with most downtime is not played further",
+             with most downtime is not played further{steady}",
             self.effort.replications, FACTORS[0]
         ));
         self.found
@@ -473,6 +482,15 @@ fn elasticity(joint: &Joint<2>, ratio: f64, confidence: f64) -> Estimate {
     let scale = 1.0 / ratio.ln();
     let gradient = [scale / longer, -scale / shorter];
     joint.smooth((longer / shorter).ln() * scale, gradient, confidence)
+}
+
+/// With an error more that has nothing to do with the others.
+fn widened(mut found: Estimate, margin: f64) -> Estimate {
+    if margin > 0.0 {
+        found.low = found.estimate - (found.estimate - found.low).hypot(margin);
+        found.high = found.estimate + (found.high - found.estimate).hypot(margin);
+    }
+    found
 }
 
 fn leaves_out_zero(estimate: &Estimate) -> bool {
