@@ -2,6 +2,8 @@
 
 use super::{Cloudstack, Storage};
 use crate::automaton::{Command, Node, NodeCommand, NodeSet, Step};
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 
 impl<const W: usize> Cloudstack<W> {
     /// Machines end with their host, or with its storage.
@@ -32,14 +34,17 @@ impl<const W: usize> Cloudstack<W> {
 
     /// Hosts that run without their storage cannot write their heartbeat.
     fn follow_heartbeats(&self, without: NodeSet<W>, step: &mut Step<'_, W>) {
-        let Some(patience) = self.settings.heartbeat else {
+        let Some(patience) = self
+            .settings
+            .heartbeat
+            .filter(|_| self.settings.storage == Storage::Nfs)
+        else {
             return;
         };
         for host in self.hosts {
             let timer = self.timers.heartbeat.at(host);
             let machines = step.count(self.own.ha.at(host)) + step.count(self.own.plain.at(host));
-            let hangs =
-                self.settings.storage == Storage::Nfs && without.contains(host) && machines > 0;
+            let hangs = without.contains(host) && machines > 0;
             if !hangs {
                 step.cancel(timer);
             } else if !step.is_armed(timer) {
@@ -112,15 +117,17 @@ impl<const W: usize> Cloudstack<W> {
         }
         let targets = self.sound(step) & self.reachable(step) & self.settings.targets;
         let mut left = step.count(self.own.queue);
-        while left > 0 {
-            let load =
-                |host: Node| step.count(self.own.ha.at(host)) + step.count(self.own.plain.at(host));
-            let free = targets
-                .iter()
-                .filter(|host| load(*host) < self.settings.capacity);
-            let Some(host) = free.min_by_key(|host| load(*host)) else {
-                break;
-            };
+        let load =
+            |host: Node| step.count(self.own.ha.at(host)) + step.count(self.own.plain.at(host));
+        let mut by_load: BinaryHeap<_> = targets
+            .iter()
+            .map(|host| Reverse((load(host), host)))
+            .collect();
+        while left > 0
+            && let Some(Reverse((load, host))) = by_load.pop()
+            && load < self.settings.capacity
+        {
+            by_load.push(Reverse((load + 1, host)));
             step.set_count(self.own.ha.at(host), step.count(self.own.ha.at(host)) + 1);
             left -= 1;
         }

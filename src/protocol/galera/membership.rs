@@ -150,6 +150,8 @@ impl<const W: usize> Galera<W> {
             };
         }
         alike.insert(node);
+        let knows = |one| (self.view(one, step), self.lost(one, step));
+        debug_assert!(alike.iter().all(|one| knows(one) == knows(node)));
         *rest -= alike;
         Some((node, alike))
     }

@@ -280,8 +280,10 @@ impl<const W: usize> MariadbReplication<W> {
     }
 
     /// Can a client or replica on one node talk to a server on another one?
+    #[inline]
     fn can_use(&self, from: Node, server: Node, step: &Step<'_, W>) -> bool {
-        self.works(step).contains(server)
+        self.members.contains(server)
+            && step.has(self.process.works, server)
             && step.has(self.world.reach.at(from), server)
             && step.has(self.world.reach.at(server), from)
     }

@@ -389,6 +389,11 @@ impl<const W: usize> RedisCluster<W> {
             true => self.publish_accused(step),
             false => self.publish(step),
         }
+        if cfg!(debug_assertions) {
+            let followed = step.state().clone();
+            self.follow_up(step);
+            assert!(followed == *step.state(), "more follows from an opinion");
+        }
     }
 }
 
