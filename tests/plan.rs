@@ -170,3 +170,40 @@ fn more_load_needs_more_nodes() {
         );
     }
 }
+
+/// Two servers that are both needed have 170 outages in every replication, and the share of time that
+/// follows from their means whatever the distribution.
+#[test]
+fn a_change_that_is_weighed_at_a_glance_has_an_interval_that_covers() {
+    let file = folder("plan-glance").join("pair.toml");
+    let text = "schema = 1\nname = 'pair'\n[run]\nhorizon = '10y'\nwarm_up = '1y'\n\
+                [[node]]\nname = 'server'\ncount = 2\n\
+                failure = { dist = 'weibull', shape = 2, mean = '990h' }\n\
+                repair = { dist = 'exponential', mean = '10h' }\n\
+                [service.both]\nup = 'all(node.up)'\n";
+    std::fs::write(&file, text).expect("it is written");
+    let interval = |more: &[&str]| {
+        let first = [
+            "plan",
+            file.to_str().expect("a plain name"),
+            "--target=99.99%",
+            "--nodes=2",
+            "--format=json",
+        ];
+        let found: Value =
+            serde_json::from_str(&succeeds(&[&first[..], more].concat())).expect("JSON");
+        let mut designs = found["designs"].as_array().expect("a list").iter();
+        let design = designs
+            .find(|one| one["changes"][0] == "service-contract")
+            .expect("it is tried");
+        ["low", "high"].map(|end| design["unavailability"][end].as_f64().expect("a number"))
+    };
+    let width = |[low, high]: [f64; 2]| high - low;
+    assert!(width(interval(&[])) > 2.0 * width(interval(&["--replications=200"])));
+    let truth = 1.0 - (990.0f64 / 994.0).powi(2);
+    let all = (0..100).map(|seed| interval(&["--seed", &seed.to_string()]));
+    let covered = all
+        .filter(|[low, high]| (*low..*high).contains(&truth))
+        .count();
+    assert!(covered >= 90, "{covered} of 100");
+}

@@ -6,6 +6,8 @@
 mod scenarios;
 
 use quorate::automaton::Nanos;
+use quorate::engine::branch::{CutLimits, Distance, cuts, searcher};
+use quorate::engine::rare::{Levels, Splitter};
 use quorate::engine::record::ReplicationRecord;
 use quorate::engine::simulate::Simulator;
 use quorate::model::{Model, build};
@@ -83,4 +85,54 @@ fn a_memory_that_knows_most_steps_of_a_large_design_changes_nothing() {
         let with = new().replicate(0).expect("it plays");
         assert!(Ok(with) == new().without_memory().replicate(0), "{path}");
     }
+}
+
+/// The largest design, with lives of which a third reach beyond the end of time.
+fn long_lived() -> (Model<1>, Nanos) {
+    let lives = (
+        "node.server.failure",
+        "{ dist = 'exponential', mean = '150y' }",
+    );
+    let (scenario, files) = scenarios::load("scenarios/full-copy/4-node.toml", &[lives]);
+    let model = build::model(&scenario, &files).expect("it is sound");
+    (model, Nanos::from_seconds(250.0 * Nanos::SECONDS_PER_YEAR))
+}
+
+#[test]
+fn a_known_call_whose_timer_does_not_run_this_time_changes_nothing() {
+    let (model, long) = long_lived();
+    let new = || Simulator::new(&model, 5, Nanos::ZERO, long, u64::MAX);
+    let (mut with, mut without) = (new(), new().without_memory());
+    for replication in 0..200 {
+        assert!(
+            Ok(with.replicate(replication).expect("it plays")) == without.replicate(replication)
+        );
+    }
+}
+
+#[test]
+fn a_memory_changes_nothing_in_the_copies_of_splitting() {
+    let (model, long) = long_lived();
+    let down = |state: &_| model.services()[2].read(state).is_down();
+    let found = cuts(
+        &mut searcher(&model),
+        &down,
+        CutLimits::default(),
+        &false.into(),
+    )
+    .expect("they are few");
+    let distance = Distance::new(&found.cuts, model.blueprint().timer_count());
+    let new = |levels| Splitter::new(&model, levels, 5, (Nanos::ZERO, long), u64::MAX);
+    let levels = new(Levels::new(model.blueprint(), distance, 1 << 2))
+        .tune()
+        .expect("it plays");
+    let (mut with, mut without) = (new(levels.clone()), new(levels).without_memory());
+    let mut trajectories = 0;
+    for replication in 0..40 {
+        let [one, other] =
+            [&mut with, &mut without].map(|one| one.replicate(replication).expect("it plays"));
+        assert_eq!(format!("{one:?}"), format!("{other:?}"));
+        trajectories += one.trajectories;
+    }
+    assert!(trajectories > 100, "{trajectories}");
 }

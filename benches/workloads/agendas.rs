@@ -142,9 +142,13 @@ impl Contestant for LinearScan {
     }
 
     fn next(&mut self) -> u32 {
-        let next = self.times.iter().enumerate().min_by_key(|(_, time)| **time);
-        let (timer, time) = next.expect("there are timers");
-        self.now = *time;
+        let (mut timer, mut least) = (0, u64::MAX);
+        for (place, &time) in self.times.iter().enumerate() {
+            if time < least {
+                (timer, least) = (place, time);
+            }
+        }
+        self.now = least;
         timer as u32
     }
 }

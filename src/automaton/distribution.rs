@@ -5,7 +5,7 @@
 //! numbers comparable, which rejection methods would not.
 
 use super::exponential;
-use super::logarithm::ln;
+use super::logarithm::{ln, ln_each};
 use super::residual::Residual;
 use super::special::{exp, gamma, gamma_quantile, normal_quantile};
 use std::sync::Arc;
@@ -94,7 +94,11 @@ impl Distribution {
             }
         }
         match *self {
-            Distribution::Exponential { mean } => stage(values, |u| -mean * ln(1.0 - u)),
+            Distribution::Exponential { mean } => {
+                stage(values, |u| 1.0 - u);
+                ln_each(values);
+                stage(values, |log| -mean * log);
+            }
             Distribution::Weibull { shape, scale } => {
                 stage(values, |u| -ln(1.0 - u));
                 stage(values, log_of);
@@ -303,7 +307,17 @@ mod tests {
 
     #[test]
     fn quantiles_of_a_block_are_those_of_single_draws() {
-        let shares = [0.0, 1e-9, 0.03, 0.5, 0.97, 1.0 - f64::EPSILON];
+        let shares = [
+            0.0,
+            1e-9,
+            0.03,
+            0.1,
+            0.3,
+            0.5,
+            0.8,
+            0.97,
+            1.0 - f64::EPSILON,
+        ];
         let weibull = Distribution::Weibull {
             shape: 0.5,
             scale: 3.0,

@@ -46,18 +46,49 @@ const fn slow_ln(x: f64) -> f64 {
 /// larger of 1 and its own size. For a uniform `x` that is as exact as `x` itself.
 #[inline(always)]
 pub fn ln(x: f64) -> f64 {
+    let (near, r) = reduced(x);
+    near + series(r)
+}
+
+/// The same of many, to the same bits. The series of two are summed at once.
+#[inline(always)]
+pub fn ln_each(values: &mut [f64]) {
+    let (blocks, rest) = values.as_chunks_mut::<8>();
+    for block in blocks {
+        let mut near = [0.0; 8];
+        for (place, value) in block.iter_mut().enumerate() {
+            (near[place], *value) = reduced(*value);
+        }
+        for (place, value) in block.iter_mut().enumerate() {
+            *value = near[place] + series(*value);
+        }
+    }
+    for value in rest {
+        *value = ln(*value);
+    }
+}
+
+/// The logarithm of a number near `x`, and by which part `x` is larger than that.
+#[inline(always)]
+fn reduced(x: f64) -> (f64, f64) {
     const MANTISSA: u64 = (1 << 52) - 1;
     const ONE: u64 = 1023 << 52;
     let bits = x.to_bits();
     let k = (bits >> 52) as i64 - 1023;
     let m = f64::from_bits(bits & MANTISSA | ONE);
     let (inverse, minus_ln_inverse) = TABLE[(bits >> (52 - BITS)) as usize % SIZE];
-    // |r| < 2^-8, so the series of ln(1 + r) may end with the sixth power.
-    let r = m * inverse - 1.0;
+    (
+        k as f64 * std::f64::consts::LN_2 + minus_ln_inverse,
+        m * inverse - 1.0,
+    )
+}
+
+/// `ln(1 + r)` for |r| < 2^-8, where the series may end with the sixth power.
+#[inline(always)]
+fn series(r: f64) -> f64 {
     let r2 = r * r;
     let tail = (1.0 / 3.0 - 0.25 * r) + r2 * (0.2 - r * (1.0 / 6.0));
-    let series = r - r2 * (0.5 - r * tail);
-    (k as f64 * std::f64::consts::LN_2 + minus_ln_inverse) + series
+    r - r2 * (0.5 - r * tail)
 }
 
 #[cfg(test)]

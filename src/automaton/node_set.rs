@@ -195,8 +195,12 @@ impl<const W: usize> NodeSet<W> {
 
 // These two are calls: unrolled for 16 words at each of their uses they would fill the program.
 #[inline(never)]
-fn count_ones(words: &[u64]) -> usize {
-    words.iter().map(|word| word.count_ones() as usize).sum()
+fn count_ones<const W: usize>(words: &[u64; W]) -> usize {
+    let count = |words: &[u64]| words.iter().map(|word| word.count_ones() as usize).sum();
+    // Most clusters that need wide sets fill two words of them.
+    let (first, rest) = words.split_at(W.min(2));
+    let is_short = rest.iter().fold(0, |all, word| all | word) == 0;
+    if is_short { count(first) } else { count(words) }
 }
 
 #[inline(never)]

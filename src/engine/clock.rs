@@ -1,6 +1,7 @@
 //! Time and chance of one replication: samples delays, draws choices.
 
 use super::agenda::Agenda;
+use super::memory::Timekeeper;
 use super::streams::Streams;
 use crate::automaton::{
     Blueprint, Delay, DistributionId, Driver, Nanos, StreamId, Timer, TimerClass,
@@ -27,22 +28,6 @@ impl Clock {
                 false => (0..timers).map(silent).collect(),
             },
         }
-    }
-
-    /// Does a timer never run?
-    #[inline(always)]
-    pub fn is_silent(&self, timer: Timer) -> bool {
-        self.silent.get(timer.0 as usize) == Some(&true)
-    }
-
-    /// Arms a timer that is not silent, and says whether it runs.
-    #[inline(always)]
-    pub fn start(&mut self, timer: Timer, delay: &Delay, stream: StreamId) -> bool {
-        let delay = match delay {
-            Delay::Fixed(time) => *time,
-            _ => self.draw(delay, stream),
-        };
-        self.agenda.start(timer, delay)
     }
 
     #[inline(never)]
@@ -83,5 +68,21 @@ impl Driver for Clock {
 
     fn choose(&mut self, stream: StreamId, weights: &[f64]) -> usize {
         self.streams.choose(stream, weights)
+    }
+}
+
+impl Timekeeper for Clock {
+    #[inline(always)]
+    fn is_silent(&self, timer: Timer) -> bool {
+        self.silent.get(timer.0 as usize) == Some(&true)
+    }
+
+    #[inline(always)]
+    fn start(&mut self, timer: Timer, delay: &Delay, stream: StreamId) -> bool {
+        let delay = match delay {
+            Delay::Fixed(time) => *time,
+            _ => self.draw(delay, stream),
+        };
+        self.agenda.start(timer, delay)
     }
 }

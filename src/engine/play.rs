@@ -273,7 +273,7 @@ impl<'m, const W: usize> Player<'m, W> {
     /// state that it leads to.
     #[inline(always)]
     pub(super) fn renew(&mut self, end: Nanos, mut enter: impl FnMut(Nanos, usize) -> bool) {
-        let Some(steps) = self.steps.as_deref() else {
+        let Some(renewals) = self.steps.as_deref().map(Memory::renewals) else {
             return;
         };
         // All that changes is local meanwhile, and so stays in registers.
@@ -285,7 +285,7 @@ impl<'m, const W: usize> Player<'m, W> {
             end,
             #[inline(always)]
             |now, timer| {
-                let step = steps.renewal(number, timer)?;
+                let step = renewals.get(number as usize)?[timer.0 as usize % FEW_TIMERS]?;
                 if events >= due || !enter(now, step.state as usize) {
                     return None;
                 }

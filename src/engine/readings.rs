@@ -5,7 +5,6 @@
 
 use super::branch::hash::{Numbers, hash_of};
 use super::memory::Table;
-use super::play::Player;
 use crate::automaton::{Disturbance, NodeSet, State};
 use crate::model::Model;
 use crate::model::measure::{Reading, Service};
@@ -93,22 +92,22 @@ impl<const W: usize> Readings<W> {
         self.last = None;
     }
 
-    /// How things are where the player's signals have this fingerprint, unless they are as they were.
+    /// How things are where the signals have this fingerprint, unless they are as they were.
     #[inline]
-    pub fn news(&mut self, player: &Player<'_, W>, served: u128) -> Option<&Sight<W>> {
+    pub fn news(&mut self, model: &Model<W>, state: &State<W>, served: u128) -> Option<&Sight<W>> {
         let number = match self.known.get(served) {
             Some(number) => number,
-            None => self.learn(player, served),
+            None => self.learn(model, state, served),
         };
         (self.last.replace(number) != Some(number)).then(|| &self.sights[number as usize])
     }
 
     #[inline(never)]
-    fn learn(&mut self, player: &Player<'_, W>, served: u128) -> u32 {
+    fn learn(&mut self, model: &Model<W>, state: &State<W>, served: u128) -> u32 {
         if self.sights.len() == MAX_SIGHTS || self.known.bytes() > MAX_BYTES {
             *self = Readings::default();
         }
-        self.draft.read(player.model(), player.state());
+        self.draft.read(model, state);
         let hash = self.draft.hash();
         let known = self
             .numbers

@@ -116,7 +116,7 @@ impl<'m, const W: usize> Simulator<'m, W> {
             }
             return;
         };
-        if let Some(sight) = self.readings.news(player, served) {
+        if let Some(sight) = self.readings.news(model, player.state(), served) {
             self.recorder.update_to(player, &sight.services);
             if let Some((load, recorder)) = load {
                 recorder.update_to(load, &sight.places, player.now(), &self.recorder);

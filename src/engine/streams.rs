@@ -306,7 +306,7 @@ mod tests {
         let ids = laws.clone().map(|law| blueprint.distribution(law));
         let mut streams = Streams::new(&blueprint);
         streams.seed(7, 3);
-        let mut plain = streams.timers[0].generator.clone();
+        let mut plain = Xoshiro256PlusPlus::seed_from_u64(streams.timers[0].seed);
         let stream = StreamId::of_timer(crate::automaton::Timer(0));
         // Long runs of one law, then another law or a plain number at every place of a block.
         for draw in 0..2000 {

@@ -66,6 +66,12 @@ impl Distance {
         }
     }
 
+    /// Has a timer an event in some cut?
+    #[inline]
+    pub fn has_event(&self, timer: Timer) -> bool {
+        self.places[timer.0 as usize] != NO_PLACE
+    }
+
     /// The event of a bit.
     pub fn event(&self, bit: u32) -> Event {
         self.events[bit as usize]

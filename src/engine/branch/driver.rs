@@ -111,6 +111,7 @@ impl Running {
         pending.iter().for_each(|one| self.insert(one.timer));
     }
 
+    #[inline(always)]
     fn insert(&mut self, timer: Timer) {
         let word = timer.0 as usize / 64;
         if word >= self.0.len() {
@@ -586,12 +587,15 @@ impl<'m, const W: usize> Brancher<'m, W> {
         self.steps += 1;
         let mut state = from.state.clone();
         self.running.set_to(&from.pending);
+        // With room for the few that a step arms.
+        let mut pending = Vec::with_capacity(from.pending.len() + 2);
+        pending.extend_from_slice(&from.pending);
         let mut asked = Asked {
             model: self.model,
             waiting: &mut self.waiting,
             tape: &mut self.tape,
             phases: &mut self.phases,
-            pending: from.pending.clone(),
+            pending,
             running: &mut self.running,
             interrupted: from.interruptions > 0,
             shortest_chance_s: &mut self.shortest_chance_s,

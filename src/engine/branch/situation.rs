@@ -58,6 +58,15 @@ impl Pending {
         }
     }
 
+    /// See [`Situation::pending`].
+    #[inline(always)]
+    fn rank(&self) -> u64 {
+        match self.time_left() {
+            Some(left) => left.0,
+            None => 1 << 63 | u64::from(self.timer.0),
+        }
+    }
+
     /// All that it is, in words.
     #[inline]
     fn words(&self) -> [u64; 3] {
@@ -121,12 +130,18 @@ impl<const W: usize> Hash for Situation<W> {
 impl<const W: usize> Situation<W> {
     /// Brings the timers into their order.
     pub(super) fn normalise(&mut self) {
-        // Stable, so that clocks that run out together keep the order of arming.
-        self.pending
-            .sort_by_key(|pending| match pending.time_left() {
-                Some(left) => (0, left.0),
-                None => (1, u64::from(pending.timer.0)),
-            });
+        // By insertion, as all but those just armed are in order. Clocks that run out together keep the
+        // order of arming.
+        let mut last = 0;
+        for place in 0..self.pending.len() {
+            let rank = self.pending[place].rank();
+            if rank >= last {
+                last = rank;
+                continue;
+            }
+            let to = self.pending[..place].partition_point(|one| one.rank() <= rank);
+            self.pending[to..=place].rotate_right(1);
+        }
         if self.next_clock().is_none() {
             self.interruptions = 0;
         }
@@ -195,6 +210,9 @@ impl<const W: usize> Situation<W> {
 
 fn pass(timers: &mut [Pending], time: Nanos) {
     for pending in timers {
+        if pending.wait.clock().is_none() {
+            continue;
+        }
         let pace = pending.pace();
         let passed = if pace == 1.0 {
             time

@@ -86,6 +86,18 @@ mod tests {
     use super::*;
 
     #[test]
+    fn entries_that_share_a_recent_slot_keep_their_numbers() {
+        let key = |number: u32| u128::from(number + 1) << 64;
+        let (mut table, all) = (Table::default(), 0..3 * RECENT as u32);
+        all.clone()
+            .for_each(|number| table.insert(key(number), number));
+        for number in all.clone().chain(all.clone().rev()) {
+            assert_eq!(table.get(key(number)), Some(number));
+        }
+        assert_eq!(table.get(key(all.end)), None);
+    }
+
+    #[test]
     fn keys_that_want_the_last_slot_are_told_apart_while_it_grows() {
         let key = |number: u32| u128::MAX << 64 | u128::from(number) << 32 | 7;
         let mut table = Table::default();

@@ -47,6 +47,12 @@ impl Levels {
         }
     }
 
+    /// May a timer stand for an event?
+    #[inline]
+    pub(super) fn has_event(&self, timer: Timer) -> bool {
+        self.distance.has_event(timer)
+    }
+
     /// The bit of the event that a timer stands for when it waits so long.
     #[inline]
     pub(super) fn event(&self, timer: Timer, delay: Delay) -> u8 {

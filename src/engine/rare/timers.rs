@@ -4,6 +4,7 @@ use super::chance::Chance;
 use super::levels::{Levels, NO_EVENT};
 use crate::automaton::{Delay, Driver, Nanos, StreamId, Timer};
 use crate::engine::agenda::Agenda;
+use crate::engine::memory::Timekeeper;
 
 /// What is known of a timer since it was armed.
 #[derive(Clone, Copy)]
@@ -191,14 +192,14 @@ pub(super) struct Hand<'a> {
     pub levels: &'a Levels,
 }
 
-impl Driver for Hand<'_> {
+impl Timekeeper for Hand<'_> {
     #[inline]
-    fn arm(&mut self, timer: Timer, delay: Delay, _stream: StreamId) {
+    fn start(&mut self, timer: Timer, &delay: &Delay, _stream: StreamId) -> bool {
         let drawn = self.chance.delay(delay);
         let timers = &mut *self.timers;
         timers.forget_event(timer);
-        timers.agenda.arm(timer, drawn);
-        let event = if drawn < Nanos::NEVER {
+        let runs = timers.agenda.start(timer, drawn);
+        let event = if self.levels.has_event(timer) && drawn < Nanos::NEVER {
             self.levels.event(timer, delay)
         } else {
             NO_EVENT
@@ -215,6 +216,18 @@ impl Driver for Hand<'_> {
             event,
             continuable: self.chance.is_continuable(delay),
         };
+        runs
+    }
+
+    // An event beyond the end of time still counts as possible.
+    fn minds(&self, timer: Timer) -> bool {
+        self.levels.has_event(timer)
+    }
+}
+
+impl Driver for Hand<'_> {
+    fn arm(&mut self, timer: Timer, delay: Delay, stream: StreamId) {
+        self.start(timer, &delay, stream);
     }
 
     fn cancel(&mut self, timer: Timer) {

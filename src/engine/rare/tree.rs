@@ -8,7 +8,10 @@ use super::timers::{Hand, Timers};
 use super::watch::{Ledger, Totals, Watch};
 use crate::automaton::{Nanos, State, Timer, TimerClass};
 use crate::engine::PlayError;
+use crate::engine::agenda::FEW_TIMERS;
+use crate::engine::memory::{Calls, Stage};
 use crate::engine::pulse::{Halt, Pulse};
+use crate::engine::readings::Readings;
 use crate::model::{Cause, Model};
 use std::sync::atomic::AtomicBool;
 
@@ -57,6 +60,8 @@ struct Trajectory<const W: usize> {
     state: State<W>,
     timers: Timers,
     watch: Watch,
+    /// What the memory needs to go on with it, while it waits.
+    views: Vec<u128>,
     frames: Vec<Frame>,
     /// 0 while copies stand for it.
     weight: f64,
@@ -104,6 +109,9 @@ pub struct Splitter<'m, const W: usize> {
     levels: Levels,
     chance: Chance,
     ledger: Ledger,
+    /// What was done and read before, in a large design.
+    calls: Option<Box<Calls<W>>>,
+    readings: Readings<W>,
     /// Timers that come by chance.
     by_chance: Vec<Timer>,
     seed: u64,
@@ -135,6 +143,10 @@ impl<'m, const W: usize> Splitter<'m, W> {
             levels,
             chance: Chance::new(blueprint.distributions()),
             ledger: Ledger::new(warm_up, warm_up + horizon),
+            calls: (blueprint.timer_count() > FEW_TIMERS)
+                .then(|| Calls::new(model))
+                .flatten(),
+            readings: Readings::default(),
             by_chance: timers.filter(chance).collect(),
             seed,
             from: warm_up,
@@ -152,6 +164,12 @@ impl<'m, const W: usize> Splitter<'m, W> {
     /// The same, but a replication ends soon after the flag is set.
     pub fn heeding(mut self, stop: &'m AtomicBool) -> Self {
         self.pulse.heed(stop);
+        self
+    }
+
+    /// The same without a memory, to compare with.
+    pub fn without_memory(mut self) -> Self {
+        self.calls = None;
         self
     }
 
@@ -184,6 +202,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
         let mut trajectories = 0;
         loop {
             trajectories += 1;
+            self.readings.begin();
             self.play(&mut trajectory);
             if self.failure.is_some() {
                 self.spare.append(&mut self.waiting);
@@ -192,6 +211,9 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 break;
             };
             self.spare.push(std::mem::replace(&mut trajectory, next));
+            if let Some(calls) = &mut self.calls {
+                calls.restore(&trajectory.views);
+            }
             self.pulse.jump(trajectory.timers.now(), self.events);
         }
         self.spare.push(trajectory);
@@ -220,6 +242,10 @@ impl<'m, const W: usize> Splitter<'m, W> {
             levels: &self.levels,
         };
         let disturbance = self.model.step(&mut state, Cause::Begin, &mut hand);
+        self.calls.take_if(|calls| !calls.is_worth_it());
+        if let Some(calls) = &mut self.calls {
+            calls.survey(self.model, &state, &hand);
+        }
         if let Some(automaton) = disturbance.runaway() {
             self.run_away(Nanos::ZERO, automaton);
         }
@@ -233,6 +259,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
             state,
             timers,
             watch,
+            views: Vec::new(),
             frames: Vec::new(),
             weight: 1.0,
             possible,
@@ -285,10 +312,27 @@ impl<'m, const W: usize> Splitter<'m, W> {
             chance: &mut self.chance,
             levels: &self.levels,
         };
-        let cause = Cause::Fire(timer);
-        let disturbance = self.model.step(&mut trajectory.state, cause, &mut hand);
+        let (model, state, clock) = (self.model, &mut trajectory.state, &mut hand);
+        let disturbance = match &mut self.calls {
+            Some(calls) if const { W == 1 } => calls.step(
+                &mut Stage {
+                    model,
+                    state,
+                    clock,
+                },
+                timer,
+            ),
+            _ => model.step(state, Cause::Fire(timer), clock),
+        };
         trajectory.timers.agenda.end_event();
-        let touched = disturbance.measures | disturbance.blames & trajectory.watch.down;
+        let mut touched = disturbance.measures | disturbance.blames & trajectory.watch.down;
+        if let Some(calls) = &self.calls
+            && touched & model.service_bits() != 0
+        {
+            let news = self.readings.news(model, &trajectory.state, calls.served());
+            touched &= !model.service_bits()
+                | news.map_or(0, |sight| trajectory.watch.differing(&sight.services));
+        }
         if touched != 0 {
             self.ledger.update(
                 &mut trajectory.watch,
@@ -515,6 +559,14 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 }
             }
             copy.timers.open_window(first, true);
+            if let Some(calls) = &self.calls {
+                let (old, new) = (&trajectory.timers.agenda, &copy.timers.agenda);
+                let redrawn = self.by_chance.iter().copied();
+                calls.save(
+                    &mut copy.views,
+                    redrawn.filter(|timer| old.is_armed(*timer) != new.is_armed(*timer)),
+                );
+            }
             self.waiting.push(copy);
         }
     }

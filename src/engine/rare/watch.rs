@@ -1,6 +1,7 @@
 //! What weighted trajectories have to say about services and tallies.
 
 use crate::automaton::{Nanos, State};
+use crate::engine::readings::Found;
 use crate::engine::record::LOST_LEVELS;
 use crate::model::Model;
 use crate::model::measure::{Condition, Reading};
@@ -72,6 +73,15 @@ pub(super) struct Watch {
 }
 
 impl Watch {
+    /// The services that are not as they were, and those that are down, which may have become planned.
+    pub fn differing(&self, all: &[Found]) -> u64 {
+        let mut bits = self.down;
+        for (place, found) in all.iter().enumerate() {
+            bits |= u64::from(found.reading != self.services[place].reading) << place;
+        }
+        bits
+    }
+
     pub fn copy_from(&mut self, other: &Watch) {
         self.services.clone_from(&other.services);
         self.tallies.clone_from(&other.tallies);

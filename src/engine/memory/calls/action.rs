@@ -1,11 +1,11 @@
 //! What an automaton does in one call, or up to a choice, without the state in which it does so: a
 //! few thousand actions serve all calls of a large design.
 
+use super::Timekeeper;
 use super::fingerprint::{Fingerprint, Word};
 use super::views::MAX_VIEWS;
 use crate::automaton::{Command, Disturbance, State, StreamId};
 use crate::engine::branch::hash::{Numbers, hash_of};
-use crate::engine::clock::Clock;
 use crate::engine::memory::effect::Effect;
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ pub struct Deed {
 impl Deed {
     /// Does it again; false where that turns out otherwise.
     #[inline(always)]
-    pub fn repeat(&self, clock: &mut Clock) -> bool {
+    pub fn repeat(&self, clock: &mut impl Timekeeper) -> bool {
         // Branches, and the commonest first: the processor guesses them better than a jump through a table.
         let Effect::Arm(timer, delay, stream) = &self.effect else {
             self.stop_or_pace(clock);
@@ -31,7 +31,7 @@ impl Deed {
     }
 
     #[inline(never)]
-    fn stop_or_pace(&self, clock: &mut Clock) {
+    fn stop_or_pace(&self, clock: &mut impl Timekeeper) {
         self.effect.enact(clock);
     }
 }

@@ -1,9 +1,9 @@
 //! The driver behind a call that is new: it writes down what the automaton does.
 
+use super::Timekeeper;
 use super::action::{Action, Deed};
 use super::fingerprint::{self, Fingerprint};
 use crate::automaton::{Delay, Driver, StreamId, Timer};
-use crate::engine::clock::Clock;
 use crate::engine::memory::effect::Effect;
 
 /// What the call at hand has done so far, played back or not.
@@ -45,9 +45,9 @@ impl Course {
 
 /// The automaton begins its call anew. What was played back of it is passed over, the rest goes to the
 /// clock.
-pub struct Learner<'a, const W: usize> {
+pub struct Learner<'a, const W: usize, C: Timekeeper> {
     course: &'a mut Course,
-    clock: &'a mut Clock,
+    clock: &'a mut C,
     /// How many deeds and answers of the course the automaton has come to.
     done: usize,
     answered: usize,
@@ -57,8 +57,8 @@ pub struct Learner<'a, const W: usize> {
     pub choices: Vec<Action<W>>,
 }
 
-impl<'a, const W: usize> Learner<'a, W> {
-    pub fn new(course: &'a mut Course, clock: &'a mut Clock) -> Self {
+impl<'a, const W: usize, C: Timekeeper> Learner<'a, W, C> {
+    pub fn new(course: &'a mut Course, clock: &'a mut C) -> Self {
         Learner {
             course,
             clock,
@@ -81,7 +81,7 @@ impl<'a, const W: usize> Learner<'a, W> {
     }
 }
 
-impl<const W: usize> Driver for Learner<'_, W> {
+impl<const W: usize, C: Timekeeper> Driver for Learner<'_, W, C> {
     fn arm(&mut self, timer: Timer, delay: Delay, stream: StreamId) {
         if !self.clock.is_silent(timer) {
             self.enact(Effect::Arm(timer, delay, stream));
@@ -89,7 +89,7 @@ impl<const W: usize> Driver for Learner<'_, W> {
     }
 
     fn cancel(&mut self, timer: Timer) {
-        if self.is_armed(timer) {
+        if self.is_armed(timer) || self.clock.minds(timer) {
             self.enact(Effect::Cancel(timer));
         }
     }

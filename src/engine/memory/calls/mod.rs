@@ -12,8 +12,7 @@ mod views;
 mod worth;
 
 use super::Table;
-use crate::automaton::{Command, Disturbance, Driver, State, Timer};
-use crate::engine::clock::Clock;
+use crate::automaton::{Command, Delay, Disturbance, Driver, State, StreamId, Timer};
 use crate::engine::ledger::Ledger;
 use crate::model::{Call, MAX_REACTIONS, Model};
 use action::{Action, Actions, More, NOTHING, Order};
@@ -45,11 +44,25 @@ pub struct Calls<const W: usize> {
     flips: Vec<(Word, u64)>,
 }
 
+/// A driver to which calls can be played back.
+pub trait Timekeeper: Driver {
+    /// Arms a timer that is not silent, and says whether it runs.
+    fn start(&mut self, timer: Timer, delay: &Delay, stream: StreamId) -> bool;
+    /// Does a timer never run?
+    fn is_silent(&self, _timer: Timer) -> bool {
+        false
+    }
+    /// Must it hear that a timer is cancelled even where that does not run?
+    fn minds(&self, _timer: Timer) -> bool {
+        false
+    }
+}
+
 /// What a step works on.
-pub struct Stage<'a, const W: usize> {
+pub struct Stage<'a, const W: usize, C> {
     pub model: &'a Model<W>,
     pub state: &'a mut State<W>,
-    pub clock: &'a mut Clock,
+    pub clock: &'a mut C,
 }
 
 impl<const W: usize> Calls<W> {
@@ -78,8 +91,22 @@ impl<const W: usize> Calls<W> {
     }
 
     /// The state or the timers have changed by other means than [`Calls::step`].
-    pub fn survey(&mut self, model: &Model<W>, state: &State<W>, clock: &Clock) {
+    pub fn survey(&mut self, model: &Model<W>, state: &State<W>, clock: &impl Driver) {
         self.views.survey(model, state, clock);
+    }
+
+    /// Writes down what everybody sees, for a copy of the replication in which these timers were started or stopped.
+    pub fn save(&self, views: &mut Vec<Fingerprint>, switched: impl Iterator<Item = Timer>) {
+        views.clear();
+        views.extend_from_slice(&self.views.fingerprints[..=self.automata]);
+        for timer in switched {
+            views[self.fired[timer.0 as usize].1] ^= fingerprint::of_running(timer);
+        }
+    }
+
+    /// Goes on with such a copy.
+    pub fn restore(&mut self, views: &[Fingerprint]) {
+        self.views.fingerprints[..=self.automata].copy_from_slice(views);
     }
 
     /// The fingerprint of all that services and the load depend on.
@@ -95,7 +122,7 @@ impl<const W: usize> Calls<W> {
 
     /// The step of a timer that has run out.
     #[inline(always)]
-    pub fn step(&mut self, stage: &mut Stage<'_, W>, timer: Timer) -> Disturbance {
+    pub fn step(&mut self, stage: &mut Stage<'_, W, impl Timekeeper>, timer: Timer) -> Disturbance {
         self.disturbance = Disturbance::default();
         let (cause, owner) = self.fired[timer.0 as usize];
         self.call(stage, owner, Call::Fire(timer), cause);
@@ -118,7 +145,7 @@ impl<const W: usize> Calls<W> {
     }
 
     #[inline(never)]
-    fn obey(&mut self, stage: &mut Stage<'_, W>) {
+    fn obey(&mut self, stage: &mut Stage<'_, W, impl Timekeeper>) {
         for order in std::mem::take(&mut self.orders) {
             for automaton in 0..self.automata {
                 self.call(stage, automaton, Call::Obey(&order.0), order.1);
@@ -137,7 +164,7 @@ impl<const W: usize> Calls<W> {
     #[inline(always)]
     fn call(
         &mut self,
-        stage: &mut Stage<'_, W>,
+        stage: &mut Stage<'_, W, impl Timekeeper>,
         automaton: usize,
         call: Call<'_, W>,
         cause: Fingerprint,
@@ -187,7 +214,7 @@ impl<const W: usize> Calls<W> {
     #[inline(never)]
     fn learn(
         &mut self,
-        stage: &mut Stage<'_, W>,
+        stage: &mut Stage<'_, W, impl Timekeeper>,
         automaton: usize,
         call: Call<'_, W>,
         key: Option<Fingerprint>,
@@ -238,7 +265,12 @@ impl<const W: usize> Calls<W> {
 
     /// Makes a call of an automaton that was given up.
     #[inline(never)]
-    fn pass_on(&mut self, stage: &mut Stage<'_, W>, automaton: usize, call: Call<'_, W>) {
+    fn pass_on(
+        &mut self,
+        stage: &mut Stage<'_, W, impl Timekeeper>,
+        automaton: usize,
+        call: Call<'_, W>,
+    ) {
         self.views.note(automaton, stage.state);
         let made = stage.model.call(automaton, call, stage.state, stage.clock);
         self.follow(automaton, stage.state, &mut |_, _| {});

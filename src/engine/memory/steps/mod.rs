@@ -4,6 +4,7 @@ mod learner;
 
 use super::effect::Effect;
 use crate::automaton::{DistributionId, Disturbance, Driver, State, StreamId, Timer};
+use crate::engine::agenda::FEW_TIMERS;
 use crate::engine::branch::hash::BuildWordHasher;
 pub use learner::Learner;
 use std::collections::HashMap;
@@ -97,8 +98,8 @@ pub struct Memory<const W: usize> {
     /// The first segment of the step of each timer in each state, a row for each state;
     /// zero where nobody has made it.
     steps: Vec<u32>,
-    /// The same places, as far as there are any.
-    renewals: Vec<Option<Renewal>>,
+    /// Likewise, as far as there are any.
+    renewals: Vec<[Option<Renewal>; FEW_TIMERS]>,
     timers: usize,
     /// The first one belongs to no step.
     segments: Vec<Segment>,
@@ -243,9 +244,8 @@ impl<const W: usize> Memory<W> {
     }
 
     /// Keeps a step that was learnt as a renewal too, if it is one; it may touch these measures.
-    pub(crate) fn note_renewal(&mut self, state: u32, timer: Timer, harmless: u64) {
-        let place = self.place(state, timer);
-        let segment = self.segments[self.steps[place] as usize];
+    pub(crate) fn note_renewal(&mut self, from: u32, timer: Timer, harmless: u64) {
+        let segment = self.segments[self.steps[self.place(from, timer)] as usize];
         let (Some((armed, law, stream)), End::Done(outcome)) = (segment.arms, segment.end) else {
             return;
         };
@@ -258,8 +258,8 @@ impl<const W: usize> Memory<W> {
             && is_quiet
             && let Ok(restorations) = disturbance.restorations().try_into()
         {
-            self.renewals.resize(self.steps.len(), None);
-            self.renewals[place] = Some(Renewal {
+            self.renewals.resize(self.states.len(), [None; FEW_TIMERS]);
+            self.renewals[from as usize][timer.0 as usize] = Some(Renewal {
                 state,
                 law,
                 stream,
@@ -269,9 +269,9 @@ impl<const W: usize> Memory<W> {
         }
     }
 
-    #[inline(always)]
-    pub(crate) fn renewal(&self, state: u32, timer: Timer) -> Option<Renewal> {
-        *self.renewals.get(self.place(state, timer))?
+    /// By state and timer.
+    pub(crate) fn renewals(&self) -> &[[Option<Renewal>; FEW_TIMERS]] {
+        &self.renewals
     }
 
     /// Is it time to ask [`Memory::is_worth_it`]?

@@ -20,17 +20,21 @@
 //! timers whose pace never changes pay nothing. A timer that stands still keeps
 //! its place at the end of all time.
 
+mod key;
+mod soon;
+mod tournament;
+
 use crate::automaton::{Nanos, Timer};
 use crate::model::MAX_TIMERS;
+use key::Key;
+use soon::Soon;
+use tournament::{climb, least_of};
 
 /// The slot of a timer takes the last 24 bits of a key.
 const _: () = assert!(MAX_TIMERS == 1 << 24);
 /// No more timers than this can be armed in one replication.
 pub const MAX_ARMINGS: u64 = 1 << 40;
 
-/// A timer that does not run has a time from here on, each its own: two equal times cost
-/// a detour.
-const IDLE: u64 = Nanos::NEVER.0 + 1;
 /// No timer has this number.
 const NOBODY: Timer = Timer(u32::MAX);
 
@@ -38,77 +42,6 @@ const NOBODY: Timer = Timer(u32::MAX);
 pub(super) const FEW_TIMERS: usize = 16;
 const SOON: Nanos = Nanos(600 * Nanos::SECOND.0);
 const LIST: usize = 64;
-
-/// When a timer runs out; of those that run out together the one that was armed first
-/// comes first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Key {
-    /// In nanoseconds, or from [`IDLE`] on.
-    time: u64,
-    /// The number of the arming, then the timer in the last 24 bits.
-    arming: u64,
-}
-
-impl Key {
-    fn idle(place: usize) -> Key {
-        Key {
-            time: IDLE + place as u64,
-            arming: 0,
-        }
-    }
-
-    #[inline]
-    fn is_idle(self) -> bool {
-        self.time >= IDLE
-    }
-
-    #[inline]
-    fn timer(self) -> Timer {
-        Timer(self.arming as u32 & 0xff_ffff)
-    }
-
-    /// The number of the arming.
-    #[inline]
-    fn number(self) -> u64 {
-        self.arming >> 24
-    }
-}
-
-/// Keys in their order, the least one last, after one that never runs out.
-#[derive(Clone, Debug)]
-struct Soon {
-    keys: Box<[Key; LIST]>,
-    last: usize,
-}
-
-impl Soon {
-    #[inline(always)]
-    fn next(&self) -> Key {
-        self.keys[self.last % LIST]
-    }
-
-    /// Of equal times the newcomer runs out last.
-    #[inline(always)]
-    fn insert(&mut self, key: Key) {
-        let (keys, mut place) = (&mut *self.keys, self.last.min(LIST - 2));
-        self.last += 1;
-        while place > 0 && keys[place].time <= key.time {
-            keys[place + 1] = keys[place];
-            place -= 1;
-        }
-        keys[place + 1] = key;
-    }
-
-    #[inline(always)]
-    fn remove(&mut self, timer: Timer) {
-        let (mut carried, mut place) = (self.next(), self.last);
-        self.last -= 1;
-        while carried.timer() != timer {
-            place -= 1;
-            std::mem::swap(&mut carried, &mut self.keys[place]);
-        }
-    }
-}
 
 /// What is kept of a timer whose pace was changed.
 #[derive(Clone, Copy, Debug, Default)]
@@ -472,60 +405,6 @@ impl Agenda {
             self.winner = winner;
         }
     }
-}
-
-/// Puts a key at a place. Returns the winner of the last match, unless it has stopped below.
-#[inline(always)]
-fn climb(matches: &mut [[Key; 4]], mut place: usize, mut winner: Key) -> Option<Key> {
-    loop {
-        let (number, slot) = (place / 4, place % 4);
-        let four = &mut matches[number];
-        let others = least_beside(four, slot);
-        four[slot] = winner;
-        winner = least(winner, others);
-        if number == 0 {
-            return Some(winner);
-        }
-        place = number - 1;
-        if matches[place / 4][place % 4] == winner {
-            // Nobody further up can tell the difference.
-            return None;
-        }
-    }
-}
-
-/// The least of the three other keys of a match, which is known before the newcomer is.
-#[inline(always)]
-fn least_beside(four: &[Key; 4], slot: usize) -> Key {
-    least(four[slot ^ 1], least(four[slot ^ 2], four[slot ^ 3]))
-}
-
-fn least_of(four: &[Key; 4]) -> Key {
-    least(four[0], least_beside(four, 0))
-}
-
-/// The smaller key, without a branch: who wins is a coin toss that no branch
-/// predictor can learn, and a wrong guess costs more than the whole comparison
-/// (a quarter of the time of W1, docs/performance.md).
-// Of a selection between keys of 128 bits the compiler makes a branch after all.
-#[inline]
-fn least(a: Key, b: Key) -> Key {
-    use std::hint::select_unpredictable;
-    if a.time == b.time {
-        return least_arming(a, b);
-    }
-    let second = b.time < a.time;
-    Key {
-        time: select_unpredictable(second, b.time, a.time),
-        arming: select_unpredictable(second, b.arming, a.arming),
-    }
-}
-
-/// Of two timers that run out together.
-#[cold]
-#[inline(never)]
-fn least_arming(a: Key, b: Key) -> Key {
-    a.min(b)
 }
 
 #[cfg(test)]
