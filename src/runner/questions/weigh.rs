@@ -76,6 +76,14 @@ impl Scales<'_> {
         if let Some(seen) = clear(&run) {
             return Ok(self.as_seen(run, &seen));
         }
+        // Who asks for so few does not want to wait for other engines where these decide.
+        if run.replications < paired::FEWEST {
+            let weighed = self.weighed(run);
+            if self.is_enough(&weighed, decides) {
+                return Ok(weighed);
+            }
+            run = weighed.run;
+        }
         self.settle(&mut run, changed, watcher)?;
         Ok(self.weighed(run))
     }
