@@ -180,7 +180,7 @@ fn who_is_alone_is_shipped_and_has_a_reason() {
     }
 }
 
-/// A quarter of an hour of CPU time: `cargo test --release --test verify -- --ignored`.
+/// Ten minutes of CPU time: `cargo test --release --test verify -- --ignored`.
 #[test]
 #[ignore = "takes long"]
 fn every_shipped_scenario_agrees_with_its_own_effort() {
