@@ -3,7 +3,7 @@
 
 use super::agenda::{FEW_TIMERS, MAX_ARMINGS};
 use super::clock::Clock;
-use super::memory::{Calls, Learner, Memory, Outcome, Stage};
+use super::memory::{Calls, Learner, Memory, Outcome};
 use super::pulse::{Halt, Pulse};
 use super::readings;
 use super::streams::Streams;
@@ -247,17 +247,7 @@ impl<'m, const W: usize> Player<'m, W> {
         loop {
             let timer = self.begin_event(end)?;
             let (model, state, clock) = (self.model, &mut self.state, &mut self.clock);
-            let disturbance = match &mut self.calls {
-                Some(calls) if const { W == 1 } => calls.step(
-                    &mut Stage {
-                        model,
-                        state,
-                        clock,
-                    },
-                    timer,
-                ),
-                _ => model.step(state, Cause::Fire(timer), clock),
-            };
+            let disturbance = Calls::fire(self.calls.as_deref_mut(), model, state, clock, timer);
             self.clock.agenda.end_event();
             let touched = self.note(disturbance);
             match heeded {

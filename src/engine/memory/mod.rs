@@ -14,6 +14,6 @@ mod effect;
 mod steps;
 mod table;
 
-pub(super) use calls::{Calls, Stage, Timekeeper};
+pub(super) use calls::{Calls, Timekeeper};
 pub use steps::{Learner, Memory, Outcome};
 pub(super) use table::Table;

@@ -9,7 +9,7 @@ use super::watch::{Ledger, Totals, Watch};
 use crate::automaton::{Nanos, State, Timer, TimerClass};
 use crate::engine::PlayError;
 use crate::engine::agenda::FEW_TIMERS;
-use crate::engine::memory::{Calls, Stage};
+use crate::engine::memory::Calls;
 use crate::engine::pulse::{Halt, Pulse};
 use crate::engine::readings::Readings;
 use crate::model::{Cause, Model};
@@ -313,17 +313,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
             levels: &self.levels,
         };
         let (model, state, clock) = (self.model, &mut trajectory.state, &mut hand);
-        let disturbance = match &mut self.calls {
-            Some(calls) if const { W == 1 } => calls.step(
-                &mut Stage {
-                    model,
-                    state,
-                    clock,
-                },
-                timer,
-            ),
-            _ => model.step(state, Cause::Fire(timer), clock),
-        };
+        let disturbance = Calls::fire(self.calls.as_deref_mut(), model, state, clock, timer);
         trajectory.timers.agenda.end_event();
         let mut touched = disturbance.measures | disturbance.blames & trajectory.watch.down;
         if let Some(calls) = &self.calls

@@ -7,14 +7,13 @@
 mod action;
 mod fingerprint;
 mod learner;
-
 mod views;
 mod worth;
 
 use super::Table;
 use crate::automaton::{Command, Delay, Disturbance, Driver, State, StreamId, Timer};
 use crate::engine::ledger::Ledger;
-use crate::model::{Call, MAX_REACTIONS, Model};
+use crate::model::{Call, Cause, MAX_REACTIONS, Model};
 use action::{Action, Actions, More, NOTHING, Order};
 use fingerprint::{Fingerprint, Word};
 use learner::{Course, Learner};
@@ -59,10 +58,10 @@ pub trait Timekeeper: Driver {
 }
 
 /// What a step works on.
-pub struct Stage<'a, const W: usize, C> {
-    pub model: &'a Model<W>,
-    pub state: &'a mut State<W>,
-    pub clock: &'a mut C,
+struct Stage<'a, const W: usize, C> {
+    model: &'a Model<W>,
+    state: &'a mut State<W>,
+    clock: &'a mut C,
 }
 
 impl<const W: usize> Calls<W> {
@@ -120,9 +119,31 @@ impl<const W: usize> Calls<W> {
         self.is_worth_it
     }
 
-    /// The step of a timer that has run out.
+    /// The step of a timer that has run out, with a memory where there is one.
     #[inline(always)]
-    pub fn step(&mut self, stage: &mut Stage<'_, W, impl Timekeeper>, timer: Timer) -> Disturbance {
+    pub fn fire(
+        memory: Option<&mut Self>,
+        model: &Model<W>,
+        state: &mut State<W>,
+        clock: &mut impl Timekeeper,
+        timer: Timer,
+    ) -> Disturbance {
+        match memory {
+            // Wide models have none, and so none is compiled for them.
+            Some(calls) if const { W == 1 } => calls.step(
+                &mut Stage {
+                    model,
+                    state,
+                    clock,
+                },
+                timer,
+            ),
+            _ => model.step(state, Cause::Fire(timer), clock),
+        }
+    }
+
+    #[inline(always)]
+    fn step(&mut self, stage: &mut Stage<'_, W, impl Timekeeper>, timer: Timer) -> Disturbance {
         self.disturbance = Disturbance::default();
         let (cause, owner) = self.fired[timer.0 as usize];
         self.call(stage, owner, Call::Fire(timer), cause);
