@@ -147,7 +147,11 @@ impl<const W: usize> NodeSet<W> {
     /// The member with the lowest index.
     #[inline]
     pub fn first(&self) -> Option<Node> {
-        let word = if W == 1 { 0 } else { first_occupied(&self.0) };
+        let word = if W == 1 || self.0[0] != 0 {
+            0
+        } else {
+            first_occupied(&self.0)
+        };
         let bits = *self.0.get(word).filter(|bits| **bits != 0)?;
         Some(Node((word * 64) as u16 + bits.trailing_zeros() as u16))
     }
@@ -204,8 +208,10 @@ fn count_ones<const W: usize>(words: &[u64; W]) -> usize {
 }
 
 #[inline(never)]
-fn first_occupied(words: &[u64]) -> usize {
-    words.iter().take_while(|word| **word == 0).count()
+fn first_occupied<const W: usize>(words: &[u64; W]) -> usize {
+    // Mostly there is none. Word by word: a wider load would wait for a word that was just written.
+
+    words.iter().position(|word| *word != 0).unwrap_or(W)
 }
 
 /// Iterator over the members of a set, lowest index first.
@@ -221,7 +227,7 @@ impl<const W: usize> Iterator for Members<W> {
     #[inline]
     fn next(&mut self) -> Option<Node> {
         if W > 1 && *self.words.get(self.word)? == 0 {
-            self.word += first_occupied(&self.words[self.word..]);
+            self.word = first_occupied(&self.words);
         }
         let word = if W == 1 { 0 } else { self.word };
         let bits = self.words.get_mut(word).filter(|bits| **bits != 0)?;

@@ -110,6 +110,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             carrier: blueprint.signal("net.carrier", all),
             clients: blueprint.signal("net.clients", all),
             reach: blueprint.private_sets("net.reach"),
+            severed: blueprint.private_set("net.severed"),
             powered: blueprint.private_set("node.powered"),
             unplugged: blueprint.private_set("node.unplugged"),
         };

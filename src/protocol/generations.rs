@@ -2,7 +2,8 @@
 //! for each member, as the number of newer ones that somebody has. So one situation is one state, and
 //! what is the same for nearly all members takes no time.
 
-use crate::automaton::{Counters, Node, NodeSet, SetId, Step};
+use crate::automaton::variables::Variable;
+use crate::automaton::{Blueprint, Counters, Node, NodeSet, SetId, Step};
 
 /// One row of such numbers.
 #[derive(Clone, Copy)]
@@ -10,6 +11,15 @@ pub struct Generations {
     pub row: Counters,
     /// The members that do not have the newest one.
     pub old: SetId,
+}
+
+impl Variable for Generations {
+    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
+        Generations {
+            row: Variable::register(instance, what, blueprint),
+            old: Variable::register(instance, what, blueprint),
+        }
+    }
 }
 
 impl Generations {
@@ -53,6 +63,16 @@ impl Generations {
             }
         }
         (newer, same)
+    }
+
+    /// Those of some members that have the newest number among them.
+    pub fn newest<const W: usize>(self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let newest = nodes - step.get(self.old);
+        if !newest.is_empty() {
+            return newest;
+        }
+        let least = nodes.iter().map(|node| self.age(node, step)).min();
+        nodes.filter(|node| Some(self.age(node, step)) == least)
     }
 
     /// `node` takes over the number of `other` if that is newer; was it?
@@ -131,12 +151,12 @@ impl Generations {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
-    use crate::automaton::{Blueprint, Delay, Driver, Interest, StreamId, Timer};
+    use crate::automaton::{Delay, Driver, Interest, StreamId, Timer};
     use proptest::prelude::*;
 
-    struct Idle;
+    pub struct Idle;
 
     impl Driver for Idle {
         fn arm(&mut self, _: Timer, _: Delay, _: StreamId) {}
@@ -204,6 +224,8 @@ mod tests {
                         let (a, b) = (plain[one.index()], plain[other.index()]);
                         prop_assert_eq!(newer.contains(other), b > a);
                         prop_assert_eq!(same.contains(other), b == a);
+                        let both = NodeSet::single(one).with(other);
+                        prop_assert_eq!(numbers.newest(both, &step).contains(one), a >= b);
                     }
                 }
             }

@@ -36,6 +36,8 @@ pub struct WorldSignals {
     /// `reach[i]`: the nodes to which node `i` has a path, itself included. Paths go both ways.
     /// Whether the nodes run is another question: `running`.
     pub reach: crate::automaton::Sets,
+    /// Nodes that lack a path to some node: only their `reach` has to be looked at.
+    pub severed: SetId,
     /// Nodes that get power from what they share with others.
     pub powered: SetId,
     /// Nodes whose own power was taken away, until they are started or repaired.

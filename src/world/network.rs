@@ -13,6 +13,7 @@ use crate::automaton::{
 pub struct Network<const W: usize> {
     all: NodeSet<W>,
     reach: Sets,
+    severed: SetId,
     carrier: SetId,
     clients: SetId,
     /// Nodes behind a working switch; kept by the shared components.
@@ -45,6 +46,7 @@ impl<const W: usize> Network<W> {
         Network {
             all: blueprint.all_nodes(),
             reach: signals.reach,
+            severed: signals.severed,
             carrier: signals.carrier,
             clients: signals.clients,
             connected,
@@ -69,6 +71,7 @@ impl<const W: usize> Network<W> {
                 reach |= (side & open) - step.get(self.blocked.at(node));
             }
             step.put(self.reach.at(node), reach);
+            step.assign(self.severed, node, reach != self.all);
         }
         let clients = step.get(self.client_side) & step.get(self.weather.1) & open;
         step.put(self.clients, clients - step.get(self.client_blocked));
@@ -154,7 +157,7 @@ impl<const W: usize> Automaton<W> for Network<W> {
 
     fn writes(&self) -> Vec<SetId> {
         let reach = self.all.iter().map(|node| self.reach.at(node));
-        let others = [self.carrier, self.clients, self.connected];
+        let others = [self.severed, self.carrier, self.clients, self.connected];
         reach.chain(others).collect()
     }
 

@@ -11,7 +11,7 @@ impl<const W: usize> Replication<W> for Galera<W> {
     fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
         let mut left = state.set(self.signals.primary);
         while let Some(node) = left.first() {
-            let together = (state.set(self.known.viewers.at(node)) & left).with(node);
+            let together = self.known.view.with(node, left, state).with(node);
             found.push(Flow::among(
                 together,
                 together & state.set(self.signals.writable),

@@ -80,9 +80,7 @@ impl<const W: usize> Galera<W> {
         step.set_count(self.slots.extra_rounds.at(slot), extra as u64);
         step.arm(self.timers.round.at(slot), first);
         step.arm(self.timers.install.at(slot), self.settings.install);
-        for node in joined {
-            step.cancel(self.timers.hang.at(node));
-        }
+        self.end_hang(joined, step);
         Some(slot)
     }
 

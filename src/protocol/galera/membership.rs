@@ -80,10 +80,9 @@ impl<const W: usize> Galera<W> {
                     break;
                 }
             }
-            for node in component {
-                let id = self.known.component.at(node);
-                changed = changed || step.get(id) != component;
-                step.put_private(id, component);
+            if !self.known.component.is_whole(&component, step.state()) {
+                self.known.component.form(component, step);
+                changed = true;
             }
             rest -= component;
         }
@@ -94,7 +93,10 @@ impl<const W: usize> Galera<W> {
     /// until gmcast relays over a third one, no write completes. True if there are any.
     fn notice_detours(&self, alive: NodeSet<W>, step: &mut Step<'_, W>) -> bool {
         let mut detours = false;
-        for node in self.members {
+        let severed = step.get(self.severed) & self.members;
+        let concerned = severed | step.get(self.known.severed);
+        step.put_private(self.known.severed, severed);
+        for node in concerned {
             let seen = self.known.paths.at(node);
             let now = step.get(self.reach.at(node)) & self.members;
             if now == step.get(seen) {
@@ -108,26 +110,39 @@ impl<const W: usize> Galera<W> {
                 continue;
             }
             if let Some(leader) = self.component(node, step).first() {
-                step.arm(self.timers.hang.at(leader), self.settings.hang_detour);
+                self.hang(leader, self.settings.hang_detour, step);
                 detours = true;
             }
         }
         detours
     }
 
+    /// Writes hang for a while in the component of this leader.
+    fn hang(&self, leader: Node, delay: Delay, step: &mut Step<'_, W>) {
+        step.insert(self.known.hanging, leader);
+        step.arm(self.timers.hang.at(leader), delay);
+    }
+
+    pub(super) fn end_hang(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        for leader in nodes & step.get(self.known.hanging) {
+            step.remove(self.known.hanging, leader);
+            step.cancel(self.timers.hang.at(leader));
+        }
+    }
+
     pub(super) fn component(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.known.component.at(node))
+        self.known.component.of(node, step.state())
     }
 
     pub(super) fn view(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.known.view.at(node))
+        self.known.view.of(node, step.state())
     }
 
     /// The members that a node delivers together with, itself included.
     pub(super) fn together(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         // If each is in the view of the other, both still are in the view that
         // they installed together last: every later one would have been joint.
-        let mutual = self.view(node, step) & step.get(self.known.viewers.at(node));
+        let mutual = self.known.view.cohort(node, step.state());
         (mutual & self.component(node, step)).with(node)
     }
 
@@ -139,8 +154,15 @@ impl<const W: usize> Galera<W> {
         step: &Step<'_, W>,
     ) -> Option<(Node, NodeSet<W>)> {
         let (k, node) = (&self.known, rest.first()?);
-        let plain = step.get(k.alive) - step.get(k.bereft);
-        let mut alike = (self.together(node, step) & *rest & plain).when(plain.contains(node));
+        let mut alike = self.together(node, step) & *rest & step.get(k.alive);
+        if !step.has(k.alive, node) {
+            alike = NodeSet::EMPTY;
+        } else if step.has(k.bereft, node) {
+            let left = step.get(k.left.at(node));
+            alike = alike.filter(|one| step.get(k.left.at(one)) == left);
+        } else {
+            alike -= step.get(k.bereft);
+        }
         for slot in step.get(self.slots.busy) {
             let joined = step.get(self.slots.joined.at(slot));
             alike = if joined.contains(node) {
@@ -170,23 +192,8 @@ impl<const W: usize> Galera<W> {
     /// another view tells so itself and is not waited for.
     pub(super) fn lost(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let view = self.view(node, step) - step.get(self.known.left.at(node));
-        let there = self.component(node, step) & step.get(self.known.in_view);
+        let there = self.component(node, step) & step.get(self.known.view.all);
         (view - there).without(node)
-    }
-
-    /// Members that may miss somebody. Where all that live are in one component, only those can be
-    /// missed that are gone, or have come back without a view.
-    fn observers(&self, alive: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let in_view = step.get(self.known.in_view);
-        let first = alive.first();
-        if first.is_some_and(|node| self.component(node, step) != alive) {
-            return in_view;
-        }
-        let absent = self.members - (alive & in_view);
-        let viewers = |peer: Node| step.get(self.known.viewers.at(peer));
-        absent
-            .iter()
-            .fold(NodeSet::EMPTY, |all, peer| all | viewers(peer))
     }
 
     /// Members of a primary view on which a COMMIT hangs.
@@ -196,18 +203,11 @@ impl<const W: usize> Galera<W> {
         for slot in step.get(self.slots.busy) {
             stalled |= step.get(self.slots.joined.at(slot));
         }
-        let mut rest = serving;
-        while let Some(node) = rest.first() {
-            let component = self.component(node, step).with(node);
-            let leader = component.first().unwrap_or(node);
-            if step.is_armed(self.timers.hang.at(leader)) {
-                stalled |= component;
-            }
-            rest -= component;
+        for leader in step.get(k.hanging) & step.get(k.alive) {
+            let component = self.component(leader, step);
+            stalled |= component.when(component.first() == Some(leader));
         }
-        // Only who misses somebody, or whom somebody has left behind, is not together with its view.
-        let suspects = step.get(k.one_sided) | self.observers(step.get(k.alive), step);
-        let mut rest = suspects & serving;
+        let mut rest = serving - stalled;
         while let Some((node, alike)) = self.take_alike(&mut rest, step) {
             if self.together(node, step) != self.view(node, step) {
                 stalled |= alike;
@@ -272,10 +272,12 @@ impl<const W: usize> Galera<W> {
         for id in [k.prim, k.memory, k.synced, k.opened, k.thawed] {
             step.remove(id, node);
         }
-        self.install(NodeSet::single(node), NodeSet::EMPTY, step);
-
+        let alone = NodeSet::single(node);
+        self.forget_goodbyes(alone, step);
+        k.view.leave(alone, step);
+        self.end_hang(alone, step);
         let t = &self.timers;
-        for timers in [t.check, t.wait_prim, t.bootstrap, t.contact, t.hang] {
+        for timers in [t.check, t.wait_prim, t.bootstrap, t.contact] {
             step.cancel(timers.at(node));
         }
     }
@@ -286,8 +288,8 @@ impl<const W: usize> Galera<W> {
         let k = &self.known;
         let alive = step.get(k.alive);
         let (mut missing, mut wrote) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        let observers = self.observers(alive, step);
-        let mut rest = observers & alive;
+        let observers = step.get(k.view.all) & alive;
+        let mut rest = observers;
         while let Some((node, alike)) = self.take_alike(&mut rest, step) {
             let unexplained = self.unexplained(node, step);
             missing |= unexplained;
@@ -315,7 +317,7 @@ impl<const W: usize> Galera<W> {
         step.put(k.missing, missing);
         self.found_again((before - missing) & alive, step);
         self.time_the_cut(missing, step);
-        self.tend_checks(observers & alive, step);
+        self.tend_checks(observers, step);
     }
 
     /// Who misses a silent member, or has missed a view, is about to check.
@@ -384,11 +386,10 @@ impl<const W: usize> Galera<W> {
                 s.hang_long
             };
             step.remove(k.thawed, peer);
-            if let Some(leader) = self.component(peer, step).first() {
-                let timer = self.timers.hang.at(leader);
-                if !step.is_armed(timer) {
-                    step.arm(timer, hang);
-                }
+            if let Some(leader) = self.component(peer, step).first()
+                && !step.has(k.hanging, leader)
+            {
+                self.hang(leader, hang, step);
             }
         }
     }
@@ -436,7 +437,7 @@ impl<const W: usize> Galera<W> {
             let component = self.component(leader, step);
             rest -= component;
             let is_one =
-                step.has(self.known.in_view, leader) && self.together(leader, step) == component;
+                step.has(self.known.view.all, leader) && self.together(leader, step) == component;
             if is_one || self.is_gathering(component, step) {
                 continue;
             }
@@ -456,7 +457,7 @@ impl<const W: usize> Galera<W> {
         let s = &self.settings;
         if component.intersects(step.get(self.known.thawed)) {
             s.contact_thaw
-        } else if component.iter().any(|n| self.view(n, step).is_empty()) {
+        } else if !component.is_subset(step.get(self.known.view.all)) {
             s.contact_start
         } else {
             s.contact_heal

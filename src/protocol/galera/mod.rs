@@ -75,6 +75,7 @@
 
 mod flows;
 mod gather;
+mod groups;
 mod membership;
 mod operator;
 mod reasons;
@@ -82,6 +83,7 @@ mod settings;
 mod transfer;
 mod view;
 
+use super::generations::Generations;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::{
@@ -91,6 +93,7 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::process::ProcessSignals;
 use crate::{signals, variables};
+use groups::Groups;
 use settings::Settings;
 
 /// A Galera cluster.
@@ -102,6 +105,7 @@ pub struct Galera<const W: usize> {
     garbd: Option<ProcessSignals>,
     node_up: SetId,
     reach: Sets,
+    severed: SetId,
     members: NodeSet<W>,
     data: NodeSet<W>,
     /// Members that cannot keep up with the writes.
@@ -168,21 +172,18 @@ variables! {
         /// Members whose process exists.
         present: SetId,
         /// The component of each living member.
-        component: Sets,
-        /// The members to which each has a direct path.
+        component: Groups,
+        /// The members to which each has a direct path, and those that lack a path to any node.
         paths: Sets,
-        /// The view that each member has installed; who has each in its view; who has installed
-        /// any; and for whom the first two differ.
-        view: Sets,
-        viewers: Sets,
-        in_view: SetId,
-        one_sided: SetId,
+        severed: SetId,
+        /// The view that each member has installed.
+        view: Groups,
         /// Who has said goodbye to each member since its view was installed, and to whom anybody has.
         left: Sets,
         bereft: SetId,
         /// The last primary view of each member, and its place in the order of all.
-        last: Sets,
-        sequence: Counters,
+        last: Groups,
+        sequence: Generations,
         /// In a primary view.
         prim: SetId,
         /// Has run since its last primary view.
@@ -209,6 +210,8 @@ variables! {
         /// Members that check who is inactive; leaders of components whose members seek each other.
         checking: SetId,
         seeking: SetId,
+        /// Leaders of components whose writes hang until connections have recovered.
+        hanging: SetId,
         /// Not empty when the present cut is longer than gmcast.peer_timeout.
         long_cut: SetId,
         /// Does the coverage of absences stand still, because nobody writes?
@@ -312,6 +315,7 @@ impl<const W: usize> Galera<W> {
             garbd,
             node_up: site.signals.up,
             reach: site.signals.reach,
+            severed: site.signals.severed,
             members: data | voters,
             data,
             slow: OptionalSet::read(site, "slow", NodeSet::EMPTY)?,
@@ -340,7 +344,7 @@ impl<const W: usize> Galera<W> {
         let outside = (running & step.get(k.opened)) - step.get(k.prim);
         let mut writable = serving - self.stalled(serving, step);
         for slow in self.slow.value(step) & serving {
-            writable -= step.get(k.viewers.at(slow));
+            writable -= k.view.with(slow, writable, step.state());
         }
         let donors = self.donors(step);
         if self.settings.sst_blocks_donor {
@@ -372,7 +376,7 @@ impl<const W: usize> Automaton<W> for Galera<W> {
             .iter()
             .map(|node| self.reach.at(node))
             .collect();
-        reads.push(self.node_up);
+        reads.extend([self.severed, self.node_up]);
         self.slow.signals(&mut reads);
         for process in [Some(self.mariadb), self.garbd].into_iter().flatten() {
             reads.extend([process.works, process.present, process.stopped]);
@@ -402,13 +406,9 @@ impl<const W: usize> Automaton<W> for Galera<W> {
                 step.get(self.reach.at(node)) & self.members,
             );
         }
-        step.put(k.in_view, alive);
-        for node in alive {
-            step.put(k.view.at(node), alive);
-            step.put(k.viewers.at(node), alive);
-            step.put(k.last.at(node), alive);
-            step.set_count(k.sequence.at(node), 1);
-        }
+        step.put(k.severed, step.get(self.severed) & self.members);
+        k.view.form(alive, step);
+        self.remember_primary(alive, step);
         if alive.len() == 1 {
             step.put(k.safe, alive);
         }
@@ -446,6 +446,8 @@ impl<const W: usize> Automaton<W> for Galera<W> {
             self.bootstrap(node, step);
         } else if let Some(node) = t.wait_prim.node(timer) {
             self.give_up_waiting(node, step);
+        } else if let Some(leader) = t.hang.node(timer) {
+            step.remove(self.known.hanging, leader);
         } else if let Some(node) = t.coverage.node(timer) {
             step.remove(self.transfers.absent, node);
             return step.insert(self.transfers.stale, node);

@@ -73,7 +73,7 @@ impl<const W: usize> Galera<W> {
     /// The newest primary component that any of these was in.
     fn last_of(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let newest = self.newest(self.identified(nodes, step), step);
-        newest.map_or(NodeSet::EMPTY, |node| step.get(self.known.last.at(node)))
+        newest.map_or(NodeSet::EMPTY, |node| self.last_primary(node, step))
     }
 
     fn way_back(&self, here: NodeSet<W>, step: &Step<'_, W>) -> Way<W> {
@@ -91,7 +91,7 @@ impl<const W: usize> Galera<W> {
 
     fn no_majority(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let first = nodes.first()?;
-        let last = step.get(self.known.last.at(first));
+        let last = self.last_primary(first, step);
         let votes = |nodes| self.settings.votes(nodes) as usize;
         let here = votes(self.component(first, step) & last);
         let says = "{} of {} votes are no majority";

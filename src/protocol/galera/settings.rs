@@ -69,7 +69,8 @@ pub struct Settings {
     /// gmcast.segment by node.
     pub segments: Vec<u64>,
     /// pc.weight by node.
-    pub weights: Vec<u64>,
+    /// The members whose pc.weight is not 1, with theirs.
+    weights: Vec<(Node, u64)>,
     /// How long an absence the write-set cache bridges; `None`: any.
     pub coverage: Option<Delay>,
     pub prepare: Delay,
@@ -151,7 +152,11 @@ impl Settings {
 
     /// The votes of a set of nodes.
     pub fn votes<const W: usize>(&self, nodes: NodeSet<W>) -> u64 {
-        nodes.iter().map(|node| self.weights[node.index()]).sum()
+        let others = self
+            .weights
+            .iter()
+            .filter(|(node, _)| nodes.contains(*node));
+        others.fold(nodes.len() as u64, |votes, (_, weight)| votes + weight - 1)
     }
 
     /// The quorum rule of `Proto::have_quorum`: who is here, who said goodbye, and
@@ -222,17 +227,18 @@ fn sst_copy(site: &Site<'_>) -> Result<Nanos> {
     Ok(Nanos::from_seconds(p.bytes("data_size")? / rate))
 }
 
-/// The weights of the members; arbitrators come last in a list.
+/// The weights that are not 1; arbitrators come last in a list.
 fn weights<const W: usize>(
     site: &Site<'_>,
     blueprint: &Blueprint<W>,
     members: &[Node],
-) -> Result<Vec<u64>> {
+) -> Result<Vec<(Node, u64)>> {
     const PATH: &str = "pc.weight";
     let weights = by_node::numbers(site, blueprint, PATH, members, MAX_WEIGHT)?;
     if members.iter().all(|node| weights[node.index()] == 0) {
         let message = "no member has a vote: all weights are zero";
         return Err(site.parameters.error(PATH, message));
     }
-    Ok(weights)
+    let all = members.iter().map(|node| (*node, weights[node.index()]));
+    Ok(all.filter(|(_, weight)| *weight != 1).collect())
 }

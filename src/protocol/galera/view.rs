@@ -8,9 +8,9 @@ impl<const W: usize> Galera<W> {
     /// members that had dropped each other: it has lost its quorum on the way.
     pub(super) fn form_view(&self, mut nodes: NodeSet<W>, broken: bool, step: &mut Step<'_, W>) {
         let primary = nodes & step.get(self.known.prim);
-        if let Some(head) = self.newest(primary, step) {
-            let last = step.get(self.known.last.at(head));
-            let here = self.of_same_view(primary, head, step);
+        let here = self.known.sequence.newest(primary, step);
+        if let Some(head) = here.first() {
+            let last = self.last_primary(head, step);
             let left = self.goodbyes(here, step);
             nodes -= self.settle_conflict(primary - here, here, step);
             if !broken && self.settings.quorum(here, left, last) {
@@ -24,19 +24,21 @@ impl<const W: usize> Galera<W> {
         }
     }
 
-    /// The node with the newest last primary view.
+    /// The first of the nodes with the newest last primary view.
     pub(super) fn newest(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
-        let age = |node: &Node| step.count(self.known.sequence.at(*node));
-        // The first of the newest, so that ties go to the lowest index.
-        nodes.iter().fold(None, |best, node| match best {
-            Some(b) if age(&b) >= age(&node) => best,
-            _ => Some(node),
-        })
+        self.known.sequence.newest(nodes, step).first()
     }
 
-    fn of_same_view(&self, nodes: NodeSet<W>, head: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let age = |node: Node| step.count(self.known.sequence.at(node));
-        nodes.filter(|node| age(node) == age(head))
+    pub(super) fn last_primary(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        self.known.last.of(node, step.state())
+    }
+
+    /// These are in a primary view that is newer than any.
+    pub(super) fn remember_primary(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        let k = &self.known;
+        k.last.form(nodes, step);
+        k.sequence.renew(nodes, self.members, step);
+        k.sequence.close_gaps(self.members, step);
     }
 
     fn goodbyes(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
@@ -66,52 +68,24 @@ impl<const W: usize> Galera<W> {
         losers
     }
 
-    /// The view of these members is this one from now on.
-    pub(super) fn install(&self, nodes: NodeSet<W>, view: NodeSet<W>, step: &mut Step<'_, W>) {
+    /// These members are the view of each of them from now on.
+    fn install(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        self.forget_goodbyes(nodes, step);
+        self.known.view.form(nodes, step);
+    }
+
+    pub(super) fn forget_goodbyes(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let k = &self.known;
         for node in nodes & step.get(k.bereft) {
             step.put_private(k.left.at(node), NodeSet::EMPTY);
+            step.remove_private(k.bereft, node);
         }
-        step.remove_all(k.bereft, nodes);
-        let mut changed = nodes;
-        for node in nodes {
-            changed |= self.view(node, step) ^ view;
-            step.put_private(k.view.at(node), view);
-        }
-        let others = step.get(k.in_view) - nodes;
-        step.put(
-            k.in_view,
-            if view.is_empty() {
-                others
-            } else {
-                others | nodes
-            },
-        );
-        let mut one_sided = step.get(k.one_sided);
-        for one in changed {
-            let others = step.get(k.viewers.at(one)) - nodes;
-            let viewers = if view.contains(one) {
-                others | nodes
-            } else {
-                others
-            };
-            step.put_private(k.viewers.at(one), viewers);
-            if self.view(one, step) == viewers {
-                one_sided.remove(one);
-            } else {
-                one_sided.insert(one);
-            }
-        }
-        step.put(k.one_sided, one_sided);
     }
 
     /// Members that meet the successors of their own view are no longer primary.
     pub(super) fn give_up_stale_views(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let primary = nodes & step.get(self.known.prim);
-        let Some(head) = self.newest(primary, step) else {
-            return;
-        };
-        let current = self.of_same_view(primary, head, step);
+        let current = self.known.sequence.newest(primary, step);
         for node in primary - current {
             if self.view(node, step).intersects(current) {
                 self.lose_primary(node, step);
@@ -126,10 +100,9 @@ impl<const W: usize> Galera<W> {
     }
 
     fn install_non_primary(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        self.install(nodes, nodes, step);
+        self.install(nodes, step);
         for node in nodes {
             self.lose_primary(node, step);
-
             if nodes.len() > 1 {
                 step.remove(self.known.thawed, node);
             }
@@ -148,7 +121,7 @@ impl<const W: usize> Galera<W> {
         let Some(newest) = self.newest(identified, step) else {
             return false;
         };
-        let last = step.get(self.known.last.at(newest));
+        let last = self.last_primary(newest, step);
         if running.is_empty() {
             nodes == last && last.is_subset(identified)
         } else {
@@ -161,20 +134,14 @@ impl<const W: usize> Galera<W> {
     pub(super) fn install_primary(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let k = &self.known;
         let sources = nodes & self.data & step.get(k.complete);
-        let head = self.newest(sources, step);
-        let current = head.map_or(NodeSet::EMPTY, |head| {
-            self.of_same_view(sources, head, step)
-        });
-        let last = head.map_or(NodeSet::EMPTY, |head| step.get(k.last.at(head)));
+        let current = k.sequence.newest(sources, step);
+        let last = (current.first()).map_or(NodeSet::EMPTY, |head| self.last_primary(head, step));
         for node in (last & self.data) - nodes {
             self.begins_absence(node, step);
         }
-        let sequence = self.next_sequence(step);
-        self.install(nodes, nodes, step);
-        for node in nodes {
-            step.put_private(k.last.at(node), nodes);
-
-            step.set_count(k.sequence.at(node), sequence);
+        self.install(nodes, step);
+        self.remember_primary(nodes, step);
+        for node in nodes - step.get(k.memory) {
             step.cancel(self.timers.wait_prim.at(node));
         }
         step.put(
@@ -187,39 +154,7 @@ impl<const W: usize> Galera<W> {
         step.put(k.thawed, step.get(k.thawed) - nodes);
         // An order to start as the first node is void once there is a first node.
         step.put(k.new_cluster, NodeSet::EMPTY);
-        self.rank_sequences(step);
         self.synchronise(nodes, current, step);
-    }
-
-    fn next_sequence(&self, step: &Step<'_, W>) -> u64 {
-        let all = self
-            .members
-            .iter()
-            .map(|node| step.count(self.known.sequence.at(node)));
-        all.max().unwrap_or(0) + 1
-    }
-
-    /// Keeps the sequence numbers small: only their order means anything, and
-    /// states that differ in nothing else should be equal.
-    fn rank_sequences(&self, step: &mut Step<'_, W>) {
-        let row = self.known.sequence;
-        let mut rank = 1;
-        let mut floor = 0;
-        loop {
-            let numbers = self.members.iter().map(|node| step.count(row.at(node)));
-            let Some(next) = numbers.filter(|n| *n > floor).min() else {
-                return;
-            };
-            if next != rank {
-                for node in self.members {
-                    if step.count(row.at(node)) == next {
-                        step.set_count(row.at(node), rank);
-                    }
-                }
-            }
-            floor = rank;
-            rank += 1;
-        }
     }
 
     /// Gives an order to a member's process, e.g. to end where it cannot go on.
