@@ -209,8 +209,15 @@ fn count_ones<const W: usize>(words: &[u64; W]) -> usize {
 
 #[inline(never)]
 fn first_occupied<const W: usize>(words: &[u64; W]) -> usize {
-    // Mostly there is none. Word by word: a wider load would wait for a word that was just written.
-
+    // Mostly there is none, or it is among the first two.
+    let is_short = words.iter().skip(2).fold(0, |all, word| all | word) == 0;
+    if is_short {
+        return words
+            .iter()
+            .take(2)
+            .position(|word| *word != 0)
+            .unwrap_or(W);
+    }
     words.iter().position(|word| *word != 0).unwrap_or(W)
 }
 

@@ -28,14 +28,23 @@ impl Variable for Groups {
 
 impl Groups {
     /// With whom the group of a node is kept.
-    #[inline]
+    #[inline(always)]
     fn head<const W: usize>(&self, node: Node, state: &State<W>) -> Node {
-        let has_it = |head| state.has(self.cohort.at(head), node);
-        if has_it(node) || !state.has(self.all, node) {
+        if state.has(self.cohort.at(node), node) {
+            node
+        } else {
+            self.other_head(node, state)
+        }
+    }
+
+    fn other_head<const W: usize>(&self, node: Node, state: &State<W>) -> Node {
+        if !state.has(self.all, node) {
             return node;
         }
         let mut heads = state.set(self.heads).iter();
-        heads.find(|head| has_it(*head)).unwrap_or(node)
+        heads
+            .find(|head| state.has(self.cohort.at(*head), node))
+            .unwrap_or(node)
     }
 
     /// The group of a node as it was formed; empty if it has none.

@@ -4,6 +4,9 @@
 use super::Galera;
 use crate::automaton::{Delay, Node, NodeSet, ProcessCommand, Step};
 
+/// Of more members that miss the same peers only the first inactivity check is played.
+const CHECK_ONE_BY_ONE: usize = 64;
+
 /// Why a view is formed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum FormationCause {
@@ -196,6 +199,16 @@ impl<const W: usize> Galera<W> {
         (view - there).without(node)
     }
 
+    /// Are all that live, and nobody else, in one view and one component, with nothing under way?
+    pub(super) fn is_calm(&self, step: &Step<'_, W>) -> bool {
+        let (k, state) = (&self.known, step.state());
+        let alive = step.get(k.alive);
+        let under_way = [k.missing, self.slots.busy, k.seeking, k.thawed, k.hanging];
+        k.view.is_whole(&alive, state)
+            && k.component.is_whole(&alive, state)
+            && under_way.iter().all(|id| step.get(*id).is_empty())
+    }
+
     /// Members of a primary view on which a COMMIT hangs.
     pub(super) fn stalled(&self, serving: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let k = &self.known;
@@ -208,10 +221,12 @@ impl<const W: usize> Galera<W> {
             stalled |= component.when(component.first() == Some(leader));
         }
         let mut rest = serving - stalled;
-        while let Some((node, alike)) = self.take_alike(&mut rest, step) {
-            if self.together(node, step) != self.view(node, step) {
-                stalled |= alike;
+        while let Some(node) = rest.first() {
+            let mates = self.together(node, step);
+            if mates != self.view(node, step) {
+                stalled |= mates;
             }
+            rest -= mates;
         }
         stalled
     }
@@ -327,19 +342,35 @@ impl<const W: usize> Galera<W> {
         let thawed = step.get(k.thawed) & alive;
         let before = (step.get(k.checking) | thawed) & alive;
         let mut checking = thawed.filter(|node| self.missed_a_view(node, step));
+        if silent.is_empty() {
+            observers = NodeSet::EMPTY;
+        }
         while let Some((node, alike)) = self.take_alike(&mut observers, step) {
-            checking |= alike.when(self.unexplained(node, step).intersects(silent));
+            if !self.unexplained(node, step).intersects(silent) {
+                continue;
+            }
+            if W == 1 || alike.len() <= CHECK_ONE_BY_ONE {
+                checking |= alike;
+            } else {
+                checking.insert(node);
+                self.await_check(node, alike.len(), step);
+            }
         }
         for node in before - checking {
             step.cancel(self.timers.check.at(node));
         }
         for node in checking {
-            let check = self.timers.check.at(node);
-            if !step.is_armed(check) {
-                step.arm(check, self.settings.check);
-            }
+            self.await_check(node, 1, step);
         }
         step.put(k.checking, checking);
+    }
+
+    /// The check of a node stands for the first of those of so many members.
+    fn await_check(&self, node: Node, members: usize, step: &mut Step<'_, W>) {
+        let check = self.timers.check.at(node);
+        if !step.is_armed(check) {
+            step.arm(check, self.settings.first_check(members));
+        }
     }
 
     /// The lost members that a node has not declared gone yet.

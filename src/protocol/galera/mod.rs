@@ -40,6 +40,7 @@
 //! survivors' check phases; a closed connection does not shorten it. It counts from
 //! the last message of the dead peer (at most evs.inactive_timeout, whatever is suspected), which
 //! without writes (`traffic = false`, or no primary component) is up to evs.keepalive_period older.
+//! With more than 64 survivors U is one uniform draw with the mean of that smallest phase (below 8 ms).
 //!
 //! **Quorum** (`view`; `Proto::have_quorum`): with P the last primary view,
 //! `2 W(here & P) + W(left & P) > W(P)`; `left` said goodbye. P shrinks with every
@@ -330,24 +331,32 @@ impl<const W: usize> Galera<W> {
 
     /// Everything that follows from a change of views, peers or transfers.
     fn follow_up(&self, step: &mut Step<'_, W>) {
-        self.tend_gathers(step);
-        self.watch(step);
-        self.seek_contact(step);
+        let is_calm = self.is_calm(step);
+        if !is_calm {
+            self.tend_gathers(step);
+            self.watch(step);
+            self.seek_contact(step);
+        }
         self.match_donors(step);
-        self.publish(step);
+        self.publish(is_calm, step);
     }
 
-    fn publish(&self, step: &mut Step<'_, W>) {
+    fn publish(&self, is_calm: bool, step: &mut Step<'_, W>) {
         let k = &self.known;
         let running = step.get(k.alive) & self.data;
         let serving = running & step.get(k.prim) & step.get(k.synced);
         let outside = (running & step.get(k.opened)) - step.get(k.prim);
-        let mut writable = serving - self.stalled(serving, step);
-        for slow in self.slow.value(step) & serving {
-            writable -= k.view.with(slow, writable, step.state());
+        let mut writable = serving;
+        if !is_calm {
+            writable -= self.stalled(serving, step);
+        }
+        if self.slow.is_given() {
+            for slow in self.slow.value(step) & serving {
+                writable -= k.view.with(slow, writable, step.state());
+            }
         }
         let donors = self.donors(step);
-        if self.settings.sst_blocks_donor {
+        if self.settings.sst_blocks_donor && !donors.is_empty() {
             writable -= self.blocked_donors(step);
         }
         let s = &self.signals;
@@ -412,7 +421,7 @@ impl<const W: usize> Automaton<W> for Galera<W> {
         if alive.len() == 1 {
             step.put(k.safe, alive);
         }
-        self.publish(step);
+        self.publish(false, step);
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
@@ -423,7 +432,7 @@ impl<const W: usize> Automaton<W> for Galera<W> {
         if self.observe(step) {
             self.follow_up(step);
         } else if self.slow.is_given() {
-            self.publish(step);
+            self.publish(false, step);
         }
     }
 

@@ -42,7 +42,7 @@ pub struct Settings {
     pub silence: Delay,
     /// The same where nobody writes: less the phase of the last keepalive.
     pub silence_idle: Delay,
-    pub check: Delay,
+    check_period: Nanos,
     pub round: Nanos,
     pub install: Delay,
     pub peer_timeout: Delay,
@@ -100,7 +100,7 @@ impl Settings {
         Ok(Settings {
             silence,
             silence_idle,
-            check: Delay::phase(p.positive_duration("evs.inactive_check_period")?),
+            check_period: p.positive_duration("evs.inactive_check_period")?,
             round: p.positive_duration("evs.join_retrans_period")?,
             install: Delay::Fixed(install(site)?),
             peer_timeout: Delay::Fixed(peer_timeout),
@@ -139,6 +139,13 @@ impl Settings {
             bootstrap: delay("bootstrap.time", blueprint)?,
             new_cluster: delay("bootstrap.new_cluster", blueprint)?,
         })
+    }
+
+    /// Until the first inactivity check of so many members: exact for one, and for more with the mean of
+    /// the smallest of their phases.
+    pub fn first_check(&self, members: usize) -> Delay {
+        let longest = 2 * u128::from(self.check_period.0) / (members as u128 + 1);
+        Delay::phase(Nanos(longest as u64))
     }
 
     /// So many whole rounds, and the time to compute.
