@@ -15,6 +15,7 @@ pub mod pace;
 pub mod planned;
 pub mod process;
 pub mod shock;
+mod start_limit;
 pub mod transition;
 mod versions;
 

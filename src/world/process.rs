@@ -26,10 +26,11 @@
 
 use super::WorldSignals;
 use super::pace::Pace;
+use super::start_limit::{BootWindow, StartLimit};
 use super::versions::{Spoilt, install};
 use crate::automaton::evaluate::Set;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Delay, Life, Mark, Nanos, Node, NodeCommand, NodeSet,
+    Automaton, Blueprint, Command, Delay, Life, Mark, Nanos, Node, NodeCommand, NodeSet,
     ProcessCommand, SetId, State, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::{ProcessSpec, RestartRule};
@@ -113,14 +114,11 @@ struct Process<const W: usize> {
     crash: Option<(Timers, Life)>,
     /// How fast it comes to a crash of its own, where that depends on anything.
     failure_pace: Option<Pace<W>>,
-    window: Timers,
-    starts: Counters,
+    start_limit: StartLimit,
     start: Delay,
     stop: Delay,
     restart: RestartRule,
     restart_delay: Nanos,
-    burst: u64,
-    interval: Nanos,
     enabled: bool,
     ready: Option<Set<W>>,
     heeds_stop: Option<Set<W>>,
@@ -143,6 +141,7 @@ impl<const W: usize> Processes<W> {
         signals: &[ProcessSignals],
     ) -> Self {
         let find = |name: &String| specs.iter().position(|p| p.name == *name);
+        let boot = BootWindow::new(blueprint, specs);
         let processes = specs
             .iter()
             .zip(signals)
@@ -186,15 +185,11 @@ impl<const W: usize> Processes<W> {
                     stop_timeout: limit("stop_timeout", spec.stop_timeout, blueprint),
                     watchdog: limit("watchdog", spec.watchdog, blueprint),
                     crash,
-                    window: blueprint
-                        .timers_per_node(&purpose("start_limit"), TimerClass::Reaction),
-                    starts: blueprint.counters(blueprint.nodes()),
+                    start_limit: StartLimit::new(blueprint, spec, boot),
                     start: blueprint.delay(&spec.start),
                     stop: blueprint.delay(&spec.stop),
                     restart: spec.restart,
                     restart_delay: spec.restart_delay,
-                    burst: u64::from(spec.start_limit_burst),
-                    interval: spec.start_limit_interval,
                     enabled: spec.enabled,
                     failure_pace: None,
                     ready: None,
@@ -314,17 +309,9 @@ impl<const W: usize> Processes<W> {
 
     fn launch(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let p = &self.processes[index];
-        if p.burst > 0 && !p.interval.eq(&Nanos::ZERO) {
-            let starts = step.count(p.starts.at(node));
-            if !step.is_armed(p.window.at(node)) {
-                step.arm(p.window.at(node), Delay::Fixed(p.interval));
-                step.set_count(p.starts.at(node), 1);
-            } else if starts >= p.burst {
-                self.tell_waiting(index, node, step);
-                return;
-            } else {
-                step.set_count(p.starts.at(node), starts + 1);
-            }
+        let at_boot = !step.has(self.seen_up, node);
+        if !p.start_limit.admits(node, at_boot, step) {
+            return self.tell_waiting(index, node, step);
         }
         step.insert(p.starting, node);
         step.insert(p.signals.present, node);
@@ -615,13 +602,11 @@ impl<const W: usize> Automaton<W> for Processes<W> {
     fn react(&self, step: &mut Step<'_, W>) {
         let (up, seen) = (step.get(self.up), step.get(self.seen_up));
         if up != seen {
-            step.put(self.seen_up, up);
             let (lost, found) = (seen - up, up - seen);
             for p in &self.processes {
                 self.clear(p, lost & p.nodes, step);
                 for node in lost & p.nodes {
-                    step.cancel(p.window.at(node));
-                    step.set_count(p.starts.at(node), 0);
+                    p.start_limit.forget(node, step);
                 }
             }
             for node in found {
@@ -634,6 +619,7 @@ impl<const W: usize> Automaton<W> for Processes<W> {
                 }
                 self.work_off(&jobs, node, step);
             }
+            step.put(self.seen_up, up);
         }
         for (index, p) in self.processes.iter().enumerate() {
             self.update_works(p, step);
@@ -652,9 +638,7 @@ impl<const W: usize> Automaton<W> for Processes<W> {
             if let Some(node) = p.job.node(timer) {
                 return self.fire_job(index, node, step);
             }
-            if let Some(node) = p.window.node(timer) {
-                return step.set_count(p.starts.at(node), 0);
-            }
+            p.start_limit.fire(timer, step);
             let crashed = p.crash.and_then(|(timers, _)| timers.node(timer));
             let of =
                 |limit: Option<(Timers, Nanos)>| limit.and_then(|(timers, _)| timers.node(timer));
