@@ -246,6 +246,7 @@ impl<'m, const W: usize> Player<'m, W> {
     ) -> Option<Touched> {
         loop {
             let timer = self.begin_event(end)?;
+            self.clock.agenda.make_way(timer);
             let (model, state, clock) = (self.model, &mut self.state, &mut self.clock);
             let disturbance = Calls::fire(self.calls.as_deref_mut(), model, state, clock, timer);
             self.clock.agenda.end_event();

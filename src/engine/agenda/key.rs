@@ -17,6 +17,14 @@ pub struct Key {
 }
 
 impl Key {
+    #[inline(always)]
+    pub fn new(time: u64, number: u64, timer: Timer) -> Key {
+        Key {
+            time,
+            arming: number << 24 | u64::from(timer.0),
+        }
+    }
+
     pub fn idle(place: usize) -> Key {
         Key {
             time: IDLE + place as u64,

@@ -38,10 +38,9 @@ pub const MAX_ARMINGS: u64 = 1 << 40;
 /// No timer has this number.
 const NOBODY: Timer = Timer(u32::MAX);
 
-/// With more timers than this, delays shorter than this go into the list while it is shorter than this.
+/// With more timers than this, delays shorter than this go into the list while it has room.
 pub(super) const FEW_TIMERS: usize = 16;
 const SOON: Nanos = Nanos(600 * Nanos::SECOND.0);
-const LIST: usize = 64;
 
 /// What is kept of a timer whose pace was changed.
 #[derive(Clone, Copy, Debug, Default)]
@@ -88,10 +87,7 @@ impl Agenda {
             matches: vec![[Key::idle(0); 4]; matches],
             leaves: matches - 1,
             winner: Key::idle(0),
-            soon: Soon {
-                keys: Box::new([Key::idle(MAX_TIMERS * 2); LIST]),
-                last: 0,
-            },
+            soon: Soon::new(),
             is_soon: vec![false; if has_list { timers } else { 0 }],
             soon_below: if has_list { SOON } else { Nanos::ZERO },
             firing: NOBODY,
@@ -109,9 +105,7 @@ impl Agenda {
         self.paces.clone_from(&other.paces);
         self.leaves = other.leaves;
         self.winner = other.winner;
-        self.soon.last = other.soon.last;
-        let listed = ..=other.soon.last;
-        self.soon.keys[listed].copy_from_slice(&other.soon.keys[listed]);
+        self.soon.copy_from(&other.soon);
         self.is_soon.clone_from(&other.is_soon);
         self.soon_below = other.soon_below;
         self.firing = other.firing;
@@ -137,7 +131,7 @@ impl Agenda {
             self.matches[place / 4][place % 4] = winner;
         }
         self.winner = least_of(&self.matches[0]);
-        self.soon.last = 0;
+        self.soon.clear();
         self.is_soon.fill(false);
         self.firing = NOBODY;
         self.paces.fill(Pace::default());
@@ -176,12 +170,9 @@ impl Agenda {
             self.silence(timer);
             return false;
         }
-        let key = Key {
-            time,
-            arming: self.armings << 24 | u64::from(timer.0),
-        };
+        let key = Key::new(time, self.armings, timer);
         self.unlist(timer);
-        if delay < self.soon_below && self.soon.last + 1 < LIST {
+        if delay < self.soon_below && self.soon.has_room() {
             self.list(timer, key);
         } else {
             self.place(timer, key);
@@ -338,6 +329,17 @@ impl Agenda {
         self.firing = timer;
     }
 
+    /// The timer of the event that has just begun leaves the list at once, if it is there: all that are
+    /// armed meanwhile would have to pass it.
+    #[inline(always)]
+    pub(super) fn make_way(&mut self, timer: Timer) {
+        if let Some(is_soon @ true) = self.is_soon.get_mut(timer.0 as usize) {
+            *is_soon = false;
+            self.soon.pop();
+            self.firing = NOBODY;
+        }
+    }
+
     /// Takes out the timer that has just fired, unless the event armed it again.
     #[inline(always)]
     pub fn end_event(&mut self) {
@@ -368,10 +370,7 @@ impl Agenda {
             let (timer, time) = (next.timer().0, next.time + delay.0);
             let place = leaves + timer as usize;
             let key = match time < Nanos::NEVER.0 {
-                true => Key {
-                    time,
-                    arming: armings << 24 | u64::from(timer),
-                },
+                true => Key::new(time, armings, Timer(timer)),
                 false => Key::idle(place),
             };
             next = climb(matches, place, key).unwrap_or(next);
@@ -385,10 +384,7 @@ impl Agenda {
         if !self.is_listed(timer) {
             return self.slot(timer);
         }
-        *(self.soon.keys[..=self.soon.last]
-            .iter()
-            .rfind(|key| key.timer() == timer))
-        .expect("it is listed")
+        self.soon.key(timer)
     }
 
     /// The key in the slot of a timer.
