@@ -66,6 +66,11 @@ pub fn open_total(per_replication: &Moments, usual: f64, confidence: f64) -> Est
     total(per_replication, usual, NO_SURPRISE * usual, confidence)
 }
 
+/// How far [`open_total`] of so many replications reaches beyond a sum of small events.
+pub(crate) fn unseen_share(usual: f64, replications: usize, confidence: f64) -> f64 {
+    -tail_of(confidence).ln() * NO_SURPRISE * usual / replications as f64
+}
+
 /// Both of them; one event more than was seen is at least `unseen`.
 fn total(
     per_replication: &Moments,

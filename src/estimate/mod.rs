@@ -46,6 +46,7 @@ use serde::Serialize;
 
 pub use concentration::{Concentration, Totals};
 pub use durations::{Durations, QuantileIntervals, Quantiles};
+pub(crate) use interval::unseen_share;
 pub use interval::{
     difference, independent_difference, mean, open_difference, open_total, poisson_rate,
     proportion, rare_total,

@@ -148,6 +148,33 @@ impl Gatherer {
         self
     }
 
+    /// Goes on from the first replications of the same design, or of a larger part of it.
+    pub(super) fn take_over(&mut self, mut first: Gatherer) {
+        let is_kept = |sum: &ServiceSum| {
+            self.services
+                .iter()
+                .any(|own| own.spec.name == sum.spec.name)
+        };
+        for row in &mut first.rows {
+            let mut sums = first.services.iter();
+            row.services.retain(|_| sums.next().is_some_and(is_kept));
+        }
+        first.services.retain(is_kept);
+        first
+            .tallies
+            .retain(|sum| self.tallies.iter().any(|own| own.name == sum.name));
+        debug_assert!(
+            first
+                .services
+                .iter()
+                .map(|sum| &sum.causes)
+                .eq(self.services.iter().map(|sum| &sum.causes))
+        );
+        (self.services, self.tallies, self.rounds) = (first.services, first.tallies, first.rounds);
+        (self.load, self.losses, self.rows) = (first.load, first.losses, first.rows);
+        (self.replications, self.events) = (first.replications, first.events);
+    }
+
     /// How many replications have been added.
     pub fn replications(&self) -> u64 {
         self.replications
@@ -241,10 +268,10 @@ impl Gatherer {
     }
 
     /// The result of a run that may go on.
-    pub(super) fn so_far(&self) -> RunOutcome {
+    pub(super) fn so_far(&self, interrupted: bool) -> RunOutcome {
         RunOutcome {
             per_replication: self.rows.clone(),
-            ..self.sums(false)
+            ..self.sums(interrupted)
         }
     }
 

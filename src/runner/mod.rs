@@ -174,12 +174,29 @@ pub fn run(
     effort: &Effort,
     watcher: &dyn Watcher,
 ) -> Result<RunOutcome, RunError> {
-    run_until(scenario, files, effort, None, watcher)
+    Ok(run_until(scenario, files, effort, None, watcher)?.finish())
+}
+
+/// The replications of a run that may go on.
+struct Begun {
+    sums: Gatherer,
+    interrupted: bool,
+}
+
+impl Begun {
+    fn so_far(&self) -> RunOutcome {
+        self.sums.so_far(self.interrupted)
+    }
+
+    fn finish(self) -> RunOutcome {
+        self.sums.finish(self.interrupted)
+    }
 }
 
 /// A question that may be settled before all replications are played.
-#[derive(Clone, Copy)]
 struct Looks<'a> {
+    /// What need not be played again.
+    begun: Option<Begun>,
     /// It is asked after so many, and again each time that they have doubled.
     first: u64,
     is_enough: &'a dyn Fn(&RunOutcome) -> bool,
@@ -191,7 +208,7 @@ fn run_until(
     effort: &Effort,
     looks: Option<Looks<'_>>,
     watcher: &dyn Watcher,
-) -> Result<RunOutcome, RunError> {
+) -> Result<Begun, RunError> {
     match build::set_width(scenario) {
         1 => run_words::<1>(scenario, files, effort, looks, watcher),
         _ => run_words::<16>(scenario, files, effort, looks, watcher),
@@ -202,11 +219,15 @@ fn run_words<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
     effort: &Effort,
-    looks: Option<Looks<'_>>,
+    mut looks: Option<Looks<'_>>,
     watcher: &dyn Watcher,
-) -> Result<RunOutcome, RunError> {
+) -> Result<Begun, RunError> {
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
     let mut gatherer = Gatherer::new(scenario, &model, effort);
+    if let Some(begun) = looks.as_mut().and_then(|looks| looks.begun.take()) {
+        gatherer.take_over(begun.sums);
+    }
+    let looks = looks.as_ref();
     let mut most = u64::MAX;
     if watcher.reads_rows() {
         most = most_rows(scenario);
@@ -229,11 +250,8 @@ fn run_words<const W: usize>(
         if played >= target {
             break;
         }
-        if let Some(looks) = looks.filter(|_| !interrupted) {
-            let so_far = gatherer.so_far();
-            if (looks.is_enough)(&so_far) {
-                return Ok(so_far);
-            }
+        if !interrupted && looks.is_some_and(|looks| (looks.is_enough)(&gatherer.so_far(false))) {
+            break;
         }
         if let Some(wanted) = effort.relative_error {
             let reached = gatherer.worst_relative_error();
@@ -249,7 +267,10 @@ fn run_words<const W: usize>(
     if interrupted && gatherer.replications() == 0 {
         return Err(RunError::Interrupted);
     }
-    Ok(gatherer.finish(interrupted))
+    Ok(Begun {
+        sums: gatherer,
+        interrupted,
+    })
 }
 
 /// Replications that may leave a row each.

@@ -8,7 +8,9 @@
 use super::RunOutcome;
 use super::outcome::ServiceOutcome;
 use crate::automaton::Nanos;
-use crate::estimate::{Concentration, Estimate, independent_difference, open_difference};
+use crate::estimate::{
+    Concentration, Estimate, Moments, independent_difference, mean, open_difference, unseen_share,
+};
 
 /// Sums of the same numbers in another order differ by less than this part.
 const ROUNDING: f64 = 1e-9;
@@ -83,7 +85,9 @@ pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Opt
     let down = &a.found.unavailability;
     let differ: f64 = was.iter().zip(&is).map(|(was, is)| (was - is).abs()).sum();
     let is_alike = differ <= ALIKE * was.iter().sum::<f64>();
-    let is_clear = is_alike || is_clear(&saved, down.estimate);
+    let all: Vec<f64> = a.down_s().collect();
+    let is_idle = is_alike || is_futile(&all, &is, a.found.months.unseen_s, before.confidence);
+    let is_clear = is_idle && stand_for_all(&was, &all) || is_clear(&saved, down.estimate);
     let down = left(down, &saved, &b.found.unavailability);
     // What is left when the usual outages are gone is rare, and not seen at a glance.
     let is_known =
@@ -93,6 +97,32 @@ pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Opt
         saved,
         is_clear: is_clear && is_known,
     })
+}
+
+/// Do the first replications show what all do? A change may do nothing in them and yet end the long
+/// outages of later ones.
+fn stand_for_all(first_s: &[f64], all_s: &[f64]) -> bool {
+    let worst_s = first_s.iter().copied().fold(0.0, f64::max);
+    let beyond_s: f64 = all_s.iter().map(|one| (one - worst_s).max(0.0)).sum();
+    beyond_s <= NOTHING / 2.0 * all_s.iter().sum::<f64>()
+}
+
+/// Is a change too small to be told from chance by all replications, whose interval will still allow for an
+/// outage that nobody has seen? Of the design there are all downtimes, with the change the first ones.
+fn is_futile(all_s: &[f64], changed_s: &[f64], unseen_s: f64, confidence: f64) -> bool {
+    let mut saved_s = Moments::new();
+    all_s
+        .iter()
+        .zip(changed_s)
+        .for_each(|(was, is)| saved_s.push(was - is));
+
+    let seen = mean(&saved_s, confidence);
+    let least_s = unseen_share(unseen_s, all_s.len(), confidence);
+    // What may still be advised is played on; of what does harm the estimate decides.
+    saved_s.count() >= 2 * FEWEST
+        && [seen.high, -seen.estimate, seen.half_width()]
+            .iter()
+            .all(|one| *one <= least_s)
 }
 
 /// What is left of a downtime that is well known when a change saves a part of it, or what was `seen`
@@ -164,6 +194,35 @@ mod tests {
         assert!((small.estimate - 9.0).abs() < 1e-12 && (small.half_width() - 0.5).abs() < 1e-12);
         let nearly_all = left(&about(10.0, 0.3), &about(9.9, 0.4), &about(0.1, 0.01));
         assert_eq!(nearly_all, about(0.1, 0.01));
+    }
+
+    #[test]
+    fn only_what_all_replications_could_not_tell_is_given_up() {
+        // One unseen outage of 600 in 500 replications leaves about 6 open.
+        let futile = |played: usize, saved: &dyn Fn(usize) -> f64| {
+            let changed: Vec<f64> = (0..played).map(|i| 100.0 - saved(i)).collect();
+            is_futile(&[100.0; 500], &changed, 600.0, 0.95)
+        };
+        assert!(futile(100, &|_| 3.0) && futile(100, &|_| -3.0));
+        assert!(!futile(50, &|_| 3.0), "a first look is too little");
+        assert!(!futile(100, &|_| 8.0) && !futile(100, &|_| -8.0));
+        assert!(
+            !futile(100, &|i| if i < 3 { 100.0 } else { 0.0 }),
+            "seldom, and then much"
+        );
+        assert!(
+            !futile(100, &|i| if i == 0 { -400.0 } else { 0.0 }),
+            "one long outage more"
+        );
+    }
+
+    #[test]
+    fn first_replications_do_not_stand_for_a_long_outage_in_a_later_one() {
+        let mut all: Vec<f64> = (0..500).map(|i| f64::from(60 + i % 70)).collect();
+        assert!(stand_for_all(&all[..50], &all));
+        all[300] = 10_000.0;
+        assert!(!stand_for_all(&all[..50], &all));
+        assert!(stand_for_all(&all[..400], &all));
     }
 
     #[test]

@@ -1,47 +1,62 @@
 //! One of several runs, for those who wait for all of them.
 
 use super::Watcher;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// Steps of each run that the whole counts.
 const STEPS: u64 = 1000;
 
-/// Tells the progress of one run as a part of the whole.
-pub struct Share<'a> {
+/// The progress of so many runs, of which several may be under way.
+pub struct Shares<'a> {
     whole: &'a dyn Watcher,
-    place: u64,
+    steps: AtomicU64,
     of: u64,
 }
 
-impl<'a> Share<'a> {
-    /// The run at a place (from 0) among so many, and what it does.
-    pub fn new(whole: &'a dyn Watcher, place: usize, of: usize, what: &str) -> Share<'a> {
-        whole.about(what);
-        Share {
+impl<'a> Shares<'a> {
+    /// Of so many runs some are `done` already.
+    pub fn new(whole: &'a dyn Watcher, done: usize, of: usize) -> Shares<'a> {
+        Shares {
             whole,
-            place: place as u64,
-            of: of as u64,
+            steps: AtomicU64::new(done as u64 * STEPS),
+            of: of as u64 * STEPS,
         }
     }
+
+    /// One more run, and what it does.
+    pub fn begin(&self, what: &str) -> Share<'_> {
+        self.whole.about(what);
+        Share {
+            all: self,
+            steps: AtomicU64::new(0),
+        }
+    }
+}
+
+/// Tells the progress of one run as a part of the whole, which never goes back.
+pub struct Share<'a> {
+    all: &'a Shares<'a>,
+    steps: AtomicU64,
 }
 
 impl Watcher for Share<'_> {
     fn progress(&self, done: u64, of: u64) {
         let steps = STEPS * done.min(of) / of.max(1);
-        self.whole
-            .progress(self.place * STEPS + steps, self.of * STEPS);
+        let more = steps.saturating_sub(self.steps.fetch_max(steps, Ordering::Relaxed));
+        let before = self.all.steps.fetch_add(more, Ordering::Relaxed);
+        self.all.whole.progress(before + more, self.all.of);
     }
 
     fn stop(&self) -> &AtomicBool {
-        self.whole.stop()
+        self.all.whole.stop()
     }
 
     fn reads_rows(&self) -> bool {
-        self.whole.reads_rows()
+        self.all.whole.reads_rows()
     }
 
     fn keep(&self) {
-        self.whole.keep();
+        self.all.whole.keep();
     }
 }
 
@@ -63,13 +78,14 @@ mod tests {
     }
 
     #[test]
-    fn the_second_of_four_runs_goes_from_a_quarter_to_a_half() {
+    fn runs_side_by_side_add_up_and_never_go_back() {
         let seen = Seen(Mutex::default(), AtomicBool::new(false));
-        let second = Share::new(&seen, 1, 4, "a change");
-        for done in [0, 25, 50] {
-            second.progress(done, 50);
-        }
+        let all = Shares::new(&seen, 1, 4);
+        let (second, third) = (all.begin("a change"), all.begin("another"));
+        second.progress(25, 50);
+        third.progress(50, 50);
+        second.progress(10, 500);
         let told = seen.0.into_inner().expect("nobody panics");
-        assert_eq!(told, [(1000, 4000), (1500, 4000), (2000, 4000)]);
+        assert_eq!(told, [(1500, 4000), (2500, 4000), (2500, 4000)]);
     }
 }

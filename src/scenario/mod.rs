@@ -35,6 +35,7 @@ pub mod recorded;
 pub mod refused;
 pub mod release;
 pub mod shorthand;
+pub(crate) mod snapshot;
 pub mod study;
 pub mod template;
 pub mod transition;

@@ -5,10 +5,12 @@ use super::part::{Read, told};
 use super::weigh::Scales;
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
+use crate::model::build;
 use crate::runner::downtime::{self, Budget};
 use crate::runner::outcome::ServiceOutcome;
-use crate::runner::share::Share;
-use crate::runner::{Effort, RunError, RunOutcome, Watcher, paired};
+use crate::runner::share::Shares;
+use crate::runner::{Effort, RunError, RunOutcome, Watcher, paired, parallel};
+use crate::scenario::snapshot::Snapshot;
 use crate::scenario::{Files, Scenario, refused};
 use std::sync::atomic::Ordering;
 
@@ -101,47 +103,46 @@ pub fn search(
     soon: bool,
     watcher: &dyn Watcher,
 ) -> Result<Advice, RunError> {
+    let files = &files_of(baseline, &candidates, files);
     let bench = Bench::new(service, baseline, files, effort, soon, watcher)?;
-    let mut advice = Advice {
-        interrupted: bench.all.interrupted || bench.ranked.interrupted,
+    let is_cut_short = bench.all.interrupted || bench.ranked.interrupted;
+    let is_stopped = || is_cut_short || watcher.stop().load(Ordering::Relaxed);
+    let shares = Shares::new(watcher, 0, candidates.len());
+    // A thread for each change and not for each replication: then its calls are learnt once.
+    let tried = parallel::map(&candidates, |candidate| {
+        if is_stopped() {
+            return None;
+        }
+        let share = shares.begin(&candidate.id);
+        let tried = bench.try_out(candidate, &share);
+        share.progress(1, 1);
+        // What was tried half-way tells nothing.
+        (!is_stopped()).then_some(tried)
+    });
+    Ok(Advice {
         baseline: bench.baseline(),
-        tried: Vec::new(),
-    };
-    let known = refusals(baseline);
-    let all = candidates.len();
-    for (place, candidate) in candidates.into_iter().enumerate() {
-        let watcher = &Share::new(watcher, place, all, &candidate.id);
-        let mut tried = Tried {
-            id: candidate.id,
-            text: candidate.text,
-            cost_per_year: candidate.cost_per_year,
-            replications: 0,
-            found: Err(String::new()),
-        };
-        if !(advice.interrupted || watcher.stop().load(Ordering::Relaxed)) {
-            tried.found = candidate.scenario.and_then(|scenario| {
-                let mut refused = refusals(&scenario).into_iter();
-                match refused.find(|one| !known.contains(one)) {
-                    Some(refusal) => Err(refusal),
-                    // A change that does not fit this design is no error of the design.
-                    None => (bench.compare(&scenario, &mut tried.replications, watcher))
-                        .map_err(|error| error.to_string()),
-                }
-            });
+        interrupted: is_cut_short || tried.iter().any(Option::is_none),
+        tried: tried.into_iter().flatten().collect(),
+    })
+}
+
+/// The files that the models of these designs read.
+fn files_of(baseline: &Scenario, candidates: &[Candidate], files: &dyn Files) -> Snapshot {
+    Snapshot::of(files, &|files| {
+        let changed = candidates.iter().flat_map(|candidate| &candidate.scenario);
+        for scenario in changed.chain([baseline]) {
+            // What is wrong with one is said when it is played.
+            match build::set_width(scenario) {
+                1 => drop(build::model::<1>(scenario, files)),
+                _ => drop(build::model::<16>(scenario, files)),
+            }
         }
-        if watcher.stop().load(Ordering::Relaxed) {
-            // What was tried half-way tells nothing.
-            advice.interrupted = true;
-            break;
-        }
-        advice.tried.push(tried);
-    }
-    Ok(advice)
+    })
 }
 
 /// The design beside which changes are laid.
 struct Bench<'a> {
-    files: &'a dyn Files,
+    files: &'a Snapshot,
     /// Of the ranked service, and of all others.
     effort: &'a Effort,
     few: Effort,
@@ -151,13 +152,15 @@ struct Bench<'a> {
     name: String,
     /// What each service depends on, in words.
     parts: Vec<(String, String)>,
+    /// What the real software refuses of the design as it is.
+    refusals: Vec<String>,
 }
 
 impl<'a> Bench<'a> {
     fn new(
         service: Option<&str>,
         baseline: &Scenario,
-        files: &'a dyn Files,
+        files: &'a Snapshot,
         effort: &'a Effort,
         soon: bool,
         watcher: &dyn Watcher,
@@ -183,6 +186,7 @@ impl<'a> Bench<'a> {
             parts: services
                 .map(|one| (one.name.clone(), in_words(&one.name)))
                 .collect(),
+            refusals: refusals(baseline),
             ranked: all.clone(),
             all,
         };
@@ -214,6 +218,28 @@ impl<'a> Bench<'a> {
         }
     }
 
+    fn try_out(&self, candidate: &Candidate, watcher: &dyn Watcher) -> Tried {
+        let mut replications = 0;
+        let scenario = candidate.scenario.as_ref().map_err(String::clone);
+        let found = scenario.and_then(|scenario| {
+            let mut refused = refusals(scenario).into_iter();
+            match refused.find(|one| !self.refusals.contains(one)) {
+                Some(refusal) => Err(refusal),
+                // A change that does not fit this design is no error of the design.
+                None => self
+                    .compare(scenario, &mut replications, watcher)
+                    .map_err(|error| error.to_string()),
+            }
+        });
+        Tried {
+            id: candidate.id.clone(),
+            text: candidate.text.clone(),
+            cost_per_year: candidate.cost_per_year,
+            replications,
+            found,
+        }
+    }
+
     /// What a changed design is worth. Services whose part it leaves as it is are not played.
     fn compare(
         &self,
@@ -233,7 +259,8 @@ impl<'a> Bench<'a> {
         let mut found = Vec::new();
         if !touched.is_empty() {
             let part = Read::downtimes_of(touched.iter().copied()).of(scenario, self.files);
-            let run = crate::runner::run(&part, self.files, &self.few, watcher)?;
+            let begun = crate::runner::run_until(&part, self.files, &self.few, None, watcher)?;
+            let run = begun.so_far();
             *replications = run.replications;
             found = worth(&self.all, &run);
             if let Some(ranked) = found.iter_mut().find(|worth| worth.service == self.name) {
@@ -244,7 +271,7 @@ impl<'a> Bench<'a> {
                     effort: self.effort,
                 };
                 let part = Read::downtime_of(&self.name).of(scenario, self.files);
-                let weighed = scales.weigh(&part, Some(run), &|_| true, watcher)?;
+                let weighed = scales.weigh(&part, Some(begun), &|_| true, watcher)?;
                 *replications = weighed.run.replications;
                 let service = weighed.run.service(&self.name);
                 if let (Some(service), Some(saved)) = (service, weighed.saved) {

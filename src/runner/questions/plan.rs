@@ -11,7 +11,7 @@ use crate::engine::loss::Loss;
 use crate::estimate::{Estimate, Quantiles};
 use crate::runner::downtime::{self, Budget};
 use crate::runner::load::{self, Question};
-use crate::runner::share::Share;
+use crate::runner::share::Shares;
 use crate::runner::{Effort, RunError, RunOutcome, Watcher, paired};
 use crate::scenario::{Files, Scenario};
 use crate::sort::OrderBy;
@@ -207,7 +207,8 @@ impl Search<'_> {
         let changes: Vec<Change> = chosen.iter().map(|i| size.changes[*i].clone()).collect();
         let ids: Vec<&str> = changes.iter().map(|change| change.id.as_str()).collect();
         let what = format!("{} nodes {}", size.nodes, ids.join(" "));
-        let watcher = Share::new(self.watcher, self.tried.len(), self.most, what.trim_end());
+        let shares = Shares::new(self.watcher, self.tried.len(), self.most);
+        let watcher = shares.begin(what.trim_end());
         let mut assessed = Assessed {
             nodes: size.nodes,
             cost_per_year: size.cost_per_year
@@ -284,6 +285,7 @@ impl Search<'_> {
         };
         if soon && paired::is_even(before, service) {
             return scales.weigh_from(
+                None,
                 (few.replications / PART).max(paired::GLANCE),
                 part,
                 &decides,
@@ -291,7 +293,7 @@ impl Search<'_> {
             );
         }
         let first = (soon && few.replications >= paired::FEWEST)
-            .then(|| crate::runner::run(part, self.files, &few, watcher))
+            .then(|| crate::runner::run_until(part, self.files, &few, None, watcher))
             .transpose()?;
         scales.weigh(part, first, &decides, watcher)
     }

@@ -3,7 +3,7 @@
 
 use crate::estimate::Estimate;
 use crate::runner::downtime::{self, Budget};
-use crate::runner::{Effort, Looks, RunError, RunOutcome, Watcher, paired};
+use crate::runner::{Begun, Effort, Looks, RunError, RunOutcome, Watcher, paired};
 use crate::scenario::{Files, Scenario};
 
 /// A service of a design beside which changes are laid.
@@ -28,21 +28,24 @@ pub struct Weighed {
 impl Scales<'_> {
     /// Weighs a changed design, of which the `first` replications may have been played; they are enough
     /// where they show what the change is worth, and `decides` says so of the downtime that is left.
-    pub fn weigh(
+    pub(super) fn weigh(
         &self,
         changed: &Scenario,
-        first: Option<RunOutcome>,
+        first: Option<Begun>,
         decides: &dyn Fn(&Estimate) -> bool,
         watcher: &dyn Watcher,
     ) -> Result<Weighed, RunError> {
-        let Some(mut run) = first else {
+        let Some(first) = first else {
             return self.weigh_all(changed, watcher);
         };
+        let mut run = first.so_far();
         let is_all = run.replications >= self.effort.replications;
         if !is_all && let Some(seen) = paired::first_look(self.before, &run, self.service) {
             return match seen.is_clear && decides(&seen.down) {
                 true => Ok(self.as_seen(run, &seen)),
-                false => self.weigh_from(2 * run.replications, changed, decides, watcher),
+                false => {
+                    self.weigh_from(Some(first), 2 * run.replications, changed, decides, watcher)
+                }
             };
         }
         // Outages that are too rare for replications are known by other engines.
@@ -55,8 +58,9 @@ impl Scales<'_> {
     }
 
     /// The same where replications show the outages, with a look after the `first` ones.
-    pub fn weigh_from(
+    pub(super) fn weigh_from(
         &self,
+        begun: Option<Begun>,
         first: u64,
         changed: &Scenario,
         decides: &dyn Fn(&Estimate) -> bool,
@@ -68,11 +72,13 @@ impl Scales<'_> {
                 .then_some(seen)
         };
         let looks = Looks {
+            begun,
             first,
             is_enough: &|run| clear(run).is_some(),
         };
         let mut run =
-            crate::runner::run_until(changed, self.files, self.effort, Some(looks), watcher)?;
+            crate::runner::run_until(changed, self.files, self.effort, Some(looks), watcher)?
+                .finish();
         if let Some(seen) = clear(&run) {
             return Ok(self.as_seen(run, &seen));
         }
