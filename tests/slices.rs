@@ -41,6 +41,14 @@ fn check(path: &str) {
         expected == play(&whole, &scenario, false),
         "{path}, no memory"
     );
+    let spared = play(&built(&scenario).for_measures(), &scenario, true);
+    for (one, whole) in spared.into_iter().zip(&expected) {
+        let events = whole.events;
+        assert!(
+            ReplicationRecord { events, ..one } == *whole,
+            "{path}, measures alone"
+        );
+    }
     for (place, service) in whole.services().iter().enumerate() {
         let slice = built(&scenario).restricted_to(whole.needed_by(place));
         let part = Read::downtime_of(&service.name).of(&scenario, &files);

@@ -107,6 +107,10 @@ pub trait Automaton<const W: usize>: Send + Sync {
         false
     }
 
+    /// Only the signals for which `is_read` holds will be looked at. It may leave out what serves the others
+    /// alone, as long as these stay the same to the nanosecond.
+    fn skip_unread(&mut self, _is_read: &dyn Fn(SetId) -> bool) {}
+
     /// Where its writes go, if it keeps copies of data.
     fn replication(&self) -> Option<&dyn Replication<W>> {
         None

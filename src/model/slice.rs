@@ -6,7 +6,7 @@
 //! without changing the service, because automata speak to each other in no other way.
 
 use super::Model;
-use crate::automaton::{Alike, Automaton, Blueprint, SetId, Step, Timer};
+use crate::automaton::{Alike, Automaton, Blueprint, Interest, SetId, Step, Timer};
 
 /// Stands in the place of an automaton that has been taken out.
 struct Absent;
@@ -98,6 +98,15 @@ impl<const W: usize> Model<W> {
             .enumerate()
             .filter(|(_, (automaton, _))| automaton.commands().contains(&name))
             .fold(0, |all, (index, _)| all | 1 << index)
+    }
+
+    /// This model for those who look at its measures alone: other signals may no longer mean anything.
+    pub fn for_measures(mut self) -> Model<W> {
+        let is_read = |id: SetId| self.interest[id.0 as usize] != Interest::default();
+        for (automaton, _) in &mut self.automata {
+            automaton.skip_unread(&is_read);
+        }
+        self
     }
 
     /// This model without the automata that are not in `needed`. Measures that

@@ -223,6 +223,7 @@ fn run_words<const W: usize>(
     watcher: &dyn Watcher,
 ) -> Result<Begun, RunError> {
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let model = model.for_measures();
     let mut gatherer = Gatherer::new(scenario, &model, effort);
     if let Some(begun) = looks.as_mut().and_then(|looks| looks.begun.take()) {
         gatherer.take_over(begun.sums);

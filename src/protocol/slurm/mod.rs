@@ -76,7 +76,7 @@ mod settings;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
+    Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, SetId, Step, Timer,
     Timers,
 };
 use crate::scenario::error::Result;
@@ -98,6 +98,8 @@ pub struct Slurm<const W: usize> {
     rank: Vec<usize>,
     members: NodeSet<W>,
     compute_nodes: NodeSet<W>,
+    /// The members on which somebody keeps typing commands.
+    clients: NodeSet<W>,
     settings: Settings,
     state: OptionalSet<W>,
     accounting: OptionalSet<W>,
@@ -108,8 +110,6 @@ pub struct Slurm<const W: usize> {
     signals: Signals,
     own: Own,
     timers: SlurmTimers,
-    /// What is read of the world, each beside what it was last time.
-    seen: Vec<(SetId, SetId)>,
 }
 
 signals! {
@@ -192,9 +192,7 @@ variables! {
         /// How long a client's call has lasted at its last try; calls that gave up.
         waited: Counters,
         calls: Counters,
-        seen_reach: Sets,
-        seen_state: SetId,
-        seen_accounting: SetId,
+
     }
 }
 
@@ -218,22 +216,6 @@ fn optional_process(site: &Site<'_>, path: &str) -> Result<Option<ProcessSignals
     site.process(path).map(Some)
 }
 
-/// The world's sets that matter here, each beside what it was last time.
-fn watched<const W: usize>(
-    name: &str,
-    sources: &[SetId],
-    blueprint: &mut Blueprint<W>,
-) -> Vec<(SetId, SetId)> {
-    sources
-        .iter()
-        .enumerate()
-        .map(|(index, source)| {
-            let seen = blueprint.private_set(&format!("{name}.seen_{index}"));
-            (*source, seen)
-        })
-        .collect()
-}
-
 impl<const W: usize> Slurm<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
@@ -245,9 +227,7 @@ impl<const W: usize> Slurm<W> {
         let process = site.process("process")?;
         let slurmd = optional_process(site, "slurmd")?;
         let slurmdbd = optional_process(site, "slurmdbd")?;
-        let mut sources = vec![process.works, process.present, process.frozen];
-        sources.extend([site.signals.running, site.signals.up]);
-        sources.extend(slurmd.iter().chain(&slurmdbd).map(|p| p.works));
+
         let mut rank = vec![usize::MAX; blueprint.nodes()];
         for (index, node) in site.nodes.iter().enumerate() {
             rank[node.index()] = index;
@@ -267,6 +247,7 @@ impl<const W: usize> Slurm<W> {
             rank,
             members,
             compute_nodes,
+            clients: members,
             settings,
             state: OptionalSet::read(site, "state", members)?,
             accounting: OptionalSet::read(site, "accounting", members)?,
@@ -277,7 +258,6 @@ impl<const W: usize> Slurm<W> {
             signals,
             own: Own::register(name, blueprint),
             timers: SlurmTimers::register(name, blueprint),
-            seen: watched(name, &sources, blueprint),
         })
     }
 
@@ -328,7 +308,6 @@ impl<const W: usize> Slurm<W> {
         self.show(step);
         let alive = self.slurmd_works(step);
         step.put(self.signals.compute, alive);
-        self.remember(step);
     }
 
     /// Writes the signals that follow from what the daemons know.
@@ -345,39 +324,13 @@ impl<const W: usize> Slurm<W> {
         }
     }
 
-    /// Has anything changed that this automaton reads? Most calls end here.
-    fn anything_new(&self, step: &Step<'_, W>) -> bool {
-        self.seen
-            .iter()
-            .any(|(source, seen)| step.get(*source) != step.get(*seen))
-            || self.state.value(step) != step.get(self.own.seen_state)
-            || self.accounting.value(step) != step.get(self.own.seen_accounting)
-            || self.members.iter().any(|node| {
-                step.get(self.world.reach.at(node)) != step.get(self.own.seen_reach.at(node))
-            })
-    }
-
-    fn remember(&self, step: &mut Step<'_, W>) {
-        for (source, seen) in &self.seen {
-            step.put_private(*seen, step.get(*source));
-        }
-        for node in self.members {
-            step.put_private(
-                self.own.seen_reach.at(node),
-                step.get(self.world.reach.at(node)),
-            );
-        }
-        step.put_private(self.own.seen_state, self.state.value(step));
-        step.put_private(self.own.seen_accounting, self.accounting.value(step));
-    }
-
     /// Brings everybody's view up to date.
     fn settle(&self, step: &mut Step<'_, W>) {
         self.show(step);
         for node in step.get(self.own.waits) {
             self.watch(node, step);
         }
-        for node in self.members {
+        for node in self.clients {
             self.serve(node, step);
         }
         self.follow_compute(step);
@@ -418,11 +371,25 @@ impl<const W: usize> Automaton<W> for Slurm<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let mut reads: Vec<SetId> = self.seen.iter().map(|(source, _)| *source).collect();
+        let (process, world) = (self.process, self.world);
+        let mut reads = vec![
+            process.works,
+            process.present,
+            process.frozen,
+            world.running,
+            world.up,
+        ];
+        reads.extend(self.slurmd.iter().chain(&self.slurmdbd).map(|p| p.works));
         reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
         self.state.signals(&mut reads);
         self.accounting.signals(&mut reads);
         reads
+    }
+
+    fn skip_unread(&mut self, is_read: &dyn Fn(SetId) -> bool) {
+        self.clients = self
+            .members
+            .when(is_read(self.signals.responding) || is_read(self.signals.hanging));
     }
 
     fn commands(&self) -> Vec<&str> {
@@ -447,11 +414,8 @@ impl<const W: usize> Automaton<W> for Slurm<W> {
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
-        if self.anything_new(step) {
-            self.follow_daemons(step);
-            self.remember(step);
-            self.settle(step);
-        }
+        self.follow_daemons(step);
+        self.settle(step);
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {

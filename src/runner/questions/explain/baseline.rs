@@ -173,7 +173,7 @@ impl<const W: usize> Part<W> {
         let model = build::model::<W>(part, files)?;
         let service = if part.services.len() == 1 { 0 } else { service };
         let needed = model.needed_by(service);
-        let model = model.restricted_to(needed);
+        let model = model.restricted_to(needed).for_measures();
         Ok(Part { model, service })
     }
 
