@@ -80,6 +80,26 @@ fn however_it_is_played_a_replication_is_the_same() {
 }
 
 #[test]
+fn what_a_condition_alone_reads_is_part_of_slices_and_memories() {
+    check("tests/data/slices/begins-if.toml");
+    check("tests/data/slices/heeds-stop.toml");
+}
+
+#[test]
+fn clients_of_slurm_are_played_where_a_measure_reads_them() {
+    let events = |set: &[(&str, &str)]| {
+        let (scenario, files) = scenarios::load("scenarios/full-copy/4-node.toml", set);
+        let built = || build::model(&scenario, &files).expect("it is sound");
+        [built(), built().for_measures()].map(|model| play(&model, &scenario, true)[0].events)
+    };
+    let [whole, spared] = events(&[]);
+    assert!(spared < whole, "{spared} of {whole}");
+    for up in ["any(slurm.responding)", "not any(slurm.hanging)"] {
+        assert_eq!(events(&[("service.files.up", up)]), [whole; 2]);
+    }
+}
+
+#[test]
 fn a_memory_that_knows_most_steps_of_a_large_design_changes_nothing() {
     for path in [
         "scenarios/full-copy/4-node-rolling.toml",

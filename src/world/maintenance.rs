@@ -496,8 +496,8 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
         let mut reads = self.trouble.reads();
         reads.extend(self.affected.iter().map(|(_, _, active)| *active));
         reads.extend(self.drain.iter().map(|drain| drain.drained));
-        if let Some(check) = &self.check {
-            check.signals(&mut reads);
+        for test in self.check.iter().chain(&self.begins_if) {
+            test.signals(&mut reads);
         }
         reads
     }

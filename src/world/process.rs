@@ -561,8 +561,8 @@ impl<const W: usize> Automaton<W> for Processes<W> {
     fn reads(&self) -> Vec<SetId> {
         let mut reads = vec![self.up, self.running];
         for p in &self.processes {
-            if let Some(ready) = &p.ready {
-                ready.signals(&mut reads);
+            for set in p.ready.iter().chain(&p.heeds_stop) {
+                set.signals(&mut reads);
             }
             if let Some(pace) = &p.failure_pace {
                 pace.signals(&mut reads);
