@@ -191,6 +191,37 @@ fn a_change_is_played_until_its_worth_is_clear() {
 }
 
 #[test]
+fn a_change_that_goes_on_after_its_first_look_has_the_replications_of_one_run() {
+    let ask = |more: &str| -> Value {
+        let fixed = "advise scenarios/full-copy/4-node.toml --service database_write --change service-contract --format json";
+        let arguments: Vec<&str> = fixed.split(' ').chain(more.split(' ')).collect();
+        let report = serde_json::from_str(&succeeds(&arguments)).expect("JSON");
+        change(&report, "service-contract").clone()
+    };
+    let (soon, whole) = (ask("--threads 2"), ask("--replications 500"));
+    for key in ["replications", "saved_minutes_per_year"] {
+        assert!(!soon[key].is_null());
+        assert_eq!(soon[key], whole[key]);
+    }
+}
+
+#[test]
+fn changes_find_the_files_that_a_protocol_names() {
+    let text = "[[node]]\nname = 'db'\ncount = 3\n[process.mariadb]\n\
+        [protocol.galera]\nkind = 'galera'\n\
+        ist.copy = { dist = 'empirical', file = 'copies.csv', column = 'seconds', unit = 's' }\n\
+        [service.write]\nup = 'any(galera.writable)'\n";
+    let path = written("recorded", text);
+    let beside = std::path::Path::new(&path).with_file_name("copies.csv");
+    std::fs::write(beside, "seconds\n2\n3\n5\n").expect("it can be written");
+    let report = advise(&[&path, "--change", "suspect-sooner"]);
+    assert!(
+        change(&report, "suspect-sooner")["saved_minutes_per_year"].is_object(),
+        "{report}"
+    );
+}
+
+#[test]
 fn tables_and_wrong_usage() {
     let galera = "scenarios/galera-3/with-operator.toml";
     let arguments = ["advise", galera, "--replications", "24"];

@@ -9,7 +9,7 @@ use super::RunOutcome;
 use super::outcome::ServiceOutcome;
 use crate::automaton::Nanos;
 use crate::estimate::{
-    Concentration, Estimate, Moments, independent_difference, mean, open_difference, unseen_share,
+    Concentration, Estimate, independent_difference, open_difference, unseen_share,
 };
 
 /// Sums of the same numbers in another order differ by less than this part.
@@ -110,16 +110,12 @@ fn stand_for_all(first_s: &[f64], all_s: &[f64]) -> bool {
 /// Is a change too small to be told from chance by all replications, whose interval will still allow for an
 /// outage that nobody has seen? Of the design there are all downtimes, with the change the first ones.
 fn is_futile(all_s: &[f64], changed_s: &[f64], unseen_s: f64, confidence: f64) -> bool {
-    let mut saved_s = Moments::new();
-    all_s
-        .iter()
-        .zip(changed_s)
-        .for_each(|(was, is)| saved_s.push(was - is));
-
-    let seen = mean(&saved_s, confidence);
+    let saved_s = all_s.iter().zip(changed_s).map(|(was, is)| was - is);
+    // Without that allowance, but with the skew of a few large differences.
+    let seen = open_difference(saved_s, f64::MIN_POSITIVE, confidence);
     let least_s = unseen_share(unseen_s, all_s.len(), confidence);
     // What may still be advised is played on; of what does harm the estimate decides.
-    saved_s.count() >= 2 * FEWEST
+    changed_s.len() as u64 >= 2 * FEWEST
         && [seen.high, -seen.estimate, seen.half_width()]
             .iter()
             .all(|one| *one <= least_s)
