@@ -133,6 +133,21 @@ fn starts_of_a_person_count_against_the_start_limit_until_its_interval_is_over()
 }
 
 #[test]
+fn the_start_at_boot_counts_against_the_limit_until_its_interval_is_over() {
+    let lab = shipped();
+    let runs_after_five_restarts = |from_ms: u32| {
+        let node =
+            |at, what| format!("[[fault]]\nat = '{at}'\ndo = '{what}'\nnodes = ['server2']\n");
+        let mut faults = vec![node("10s", "power_off"), node("60s", "start")];
+        let at = |i: u32| format!("{}ms", from_ms + 400 * i);
+        faults.extend((0..5).map(|i| process(&at(i), "restart", "nginx", &["server2"])));
+        play(&lab, &faults, 1)[0].members("proc.nginx", 90.0) == ALL
+    };
+    assert!(!runs_after_five_restarts(68_000));
+    assert!(runs_after_five_restarts(68_500));
+}
+
+#[test]
 fn groups_are_known_to_fault_scripts() {
     let lab = shipped();
     let faults = "[[fault]]\nat = \"60s\"\ndo = \"power_off\"\nnodes = [\"server\"]\n\

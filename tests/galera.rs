@@ -1120,3 +1120,38 @@ mod any_sequence {
         }
     }
 }
+
+/// Up to 64 survivors each draws the phase of its check, above that one draw stands for all.
+#[test]
+fn the_stall_ends_with_the_first_check_of_any_number_of_survivors() {
+    let around = Surroundings {
+        files: &NoFiles,
+        catalogue: CATALOGUE,
+        profile: None,
+        overrides: &[],
+    };
+    for nodes in [30, 65, 66, 200] {
+        let text = scenario(
+            nodes,
+            "",
+            "rounds.overhead = '0s'\nrounds.crash.more = [1.0]",
+        );
+        let scenario =
+            quorate::scenario::read::scenario("x.toml", &text, &around).expect("a scenario");
+        let model = build::model::<16>(&scenario, &NoFiles).expect("a model");
+        let mut player = Player::new(&model, false, 1_000_000);
+        let mut phases = 0.0;
+        for run in 0..RUNS {
+            player.begin(1, run).expect("it begins");
+            let crash = Command::Nodes(NodeCommand::PowerOff, NodeSet::single(Node(0)));
+            player.obey(Nanos::ZERO, &crash).expect("it obeys");
+            while model.services()[0].read(player.state()).is_down() {
+                player.advance(Nanos::NEVER).expect("a view is formed");
+            }
+            // evs.suspect_timeout and one round.
+            phases += player.now().seconds() - 6.0;
+        }
+        let ratio = phases / RUNS as f64 / (0.5 / nodes as f64);
+        assert!((0.85..1.15).contains(&ratio), "{nodes} nodes: {ratio}");
+    }
+}

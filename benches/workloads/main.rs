@@ -6,12 +6,14 @@
 //! machines differ and are noisy. Contestants are measured several times, one
 //! after the other, and the best of each is compared.
 //!
-//! `cargo bench -- questions` times whole commands about the largest shipped design instead.
+//! `cargo bench -- questions` times whole commands about the largest shipped design instead, and
+//! `cargo bench -- sizes` those about large clusters.
 
 mod agendas;
 mod by_hand;
 mod questions;
 mod rare;
+mod sizes;
 
 use quorate::engine::simulate::Simulator;
 use quorate::model::{Model, build};
@@ -29,6 +31,9 @@ fn main() {
     }
     if std::env::args().any(|argument| argument == "questions") {
         return questions::print();
+    }
+    if std::env::args().any(|argument| argument == "sizes") {
+        return sizes::print();
     }
     println!(
         "{:34} {:>14} {:>14} {:>7}",
