@@ -63,7 +63,7 @@ pub enum ProcessCommand {
     Mend,
 }
 
-/// An order. Every automaton hears it and takes what is its own.
+/// An order. Each automaton that [hears](super::Automaton::hears) it takes what is its own.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Command<const W: usize> {
     /// To whole nodes.

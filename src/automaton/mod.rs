@@ -89,8 +89,12 @@ pub trait Automaton<const W: usize>: Send + Sync {
     /// One of this automaton's own timers has run out.
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>);
 
-    /// Somebody (a fault script, an operator) gives an order. Every automaton
-    /// hears every command and ignores what is not meant for it.
+    /// May this order concern it? It hears no others.
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
+    /// Somebody (a fault script, an operator) gives an order that it [hears](Automaton::hears).
     fn obey(&self, _command: &Command<W>, _step: &mut Step<'_, W>) {}
 
     /// The rules that keep something from working in this state, with their numbers. Only

@@ -30,6 +30,14 @@ impl Clock {
         }
     }
 
+    #[inline(always)]
+    fn time(&mut self, delay: &Delay, stream: StreamId) -> Nanos {
+        match delay {
+            Delay::Fixed(time) => *time,
+            _ => self.draw(delay, stream),
+        }
+    }
+
     #[inline(never)]
     fn draw(&mut self, delay: &Delay, stream: StreamId) -> Nanos {
         self.streams.delay(*delay, stream)
@@ -79,10 +87,13 @@ impl Timekeeper for Clock {
 
     #[inline(always)]
     fn start(&mut self, timer: Timer, delay: &Delay, stream: StreamId) -> bool {
-        let delay = match delay {
-            Delay::Fixed(time) => *time,
-            _ => self.draw(delay, stream),
-        };
+        let delay = self.time(delay, stream);
         self.agenda.start(timer, delay)
+    }
+
+    #[inline(always)]
+    fn start_idle(&mut self, timer: Timer, delay: &Delay, stream: StreamId) -> bool {
+        let delay = self.time(delay, stream);
+        self.agenda.start_idle(timer, delay)
     }
 }

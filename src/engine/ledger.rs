@@ -71,7 +71,7 @@ impl<'m, const W: usize> Ledger<'m, W> {
     }
 
     /// What the ledger of an automaton goes by, if it has one with a bit of its own: a call that
-    /// leaves this as it is leaves nothing to enter.
+    /// leaves this as it is leaves nothing to enter. It also depends on whom the clients reach.
     pub(super) fn sources(
         model: &Model<W>,
         automaton: usize,
@@ -81,7 +81,7 @@ impl<'m, const W: usize> Ledger<'m, W> {
         let bit = all.iter().find(|one| one.automaton == automaton)?.bit;
         let system = model.automata().nth(automaton)?.replication()?;
         let mut flows = Vec::new();
-        system.flows(state, &mut flows);
+        read_flows(system, state, model.clients(), &mut flows);
         let merging = system.merging(state);
         let is_alone = all.iter().filter(|one| one.bit == bit).count() == 1;
         is_alone.then_some(Sources {

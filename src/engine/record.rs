@@ -87,6 +87,23 @@ struct Current {
     restorations_before: u64,
 }
 
+/// What is the same for all services at one event.
+struct Moment {
+    is_planned: bool,
+    /// Nodes down, once somebody has asked.
+    lost: Option<usize>,
+}
+
+impl Moment {
+    #[inline(always)]
+    fn of<const W: usize>(player: &Player<'_, W>) -> Moment {
+        Moment {
+            is_planned: player.model().is_planned(player.state()),
+            lost: None,
+        }
+    }
+}
+
 /// Watches a player and keeps the record.
 pub struct Recorder {
     from: Nanos,
@@ -186,19 +203,21 @@ impl Recorder {
     #[inline]
     pub fn update<const W: usize>(&mut self, player: &Player<'_, W>, mut touched: u64) {
         let (model, state) = (player.model(), player.state());
+        let mut moment = Moment::of(player);
         while touched != 0 {
             let index = touched.trailing_zeros() as usize;
             touched &= touched - 1;
             let found = Found::of(&model.services()[index], state);
-            self.update_service(player, index, found);
+            self.update_service(player, &mut moment, index, found);
         }
     }
 
     /// The same where all have been read.
     #[inline]
     pub(super) fn update_to<const W: usize>(&mut self, player: &Player<'_, W>, all: &[Found]) {
+        let mut moment = Moment::of(player);
         for (index, found) in all.iter().enumerate() {
-            self.update_service(player, index, *found);
+            self.update_service(player, &mut moment, index, *found);
         }
     }
 
@@ -206,35 +225,36 @@ impl Recorder {
     fn update_service<const W: usize>(
         &mut self,
         player: &Player<'_, W>,
+        moment: &mut Moment,
         index: usize,
         Found { reading, cause }: Found,
     ) {
-        let current = self.services[index];
+        let current = &self.services[index];
         let down = reading.is_down();
-        let planned = down && player.model().is_planned(player.state());
+        let planned = down & moment.is_planned;
         if reading == current.reading && cause == current.cause && planned == current.planned {
             return;
         }
-        let now = player.now();
+        let (now, was_down) = (player.now(), current.reading.is_down());
         self.close_segment(index, now);
         let next = &mut self.services[index];
         next.reading = reading;
         next.since = now;
         next.cause = cause;
         next.planned = planned;
-        let was_down = current.reading.is_down();
         self.down = self.down & !(1 << index) | u64::from(down) << index;
         if down && !was_down {
             next.outage_began = now;
             next.all_planned = planned;
-            next.lost = nodes_lost(player);
+            next.lost = *moment.lost.get_or_insert_with(|| nodes_lost(player));
             next.fault_before = player.fault_behind();
             next.restorations_before = player.restorations();
             let record = &mut self.record.services[index];
             record.first_outage_ns.get_or_insert(now.0);
         } else if was_down && down {
             next.all_planned &= planned;
-        } else if was_down && current.outage_began >= self.from {
+        } else if was_down && next.outage_began >= self.from {
+            let current = &*next;
             let record = &mut self.record.services[index];
             record.outages_ns.push(now.since(current.outage_began).0);
             record
@@ -251,7 +271,7 @@ impl Recorder {
     /// Books the time since the last change of a service.
     #[inline(always)]
     fn close_segment(&mut self, index: usize, now: Nanos) {
-        let current = self.services[index];
+        let current = &self.services[index];
         let begin = current.since.max(self.from);
         let length = now.since(begin).0;
         if length == 0 || current.reading.condition == Condition::Up {

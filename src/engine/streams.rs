@@ -17,7 +17,7 @@ pub const GENERATOR: &str = "xoshiro256++ (SplitMix64 seeded)";
 
 /// Numbers that a stream in use draws at once.
 const BLOCK: usize = 16;
-/// The law of a block that was drawn for something else than delays.
+/// The law of a stream that has had no block.
 const NO_LAW: DistributionId = DistributionId(u32::MAX);
 
 /// One generator, with its next numbers drawn ahead.
@@ -28,19 +28,19 @@ const NO_LAW: DistributionId = DistributionId(u32::MAX);
 /// several at once. Nearly every stream has one law for all its delays. Most streams
 /// are used once or twice in a replication: blocks begin with one number and double.
 #[derive(Clone, Debug)]
+#[repr(C, align(64))]
 struct Stream {
-    /// Seeded with the first block: most streams of a large design never draw one.
+    /// Seeded with the first number: most streams of a large design never draw one.
     generator: Xoshiro256PlusPlus,
     seed: u64,
-    /// The numbers of a block stand at the end.
-    uniforms: [f64; BLOCK],
-    /// The delay that belongs to each by the law of the block, if it has one.
-    delays: [Nanos; BLOCK],
     law: DistributionId,
     /// The first number that has not been used, or `BLOCK`.
     next: u8,
-    /// How many there were in the last block.
+    /// How many were drawn at once, the last time.
     drawn: u8,
+    /// The delay that belongs to each number by the law of the block. Those of a block stand at the end.
+    delays: [Nanos; BLOCK],
+    uniforms: [f64; BLOCK],
 }
 
 impl Stream {
@@ -66,12 +66,21 @@ impl Stream {
     /// A uniform number, 0 <= u < 1.
     #[inline]
     fn uniform(&mut self) -> f64 {
-        if usize::from(self.next) == BLOCK {
-            self.refill();
-            self.law = NO_LAW;
+        if usize::from(self.next) < BLOCK {
+            let place = self.take();
+            return self.uniforms[place];
         }
-        let place = self.take();
-        self.uniforms[place]
+        // One by one, where there is nothing to compute ahead: a block is another line of the cache.
+        if self.drawn == 0 {
+            self.begin();
+            self.drawn = 1;
+        }
+        next_uniform(&mut self.generator)
+    }
+
+    #[cold]
+    fn begin(&mut self) {
+        self.generator = Xoshiro256PlusPlus::seed_from_u64(self.seed);
     }
 
     /// The place of the next number of a block that has one; it is used now.
@@ -87,14 +96,12 @@ impl Stream {
     fn refill(&mut self) {
         let size = (2 * usize::from(self.drawn)).clamp(1, BLOCK);
         let first = BLOCK - size;
-        let mut generator = match self.drawn {
-            0 => Xoshiro256PlusPlus::seed_from_u64(self.seed),
-            _ => self.generator.clone(),
-        };
+        if self.drawn == 0 {
+            self.begin();
+        }
+        let mut generator = self.generator.clone();
         for uniform in &mut self.uniforms[first..] {
-            // 53 bits fit into a signed number, from which the conversion is cheaper.
-            let bits = (generator.next_u64() >> 11) as i64;
-            *uniform = bits as f64 * (1.0 / (1u64 << 53) as f64);
+            *uniform = next_uniform(&mut generator);
         }
         self.generator = generator;
         self.next = first as u8;
@@ -137,6 +144,13 @@ impl Stream {
         let place = self.take();
         self.delays[place]
     }
+}
+
+#[inline(always)]
+fn next_uniform(generator: &mut Xoshiro256PlusPlus) -> f64 {
+    // 53 bits fit into a signed number, from which the conversion is cheaper.
+    let bits = (generator.next_u64() >> 11) as i64;
+    bits as f64 * (1.0 / (1u64 << 53) as f64)
 }
 
 /// The streams of one replication.

@@ -130,6 +130,12 @@ impl Durations {
         self.sums.count()
     }
 
+    /// The longest in seconds; `None` without durations.
+    #[must_use]
+    pub fn longest_s(&self) -> Option<f64> {
+        (self.count() > 0).then(|| seconds(self.max))
+    }
+
     /// Sum of all durations in nanoseconds, exact.
     #[must_use]
     pub fn total_ns(&self) -> u128 {

@@ -57,6 +57,12 @@ pub(crate) struct Called<const W: usize> {
     pub orders: Vec<Command<W>>,
 }
 
+impl<const W: usize> Called<W> {
+    pub fn is_nothing(&self) -> bool {
+        self.pending == 0 && self.disturbance == Disturbance::default() && self.orders.is_empty()
+    }
+}
+
 /// The automata of a model react to each other without end at one instant.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
@@ -118,9 +124,7 @@ impl<const W: usize> Model<W> {
                 self.settle(&mut step, |automaton, step| automaton.begin_again(step));
                 self.each(&mut step, |automaton, step| automaton.begun(step));
             }
-            Cause::Obey(command) => {
-                self.each(&mut step, |automaton, step| automaton.obey(command, step));
-            }
+            Cause::Obey(command) => self.order(command, &mut step),
         }
         if step.pending != 0 || step.orders.is_some() {
             self.settle(&mut step, |automaton, step| automaton.react(step));
@@ -169,6 +173,14 @@ impl<const W: usize> Model<W> {
         }
     }
 
+    fn order<'a>(&'a self, command: &Command<W>, step: &mut Step<'a, W>) {
+        self.each(step, |automaton, step| {
+            if automaton.hears(command) {
+                automaton.obey(command, step);
+            }
+        });
+    }
+
     /// Lets the automata react until none has anything more to say, always the
     /// first in the model's order.
     fn settle<'a>(
@@ -180,7 +192,7 @@ impl<const W: usize> Model<W> {
         loop {
             if let Some(orders) = step.orders.take() {
                 for command in orders {
-                    self.each(step, |automaton, step| automaton.obey(&command, step));
+                    self.order(&command, step);
                 }
             } else if step.pending != 0 {
                 let index = step.pending.trailing_zeros() as usize;

@@ -391,7 +391,7 @@ impl Gatherer {
     /// Where outages as long as a repair may be missing from the mean.
     fn unseen(&self, sum: &ServiceSum) -> Option<String> {
         let confidence = self.effort.confidence;
-        let longest_s = sum.outage_lengths.quantiles(confidence)?.max;
+        let longest_s = sum.outage_lengths.longest_s()?;
         let (total_s, possible_s) = (sum.down.moments().sum(), self.assumed_s());
         let unseen = Unseen::of(
             self.replications(),
@@ -428,6 +428,7 @@ impl Gatherer {
             })
             .collect();
         attribution.order_by(|a, b| b.share.total_cmp(&a.share));
+        let yearly_downtime_s = sum.months.yearly_downtime_s();
         ServiceOutcome {
             availability: unavailability.complement(),
             unavailability,
@@ -464,8 +465,8 @@ impl Gatherer {
             claimed: sum.spec.claimed,
             failover_steps: sum.failovers.cdf_points(CURVE_POINTS),
             outage_steps: sum.outage_lengths.cdf_points(CURVE_POINTS),
-            year: year::simulated(&sum.months.yearly_downtime_s(), &self.effort),
-            yearly_downtime_s: sum.months.yearly_downtime_s(),
+            year: year::simulated(&yearly_downtime_s, &self.effort),
+            yearly_downtime_s,
             months: sum.months.clone().with_unseen(self.assumed_s()),
         }
     }

@@ -178,6 +178,13 @@ impl<const W: usize> Automaton<W> for Network<W> {
 
     fn fire(&self, _timer: Timer, _step: &mut Step<'_, W>) {}
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        !matches!(
+            command,
+            Command::Nodes(..) | Command::Process(..) | Command::Operator { .. }
+        )
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         match command {
             Command::CutNodes { nodes, carrier } => {

@@ -441,6 +441,10 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
         }
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        matches!(command, Command::Nodes(..))
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Command::Nodes(order, nodes) = command {
             self.ordered(*order, *nodes, step);

@@ -651,6 +651,10 @@ impl<const W: usize> Automaton<W> for Processes<W> {
         }
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        matches!(command, Command::Nodes(..) | Command::Process(..))
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         match command {
             Command::Process(order, name, nodes) => {

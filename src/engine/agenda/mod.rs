@@ -180,6 +180,26 @@ impl Agenda {
         true
     }
 
+    /// The same for a timer that does not run, and so need not be looked for.
+    #[inline(always)]
+    pub(super) fn start_idle(&mut self, timer: Timer, delay: Nanos) -> bool {
+        debug_assert!(!self.is_armed(timer));
+        let time = self.now.0 + delay.0;
+        let is_usual = delay < self.soon_below && time < Nanos::NEVER.0 && timer != self.firing;
+        if !(is_usual && self.soon.has_room()) {
+            return self.start_seldom(timer, delay);
+        }
+        self.armings += 1;
+        self.is_soon[timer.0 as usize] = true;
+        self.soon.insert(Key::new(time, self.armings, timer));
+        true
+    }
+
+    #[inline(never)]
+    fn start_seldom(&mut self, timer: Timer, delay: Nanos) -> bool {
+        self.start(timer, delay)
+    }
+
     #[inline(always)]
     fn list(&mut self, timer: Timer, key: Key) {
         if !self.slot(timer).is_idle() {

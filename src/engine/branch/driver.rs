@@ -65,6 +65,17 @@ pub struct Brancher<'m, const W: usize> {
     shortest_chance_s: f64,
     steps: u64,
     race: Race,
+    spare: Spare<W>,
+}
+
+/// Situations that nobody needs any more, kept for their memory; a copy of a brancher has no use for them.
+#[derive(Default)]
+struct Spare<const W: usize>(Vec<Situation<W>>);
+
+impl<const W: usize> Clone for Spare<W> {
+    fn clone(&self) -> Self {
+        Spare::default()
+    }
 }
 
 /// Does the order of clocks hang on a phase, which is a few points?
@@ -121,6 +132,7 @@ impl Running {
     }
 
     /// Takes a timer out; did it run?
+    #[inline(always)]
     fn remove(&mut self, timer: Timer) -> bool {
         let ran = self.contains(timer);
         if ran {
@@ -129,6 +141,7 @@ impl Running {
         ran
     }
 
+    #[inline(always)]
     fn contains(&self, timer: Timer) -> bool {
         let word = self.0.get(timer.0 as usize / 64);
         word.is_some_and(|word| word >> (timer.0 % 64) & 1 == 1)
@@ -274,8 +287,10 @@ impl<const W: usize> Driver for Asked<'_, '_, W> {
     }
 
     fn cancel(&mut self, timer: Timer) {
-        if self.running.remove(timer) {
-            self.pending.retain(|pending| pending.timer != timer);
+        if self.running.remove(timer)
+            && let Some(place) = self.pending.iter().position(|one| one.timer == timer)
+        {
+            self.pending.remove(place);
         }
     }
 
@@ -327,6 +342,7 @@ impl<'m, const W: usize> Brancher<'m, W> {
             shortest_chance_s: f64::INFINITY,
             steps: 0,
             race: Race::default(),
+            spare: Spare::default(),
         }
     }
 
@@ -351,6 +367,11 @@ impl<'m, const W: usize> Brancher<'m, W> {
     /// Gives up where the situations that follow one cause take more bytes than this.
     pub fn limit_bytes(&mut self, max_bytes: usize) {
         self.max_bytes = max_bytes;
+    }
+
+    /// Takes a situation back, to make another one in its memory.
+    pub(crate) fn recycle(&mut self, situation: Situation<W>) {
+        self.spare.0.push(situation);
     }
 
     /// The model.
@@ -585,11 +606,12 @@ impl<'m, const W: usize> Brancher<'m, W> {
         cause: Cause<'_, W>,
     ) -> Result<(Situation<W>, Disturbance), Overflow> {
         self.steps += 1;
-        let mut state = from.state.clone();
-        self.running.set_to(&from.pending);
-        // With room for the few that a step arms.
-        let mut pending = Vec::with_capacity(from.pending.len() + 2);
-        pending.extend_from_slice(&from.pending);
+        let Situation {
+            mut state,
+            pending,
+            interruptions,
+        } = from.copy(self.spare.0.pop());
+        self.running.set_to(&pending);
         let mut asked = Asked {
             model: self.model,
             waiting: &mut self.waiting,
@@ -597,7 +619,7 @@ impl<'m, const W: usize> Brancher<'m, W> {
             phases: &mut self.phases,
             pending,
             running: &mut self.running,
-            interrupted: from.interruptions > 0,
+            interrupted: interruptions > 0,
             shortest_chance_s: &mut self.shortest_chance_s,
             race: &mut self.race,
         };
@@ -608,7 +630,7 @@ impl<'m, const W: usize> Brancher<'m, W> {
         let mut situation = Situation {
             state,
             pending: asked.pending,
-            interruptions: from.interruptions,
+            interruptions,
         };
         situation.normalise();
         Ok((situation, disturbance))

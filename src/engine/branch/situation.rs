@@ -109,11 +109,42 @@ pub struct Situation<const W: usize> {
     pub interruptions: u8,
 }
 
-/// A situation from which a step is made. The state is large, and copied for each alternative only.
+/// A situation from which a step is made. It is large, and copied for each alternative only.
 pub(super) struct Before<'a, const W: usize> {
-    pub state: &'a State<W>,
-    pub pending: Vec<Pending>,
-    pub interruptions: u8,
+    pub situation: &'a Situation<W>,
+    /// The timer that has run out, and the time that has passed until then.
+    fired: Option<Timer>,
+    passed: Nanos,
+}
+
+impl<const W: usize> Before<'_, W> {
+    /// A copy as the step finds it, in the memory of a spare one if there is any.
+    pub fn copy(&self, spare: Option<Situation<W>>) -> Situation<W> {
+        let from = self.situation;
+        let (state, mut pending) = match spare {
+            Some(mut spare) => {
+                spare.state.copy_from(&from.state);
+                (spare.state, spare.pending)
+            }
+            // With room for the few that a step arms.
+            None => (
+                from.state.clone(),
+                Vec::with_capacity(from.pending.len() + 1),
+            ),
+        };
+        pending.clone_from(&from.pending);
+        if let Some(place) = pending.iter().position(|one| Some(one.timer) == self.fired) {
+            pending.remove(place);
+        }
+        if self.passed > Nanos::ZERO {
+            pass(&mut pending, self.passed);
+        }
+        Situation {
+            state,
+            pending,
+            interruptions: from.interruptions,
+        }
+    }
 }
 
 impl<const W: usize> Hash for Situation<W> {
@@ -149,23 +180,18 @@ impl<const W: usize> Situation<W> {
 
     /// As a step finds it, in which one of the timers may have run out.
     pub(super) fn before(&self, fired: Option<Timer>) -> Before<'_, W> {
-        let mut pending = self.pending.clone();
-        pending.retain(|one| Some(one.timer) != fired);
         Before {
-            state: &self.state,
-            pending,
-            interruptions: self.interruptions,
+            situation: self,
+            fired,
+            passed: Nanos::ZERO,
         }
     }
 
     /// The same when its first clock runs out after so long.
-    pub(super) fn before_clock(&self, left: Nanos) -> Before<'_, W> {
-        let mut pending = self.pending[1..].to_vec();
-        pass(&mut pending, left);
+    pub(super) fn before_clock(&self, passed: Nanos) -> Before<'_, W> {
         Before {
-            state: &self.state,
-            pending,
-            interruptions: self.interruptions,
+            passed,
+            ..self.before(Some(self.pending[0].timer))
         }
     }
 

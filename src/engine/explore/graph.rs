@@ -68,7 +68,7 @@ impl<const W: usize> Graph<W> {
         };
         let mut numbers = Numbers::default();
         for (probability, situation) in start {
-            let state = graph.number(&mut numbers, situation, Nanos::ZERO);
+            let state = graph.number(&mut numbers, brancher, situation, Nanos::ZERO);
             graph.start.push((state, probability));
         }
         let mut next = 0;
@@ -85,7 +85,7 @@ impl<const W: usize> Graph<W> {
                 pulse.beat()?;
                 for follower in followers {
                     graph.marks.add(&follower.disturbance);
-                    let state = graph.number(&mut numbers, follower.situation, after);
+                    let state = graph.number(&mut numbers, brancher, follower.situation, after);
                     match row.iter_mut().find(|(known, _)| *known == state) {
                         Some((_, sum)) => *sum += follower.probability,
                         None => row.push((state, follower.probability)),
@@ -99,12 +99,19 @@ impl<const W: usize> Graph<W> {
         Ok(graph)
     }
 
-    fn number(&mut self, numbers: &mut Numbers, situation: Situation<W>, after: Nanos) -> u32 {
+    fn number(
+        &mut self,
+        numbers: &mut Numbers,
+        brancher: &mut Brancher<'_, W>,
+        situation: Situation<W>,
+        after: Nanos,
+    ) -> u32 {
         let hash = hash_of(&situation);
         let known = numbers.find(hash, |state| self.situations[state as usize] == situation);
         if let Some(state) = known {
             let known = &mut self.after[state as usize];
             *known = (*known).max(after);
+            brancher.recycle(situation);
             return state;
         }
         let state = self.situations.len() as u32;
@@ -112,6 +119,14 @@ impl<const W: usize> Graph<W> {
         self.situations.push(situation);
         self.after.push(after);
         state
+    }
+
+    /// Leaves its memory to the next one.
+    pub fn recycle(self, brancher: &mut Brancher<'_, W>) {
+        // The first ones on top: a short list then stays in the same few lines of the cache.
+        for situation in self.situations.into_iter().rev() {
+            brancher.recycle(situation);
+        }
     }
 
     /// Where it ends, and how likely that is.

@@ -241,6 +241,7 @@ impl<'m, const W: usize> Explorer<'m, W> {
             for end in graph.ends() {
                 gathered.add(&self.services, self.model(), &end, 1.0);
             }
+            graph.recycle(&mut self.brancher);
             return Ok(gathered.finish(depth, every, self.limits.rests));
         }
         // The fewer starts, the more often each.
@@ -257,13 +258,14 @@ impl<'m, const W: usize> Explorer<'m, W> {
                 let graph = Graph::list(&mut self.brancher, begun, limit, self.pulse)?;
                 gathered.marks.join(graph.marks);
                 let share = 1.0 / draws as f64;
-                if graph.cut_off {
-                    gathered.add(&self.services, self.model(), &graph.tail(), share);
-                    continue;
-                }
-                for end in graph.ends() {
+                let ends = match graph.cut_off {
+                    true => vec![graph.tail()],
+                    false => graph.ends(),
+                };
+                for end in ends {
                     gathered.add(&self.services, self.model(), &end, share);
                 }
+                graph.recycle(&mut self.brancher);
             }
         }
         Ok(gathered.finish(depth, false, self.limits.rests))
@@ -277,7 +279,11 @@ impl<'m, const W: usize> Explorer<'m, W> {
         let listed = begin(&mut self.brancher, None)
             .and_then(|begun| Graph::list(&mut self.brancher, begun, limit, pulse));
         match listed {
-            Ok(graph) => Ok((!graph.cut_off).then_some(graph)),
+            Ok(graph) if graph.cut_off => {
+                graph.recycle(&mut self.brancher);
+                Ok(None)
+            }
+            Ok(graph) => Ok(Some(graph)),
             Err(ExploreError::Overflow(Overflow::Alternatives(..))) => Ok(None),
             Err(error) => Err(error),
         }

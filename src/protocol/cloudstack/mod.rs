@@ -426,6 +426,10 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
         self.settle(step);
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        matches!(command, Command::Nodes(..)) || command.action_for(&self.name).is_some()
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Command::Nodes(NodeCommand::Stop | NodeCommand::Hold, nodes) = command {
             let shut = step.get(self.own.shut) | (*nodes & self.hosts);

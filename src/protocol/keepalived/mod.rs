@@ -551,6 +551,10 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
         self.settle(step);
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        matches!(command, Command::Process(_, name, _) if *name == self.process_name)
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Command::Process(ProcessCommand::Kill(target), name, nodes) = command
             && *name == self.process_name

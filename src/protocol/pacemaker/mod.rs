@@ -372,6 +372,10 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
         self.settle(step);
     }
 
+    fn hears(&self, _command: &Command<W>) -> bool {
+        true
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         match command {
             Command::Process(order, name, nodes) => {

@@ -240,36 +240,45 @@ impl<const W: usize> RedisCluster<W> {
         (reports & owners).len() > owners.len() / 2
     }
 
-    /// For each instance the later peers with which a message, one way or the other, would bring a report or
-    /// make a FAIL.
-    fn news(&self, step: &Step<'_, W>) -> [NodeSet<W>; MOST] {
+    /// The peers from which a message would bring `to` a report or make a FAIL, of one of the `accused`.
+    #[inline(always)]
+    fn informers(&self, to: Instance, accused: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let (o, mut found) = (&self.opinions, NodeSet::EMPTY);
+        let masters =
+            step.get(self.known.alive) & self.owners(to, step) & step.get(o.contact.at(to));
+        for x in accused {
+            let is_proven = step.has(o.pfail.at(to), x) && self.is_proven(to, x, step);
+            for from in masters - step.get(self.reports(to, x)).when(!is_proven) {
+                if self.accused(from, step).contains(x) && step.has(o.contact.at(from), to) {
+                    found.insert(from);
+                }
+            }
+        }
+        found
+    }
+
+    /// Keeps an exchange on its way between every pair that has news.
+    pub(super) fn tend_gossip(&self, step: &mut Step<'_, W>) {
         let (o, alive) = (&self.opinions, step.get(self.known.alive));
         let mut accused = NodeSet::EMPTY;
         for i in alive {
             accused |= self.accused(i, step);
         }
-        let mut peers = [NodeSet::EMPTY; MOST];
-        for x in accused {
-            let accusers = alive.filter(|i| self.accused(i, step).contains(x));
-            for to in alive.without(x).filter(|to| !step.has(o.fail.at(to), x)) {
-                let is_proven = step.has(o.pfail.at(to), x) && self.is_proven(to, x, step);
-                let heard = step.get(self.reports(to, x)).when(!is_proven);
-                for from in (accusers & self.owners(to, step) & step.get(o.contact.at(to))) - heard
-                {
-                    if step.has(o.contact.at(from), to) {
-                        peers[from.min(to).index()].insert(from.max(to));
-                    }
-                }
+        // For each instance the later peers, and who has any now or had any before.
+        let (mut news, mut first) = ([0u64; MOST], step.get(self.known.gossiping));
+        for to in alive.when(!accused.is_empty()) {
+            let open = accused.without(to) - step.get(o.fail.at(to));
+            if open.is_empty() {
+                continue;
+            }
+            for from in self.informers(to, open, step) {
+                news[from.min(to).index()] |= 1 << from.max(to).0;
+                first.insert(from.min(to));
             }
         }
-        peers
-    }
-
-    /// Keeps an exchange on its way between every pair that has news.
-    pub(super) fn tend_gossip(&self, step: &mut Step<'_, W>) {
-        let (o, news) = (&self.opinions, self.news(step));
-        for i in self.all {
-            let peers = news[i.index()];
+        for i in first {
+            let mut peers = NodeSet::EMPTY;
+            peers.flip(0, news[i.index()]);
             for x in peers ^ step.get(o.gossiping.at(i)) {
                 let timer = self.timers.gossip.nth(self.pair(i, x));
                 match peers.contains(x) {
@@ -278,7 +287,11 @@ impl<const W: usize> RedisCluster<W> {
                 }
             }
             step.put_private(o.gossiping.at(i), peers);
+            if peers.is_empty() {
+                first.remove(i);
+            }
         }
+        step.put_private(self.known.gossiping, first);
     }
 
     /// A ping and its pong carry what both know.

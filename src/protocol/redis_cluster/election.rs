@@ -30,6 +30,7 @@ impl View {
 }
 
 impl<const W: usize> RedisCluster<W> {
+    #[inline(always)]
     pub(super) fn view_at(&self, i: Instance, shard: usize) -> Counter {
         self.views.nth(i.index() * self.layout.shards + shard)
     }
@@ -70,14 +71,34 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// The master that a replica follows.
+    #[inline]
     pub(super) fn master(&self, i: Instance, step: &Step<'_, W>) -> Instance {
         let shard = step.count(self.shard.at(i)) as usize;
         self.view(i, shard, step).owner()
     }
 
     /// Do the two believe the same of all shards?
+    #[inline]
     pub(super) fn agree(&self, i: Instance, x: Instance, step: &Step<'_, W>) -> bool {
-        (0..self.layout.shards).all(|shard| self.view(i, shard, step) == self.view(x, shard, step))
+        let mut differences = 0;
+        for shard in 0..self.layout.shards {
+            differences |= self.view(i, shard, step).0 ^ self.view(x, shard, step).0;
+        }
+        differences == 0
+    }
+
+    pub(super) fn all_agree(&self, i: Instance, others: NodeSet<W>, step: &Step<'_, W>) -> bool {
+        others.without(i).iter().all(|x| self.agree(i, x, step))
+    }
+
+    /// The newest claim to a shard that anybody knows of, running or not.
+    #[inline]
+    pub(super) fn newest_view(&self, shard: usize, step: &Step<'_, W>) -> View {
+        let mut newest = View(0);
+        for i in 0..self.count() {
+            newest = newest.max(self.view(Node(i as u16), shard, step));
+        }
+        newest
     }
 
     /// `i` and `x` tell each other what they know of the shards.
@@ -322,7 +343,7 @@ impl<const W: usize> RedisCluster<W> {
 
         let is_late = (0..shards).any(|shard| self.view(any, shard, step).epoch() > moved);
 
-        if !is_late || !self.all.iter().all(|i| self.agree(i, any, step)) {
+        if !is_late || !self.all_agree(any, self.all, step) {
             return;
         }
         for shard in 0..shards {

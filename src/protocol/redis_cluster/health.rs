@@ -63,25 +63,28 @@ impl<const W: usize> RedisCluster<W> {
     pub(super) fn publish(&self, step: &mut Step<'_, W>) {
         let (k, s) = (&self.known, &self.signals);
         let alive = step.get(k.alive);
+        // Mostly all that run believe the same, and there is one answer for all.
+        let agree = (alive.first()).is_some_and(|first| self.all_agree(first, alive, step));
         self.publish_owners(step);
         let bad = self.nodes_of(alive - step.get(k.ok));
         step.put(s.ok, self.nodes_of(alive) - bad);
         let (mut masters, mut stale) = (NodeSet::EMPTY, NodeSet::EMPTY);
-
         let (mut whole, mut readable) = (NodeSet::EMPTY, NodeSet::EMPTY);
         for i in alive {
             let node = self.node(i);
-
             if self.is_owner(i, step) {
                 masters.insert(node);
                 if self.takes_doomed_writes(i, step) {
                     stale.insert(node);
                 }
             }
-            if self.reaches_every_key(i, false, step) {
+            let reaches = |reads| {
+                self.reaches_owners(i, reads, step) && (agree || self.knows_owners(i, step))
+            };
+            if reaches(false) {
                 whole.insert(node);
                 readable.insert(node);
-            } else if self.settings.reads_when_down && self.reaches_every_key(i, true, step)
+            } else if self.settings.reads_when_down && reaches(true)
                 || self.settings.replica_reads && self.reads_every_key(i, step)
             {
                 readable.insert(node);
@@ -108,10 +111,7 @@ impl<const W: usize> RedisCluster<W> {
     fn publish_owners(&self, step: &mut Step<'_, W>) {
         let (mut owners, mut refusing) = (NodeSet::EMPTY, NodeSet::EMPTY);
         for shard in 0..self.layout.shards {
-            let newest = self.all.iter().map(|i| self.view(i, shard, step)).max();
-            let Some(owner) = newest.map(|view| view.owner()) else {
-                continue;
-            };
+            let owner = self.newest_view(shard, step).owner();
             owners.insert(self.node(owner));
             if !self.accepts(owner, shard, step) {
                 refusing.insert(self.node(owner));
@@ -121,21 +121,26 @@ impl<const W: usize> RedisCluster<W> {
         step.put(self.signals.serving, owners - refusing);
     }
 
-    /// From the node of `i`, as `i` sees the owners, is every key within reach?
-    fn reaches_every_key(&self, i: Instance, reads: bool, step: &Step<'_, W>) -> bool {
+    /// Do all that `i` takes for owners answer at its node?
+    #[inline]
+    fn reaches_owners(&self, i: Instance, reads: bool, step: &Step<'_, W>) -> bool {
         let k = &self.known;
         let mut answering = step.get(k.alive) & self.on(step.get(self.reach.at(self.node(i))));
         if !reads {
             answering = (answering & step.get(k.ok)) - step.get(k.refusing);
         }
-        let can = (reads || step.has(k.ok, i)) && self.owners(i, step).is_subset(answering);
-        can && (0..self.layout.shards).all(|shard| {
+        (reads || step.has(k.ok, i)) && self.owners(i, step).is_subset(answering)
+    }
+
+    /// Does each of them take itself for the owner?
+    fn knows_owners(&self, i: Instance, step: &Step<'_, W>) -> bool {
+        (0..self.layout.shards).all(|shard| {
             let owner = self.view(i, shard, step).owner();
             self.view(owner, shard, step).owner() == owner
         })
     }
 
-    /// The same for clients that also ask replicas (READONLY).
+    /// Is every key within reach for clients that also ask replicas (READONLY).
     fn reads_every_key(&self, i: Instance, step: &Step<'_, W>) -> bool {
         let k = &self.known;
         let reach = step.get(self.reach.at(self.node(i)));
@@ -163,16 +168,22 @@ impl<const W: usize> RedisCluster<W> {
         let owners = self.owners(i, step);
         let alone = (owners & linked).len() <= owners.len() / 2;
         let beyond = step.get(self.known.alive) - linked;
-        (0..self.layout.shards)
-            .filter(|shard| self.view(i, *shard, step).owner() == i)
-            .any(|shard| {
-                let superseded = self.all.iter().any(|x| {
-                    let view = self.view(x, shard, step);
-                    view.owner() != i && view > self.view(i, shard, step)
-                });
-                let rival =
-                    |x: Node| step.count(self.shard.at(x)) as usize == shard && !owners.contains(x);
-                superseded || (alone && beyond.iter().any(rival))
-            })
+        for shard in 0..self.layout.shards {
+            let own = self.view(i, shard, step);
+            if own.owner() != i {
+                continue;
+            }
+            let rival = |x: Node| step.count(self.shard.at(x)) as usize == shard;
+            if alone && (beyond - owners).iter().any(rival) {
+                return true;
+            }
+            for x in self.all {
+                let view = self.view(x, shard, step);
+                if view > own && view.owner() != i {
+                    return true;
+                }
+            }
+        }
+        false
     }
 }

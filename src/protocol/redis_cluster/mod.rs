@@ -202,6 +202,8 @@ variables! {
         takeover: SetId,
         /// Where the operator repairs the slots.
         fixing: SetId,
+        /// Instances that have an exchange with a later peer on its way.
+        gossiping: SetId = "exchanging",
     }
 }
 

@@ -2,11 +2,12 @@
 //! few thousand actions serve all calls of a large design.
 
 use super::Timekeeper;
-use super::fingerprint::{Fingerprint, Word};
+use super::fingerprint::{self, Fingerprint, Word};
 use super::views::MAX_VIEWS;
 use crate::automaton::{Command, Disturbance, State, StreamId};
 use crate::engine::branch::hash::{Numbers, hash_of};
 use crate::engine::memory::effect::Effect;
+use crate::model::Model;
 use std::sync::Arc;
 
 /// An effect, and whether its timer runs before and after it. One that is armed does not run where its
@@ -23,50 +24,82 @@ impl Deed {
     #[inline(always)]
     pub fn repeat(&self, clock: &mut impl Timekeeper) -> bool {
         // Branches, and the commonest first: the processor guesses them better than a jump through a table.
-        let Effect::Arm(timer, delay, stream) = &self.effect else {
-            self.stop_or_pace(clock);
-            return true;
-        };
-        clock.start(*timer, delay, *stream) == self.runs
+        match &self.effect {
+            Effect::Arm(timer, delay, stream) if !self.ran => {
+                clock.start_idle(*timer, delay, *stream) == self.runs
+            }
+            _ => self.repeat_running(clock),
+        }
     }
 
     #[inline(never)]
-    fn stop_or_pace(&self, clock: &mut impl Timekeeper) {
+    fn repeat_running(&self, clock: &mut impl Timekeeper) -> bool {
+        if let Effect::Arm(timer, delay, stream) = &self.effect {
+            return clock.start(*timer, delay, *stream) == self.runs;
+        }
         self.effect.enact(clock);
+        true
     }
 }
 
-/// An order with its fingerprint.
-pub type Order<const W: usize> = Arc<(Command<W>, Fingerprint)>;
-
-/// One line of the cache has all that most calls do.
+/// An order with its fingerprint, and the automata that hear it.
 #[derive(PartialEq)]
-#[repr(align(64))]
+pub struct Order<const W: usize> {
+    pub command: Command<W>,
+    pub fingerprint: Fingerprint,
+    pub hearers: Vec<usize>,
+}
+
+impl<const W: usize> Order<W> {
+    pub fn new(command: Command<W>, model: &Model<W>) -> Arc<Self> {
+        let mut hearers = Vec::new();
+        for (place, automaton) in model.automata().enumerate() {
+            hearers.extend(automaton.hears(&command).then_some(place));
+        }
+        Arc::new(Order {
+            fingerprint: fingerprint::of_order(&command),
+            command,
+            hearers,
+        })
+    }
+}
+
+/// A place, and bits to flip there.
+type Flip = (u16, u16);
+
+/// Flips go in fours, filled up with those that flip nothing: the processor cannot guess how many there are.
+const FOUR: usize = 4;
+/// Places for them and for the changes of other views, which hold what nearly all calls do.
+const FOURS: usize = 5;
+const VIEWERS: usize = 8;
+
+/// What most calls do stands in the first line of the cache, and the rest follows it: a pointer would
+/// have to be waited for.
+#[derive(PartialEq)]
+#[repr(C, align(64))]
 pub struct Action<const W: usize> {
     /// The change of the automaton's own view.
     pub seen: Fingerprint,
     pub deeds: Box<[Deed]>,
-    /// Places and bits to flip there. All are flipped, if by nothing: the processor cannot guess
-    /// how many there are.
-    sets: [(u16, u16); 4],
-    counters: [(u16, u16); 2],
-    pub more: Option<Box<More<W>>>,
-}
-
-/// What concerns others, and what has no room in an action.
-#[derive(Default, PartialEq)]
-#[repr(C)]
-pub struct More<const W: usize> {
+    pub rest: Option<Box<Rest<W>>>,
+    counter: Flip,
+    fours: u8,
+    /// Does anybody else hear of it?
+    pub is_heard: bool,
+    viewer_count: u8,
+    sets: [[Flip; FOUR]; FOURS],
     pub pending: u128,
     pub disturbance: Disturbance,
-    /// The first other views that change, as many as there are places, and their changes.
-    viewers: [u8; 3],
-    /// Is there nothing after `changes`?
-    pub is_plain: bool,
-    changes: [Fingerprint; 3],
+    viewers: [u8; VIEWERS],
+    changes: [Fingerprint; VIEWERS],
+}
+
+/// What a call changes besides timers and the automaton's own view; in an action, what has no room there.
+#[derive(Default, PartialEq)]
+pub struct Rest<const W: usize> {
     seen: Vec<(usize, Fingerprint)>,
     flips: Vec<(Word, u64)>,
-    pub orders: Vec<Order<W>>,
+    pub orders: Vec<Arc<Order<W>>>,
     /// The call goes on after this choice, and nothing else is said here.
     pub choice: Option<(StreamId, Box<[f64]>)>,
 }
@@ -76,50 +109,78 @@ impl<const W: usize> Action<W> {
         seen: Fingerprint,
         deeds: &[Deed],
         flips: &[(Word, u64)],
-        mut more: More<W>,
+        (pending, disturbance): (u128, Disturbance),
+        mut rest: Rest<W>,
     ) -> Self {
+        let viewer_count = rest.seen.len().min(VIEWERS);
         let mut action = Action {
             seen,
             deeds: deeds.into(),
+            rest: None,
+            counter: (0, 0),
+            fours: 0,
+            is_heard: pending != 0 || disturbance != Disturbance::default() || viewer_count > 0,
+            viewer_count: viewer_count as u8,
             // Flips of one word would wait for each other.
-            sets: [0, 1, 2, 3].map(|place| (place, 0)),
-            counters: [(0, 0), (1, 0)],
-            more: None,
+            sets: [[0, 1, 2, 3].map(|place| (place, 0)); FOURS],
+            pending,
+            disturbance,
+            viewers: [0; VIEWERS],
+            changes: [0; VIEWERS],
         };
-        let (mut sets, mut counters) = (action.sets.iter_mut(), action.counters.iter_mut());
+        for (place, (viewer, change)) in rest.seen.drain(..viewer_count).enumerate() {
+            (action.viewers[place], action.changes[place]) = (viewer as u8, change);
+        }
+        let mut sets = action.sets.as_flattened_mut().iter_mut();
+        let mut counter = Some(&mut action.counter);
         for &(word, bits) in flips {
-            let (free, place) = match word {
-                Word::Set(place) => (sets.next(), place),
-                Word::Counter(place) => (counters.next(), place),
-            };
-            match (free, u16::try_from(place), u16::try_from(bits)) {
-                (Some(free), Ok(place), Ok(bits)) => *free = (place, bits),
-                _ => more.flips.push((word, bits)),
+            let (Word::Set(place) | Word::Counter(place)) = word;
+            let short = u16::try_from(place).ok().zip(u16::try_from(bits).ok());
+            let free = short.and_then(|_| match word {
+                Word::Set(_) => sets.next(),
+                Word::Counter(_) => counter.take(),
+            });
+            match free.zip(short) {
+                Some((free, short)) => *free = short,
+                None => rest.flips.push((word, bits)),
             }
         }
-        action.more = (more != More::default()).then(|| Box::new(more.packed()));
+        action.fours = (FOURS - sets.len() / FOUR) as u8;
+        action.rest = (rest != Rest::default()).then(|| Box::new(rest));
         action
     }
 
     pub fn choosing(deeds: &[Deed], stream: StreamId, weights: &[f64]) -> Self {
-        let more = More {
+        let rest = Rest {
             choice: Some((stream, weights.into())),
-            ..More::default()
+            ..Rest::default()
         };
-        Action::new(0, deeds, &[], more)
+        Action::new(0, deeds, &[], Default::default(), rest)
     }
 
     #[inline(always)]
     pub fn flip(&self, state: &mut State<W>) {
         let (sets, counters) = state.variables_mut();
-        let (of_sets, of_counters) = (self.sets, self.counters);
-        for &(place, bits) in &of_sets {
-            sets[usize::from(place)].flip(0, u64::from(bits));
+        if let Some(counter) = counters.get_mut(usize::from(self.counter.0)) {
+            *counter ^= u64::from(self.counter.1);
         }
-        for &(place, bits) in &of_counters {
-            if let Some(counter) = counters.get_mut(usize::from(place)) {
-                *counter ^= u64::from(bits);
+        let mut flip = |four: &[Flip; FOUR]| {
+            for &(place, bits) in four {
+                sets[usize::from(place)].flip(0, u64::from(bits));
             }
+        };
+        flip(&self.sets[0]);
+        if self.fours > 1 {
+            for four in &self.sets[1..usize::from(self.fours)] {
+                flip(four);
+            }
+        }
+    }
+
+    #[inline(always)]
+    pub fn change_views(&self, views: &mut [Fingerprint; MAX_VIEWS]) {
+        for place in 0..usize::from(self.viewer_count).min(VIEWERS) {
+            views[usize::from(self.viewers[place]) % MAX_VIEWS] ^= self.changes[place];
         }
     }
 
@@ -133,44 +194,23 @@ impl<const W: usize> Action<W> {
                 other => hash_of(&(hash, other.timer().0, 0u64)),
             };
         }
-        for weight in self.more.as_deref().map_or(&[][..], More::weights) {
+        for weight in self.rest.as_deref().map_or(&[][..], Rest::weights) {
             hash = hash_of(&(hash, weight.to_bits()));
         }
         hash
     }
 
     fn bytes(&self) -> usize {
-        let more = self.more.as_deref().map_or(0, |more| {
-            let lists = size_of_val(&more.flips[..]) + size_of_val(&more.seen[..]);
-            size_of_val(more) + lists + size_of_val(more.weights())
+        let rest = self.rest.as_deref().map_or(0, |rest| {
+            let lists = size_of_val(&rest.flips[..]) + size_of_val(&rest.seen[..]);
+            size_of_val(rest) + lists + size_of_val(rest.weights())
         });
-        size_of_val(self) + size_of_val(&*self.deeds) + more
+        size_of_val(self) + size_of_val(&*self.deeds) + rest
     }
 }
 
-impl<const W: usize> More<W> {
-    fn packed(mut self) -> Self {
-        for place in 0..self.viewers.len() {
-            let (viewer, change) = self.seen.pop().unwrap_or((MAX_VIEWS - 1 - place, 0));
-            (self.viewers[place], self.changes[place]) = (viewer as u8, change);
-        }
-        self.is_plain = self.seen.is_empty()
-            && self.flips.is_empty()
-            && self.orders.is_empty()
-            && self.choice.is_none();
-        self
-    }
-
-    #[inline(always)]
-    pub fn change_first_views(&self, views: &mut [Fingerprint; MAX_VIEWS]) {
-        let (viewers, changes) = (self.viewers, self.changes);
-        for (place, &viewer) in viewers.iter().enumerate() {
-            views[usize::from(viewer) % MAX_VIEWS] ^= changes[place];
-        }
-    }
-
-    #[inline(always)]
-    pub fn change_the_rest(&self, views: &mut [Fingerprint; MAX_VIEWS], state: &mut State<W>) {
+impl<const W: usize> Rest<W> {
+    pub fn change(&self, views: &mut [Fingerprint; MAX_VIEWS], state: &mut State<W>) {
         for (viewer, change) in &self.seen {
             views[viewer % MAX_VIEWS] ^= change;
         }
@@ -212,7 +252,13 @@ impl<const W: usize> Actions<W> {
             numbers: Numbers::default(),
             bytes: 0,
         };
-        actions.number(Action::new(0, &[], &[], More::default()));
+        actions.number(Action::new(
+            0,
+            &[],
+            &[],
+            Default::default(),
+            Rest::default(),
+        ));
         actions
     }
 

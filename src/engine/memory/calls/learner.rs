@@ -20,6 +20,10 @@ impl Course {
         self.answers.clear();
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.deeds.is_empty() && self.answers.is_empty()
+    }
+
     /// Chance has answered after these deeds; returns the fingerprint of that.
     pub fn answer(&mut self, deeds: &[Deed], answer: usize) -> Fingerprint {
         self.deeds.extend_from_slice(deeds);
@@ -27,11 +31,15 @@ impl Course {
         fingerprint::of_answer(self.answers.len() - 1, answer)
     }
 
-    /// The last of these deeds has turned out otherwise.
+    /// These deeds were done up to the `last`, which has turned out otherwise.
     #[cold]
-    pub fn leave(&mut self, deeds: &[Deed]) {
-        self.deeds.extend_from_slice(deeds);
-        self.deeds.last_mut().expect("one was done").runs ^= true;
+    pub fn leave(&mut self, deeds: &[Deed], last: &Deed) {
+        let earlier = deeds.iter().take_while(|deed| !std::ptr::eq(*deed, last));
+        self.deeds.extend(earlier);
+        self.deeds.push(Deed {
+            runs: !last.runs,
+            ..*last
+        });
     }
 
     /// The fingerprint of the timers that were started or stopped.

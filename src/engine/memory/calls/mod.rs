@@ -11,10 +11,10 @@ mod views;
 mod worth;
 
 use super::Table;
-use crate::automaton::{Command, Delay, Disturbance, Driver, State, StreamId, Timer};
+use crate::automaton::{Delay, Disturbance, Driver, State, StreamId, Timer};
 use crate::engine::ledger::Ledger;
 use crate::model::{Call, Cause, MAX_REACTIONS, Model};
-use action::{Action, Actions, More, NOTHING, Order};
+use action::{Action, Actions, NOTHING, Order, Rest};
 use fingerprint::{Fingerprint, Word};
 use learner::{Course, Learner};
 use std::sync::Arc;
@@ -34,10 +34,13 @@ pub struct Calls<const W: usize> {
     automata: usize,
     worth: [Worth; MAX_VIEWS],
     is_worth_it: bool,
+    /// Of an automaton that was given up: the key of its last call, if that was an order that it did nothing
+    /// about. Somebody who tries in vain does so again and again.
+    in_vain: [Option<Fingerprint>; MAX_VIEWS],
     /// Of the step at hand: who has to react, what it has disturbed, what nobody has heard yet.
     pending: u128,
     disturbance: Disturbance,
-    orders: Vec<Order<W>>,
+    orders: Vec<Arc<Order<W>>>,
     /// Of the call at hand.
     course: Course,
     flips: Vec<(Word, u64)>,
@@ -47,6 +50,11 @@ pub struct Calls<const W: usize> {
 pub trait Timekeeper: Driver {
     /// Arms a timer that is not silent, and says whether it runs.
     fn start(&mut self, timer: Timer, delay: &Delay, stream: StreamId) -> bool;
+    /// The same for one that does not run.
+    #[inline(always)]
+    fn start_idle(&mut self, timer: Timer, delay: &Delay, stream: StreamId) -> bool {
+        self.start(timer, delay, stream)
+    }
     /// Does a timer never run?
     fn is_silent(&self, _timer: Timer) -> bool {
         false
@@ -55,6 +63,18 @@ pub trait Timekeeper: Driver {
     fn minds(&self, _timer: Timer) -> bool {
         false
     }
+}
+
+/// How much of an action was played back.
+#[derive(Clone, Copy)]
+enum Played {
+    All,
+    /// Of the action with this number.
+    ButTheRest(u32),
+    /// Its deeds up to one that has turned out otherwise this time.
+    Otherwise,
+    /// It is not known.
+    Nothing,
 }
 
 /// What a step works on.
@@ -80,6 +100,7 @@ impl<const W: usize> Calls<W> {
                 worth: [Worth::default(); MAX_VIEWS],
                 automata,
                 is_worth_it: true,
+                in_vain: [None; MAX_VIEWS],
                 pending: 0,
                 disturbance: Disturbance::default(),
                 orders: Vec::new(),
@@ -92,6 +113,7 @@ impl<const W: usize> Calls<W> {
     /// The state or the timers have changed by other means than [`Calls::step`].
     pub fn survey(&mut self, model: &Model<W>, state: &State<W>, clock: &impl Driver) {
         self.views.survey(model, state, clock);
+        self.in_vain[..self.automata].fill(None);
     }
 
     /// Writes down what everybody sees, for a copy of the replication in which these timers were started or stopped.
@@ -106,6 +128,7 @@ impl<const W: usize> Calls<W> {
     /// Goes on with such a copy.
     pub fn restore(&mut self, views: &[Fingerprint]) {
         self.views.fingerprints[..=self.automata].copy_from_slice(views);
+        self.in_vain[..self.automata].fill(None);
     }
 
     /// The fingerprint of all that services and the load depend on.
@@ -146,7 +169,7 @@ impl<const W: usize> Calls<W> {
     fn step(&mut self, stage: &mut Stage<'_, W, impl Timekeeper>, timer: Timer) -> Disturbance {
         self.disturbance = Disturbance::default();
         let (cause, owner) = self.fired[timer.0 as usize];
-        self.call(stage, owner, Call::Fire(timer), cause);
+        self.call(stage, owner, || Call::Fire(timer), cause);
         let mut reactions = 0;
         loop {
             if !self.orders.is_empty() {
@@ -154,7 +177,7 @@ impl<const W: usize> Calls<W> {
             } else if self.pending != 0 {
                 let automaton = self.pending.trailing_zeros() as usize;
                 self.pending &= self.pending - 1;
-                self.call(stage, automaton, Call::React, 0);
+                self.call(stage, automaton, || Call::React, 0);
                 if reactions >= MAX_REACTIONS {
                     self.run_away(automaton);
                 }
@@ -167,10 +190,19 @@ impl<const W: usize> Calls<W> {
 
     #[inline(never)]
     fn obey(&mut self, stage: &mut Stage<'_, W, impl Timekeeper>) {
-        for order in std::mem::take(&mut self.orders) {
-            for automaton in 0..self.automata {
-                self.call(stage, automaton, Call::Obey(&order.0), order.1);
+        let mut orders = std::mem::take(&mut self.orders);
+        for order in orders.drain(..) {
+            for &automaton in &order.hearers {
+                self.call(
+                    stage,
+                    automaton,
+                    || Call::Obey(&order.command),
+                    order.fingerprint,
+                );
             }
+        }
+        if self.orders.is_empty() {
+            self.orders = orders;
         }
     }
 
@@ -181,53 +213,88 @@ impl<const W: usize> Calls<W> {
         self.orders.clear();
     }
 
-    /// Plays a call back as far as it is known, and leaves the rest to the automaton.
+    /// Plays a call back as far as it is known, and leaves the rest to the automaton, which alone needs to
+    /// be told what the `call` is.
     #[inline(always)]
-    fn call(
+    fn call<'c>(
         &mut self,
         stage: &mut Stage<'_, W, impl Timekeeper>,
         automaton: usize,
-        call: Call<'_, W>,
+        call: impl FnOnce() -> Call<'c, W>,
         cause: Fingerprint,
     ) {
         let automaton = automaton % MAX_VIEWS;
         self.worth[automaton].calls += 1;
+        let key = self.views.fingerprints[automaton] ^ cause;
         if self.worth[automaton].is_given_up() {
-            return self.pass_on(stage, automaton, call);
+            return self.pass_on(stage, automaton, call(), key);
         }
-        let mut key = self.views.fingerprints[automaton] ^ cause;
-        while let Some(number) = self.known.get(key) {
-            if number == NOTHING {
-                return self.course.clear();
+        match self.play_back(stage, automaton, key) {
+            Played::All => {}
+            part => self.go_on(stage, automaton, call(), key, part),
+        }
+    }
+
+    #[inline(always)]
+    fn play_back(
+        &mut self,
+        stage: &mut Stage<'_, W, impl Timekeeper>,
+        automaton: usize,
+        key: Fingerprint,
+    ) -> Played {
+        let number = match self.known.get(key) {
+            Some(NOTHING) => return Played::All,
+            Some(number) => number,
+            None => return Played::Nothing,
+        };
+        let action = self.actions.get(number);
+        for deed in &action.deeds {
+            if !deed.repeat(stage.clock) {
+                self.course.leave(&action.deeds, deed);
+                return Played::Otherwise;
             }
+        }
+        action.flip(stage.state);
+        self.views.fingerprints[automaton % MAX_VIEWS] ^= action.seen;
+        if action.is_heard {
+            action.change_views(&mut self.views.fingerprints);
+            self.pending |= action.pending;
+            self.disturbance.join(action.disturbance);
+        }
+        match action.rest {
+            None => Played::All,
+            Some(_) => Played::ButTheRest(number),
+        }
+    }
+
+    /// Ends a call that has begun with this key.
+    #[inline(never)]
+    fn go_on(
+        &mut self,
+        stage: &mut Stage<'_, W, impl Timekeeper>,
+        automaton: usize,
+        call: Call<'_, W>,
+        mut key: Fingerprint,
+        mut played: Played,
+    ) {
+        while let Played::ButTheRest(number) = played {
             let action = self.actions.get(number);
-            for (place, deed) in action.deeds.iter().enumerate() {
-                if !deed.repeat(stage.clock) {
-                    self.course.leave(&action.deeds[..=place]);
-                    return self.learn(stage, automaton, call, None);
-                }
-            }
-            action.flip(stage.state);
-            self.views.fingerprints[automaton] ^= action.seen;
-            if let Some(more) = &action.more {
-                more.change_first_views(&mut self.views.fingerprints);
-                self.pending |= more.pending;
-                self.disturbance.join(more.disturbance);
-                if !more.is_plain {
-                    if let Some((stream, weights)) = &more.choice {
-                        let answer = stage.clock.choose(*stream, weights);
-                        key ^= self.course.answer(&action.deeds, answer);
-                        continue;
-                    }
-                    more.change_the_rest(&mut self.views.fingerprints, stage.state);
-                    for order in &more.orders {
-                        self.orders.push(order.clone());
-                    }
-                }
-            }
-            return self.course.clear();
+            let rest = action.rest.as_deref().expect("it has one");
+            rest.change(&mut self.views.fingerprints, stage.state);
+            self.orders.extend_from_slice(&rest.orders);
+            let Some((stream, weights)) = &rest.choice else {
+                break;
+            };
+            let answer = stage.clock.choose(*stream, weights);
+            key ^= self.course.answer(&action.deeds, answer);
+            played = self.play_back(stage, automaton, key);
         }
-        self.learn(stage, automaton, call, Some(key));
+        match played {
+            Played::Nothing => self.learn(stage, automaton, call, Some(key)),
+            Played::Otherwise => self.learn(stage, automaton, call, None),
+            Played::All | Played::ButTheRest(_) => {}
+        }
+        self.course.clear();
     }
 
     /// Makes a call, and keeps what is new of it from this key on. There is none where a known call has
@@ -243,17 +310,18 @@ impl<const W: usize> Calls<W> {
         let (model, answered) = (stage.model, self.course.answers.len());
         self.views.note(automaton, stage.state);
         let flows = Ledger::sources(model, automaton, stage.state);
-        let mut learner = Learner::new(&mut self.course, stage.clock);
+        let mut learner = Learner::<W, _>::new(&mut self.course, stage.clock);
         let made = model.call(automaton, call, stage.state, &mut learner);
         let Learner { since, choices, .. } = learner;
 
-        let mut more = More::default();
-        (more.pending, more.disturbance) = (made.pending, made.disturbance);
-        more.orders.extend(made.orders.into_iter().map(order));
+        let (mut rest, mut disturbance) = (Rest::default(), made.disturbance);
+        for command in made.orders {
+            rest.orders.push(Order::new(command, model));
+        }
         if let Some(before) = &flows
             && flows == Ledger::sources(model, automaton, stage.state)
         {
-            more.disturbance.measures &= !before.bit;
+            disturbance.measures &= !before.bit;
         }
         let mut seen = self.course.change_of_timers();
         if let Call::Fire(timer) = call {
@@ -265,22 +333,22 @@ impl<const W: usize> Calls<W> {
             stage.state,
             &mut |viewer, change| match viewer == automaton {
                 true => seen ^= change,
-                false => more.show(viewer, change),
+                false => rest.show(viewer, change),
             },
         );
-        self.pending |= more.pending;
-        self.disturbance.join(more.disturbance);
-        self.orders.extend_from_slice(&more.orders);
+        self.pending |= made.pending;
+        self.disturbance.join(disturbance);
+        self.orders.extend_from_slice(&rest.orders);
 
         if let Some(mut key) = key {
             for (place, action) in (answered..).zip(choices) {
                 self.known.insert(key, self.actions.number(action));
                 key ^= fingerprint::of_answer(place, self.course.answers[place]);
             }
-            let last = Action::new(seen, &self.course.deeds[since..], &self.flips, more);
+            let deeds = &self.course.deeds[since..];
+            let last = Action::new(seen, deeds, &self.flips, (made.pending, disturbance), rest);
             self.known.insert(key, self.actions.number(last));
         }
-        self.course.clear();
         self.pay(automaton);
     }
 
@@ -291,14 +359,29 @@ impl<const W: usize> Calls<W> {
         stage: &mut Stage<'_, W, impl Timekeeper>,
         automaton: usize,
         call: Call<'_, W>,
+        key: Fingerprint,
     ) {
+        if self.in_vain[automaton] == Some(key) {
+            return;
+        }
+        self.in_vain[automaton] = None;
         self.views.note(automaton, stage.state);
-        let made = stage.model.call(automaton, call, stage.state, stage.clock);
+        let made = if let Call::Obey(_) = call {
+            let before = stage.state.clone();
+            let mut learner = Learner::<W, _>::new(&mut self.course, stage.clock);
+            let made = stage.model.call(automaton, call, stage.state, &mut learner);
+            let is_in_vain = self.course.is_empty() && made.is_nothing() && before == *stage.state;
+            self.in_vain[automaton] = is_in_vain.then_some(key);
+            self.course.clear();
+            made
+        } else {
+            stage.model.call(automaton, call, stage.state, stage.clock)
+        };
         self.follow(automaton, stage.state, &mut |_, _| {});
         self.pending |= made.pending;
         self.disturbance.join(made.disturbance);
         for command in made.orders {
-            self.orders.push(order(command));
+            self.orders.push(Order::new(command, stage.model));
         }
     }
 
@@ -326,9 +409,4 @@ impl<const W: usize> Calls<W> {
             (self.known, self.actions) = (Table::default(), Actions::new());
         }
     }
-}
-
-fn order<const W: usize>(command: Command<W>) -> Order<W> {
-    let fingerprint = fingerprint::of_order(&command);
-    Arc::new((command, fingerprint))
 }

@@ -4,6 +4,7 @@
 use super::fingerprint::{self, Fingerprint, Word};
 use crate::automaton::{Counter, Driver, SetId, State, Timer};
 use crate::model::Model;
+use std::ops::Range;
 
 /// As many views as a mask has bits.
 pub const MAX_VIEWS: usize = 128;
@@ -15,15 +16,19 @@ pub struct Views {
     of_counters: Vec<u128>,
     /// What each automaton may write, as far as anybody follows it.
     written: Vec<Written>,
-    /// The values of these before the call at hand.
-    before: Vec<u64>,
+    /// The sets and the counters before the call at hand, as far as it may write them.
+    before: [Vec<u64>; 2],
 }
 
 #[derive(Clone, Default)]
 struct Written {
-    sets: Vec<u32>,
-    counters: Vec<u32>,
+    sets: Places,
+    counters: Places,
 }
+
+/// Places in their order, as ranges: what an automaton has lies together.
+#[derive(Clone, Default)]
+struct Places(Vec<Range<usize>>);
 
 impl Views {
     pub fn new<const W: usize>(model: &Model<W>) -> Views {
@@ -34,21 +39,23 @@ impl Views {
         let (mut of_sets, mut of_counters) = (model.authors(), counted_by.clone());
         for (place, viewers) in of_sets.iter_mut().enumerate() {
             let (set, authors) = (SetId(place as u32), *viewers);
-            each_bit(authors, |author| written[author].sets.push(set.0));
+            each_bit(authors, |author| written[author].sets.push(place));
             *viewers |= model.readers(place) | u128::from(model.is_served_by(set)) << automata;
             if let Some(Counter(level)) = blueprint.level_behind(set) {
                 counted_by[level as usize] |= authors;
                 of_counters[level as usize] |= *viewers;
             }
         }
+        for system in model.replicated() {
+            // See `Ledger::sources`.
+            of_sets[model.clients().0 as usize] |= 1 << system.automaton;
+        }
         for (place, authors) in counted_by.into_iter().enumerate() {
-            each_bit(authors, |author| {
-                written[author].counters.push(place as u32)
-            });
+            each_bit(authors, |author| written[author].counters.push(place));
         }
         Views {
             fingerprints: [0; MAX_VIEWS],
-            before: vec![0; of_sets.len() + of_counters.len()],
+            before: [vec![0; of_sets.len()], vec![0; of_counters.len()]],
             of_sets,
             of_counters,
             written,
@@ -97,8 +104,11 @@ impl Views {
 
     /// An automaton is about to be called.
     pub fn note<const W: usize>(&mut self, automaton: usize, state: &State<W>) {
-        let before = &mut self.before[..];
-        self.written[automaton].each(state, |place, _, value| before[place] = value);
+        let (written, [sets, counters]) = (&self.written[automaton], &mut self.before);
+        written.sets.copy(state.sets(), sets, |set| set.words()[0]);
+        written
+            .counters
+            .copy(state.counters(), counters, |count| count);
     }
 
     /// The bits that it has changed since.
@@ -109,43 +119,85 @@ impl Views {
         flips: &mut Vec<(Word, u64)>,
     ) {
         flips.clear();
-        let before = &self.before[..];
-        self.written[automaton].each(
-            state,
-            #[inline(always)]
-            |place, word, value| {
-                if before[place] != value {
-                    flips.push((word, before[place] ^ value));
-                }
-            },
+        let (written, [sets, counters]) = (&self.written[automaton], &self.before);
+        (written.sets).compare(state.sets(), sets, |set| set.words()[0], Word::Set, flips);
+        (written.counters).compare(
+            state.counters(),
+            counters,
+            |count| count,
+            Word::Counter,
+            flips,
         );
     }
 
-    /// Nobody asks any more what this automaton sees.
+    /// This automaton is given up: its view holds no more than what others write.
     pub fn close(&mut self, automaton: usize) {
-        for viewers in self.of_sets.iter_mut().chain(&mut self.of_counters) {
-            *viewers &= !(1 << automaton);
-        }
-        let Written { sets, counters } = &mut self.written[automaton];
-        sets.retain(|place| self.of_sets[*place as usize] != 0);
-        counters.retain(|place| self.of_counters[*place as usize] != 0);
+        let mut written = std::mem::take(&mut self.written[automaton]);
+        let others = || self.written.iter();
+        let close = |viewers: &mut u128, is_shared: bool| {
+            *viewers &= !(u128::from(!is_shared) << automaton);
+            *viewers != 0
+        };
+        written.sets.retain(|place| {
+            let is_shared = others().any(|other| other.sets.contains(place));
+            close(&mut self.of_sets[place], is_shared)
+        });
+        written.counters.retain(|place| {
+            let is_shared = others().any(|other| other.counters.contains(place));
+            close(&mut self.of_counters[place], is_shared)
+        });
+        self.written[automaton] = written;
     }
 }
 
-impl Written {
-    /// Each word with its place among these, and its value.
-    #[inline(always)]
-    fn each<const W: usize>(&self, state: &State<W>, mut visit: impl FnMut(usize, Word, u64)) {
-        let (sets, counters) = (state.sets(), state.counters());
-        for (place, &id) in self.sets.iter().enumerate() {
-            visit(place, Word::Set(id), sets[id as usize].words()[0]);
+impl Places {
+    fn push(&mut self, place: usize) {
+        match self.0.last_mut() {
+            Some(last) if last.end == place => last.end += 1,
+            _ => self.0.push(place..place + 1),
         }
-        for (place, &id) in self.counters.iter().enumerate() {
-            visit(
-                self.sets.len() + place,
-                Word::Counter(id),
-                counters[id as usize],
-            );
+    }
+
+    fn contains(&self, place: usize) -> bool {
+        self.0.iter().any(|range| range.contains(&place))
+    }
+
+    fn retain(&mut self, mut keep: impl FnMut(usize) -> bool) {
+        for place in std::mem::take(&mut self.0).into_iter().flatten() {
+            if keep(place) {
+                self.push(place);
+            }
+        }
+    }
+
+    #[inline(always)]
+    fn copy<T: Copy>(&self, from: &[T], to: &mut [u64], bits: impl Fn(T) -> u64) {
+        for range in &self.0 {
+            let (from, to) = (&from[range.clone()], &mut to[range.clone()]);
+            for place in 0..from.len() {
+                to[place] = bits(from[place]);
+            }
+        }
+    }
+
+    /// Adds the differences.
+    #[inline(always)]
+    fn compare<T: Copy>(
+        &self,
+        now: &[T],
+        before: &[u64],
+        bits: impl Fn(T) -> u64,
+        word: impl Fn(u32) -> Word,
+        flips: &mut Vec<(Word, u64)>,
+    ) {
+        for range in &self.0 {
+            let (now, before) = (&now[range.clone()], &before[range.clone()]);
+            for place in 0..now.len() {
+                let flipped = before[place] ^ bits(now[place]);
+                if flipped != 0 {
+                    flips.push((word((range.start + place) as u32), flipped));
+                }
+            }
         }
     }
 }
