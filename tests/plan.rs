@@ -174,7 +174,7 @@ fn more_load_needs_more_nodes() {
 /// Two servers that are both needed have 170 outages in every replication, and the share of time that
 /// follows from their means whatever the distribution.
 #[test]
-fn a_change_that_is_weighed_at_a_glance_has_an_interval_that_covers() {
+fn designs_that_are_weighed_at_a_glance_have_intervals_that_cover() {
     let file = folder("plan-glance").join("pair.toml");
     let text = "schema = 1\nname = 'pair'\n[run]\nhorizon = '10y'\nwarm_up = '1y'\n\
                 [[node]]\nname = 'server'\ncount = 2\n\
@@ -182,7 +182,8 @@ fn a_change_that_is_weighed_at_a_glance_has_an_interval_that_covers() {
                 repair = { dist = 'exponential', mean = '10h' }\n\
                 [service.both]\nup = 'all(node.up)'\n";
     std::fs::write(&file, text).expect("it is written");
-    let interval = |more: &[&str]| {
+    // Of the design as it is, and with repairs of four hours.
+    let intervals = |more: &[&str]| {
         let first = [
             "plan",
             file.to_str().expect("a plain name"),
@@ -192,18 +193,22 @@ fn a_change_that_is_weighed_at_a_glance_has_an_interval_that_covers() {
         ];
         let found: Value =
             serde_json::from_str(&succeeds(&[&first[..], more].concat())).expect("JSON");
-        let mut designs = found["designs"].as_array().expect("a list").iter();
-        let design = designs
-            .find(|one| one["changes"][0] == "service-contract")
-            .expect("it is tried");
-        ["low", "high"].map(|end| design["unavailability"][end].as_f64().expect("a number"))
+        [Value::Null, "service-contract".into()].map(|change| {
+            let mut designs = found["designs"].as_array().expect("a list").iter();
+            let design = designs.find(|one| one["changes"][0] == change);
+            let down = &design.expect("it is tried")["unavailability"];
+            ["low", "high"].map(|end| down[end].as_f64().expect("a number"))
+        })
     };
     let width = |[low, high]: [f64; 2]| high - low;
-    assert!(width(interval(&[])) > 2.0 * width(interval(&["--replications=200"])));
-    let truth = 1.0 - (990.0f64 / 994.0).powi(2);
-    let all = (0..100).map(|seed| interval(&["--seed", &seed.to_string()]));
-    let covered = all
-        .filter(|[low, high]| (*low..*high).contains(&truth))
-        .count();
-    assert!(covered >= 90, "{covered} of 100");
+    let (soon, whole) = (intervals(&[]), intervals(&["--replications=200"]));
+    let seeds = (0..100).map(|seed| intervals(&["--seed", &seed.to_string()]));
+    let all: Vec<_> = seeds.collect();
+    for (place, repair_h) in [10.0f64, 4.0].into_iter().enumerate() {
+        assert!(width(soon[place]) > 2.0 * width(whole[place]));
+        let truth = 1.0 - (990.0 / (990.0 + repair_h)).powi(2);
+        let covers = |both: &&[[f64; 2]; 2]| (both[place][0]..both[place][1]).contains(&truth);
+        let covered = all.iter().filter(covers).count();
+        assert!(covered >= 90, "{covered} of 100");
+    }
 }

@@ -260,22 +260,31 @@ impl Gatherer {
 
     /// The result.
     pub fn finish(self, interrupted: bool) -> RunOutcome {
-        let sums = self.sums(interrupted);
+        let sums = self.sums(interrupted, true);
         RunOutcome {
             per_replication: self.rows,
             ..sums
         }
     }
 
-    /// The result of a run that may go on.
-    pub(super) fn so_far(&self, interrupted: bool) -> RunOutcome {
+    /// The result of a run that may go on, without the distributions of lengths: they take longer to sum up
+    /// than all else, and no look at a run asks for them.
+    pub(super) fn so_far(&self) -> RunOutcome {
         RunOutcome {
             per_replication: self.rows.clone(),
-            ..self.sums(interrupted)
+            ..self.sums(false, false)
         }
     }
 
-    fn sums(&self, interrupted: bool) -> RunOutcome {
+    /// The same with them.
+    pub(super) fn in_full(&self, interrupted: bool) -> RunOutcome {
+        RunOutcome {
+            per_replication: self.rows.clone(),
+            ..self.sums(interrupted, true)
+        }
+    }
+
+    fn sums(&self, interrupted: bool, with_lengths: bool) -> RunOutcome {
         let replications = self.replications();
         let mut warnings = Vec::new();
         if interrupted {
@@ -288,7 +297,12 @@ impl Gatherer {
             .services
             .iter()
             .enumerate()
-            .map(|(index, sum)| (sum.spec.name.clone(), self.service(index, sum)))
+            .map(|(index, sum)| {
+                (
+                    sum.spec.name.clone(),
+                    self.service(index, sum, with_lengths),
+                )
+            })
             .collect();
         let tallies = self
             .tallies
@@ -412,7 +426,12 @@ impl Gatherer {
         ))
     }
 
-    fn service(&self, index: usize, sum: &ServiceSum) -> ServiceOutcome {
+    fn service(&self, index: usize, sum: &ServiceSum, with_lengths: bool) -> ServiceOutcome {
+        let none = Durations::new();
+        let (outages, failovers) = match with_lengths {
+            true => (&sum.outage_lengths, &sum.failovers),
+            false => (&none, &none),
+        };
         let confidence = self.effort.confidence;
         let unavailability = self.unavailability(sum);
         let failed = self.share_of_time(&sum.failed);
@@ -454,8 +473,8 @@ impl Gatherer {
             ),
             mean_outage_s: None,
             mean_time_between_outages_s: None,
-            outage_s: sum.outage_lengths.quantiles(confidence),
-            failover_s: sum.failovers.quantiles(confidence),
+            outage_s: outages.quantiles(confidence),
+            failover_s: failovers.quantiles(confidence),
             attribution,
             nodes_down: sum.by_nodes_down(),
             load: self
@@ -463,8 +482,8 @@ impl Gatherer {
                 .as_ref()
                 .and_then(|load| load.demand(index, self.assumed_s())),
             claimed: sum.spec.claimed,
-            failover_steps: sum.failovers.cdf_points(CURVE_POINTS),
-            outage_steps: sum.outage_lengths.cdf_points(CURVE_POINTS),
+            failover_steps: failovers.cdf_points(CURVE_POINTS),
+            outage_steps: outages.cdf_points(CURVE_POINTS),
             year: year::simulated(&yearly_downtime_s, &self.effort),
             yearly_downtime_s,
             months: sum.months.clone().with_unseen(self.assumed_s()),

@@ -185,7 +185,11 @@ struct Begun {
 
 impl Begun {
     fn so_far(&self) -> RunOutcome {
-        self.sums.so_far(self.interrupted)
+        self.sums.so_far()
+    }
+
+    fn in_full(&self) -> RunOutcome {
+        self.sums.in_full(self.interrupted)
     }
 
     fn finish(self) -> RunOutcome {
@@ -251,7 +255,7 @@ fn run_words<const W: usize>(
         if played >= target {
             break;
         }
-        if !interrupted && looks.is_some_and(|looks| (looks.is_enough)(&gatherer.so_far(false))) {
+        if !interrupted && looks.is_some_and(|looks| (looks.is_enough)(&gatherer.so_far())) {
             break;
         }
         if let Some(wanted) = effort.relative_error {

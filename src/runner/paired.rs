@@ -90,8 +90,8 @@ pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Opt
     let is_clear = is_idle && stand_for_all(&was, &all) || is_clear(&saved, down.estimate);
     let down = left(down, &saved, &b.found.unavailability);
     // What is left when the usual outages are gone is rare, and not seen at a glance.
-    let is_known =
-        first.replications >= FEWEST || down.high - down.estimate <= NOTHING * down.estimate;
+    let open = (down.high - down.estimate).min(saved.estimate - saved.low);
+    let is_known = first.replications >= FEWEST || open <= NOTHING * down.estimate;
     Some(Seen {
         down,
         saved,
@@ -110,15 +110,17 @@ fn stand_for_all(first_s: &[f64], all_s: &[f64]) -> bool {
 /// Is a change too small to be told from chance by all replications, whose interval will still allow for an
 /// outage that nobody has seen? Of the design there are all downtimes, with the change the first ones.
 fn is_futile(all_s: &[f64], changed_s: &[f64], unseen_s: f64, confidence: f64) -> bool {
+    if (changed_s.len() as u64) < 2 * FEWEST {
+        return false;
+    }
     let saved_s = all_s.iter().zip(changed_s).map(|(was, is)| was - is);
     // Without that allowance, but with the skew of a few large differences.
     let seen = open_difference(saved_s, f64::MIN_POSITIVE, confidence);
     let least_s = unseen_share(unseen_s, all_s.len(), confidence);
     // What may still be advised is played on; of what does harm the estimate decides.
-    changed_s.len() as u64 >= 2 * FEWEST
-        && [seen.high, -seen.estimate, seen.half_width()]
-            .iter()
-            .all(|one| *one <= least_s)
+    [seen.high, -seen.estimate, seen.half_width()]
+        .iter()
+        .all(|one| *one <= least_s)
 }
 
 /// What is left of a downtime that is well known when a change saves a part of it, or what was `seen`

@@ -11,6 +11,7 @@ pub struct Shares<'a> {
     whole: &'a dyn Watcher,
     steps: AtomicU64,
     of: u64,
+    length: u64,
 }
 
 impl<'a> Shares<'a> {
@@ -20,7 +21,14 @@ impl<'a> Shares<'a> {
             whole,
             steps: AtomicU64::new(done as u64 * STEPS),
             of: of as u64 * STEPS,
+            length: 1,
         }
+    }
+
+    /// The same for runs that may go on after a first look, up to so many replications.
+    pub fn of_at_least(mut self, replications: u64) -> Shares<'a> {
+        self.length = replications.max(1);
+        self
     }
 
     /// One more run, and what it does.
@@ -39,12 +47,22 @@ pub struct Share<'a> {
     steps: AtomicU64,
 }
 
-impl Watcher for Share<'_> {
-    fn progress(&self, done: u64, of: u64) {
-        let steps = STEPS * done.min(of) / of.max(1);
+impl Share<'_> {
+    /// The run is over, however far it has come.
+    pub fn end(&self) {
+        self.reach(STEPS);
+    }
+
+    fn reach(&self, steps: u64) {
         let more = steps.saturating_sub(self.steps.fetch_max(steps, Ordering::Relaxed));
         let before = self.all.steps.fetch_add(more, Ordering::Relaxed);
         self.all.whole.progress(before + more, self.all.of);
+    }
+}
+
+impl Watcher for Share<'_> {
+    fn progress(&self, done: u64, of: u64) {
+        self.reach(STEPS * done.min(of) / of.max(self.all.length));
     }
 
     fn stop(&self) -> &AtomicBool {
@@ -87,5 +105,17 @@ mod tests {
         second.progress(10, 500);
         let told = seen.0.into_inner().expect("nobody panics");
         assert_eq!(told, [(1500, 4000), (2500, 4000), (2500, 4000)]);
+    }
+
+    #[test]
+    fn a_first_look_is_a_part_of_its_run() {
+        let seen = Seen(Mutex::default(), AtomicBool::new(false));
+        let all = Shares::new(&seen, 0, 2).of_at_least(500);
+        let first = all.begin("a change");
+        first.progress(50, 50);
+        first.progress(200, 500);
+        first.end();
+        let told = seen.0.into_inner().expect("nobody panics");
+        assert_eq!(told, [(100, 2000), (400, 2000), (1000, 2000)]);
     }
 }

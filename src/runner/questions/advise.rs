@@ -104,10 +104,12 @@ pub fn search(
     watcher: &dyn Watcher,
 ) -> Result<Advice, RunError> {
     let files = &files_of(baseline, &candidates, files);
-    let bench = Bench::new(service, baseline, files, effort, soon, watcher)?;
+    let shares = Shares::new(watcher, 0, 1 + candidates.len()).of_at_least(effort.replications);
+    let itself = shares.begin("as it is");
+    let bench = Bench::new(service, baseline, files, effort, soon, &itself)?;
+    itself.end();
     let is_cut_short = bench.all.interrupted || bench.ranked.interrupted;
     let is_stopped = || is_cut_short || watcher.stop().load(Ordering::Relaxed);
-    let shares = Shares::new(watcher, 0, candidates.len());
     // A thread for each change and not for each replication: then its calls are learnt once.
     let tried = parallel::map(&candidates, |candidate| {
         if is_stopped() {
@@ -115,7 +117,7 @@ pub fn search(
         }
         let share = shares.begin(&candidate.id);
         let tried = bench.try_out(candidate, &share);
-        share.progress(1, 1);
+        share.end();
         // What was tried half-way tells nothing.
         (!is_stopped()).then_some(tried)
     });
@@ -271,7 +273,13 @@ impl<'a> Bench<'a> {
                     effort: self.effort,
                 };
                 let part = Read::downtime_of(&self.name).of(scenario, self.files);
-                let weighed = scales.weigh(&part, Some(begun), &|_| true, watcher)?;
+                let weighed = scales.weigh(
+                    &part,
+                    Some(begun),
+                    Some(run.replications),
+                    &|_| true,
+                    watcher,
+                )?;
                 *replications = weighed.run.replications;
                 let service = weighed.run.service(&self.name);
                 if let (Some(service), Some(saved)) = (service, weighed.saved) {

@@ -12,12 +12,12 @@ use crate::estimate::{Estimate, Quantiles};
 use crate::runner::downtime::{self, Budget};
 use crate::runner::load::{self, Question};
 use crate::runner::share::Shares;
-use crate::runner::{Effort, RunError, RunOutcome, Watcher, paired};
+use crate::runner::{Effort, Looks, RunError, RunOutcome, Watcher, paired, run_until};
 use crate::scenario::{Files, Scenario};
 use crate::sort::OrderBy;
 use std::sync::atomic::Ordering;
 
-/// The first look at a change has this part of the replications.
+/// The first look at a design has this part of the replications.
 const PART: u64 = 4;
 /// Changes that are put together at most.
 const MOST_CHANGES: usize = 4;
@@ -255,47 +255,47 @@ impl Search<'_> {
         Ok(run)
     }
 
-    /// Plays a design: a change of `base` at first with few replications, which mostly show what it
-    /// saves, and so that the target is missed or met.
+    /// Plays a design, at first with few replications: they mostly show that the target is missed or met, and
+    /// what a change of `base` saves.
     fn play(
         &self,
         part: &Scenario,
         base: Option<&RunOutcome>,
         watcher: &dyn Watcher,
     ) -> Result<Weighed, RunError> {
-        let service = &self.targets.service;
-        let Some(before) = base else {
-            let (budget, asked) = (&Budget::AMONG_MANY, &|name: &str| name == service);
-            let run = downtime::run(part, self.files, self.effort, asked, budget, watcher)?;
-            return Ok(Weighed { run, saved: None });
-        };
-        let few = Effort {
-            replications: self.effort.replications / PART,
-            ..*self.effort
-        };
+        let (service, files, effort) = (&self.targets.service, self.files, self.effort);
         // The tail of failovers needs them all.
         let soon = self.soon && self.targets.failover_s.is_none();
+        let few = effort.replications / PART;
+        let first = (soon && few >= paired::FEWEST).then_some(few);
         let allowed = 1.0 - self.targets.availability;
         let decides = |down: &Estimate| down.high <= allowed || down.low > allowed;
+        let Some(before) = base else {
+            let is_enough = &|run: &RunOutcome| {
+                let down = run.service(service).map(|found| found.unavailability);
+                paired::is_even(run, service) && down.as_ref().is_some_and(decides)
+            };
+            let looks = first.map(|first| Looks {
+                begun: None,
+                first,
+                is_enough,
+            });
+            let mut run = run_until(part, files, effort, looks, watcher)?.finish();
+            let (budget, asked) = (&Budget::AMONG_MANY, &|name: &str| name == service);
+            downtime::settle(&mut run, part, files, effort, asked, budget, watcher)?;
+            return Ok(Weighed { run, saved: None });
+        };
+        let first = match soon && paired::is_even(before, service) {
+            true => Some((few / PART).max(paired::GLANCE)),
+            false => first,
+        };
         let scales = Scales {
             service,
             before,
-            files: self.files,
-            effort: self.effort,
+            files,
+            effort,
         };
-        if soon && paired::is_even(before, service) {
-            return scales.weigh_from(
-                None,
-                (few.replications / PART).max(paired::GLANCE),
-                part,
-                &decides,
-                watcher,
-            );
-        }
-        let first = (soon && few.replications >= paired::FEWEST)
-            .then(|| crate::runner::run_until(part, self.files, &few, None, watcher))
-            .transpose()?;
-        scales.weigh(part, first, &decides, watcher)
+        scales.weigh(part, None, first, &decides, watcher)
     }
 
     fn measure(&self, scenario: &Scenario, run: &RunOutcome) -> Result<Measured, String> {

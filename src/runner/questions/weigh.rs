@@ -3,7 +3,7 @@
 
 use crate::estimate::Estimate;
 use crate::runner::downtime::{self, Budget};
-use crate::runner::{Begun, Effort, Looks, RunError, RunOutcome, Watcher, paired};
+use crate::runner::{Begun, Effort, Looks, RunError, RunOutcome, Watcher, paired, run_until};
 use crate::scenario::{Files, Scenario};
 
 /// A service of a design beside which changes are laid.
@@ -26,72 +26,52 @@ pub struct Weighed {
 }
 
 impl Scales<'_> {
-    /// Weighs a changed design, of which the `first` replications may have been played; they are enough
-    /// where they show what the change is worth, and `decides` says so of the downtime that is left.
+    /// Weighs a changed design, which may have been `begun`: with a look after the `first` replications, and
+    /// again whenever they have doubled. They are enough where they show what the change is worth, and
+    /// `decides` says so of the downtime that is left.
     pub(super) fn weigh(
         &self,
         changed: &Scenario,
-        first: Option<Begun>,
-        decides: &dyn Fn(&Estimate) -> bool,
-        watcher: &dyn Watcher,
-    ) -> Result<Weighed, RunError> {
-        let Some(first) = first else {
-            return self.weigh_all(changed, watcher);
-        };
-        let mut run = first.so_far();
-        let is_all = run.replications >= self.effort.replications;
-        if !is_all && let Some(seen) = paired::first_look(self.before, &run, self.service) {
-            return match seen.is_clear && decides(&seen.down) {
-                true => Ok(self.as_seen(run, &seen)),
-                false => {
-                    self.weigh_from(Some(first), 2 * run.replications, changed, decides, watcher)
-                }
-            };
-        }
-        // Outages that are too rare for replications are known by other engines.
-        self.settle(&mut run, changed, watcher)?;
-        let weighed = self.weighed(run);
-        if is_all || self.is_enough(&weighed, decides) {
-            return Ok(weighed);
-        }
-        self.weigh_all(changed, watcher)
-    }
-
-    /// The same where replications show the outages, with a look after the `first` ones.
-    pub(super) fn weigh_from(
-        &self,
         begun: Option<Begun>,
-        first: u64,
-        changed: &Scenario,
+        first: Option<u64>,
         decides: &dyn Fn(&Estimate) -> bool,
         watcher: &dyn Watcher,
     ) -> Result<Weighed, RunError> {
-        let clear = |run: &RunOutcome| {
-            let seen = paired::first_look(self.before, run, self.service)?;
-            (run.replications < self.effort.replications && seen.is_clear && decides(&seen.down))
-                .then_some(seen)
-        };
-        let looks = Looks {
+        let play = |looks| run_until(changed, self.files, self.effort, looks, watcher);
+        let is_all = |run: &RunOutcome| run.replications >= self.effort.replications;
+        let look = |run: &RunOutcome| paired::first_look(self.before, run, self.service);
+        let is_clear = |seen: &paired::Seen| seen.is_clear && decides(&seen.down);
+        let is_enough = &|run: &RunOutcome| !is_all(run) && look(run).as_ref().is_none_or(is_clear);
+        let begun = play(first.map(|first| Looks {
             begun,
             first,
-            is_enough: &|run| clear(run).is_some(),
-        };
-        let mut run =
-            crate::runner::run_until(changed, self.files, self.effort, Some(looks), watcher)?
-                .finish();
-        if let Some(seen) = clear(&run) {
+            is_enough,
+        }))?;
+        let mut run = begun.in_full();
+        let is_all = is_all(&run);
+        if !is_all && let Some(seen) = look(&run).filter(is_clear) {
             return Ok(self.as_seen(run, &seen));
         }
         // Who asks for so few does not want to wait for other engines where these decide.
-        if run.replications < paired::FEWEST {
+        let has_gone_on = first.is_some_and(|first| first < run.replications);
+        if has_gone_on && run.replications < paired::FEWEST {
             let weighed = self.weighed(run);
             if self.is_enough(&weighed, decides) {
                 return Ok(weighed);
             }
             run = weighed.run;
         }
-        self.settle(&mut run, changed, watcher)?;
-        Ok(self.weighed(run))
+        // Outages that are too rare for replications are known by other engines.
+        let weighed = self.settled(run, changed, watcher)?;
+        if is_all || self.is_enough(&weighed, decides) {
+            return Ok(weighed);
+        }
+        let rest = Looks {
+            begun: Some(begun),
+            first: self.effort.replications,
+            is_enough,
+        };
+        self.settled(play(Some(rest))?.finish(), changed, watcher)
     }
 
     fn as_seen(&self, mut run: RunOutcome, seen: &paired::Seen) -> Weighed {
@@ -111,28 +91,16 @@ impl Scales<'_> {
         })
     }
 
-    fn weigh_all(&self, changed: &Scenario, watcher: &dyn Watcher) -> Result<Weighed, RunError> {
-        let mut run = crate::runner::run(changed, self.files, self.effort, watcher)?;
-        self.settle(&mut run, changed, watcher)?;
-        Ok(self.weighed(run))
-    }
-
-    fn settle(
+    fn settled(
         &self,
-        run: &mut RunOutcome,
+        mut run: RunOutcome,
         changed: &Scenario,
         watcher: &dyn Watcher,
-    ) -> Result<(), RunError> {
+    ) -> Result<Weighed, RunError> {
         let (budget, asked) = (&Budget::AMONG_MANY, &|name: &str| name == self.service);
-        downtime::settle(
-            run,
-            changed,
-            self.files,
-            self.effort,
-            asked,
-            budget,
-            watcher,
-        )
+        let (files, effort) = (self.files, self.effort);
+        downtime::settle(&mut run, changed, files, effort, asked, budget, watcher)?;
+        Ok(self.weighed(run))
     }
 
     fn weighed(&self, run: RunOutcome) -> Weighed {
