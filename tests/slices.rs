@@ -6,6 +6,7 @@
 mod scenarios;
 
 use quorate::automaton::Nanos;
+use quorate::cli::files::DiskFiles;
 use quorate::engine::branch::{CutLimits, Distance, cuts, searcher};
 use quorate::engine::rare::{Levels, Splitter};
 use quorate::engine::record::ReplicationRecord;
@@ -16,7 +17,11 @@ use quorate::scenario::Scenario;
 
 const REPLICATIONS: u64 = 3;
 
-fn play(model: &Model<1>, scenario: &Scenario, remembers: bool) -> Vec<ReplicationRecord> {
+fn play<const W: usize>(
+    model: &Model<W>,
+    scenario: &Scenario,
+    remembers: bool,
+) -> Vec<ReplicationRecord> {
     let horizon = Nanos::from_seconds(scenario.run.horizon.seconds().min(3e7));
     let mut simulator = Simulator::new(model, 5, Nanos::ZERO, horizon, scenario.run.max_events);
     if !remembers {
@@ -29,10 +34,14 @@ fn play(model: &Model<1>, scenario: &Scenario, remembers: bool) -> Vec<Replicati
 
 fn check(path: &str) {
     let (scenario, files) = scenarios::load(path, &[]);
-    if build::set_width(&scenario) != 1 {
-        return;
+    match build::set_width(&scenario) {
+        1 => check_words::<1>(path, scenario, files),
+        _ => check_words::<16>(path, scenario, files),
     }
-    let built = |scenario: &Scenario| -> Model<1> {
+}
+
+fn check_words<const W: usize>(path: &str, scenario: Scenario, files: DiskFiles) {
+    let built = |scenario: &Scenario| -> Model<W> {
         build::model(scenario, &files).unwrap_or_else(|e| panic!("{path}: {e}"))
     };
     let whole = built(&scenario);
@@ -90,7 +99,7 @@ fn clients_of_slurm_are_played_where_a_measure_reads_them() {
     let events = |set: &[(&str, &str)]| {
         let (scenario, files) = scenarios::load("scenarios/full-copy/4-node.toml", set);
         let built = || build::model(&scenario, &files).expect("it is sound");
-        [built(), built().for_measures()].map(|model| play(&model, &scenario, true)[0].events)
+        [built(), built().for_measures()].map(|model| play::<1>(&model, &scenario, true)[0].events)
     };
     let [whole, spared] = events(&[]);
     assert!(spared < whole, "{spared} of {whole}");
@@ -113,6 +122,29 @@ fn a_memory_that_knows_most_steps_of_a_large_design_changes_nothing() {
         let with = new().replicate(0).expect("it plays");
         assert!(Ok(with) == new().without_memory().replicate(0), "{path}");
     }
+}
+
+/// For twenty years.
+fn memory_changes_nothing(path: &str) {
+    let (scenario, files) = scenarios::load(path, &[]);
+    let model: Model<1> = build::model(&scenario, &files).expect("it is sound");
+    let long = Nanos::from_seconds(10.0 * Nanos::SECONDS_PER_YEAR);
+    let new = || Simulator::new(&model, 5, Nanos::ZERO, long, u64::MAX);
+    let (mut with, mut without) = (new(), new().without_memory());
+    for replication in 0..2 {
+        let record = with.replicate(replication).expect("it plays");
+        assert!(Ok(record) == without.replicate(replication), "{path}");
+    }
+}
+
+#[test]
+fn an_order_that_was_in_vain_is_obeyed_when_something_has_changed() {
+    memory_changes_nothing("tests/data/slices/in-vain.toml");
+}
+
+#[test]
+fn a_memory_leaves_the_ledger_as_it_is_whomever_the_clients_reach() {
+    memory_changes_nothing("tests/data/slices/clients-apart.toml");
 }
 
 /// The largest design, with lives of which a third reach beyond the end of time.

@@ -201,24 +201,29 @@ impl<const W: usize> NodeSet<W> {
 #[inline(never)]
 fn count_ones<const W: usize>(words: &[u64; W]) -> usize {
     let count = |words: &[u64]| words.iter().map(|word| word.count_ones() as usize).sum();
-    // Most clusters that need wide sets fill two words of them.
-    let (first, rest) = words.split_at(W.min(2));
-    let is_short = rest.iter().fold(0, |all, word| all | word) == 0;
-    if is_short { count(first) } else { count(words) }
+    match is_short(words) {
+        true => count(&words[..W.min(2)]),
+        false => count(words),
+    }
 }
 
 #[inline(never)]
 fn first_occupied<const W: usize>(words: &[u64; W]) -> usize {
-    // Mostly there is none, or it is among the first two.
-    let is_short = words.iter().skip(2).fold(0, |all, word| all | word) == 0;
-    if is_short {
-        return words
-            .iter()
-            .take(2)
-            .position(|word| *word != 0)
-            .unwrap_or(W);
+    let first = |words: &[u64]| words.iter().position(|word| *word != 0).unwrap_or(W);
+    match is_short(words) {
+        true => first(&words[..W.min(2)]),
+        false => first(words),
     }
-    words.iter().position(|word| *word != 0).unwrap_or(W)
+}
+
+/// Most clusters that need wide sets fill two words of them.
+#[inline(always)]
+fn is_short<const W: usize>(words: &[u64; W]) -> bool {
+    let mut rest = 0;
+    for word in &words[W.min(2)..] {
+        rest |= word;
+    }
+    rest == 0
 }
 
 /// Iterator over the members of a set, lowest index first.

@@ -50,6 +50,8 @@ pub struct Ledger<'m, const W: usize> {
     /// Nothing counts before.
     from: Nanos,
     flows: Vec<Flow<W>>,
+    /// See [`Replication::merging`]; none before the first look.
+    merging: Option<NodeSet<W>>,
     since: Nanos,
     /// Room for the next flows.
     next: Vec<Flow<W>>,
@@ -98,6 +100,7 @@ impl<'m, const W: usize> Ledger<'m, W> {
             clients,
             from,
             flows: Vec::new(),
+            merging: None,
             since: Nanos::ZERO,
             next: Vec::new(),
             entries: Vec::new(),
@@ -116,12 +119,16 @@ impl<'m, const W: usize> Ledger<'m, W> {
     /// The flows may have changed.
     pub fn follow(&mut self, state: &State<W>, now: Nanos) {
         read_flows(self.system, state, self.clients, &mut self.next);
+        let merging = self.system.merging(state);
         if self.next != self.flows {
             self.book(state, now);
             std::mem::swap(&mut self.flows, &mut self.next);
+        } else if self.merging == Some(merging) {
+            return;
         }
+        self.merging = Some(merging);
         self.spread();
-        self.judge(state, now);
+        self.judge(merging, now);
     }
 
     /// The replication ends in this state.
@@ -135,7 +142,7 @@ impl<'m, const W: usize> Ledger<'m, W> {
     fn book(&mut self, state: &State<W>, now: Nanos) {
         let began = std::mem::replace(&mut self.since, now);
         for place in 0..self.flows.len() {
-            let flow = self.flows[place];
+            let flow = &self.flows[place];
             if flow.writers.is_empty() || now == began {
                 continue;
             }
@@ -143,18 +150,22 @@ impl<'m, const W: usize> Ledger<'m, W> {
                 self.lose(now.since(began.max(self.from)), began, now);
                 continue;
             }
+            let (shard, mut holders, mut rest) = (flow.shard, flow.to, now.since(began));
             let mut late = flow.to - flow.synchronous;
-            for source in flow.from.when(!late.is_empty()) {
+            if late.is_empty() {
+                self.enter(shard, holders, rest);
+                continue;
+            }
+            for source in flow.from {
                 late -= self.system.flushed_to(source, state);
             }
-            let (mut holders, mut rest) = (flow.to, now.since(began));
             while let Some(lag) = late.iter().map(|copy| self.system.lag(copy)).max() {
-                self.enter(flow.shard, holders, rest.since(lag));
+                self.enter(shard, holders, rest.since(lag));
                 rest = rest.min(lag);
                 holders -= late.filter(|copy| self.system.lag(copy) == lag);
                 late &= holders;
             }
-            self.enter(flow.shard, holders, rest);
+            self.enter(shard, holders, rest);
         }
     }
 
@@ -177,9 +188,9 @@ impl<'m, const W: usize> Ledger<'m, W> {
         while let Some(&entry) = self.entries.get(place) {
             let mut holders = entry.holders;
             for flow in &self.flows {
-                holders |= flow
-                    .to
-                    .when(flow.shard == entry.shard && flow.from.intersects(holders));
+                if flow.shard == entry.shard && flow.from.intersects(holders) {
+                    holders |= flow.to;
+                }
             }
             if holders == entry.holders {
                 place += 1;
@@ -191,13 +202,14 @@ impl<'m, const W: usize> Ledger<'m, W> {
     }
 
     /// What none of those has who are written to is lost.
-    fn judge(&mut self, state: &State<W>, now: Nanos) {
-        let merging = self.system.merging(state);
+    fn judge(&mut self, merging: NodeSet<W>, now: Nanos) {
         let (mut lost, mut is_whole) = (Nanos::ZERO, true);
         for shard in 0..self.system.shards() {
             let mut written = NodeSet::EMPTY;
             for flow in self.flows.iter().filter(|flow| flow.shard == shard) {
-                written |= flow.from.when(!flow.is_stale && !flow.writers.is_empty());
+                if !flow.is_stale && !flow.writers.is_empty() {
+                    written |= flow.from;
+                }
             }
             if written.is_empty() {
                 is_whole = false;

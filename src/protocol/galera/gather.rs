@@ -165,23 +165,24 @@ impl<const W: usize> Galera<W> {
                 .is_subset(gone)
     }
 
-    /// A retransmission tick.
-    pub(super) fn tick(&self, slot: Node, step: &mut Step<'_, W>) {
+    /// A retransmission tick; true if the view is installed with it.
+    pub(super) fn tick(&self, slot: Node, step: &mut Step<'_, W>) -> bool {
         let again = Delay::Fixed(self.settings.round);
         if !self.has_consensus(slot, step) {
             step.arm(self.timers.round.at(slot), again);
-            return;
+            return false;
         }
         let extra = step.count(self.slots.extra_rounds.at(slot));
         if extra > 0 {
             step.set_count(self.slots.extra_rounds.at(slot), extra - 1);
             step.arm(self.timers.round.at(slot), again);
-            return;
+            return false;
         }
         let joined = step.get(self.slots.joined.at(slot));
         let broken = step.has(self.slots.broken, slot);
         self.close_slot(slot, step);
         self.form_view(joined, broken, step);
+        true
     }
 
     /// evs.install_timeout: whoever has not kept up is declared gone.

@@ -98,6 +98,9 @@ impl<const W: usize> Galera<W> {
         let mut detours = false;
         let severed = step.get(self.severed) & self.members;
         let concerned = severed | step.get(self.known.severed);
+        if concerned.is_empty() {
+            return false;
+        }
         step.put_private(self.known.severed, severed);
         for node in concerned {
             let seen = self.known.paths.at(node);
@@ -204,9 +207,9 @@ impl<const W: usize> Galera<W> {
         let (k, state) = (&self.known, step.state());
         let alive = step.get(k.alive);
         let under_way = [k.missing, self.slots.busy, k.seeking, k.thawed, k.hanging];
-        k.view.is_whole(&alive, state)
+        under_way.iter().all(|id| step.get(*id).is_empty())
+            && k.view.is_whole(&alive, state)
             && k.component.is_whole(&alive, state)
-            && under_way.iter().all(|id| step.get(*id).is_empty())
     }
 
     /// Members of a primary view on which a COMMIT hangs.

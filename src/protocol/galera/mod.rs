@@ -341,6 +341,7 @@ impl<const W: usize> Galera<W> {
         self.publish(is_calm, step);
     }
 
+    /// Nobody [stalls](Self::stalled) where it is known to be calm.
     fn publish(&self, is_calm: bool, step: &mut Step<'_, W>) {
         let k = &self.known;
         let running = step.get(k.alive) & self.data;
@@ -444,7 +445,9 @@ impl<const W: usize> Automaton<W> for Galera<W> {
         } else if let Some(observer) = t.check.node(timer) {
             self.inactivity_check(observer, step);
         } else if let Some(slot) = t.round.node(timer) {
-            self.tick(slot, step);
+            if !self.tick(slot, step) {
+                return;
+            }
         } else if let Some(slot) = t.install.node(timer) {
             self.install_expired(slot, step);
         } else if let Some(node) = t.contact.node(timer) {

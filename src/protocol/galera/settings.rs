@@ -68,7 +68,6 @@ pub struct Settings {
     pub wait_prim: Delay,
     /// gmcast.segment by node.
     pub segments: Vec<u64>,
-    /// pc.weight by node.
     /// The members whose pc.weight is not 1, with theirs.
     weights: Vec<(Node, u64)>,
     /// How long an absence the write-set cache bridges; `None`: any.

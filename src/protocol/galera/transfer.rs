@@ -57,20 +57,22 @@ impl<const W: usize> Galera<W> {
 
     /// Nodes in state Donor/Desynced.
     pub(super) fn donors(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let copying = step.get(self.transfers.copying);
-        copying
-            .iter()
-            .map(|joiner| self.donor_of(joiner, step))
-            .collect()
+        self.donors_of(step.get(self.transfers.copying), step)
+    }
+
+    #[inline]
+    fn donors_of(&self, joiners: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        if joiners.is_empty() {
+            return joiners;
+        }
+        let donors = joiners.iter().map(|joiner| self.donor_of(joiner, step));
+        donors.collect()
     }
 
     /// Donors whose tables are locked for a full copy.
     pub(super) fn blocked_donors(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let t = &self.transfers;
-        let full = step.get(t.copying) & step.get(t.full);
-        full.iter()
-            .map(|joiner| self.donor_of(joiner, step))
-            .collect()
+        self.donors_of(step.get(t.copying) & step.get(t.full), step)
     }
 
     /// Gives every waiting joiner a free donor of its view, if there is one.
@@ -78,7 +80,7 @@ impl<const W: usize> Galera<W> {
         let t = &self.transfers;
         for joiner in step.get(t.queued) {
             let serving = step.get(t.preparing) | step.get(t.copying);
-            let taken: NodeSet<W> = serving.iter().map(|j| self.donor_of(j, step)).collect();
+            let taken = self.donors_of(serving, step);
             let able = (step.get(self.known.synced) & step.get(self.known.alive)) - taken;
             let able = able & self.view(joiner, step);
             let segment = |node: &Node| self.settings.segments[node.index()];
