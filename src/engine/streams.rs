@@ -27,6 +27,7 @@ const NO_LAW: DistributionId = DistributionId(u32::MAX);
 /// those of a block are independent of each other, so that the processor works on
 /// several at once. Nearly every stream has one law for all its delays. Most streams
 /// are used once or twice in a replication: blocks begin with one number and double.
+// What every draw needs comes first, in one line of the cache.
 #[derive(Clone, Debug)]
 #[repr(C, align(64))]
 struct Stream {

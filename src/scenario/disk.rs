@@ -95,8 +95,7 @@ fn shipped_name(path: &Path) -> Option<&str> {
 
 /// The text of a file, or why there is none.
 pub fn read_text(path: &Path) -> Result<String, String> {
-    let no_text = |line| encoding::no_text(&path.display().to_string(), line);
-    encoding::text(read_bytes(path)?).map_err(no_text)
+    encoding::text_of(&path.display().to_string(), read_bytes(path)?)
 }
 
 fn read_bytes(path: &Path) -> Result<Vec<u8>, String> {

@@ -46,6 +46,11 @@ pub fn no_text(path: &str, line: usize) -> String {
     )
 }
 
+/// The [text] of the file at a path, or why it is none.
+pub(crate) fn text_of(path: &str, bytes: Vec<u8>) -> Result<String, String> {
+    text(bytes).map_err(|line| no_text(path, line))
+}
+
 /// UTF-16, and the length of its mark. Without a mark it is known by the zeros in Latin letters.
 fn utf_16(bytes: &[u8]) -> Option<(&'static Encoding, usize)> {
     match bytes {

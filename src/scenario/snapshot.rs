@@ -23,13 +23,9 @@ impl Snapshot {
     }
 }
 
-fn text(files: &dyn Files, path: &str) -> Result<String, String> {
-    encoding::text(files.bytes(path, false)?).map_err(|line| encoding::no_text(path, line))
-}
-
 impl Files for Snapshot {
     fn read(&self, path: &str) -> Result<String, String> {
-        text(self, path)
+        encoding::text_of(path, self.bytes(path, false)?)
     }
 
     fn bytes(&self, path: &str, typed: bool) -> Content {
@@ -42,7 +38,7 @@ struct Taking<'a>(&'a dyn Files, RefCell<Snapshot>);
 
 impl Files for Taking<'_> {
     fn read(&self, path: &str) -> Result<String, String> {
-        text(self, path)
+        encoding::text_of(path, self.bytes(path, false)?)
     }
 
     fn bytes(&self, path: &str, typed: bool) -> Content {

@@ -207,7 +207,7 @@ struct ReadOnce {
 
 impl Files for ReadOnce {
     fn read(&self, path: &str) -> Result<String, String> {
-        encoding::text(self.bytes(path, false)?).map_err(|line| encoding::no_text(path, line))
+        encoding::text_of(path, self.bytes(path, false)?)
     }
 
     fn bytes(&self, path: &str, typed: bool) -> Result<Vec<u8>, String> {

@@ -245,7 +245,7 @@ impl Files for Witness<'_> {
     fn read(&self, path: &str) -> std::result::Result<String, String> {
         let read = || self.files.read(path).map(String::into_bytes);
         let bytes = self.once(path, false, read)?;
-        encoding::text(bytes).map_err(|line| encoding::no_text(path, line))
+        encoding::text_of(path, bytes)
     }
 
     fn bytes(&self, path: &str, typed: bool) -> std::result::Result<Vec<u8>, String> {

@@ -91,8 +91,7 @@ fn find_text(name: &str, origin: &Origin, around: &Surroundings<'_>) -> Result<(
         return Ok((format!("models/profiles/{name}.toml"), text.to_owned()));
     }
     let bytes = around.files.bytes(name, origin.is_typed());
-    let no_text = |line| encoding::no_text(name, line);
-    match bytes.and_then(|bytes| encoding::text(bytes).map_err(no_text)) {
+    match bytes.and_then(|bytes| encoding::text_of(name, bytes)) {
         Ok(text) => Ok((name.to_owned(), text)),
         Err(why) => Err(ScenarioError::at(
             origin,
