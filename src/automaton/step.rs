@@ -75,7 +75,7 @@ pub trait Driver {
 }
 
 /// What a step has disturbed.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disturbance {
     /// Services and tallies to be read again, one bit each.
     pub measures: u64,

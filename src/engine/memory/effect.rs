@@ -1,6 +1,7 @@
 //! What an automaton does to time, as it is written down.
 
 use crate::automaton::{Delay, DistributionId, Driver, StreamId, Timer};
+use std::hash::{Hash, Hasher};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Effect {
@@ -12,6 +13,18 @@ pub enum Effect {
     Cancel(Timer),
     /// A timer changes its pace.
     Pace(Timer, f64),
+}
+
+impl Hash for Effect {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (std::mem::discriminant(self), self.timer()).hash(hasher);
+        match self {
+            Effect::ArmDrawn(_, law, stream) => (law, stream).hash(hasher),
+            Effect::Arm(_, delay, stream) => (delay, stream).hash(hasher),
+            Effect::Cancel(_) => {}
+            Effect::Pace(_, factor) => factor.to_bits().hash(hasher),
+        }
+    }
 }
 
 impl Effect {

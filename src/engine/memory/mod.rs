@@ -10,10 +10,12 @@
 //! system repeats itself: `calls` keeps what single automata have done.
 
 mod calls;
+mod digest;
 mod effect;
 mod steps;
 mod table;
 
 pub(super) use calls::{Calls, Timekeeper};
+pub(super) use digest::{Fingerprint, digest};
 pub use steps::{Learner, Memory, Outcome};
 pub(super) use table::Table;

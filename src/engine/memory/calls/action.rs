@@ -2,17 +2,17 @@
 //! few thousand actions serve all calls of a large design.
 
 use super::Timekeeper;
-use super::fingerprint::{self, Fingerprint, Word};
-use super::views::MAX_VIEWS;
+use super::fingerprint::{Fingerprint, Word, digest};
+use super::views::{MAX_VIEWS, Views};
 use crate::automaton::{Command, Disturbance, State, StreamId};
-use crate::engine::branch::hash::{Numbers, hash_of};
+use crate::engine::memory::Table;
 use crate::engine::memory::effect::Effect;
 use crate::model::Model;
 use std::sync::Arc;
 
 /// An effect, and whether its timer runs before and after it. One that is armed does not run where its
 /// delay reaches beyond the end of time. Every arming is an [`Effect::Arm`].
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, Hash)]
 pub struct Deed {
     pub effect: Effect,
     pub ran: bool,
@@ -43,7 +43,6 @@ impl Deed {
 }
 
 /// An order with its fingerprint, and the automata that hear it.
-#[derive(PartialEq)]
 pub struct Order<const W: usize> {
     pub command: Command<W>,
     pub fingerprint: Fingerprint,
@@ -57,11 +56,25 @@ impl<const W: usize> Order<W> {
             hearers.extend(automaton.hears(&command).then_some(place));
         }
         Arc::new(Order {
-            fingerprint: fingerprint::of_order(&command),
+            fingerprint: digest(&command),
             command,
             hearers,
         })
     }
+}
+
+/// What a call has done since its last choice. Equal ones are the same action.
+#[derive(Default, Hash)]
+pub struct Done<'a, const W: usize> {
+    /// Who has changed these `flips`; none where nothing has changed.
+    pub author: Option<usize>,
+    pub flips: &'a [(Word, u64)],
+    /// The fingerprint of the timers that the whole call has started or stopped.
+    pub switched: Fingerprint,
+    pub deeds: &'a [Deed],
+    pub pending: u128,
+    pub disturbance: Disturbance,
+    pub orders: &'a [Command<W>],
 }
 
 /// A place, and bits to flip there.
@@ -75,7 +88,6 @@ const VIEWERS: usize = 8;
 
 /// What most calls do stands in the first line of the cache, and the rest follows it: a pointer would
 /// have to be waited for.
-#[derive(PartialEq)]
 #[repr(C, align(64))]
 pub struct Action<const W: usize> {
     /// The change of the automaton's own view.
@@ -95,7 +107,7 @@ pub struct Action<const W: usize> {
 }
 
 /// What a call changes besides timers and the automaton's own view; in an action, what has no room there.
-#[derive(Default, PartialEq)]
+#[derive(Default)]
 pub struct Rest<const W: usize> {
     seen: Vec<(usize, Fingerprint)>,
     flips: Vec<(Word, u64)>,
@@ -105,7 +117,26 @@ pub struct Rest<const W: usize> {
 }
 
 impl<const W: usize> Action<W> {
-    pub fn new(
+    fn of(done: &Done<'_, W>, views: &Views, model: &Model<W>) -> Self {
+        let (mut seen, mut rest) = (done.switched, Rest::default());
+        for &(word, bits) in done.flips {
+            views.tell(
+                word,
+                bits,
+                &mut |viewer, change| match Some(viewer) == done.author {
+                    true => seen ^= change,
+                    false => rest.show(viewer, change),
+                },
+            );
+        }
+        for command in done.orders {
+            rest.orders.push(Order::new(command.clone(), model));
+        }
+        let heard = (done.pending, done.disturbance);
+        Action::new(seen, done.deeds, done.flips, heard, rest)
+    }
+
+    fn new(
         seen: Fingerprint,
         deeds: &[Deed],
         flips: &[(Word, u64)],
@@ -146,16 +177,8 @@ impl<const W: usize> Action<W> {
             }
         }
         action.fours = (FOURS - sets.len() / FOUR) as u8;
-        action.rest = (rest != Rest::default()).then(|| Box::new(rest));
+        action.rest = (!rest.is_empty()).then(|| Box::new(rest));
         action
-    }
-
-    pub fn choosing(deeds: &[Deed], stream: StreamId, weights: &[f64]) -> Self {
-        let rest = Rest {
-            choice: Some((stream, weights.into())),
-            ..Rest::default()
-        };
-        Action::new(0, deeds, &[], Default::default(), rest)
     }
 
     #[inline(always)]
@@ -184,22 +207,6 @@ impl<const W: usize> Action<W> {
         }
     }
 
-    /// Enough to tell nearly all actions apart.
-    fn hash(&self) -> u64 {
-        let mut hash = self.seen as u64;
-        for deed in &self.deeds {
-            hash = match deed.effect {
-                Effect::Arm(timer, delay, _) => hash_of(&(hash, timer.0, delay)),
-                Effect::Pace(timer, factor) => hash_of(&(hash, timer.0, factor.to_bits())),
-                other => hash_of(&(hash, other.timer().0, 0u64)),
-            };
-        }
-        for weight in self.rest.as_deref().map_or(&[][..], Rest::weights) {
-            hash = hash_of(&(hash, weight.to_bits()));
-        }
-        hash
-    }
-
     fn bytes(&self) -> usize {
         let rest = self.rest.as_deref().map_or(0, |rest| {
             let lists = size_of_val(&rest.flips[..]) + size_of_val(&rest.seen[..]);
@@ -210,10 +217,22 @@ impl<const W: usize> Action<W> {
 }
 
 impl<const W: usize> Rest<W> {
-    pub fn change(&self, views: &mut [Fingerprint; MAX_VIEWS], state: &mut State<W>) {
+    fn is_empty(&self) -> bool {
+        self.seen.is_empty()
+            && self.flips.is_empty()
+            && self.orders.is_empty()
+            && self.choice.is_none()
+    }
+
+    #[inline]
+    pub fn change_views(&self, views: &mut [Fingerprint; MAX_VIEWS]) {
         for (viewer, change) in &self.seen {
             views[viewer % MAX_VIEWS] ^= change;
         }
+    }
+
+    #[inline]
+    pub fn flip(&self, state: &mut State<W>) {
         let (sets, counters) = state.variables_mut();
         for &(word, bits) in &self.flips {
             match word {
@@ -223,7 +242,7 @@ impl<const W: usize> Rest<W> {
         }
     }
 
-    pub fn show(&mut self, viewer: usize, change: Fingerprint) {
+    fn show(&mut self, viewer: usize, change: Fingerprint) {
         match self.seen.iter_mut().find(|(known, _)| *known == viewer) {
             Some((_, sum)) => *sum ^= change,
             None => self.seen.push((viewer, change)),
@@ -238,7 +257,8 @@ impl<const W: usize> Rest<W> {
 /// All actions, each kept once under a number.
 pub struct Actions<const W: usize> {
     all: Vec<Action<W>>,
-    numbers: Numbers,
+    /// By the fingerprint of what was done.
+    numbers: Table,
     bytes: usize,
 }
 
@@ -249,16 +269,11 @@ impl<const W: usize> Actions<W> {
     pub fn new() -> Self {
         let mut actions = Actions {
             all: Vec::new(),
-            numbers: Numbers::default(),
+            numbers: Table::default(),
             bytes: 0,
         };
-        actions.number(Action::new(
-            0,
-            &[],
-            &[],
-            Default::default(),
-            Rest::default(),
-        ));
+        let nothing = Action::new(0, &[], &[], Default::default(), Rest::default());
+        actions.add(digest(&Done::<W>::default()), nothing);
         actions
     }
 
@@ -267,16 +282,30 @@ impl<const W: usize> Actions<W> {
         &self.all[number as usize]
     }
 
-    pub fn number(&mut self, action: Action<W>) -> u32 {
-        let hash = action.hash();
-        if let Some(known) = self
-            .numbers
-            .find(hash, |number| *self.get(number) == action)
-        {
-            return known;
-        }
+    /// The number of the action that ends a call. Most new calls end with a known one.
+    pub fn ending(&mut self, done: &Done<'_, W>, views: &Views, model: &Model<W>) -> u32 {
+        let key = digest(done);
+        (self.numbers.get(key)).unwrap_or_else(|| self.add(key, Action::of(done, views, model)))
+    }
+
+    /// The number of the action that ends with a choice.
+    pub fn choosing(&mut self, deeds: &[Deed], stream: StreamId, weights: &[f64]) -> u32 {
+        let chances = weights
+            .iter()
+            .fold(0, |sum, weight| digest(&(sum, weight.to_bits())));
+        let key = digest(&(chances, stream, deeds));
+        self.numbers.get(key).unwrap_or_else(|| {
+            let rest = Rest {
+                choice: Some((stream, weights.into())),
+                ..Rest::default()
+            };
+            self.add(key, Action::new(0, deeds, &[], Default::default(), rest))
+        })
+    }
+
+    fn add(&mut self, key: Fingerprint, action: Action<W>) -> u32 {
         let number = self.all.len() as u32;
-        self.numbers.insert(hash, number);
+        self.numbers.insert(key, number);
         self.bytes += action.bytes();
         self.all.push(action);
         number

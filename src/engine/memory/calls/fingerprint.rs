@@ -5,11 +5,9 @@
 //! no state need be kept. 96 bits are compared: that one of 1e12 calls is taken for one of a million
 //! others has a probability of 1e-11.
 
-use crate::automaton::{Command, Timer};
+use crate::automaton::Timer;
+pub use crate::engine::memory::digest::{Fingerprint, digest};
 use crate::engine::streams::split_mix;
-use std::hash::{DefaultHasher, Hash, Hasher};
-
-pub type Fingerprint = u128;
 
 /// A word of the state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -62,12 +60,4 @@ pub fn of_viewer(viewer: usize) -> Fingerprint {
 /// What chance has answered to the choice of a call that comes after so many others.
 pub fn of_answer(earlier: usize, answer: usize) -> Fingerprint {
     key(Kind::Answer, (earlier as u64) << 28 | answer as u64)
-}
-
-pub fn of_order<const W: usize>(order: &Command<W>) -> Fingerprint {
-    let mut hasher = DefaultHasher::new();
-    order.hash(&mut hasher);
-    let high = hasher.finish();
-    hasher.write_u8(0);
-    u128::from(high) << 64 | u128::from(hasher.finish())
 }

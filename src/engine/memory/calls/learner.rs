@@ -1,7 +1,7 @@
 //! The driver behind a call that is new: it writes down what the automaton does.
 
 use super::Timekeeper;
-use super::action::{Action, Deed};
+use super::action::{Actions, Deed};
 use super::fingerprint::{self, Fingerprint};
 use crate::automaton::{Delay, Driver, StreamId, Timer};
 use crate::engine::memory::effect::Effect;
@@ -56,20 +56,22 @@ impl Course {
 pub struct Learner<'a, const W: usize, C: Timekeeper> {
     course: &'a mut Course,
     clock: &'a mut C,
+    actions: &'a mut Actions<W>,
     /// How many deeds and answers of the course the automaton has come to.
     done: usize,
     answered: usize,
     /// The first deed after the last choice.
     pub since: usize,
-    /// The actions that end with new choices.
-    pub choices: Vec<Action<W>>,
+    /// The numbers of the actions that end with new choices.
+    pub choices: Vec<u32>,
 }
 
 impl<'a, const W: usize, C: Timekeeper> Learner<'a, W, C> {
-    pub fn new(course: &'a mut Course, clock: &'a mut C) -> Self {
+    pub fn new(course: &'a mut Course, clock: &'a mut C, actions: &'a mut Actions<W>) -> Self {
         Learner {
             course,
             clock,
+            actions,
             done: 0,
             answered: 0,
             since: 0,
@@ -122,7 +124,8 @@ impl<const W: usize, C: Timekeeper> Driver for Learner<'_, W, C> {
     fn choose(&mut self, stream: StreamId, weights: &[f64]) -> usize {
         if self.answered == self.course.answers.len() {
             let deeds = &self.course.deeds[self.since..];
-            self.choices.push(Action::choosing(deeds, stream, weights));
+            self.choices
+                .push(self.actions.choosing(deeds, stream, weights));
             self.course.answers.push(self.clock.choose(stream, weights));
         }
         self.since = self.done;

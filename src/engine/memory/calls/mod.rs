@@ -14,7 +14,7 @@ use super::Table;
 use crate::automaton::{Delay, Disturbance, Driver, State, StreamId, Timer};
 use crate::engine::ledger::Ledger;
 use crate::model::{Call, Cause, MAX_REACTIONS, Model};
-use action::{Action, Actions, NOTHING, Order, Rest};
+use action::{Actions, Done, NOTHING, Order};
 use fingerprint::{Fingerprint, Word};
 use learner::{Course, Learner};
 use std::sync::Arc;
@@ -280,7 +280,8 @@ impl<const W: usize> Calls<W> {
         while let Played::ButTheRest(number) = played {
             let action = self.actions.get(number);
             let rest = action.rest.as_deref().expect("it has one");
-            rest.change(&mut self.views.fingerprints, stage.state);
+            rest.flip(stage.state);
+            rest.change_views(&mut self.views.fingerprints);
             self.orders.extend_from_slice(&rest.orders);
             let Some((stream, weights)) = &rest.choice else {
                 break;
@@ -310,44 +311,49 @@ impl<const W: usize> Calls<W> {
         let (model, answered) = (stage.model, self.course.answers.len());
         self.views.note(automaton, stage.state);
         let flows = Ledger::sources(model, automaton, stage.state);
-        let mut learner = Learner::<W, _>::new(&mut self.course, stage.clock);
+        let mut learner = Learner::new(&mut self.course, stage.clock, &mut self.actions);
         let made = model.call(automaton, call, stage.state, &mut learner);
         let Learner { since, choices, .. } = learner;
 
-        let (mut rest, mut disturbance) = (Rest::default(), made.disturbance);
-        for command in made.orders {
-            rest.orders.push(Order::new(command, model));
-        }
+        let mut disturbance = made.disturbance;
         if let Some(before) = &flows
             && flows == Ledger::sources(model, automaton, stage.state)
         {
             disturbance.measures &= !before.bit;
         }
-        let mut seen = self.course.change_of_timers();
+        let mut switched = self.course.change_of_timers();
         if let Call::Fire(timer) = call {
-            seen ^= fingerprint::of_running(timer);
+            switched ^= fingerprint::of_running(timer);
         }
-        self.views.fingerprints[automaton] ^= seen;
-        self.follow(
-            automaton,
-            stage.state,
-            &mut |viewer, change| match viewer == automaton {
-                true => seen ^= change,
-                false => rest.show(viewer, change),
-            },
-        );
-        self.pending |= made.pending;
-        self.disturbance.join(disturbance);
-        self.orders.extend_from_slice(&rest.orders);
+        self.views.compare(automaton, stage.state, &mut self.flips);
+        let done = Done {
+            author: (!self.flips.is_empty()).then_some(automaton),
+            flips: &self.flips,
+            switched,
+            deeds: &self.course.deeds[since..],
+            pending: made.pending,
+            disturbance,
+            orders: &made.orders,
+        };
+        let last = self.actions.ending(&done, &self.views, model);
+
+        // State and timers are as the action leaves them, and nobody has heard of it.
+        let action = self.actions.get(last);
+        self.views.fingerprints[automaton] ^= action.seen;
+        action.change_views(&mut self.views.fingerprints);
+        self.pending |= action.pending;
+        self.disturbance.join(action.disturbance);
+        if let Some(rest) = &action.rest {
+            rest.change_views(&mut self.views.fingerprints);
+            self.orders.extend_from_slice(&rest.orders);
+        }
 
         if let Some(mut key) = key {
-            for (place, action) in (answered..).zip(choices) {
-                self.known.insert(key, self.actions.number(action));
+            for (place, number) in (answered..).zip(choices) {
+                self.known.insert(key, number);
                 key ^= fingerprint::of_answer(place, self.course.answers[place]);
             }
-            let deeds = &self.course.deeds[since..];
-            let last = Action::new(seen, deeds, &self.flips, (made.pending, disturbance), rest);
-            self.known.insert(key, self.actions.number(last));
+            self.known.insert(key, last);
         }
         self.pay(automaton);
     }
@@ -368,7 +374,7 @@ impl<const W: usize> Calls<W> {
         self.views.note(automaton, stage.state);
         let made = if let Call::Obey(_) = call {
             let before = stage.state.clone();
-            let mut learner = Learner::<W, _>::new(&mut self.course, stage.clock);
+            let mut learner = Learner::new(&mut self.course, stage.clock, &mut self.actions);
             let made = stage.model.call(automaton, call, stage.state, &mut learner);
             let is_in_vain = self.course.is_empty() && made.is_nothing() && before == *stage.state;
             self.in_vain[automaton] = is_in_vain.then_some(key);
@@ -377,24 +383,14 @@ impl<const W: usize> Calls<W> {
         } else {
             stage.model.call(automaton, call, stage.state, stage.clock)
         };
-        self.follow(automaton, stage.state, &mut |_, _| {});
+        self.views.compare(automaton, stage.state, &mut self.flips);
+        for &(word, bits) in &self.flips {
+            self.views.flip(word, bits);
+        }
         self.pending |= made.pending;
         self.disturbance.join(made.disturbance);
         for command in made.orders {
             self.orders.push(Order::new(command, stage.model));
-        }
-    }
-
-    /// Brings the views up to what an automaton has written.
-    fn follow(
-        &mut self,
-        automaton: usize,
-        state: &State<W>,
-        tell: &mut dyn FnMut(usize, Fingerprint),
-    ) {
-        self.views.compare(automaton, state, &mut self.flips);
-        for &(word, bits) in &self.flips {
-            self.views.flip(word, bits, tell);
         }
     }
 

@@ -76,10 +76,10 @@ impl Views {
             *sum = fingerprint::of_viewer(viewer);
         }
         for (place, set) in state.sets().iter().enumerate() {
-            self.flip(Word::Set(place as u32), set.words()[0], &mut |_, _| {});
+            self.flip(Word::Set(place as u32), set.words()[0]);
         }
         for (place, value) in state.counters().iter().enumerate() {
-            self.flip(Word::Counter(place as u32), *value, &mut |_, _| {});
+            self.flip(Word::Counter(place as u32), *value);
         }
         for timer in (0..model.blueprint().timer_count() as u32).map(Timer) {
             if clock.is_armed(timer) {
@@ -88,18 +88,29 @@ impl Views {
         }
     }
 
-    /// These bits of a word have changed; tells what that is to whom.
-    pub fn flip(&mut self, word: Word, bits: u64, tell: &mut dyn FnMut(usize, Fingerprint)) {
-        let viewers = match word {
-            _ if bits == 0 => return,
+    /// These bits of a word have changed.
+    pub fn flip(&mut self, word: Word, bits: u64) {
+        if bits == 0 {
+            return;
+        }
+        let change = fingerprint::of_bits(word, bits);
+        each_bit(self.viewers(word), |viewer| {
+            self.fingerprints[viewer] ^= change
+        });
+    }
+
+    /// Tells what such a change is to whom.
+    pub fn tell(&self, word: Word, bits: u64, tell: &mut dyn FnMut(usize, Fingerprint)) {
+        let change = fingerprint::of_bits(word, bits);
+        each_bit(self.viewers(word), |viewer| tell(viewer, change));
+    }
+
+    #[inline]
+    fn viewers(&self, word: Word) -> u128 {
+        match word {
             Word::Set(place) => self.of_sets[place as usize],
             Word::Counter(place) => self.of_counters[place as usize],
-        };
-        let change = fingerprint::of_bits(word, bits);
-        each_bit(viewers, |viewer| {
-            self.fingerprints[viewer] ^= change;
-            tell(viewer, change);
-        });
+        }
     }
 
     /// An automaton is about to be called.
