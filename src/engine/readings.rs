@@ -4,8 +4,9 @@
 //! change nothing.
 
 use super::branch::hash::{Numbers, hash_of};
+use super::load::work::Work;
 use super::memory::Table;
-use crate::automaton::{Disturbance, NodeSet, State};
+use crate::automaton::{Disturbance, State};
 use crate::model::Model;
 use crate::model::measure::{Reading, Service};
 
@@ -36,7 +37,7 @@ impl Found {
 #[derive(Clone, Default, PartialEq)]
 pub struct Sight<const W: usize> {
     pub services: Vec<Found>,
-    pub places: Vec<NodeSet<W>>,
+    pub(super) work: Work<W>,
     is_planned: bool,
 }
 
@@ -47,7 +48,8 @@ impl<const W: usize> Sight<W> {
             self.services.push(Found::of(service, state));
         }
         if let Some(load) = model.load() {
-            load.places(state, &mut self.places);
+            self.work
+                .read(load, state, |service| self.services[service].reading);
         }
         self.is_planned = model.is_planned(state);
     }
@@ -55,7 +57,7 @@ impl<const W: usize> Sight<W> {
     fn hash(&self) -> u64 {
         let add =
             |hash, found: &Found| hash_of(&(hash, found.cause, found.reading.success.to_bits()));
-        self.services.iter().fold(hash_of(&self.places), add)
+        self.services.iter().fold(self.work.fingerprint as u64, add)
     }
 }
 

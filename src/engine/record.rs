@@ -89,7 +89,10 @@ struct Current {
 
 /// What is the same for all services at one event.
 struct Moment {
+    now: Nanos,
     is_planned: bool,
+    restorations: u64,
+    fault_behind: Option<Nanos>,
     /// Nodes down, once somebody has asked.
     lost: Option<usize>,
 }
@@ -98,9 +101,57 @@ impl Moment {
     #[inline(always)]
     fn of<const W: usize>(player: &Player<'_, W>) -> Moment {
         Moment {
+            now: player.now(),
             is_planned: player.model().is_planned(player.state()),
+            restorations: player.restorations(),
+            fault_behind: player.fault_behind(),
             lost: None,
         }
+    }
+}
+
+impl Current {
+    /// Has anything changed? Without a branch: chance decides which services an event hits.
+    #[inline(always)]
+    fn differs(&self, found: &Found, moment: &Moment) -> bool {
+        (found.reading.condition != self.reading.condition)
+            | (found.reading.success != self.reading.success)
+            | (found.cause != self.cause)
+            | ((found.reading.is_down() & moment.is_planned) != self.planned)
+    }
+
+    /// Books the time since the last change, as far as it counts `from` then on.
+    #[inline(always)]
+    fn close_segment(&self, record: &mut ServiceRecord, from: Nanos, now: Nanos) {
+        let begin = self.since.max(from);
+        let length = now.since(begin).0;
+        if self.reading.condition == Condition::Up || length == 0 {
+            return;
+        }
+        if self.reading.is_down() {
+            let part = |is_so: bool| length * u64::from(is_so);
+            record.down_ns += length;
+            record.planned_ns += part(self.planned);
+            record.read_only_ns += part(self.reading.condition == Condition::ReadOnly);
+            record.cause_ns[self.cause] += length;
+            record.lost_ns[self.lost] += length;
+            spread_over_months(&mut record.month_ns, begin.since(from).0, length);
+        } else {
+            record.degraded_ns += length;
+        }
+        if self.reading.success < 1.0 {
+            record.failed_s += (1.0 - self.reading.success) * Nanos(length).seconds();
+        }
+    }
+
+    /// Books the outage that ends now, which has begun in the counted part.
+    #[inline(always)]
+    fn close_outage(&self, record: &mut ServiceRecord, from: Nanos, now: Nanos) {
+        record.outages_ns.push(now.since(self.outage_began).0);
+        record
+            .outage_months
+            .push(month(self.outage_began.since(from)));
+        record.planned_outages += u64::from(self.all_planned);
     }
 }
 
@@ -208,95 +259,58 @@ impl Recorder {
             let index = touched.trailing_zeros() as usize;
             touched &= touched - 1;
             let found = Found::of(&model.services()[index], state);
-            self.update_service(player, &mut moment, index, found);
+            if self.services[index].differs(&found, &moment) {
+                self.change(player, &mut moment, index, found);
+            }
         }
     }
 
     /// The same where all have been read.
     #[inline]
     pub(super) fn update_to<const W: usize>(&mut self, player: &Player<'_, W>, all: &[Found]) {
-        let mut moment = Moment::of(player);
-        for (index, found) in all.iter().enumerate() {
-            self.update_service(player, &mut moment, index, *found);
+        let (mut moment, mut changed) = (Moment::of(player), 0u64);
+        let services = &self.services[..all.len()];
+        for index in 0..all.len() {
+            changed |= u64::from(services[index].differs(&all[index], &moment)) << index;
+        }
+        while changed != 0 {
+            let index = changed.trailing_zeros() as usize;
+            changed &= changed - 1;
+            self.change(player, &mut moment, index, all[index]);
         }
     }
 
+    /// A service is not as it was.
     #[inline(always)]
-    fn update_service<const W: usize>(
+    fn change<const W: usize>(
         &mut self,
         player: &Player<'_, W>,
         moment: &mut Moment,
         index: usize,
         Found { reading, cause }: Found,
     ) {
-        let current = &self.services[index];
-        let down = reading.is_down();
-        let planned = down & moment.is_planned;
-        if reading == current.reading && cause == current.cause && planned == current.planned {
-            return;
-        }
-        let (now, was_down) = (player.now(), current.reading.is_down());
-        self.close_segment(index, now);
-        let next = &mut self.services[index];
-        next.reading = reading;
-        next.since = now;
-        next.cause = cause;
-        next.planned = planned;
-        self.down = self.down & !(1 << index) | u64::from(down) << index;
+        let (current, record) = (&mut self.services[index], &mut self.record.services[index]);
+        let (from, now) = (self.from, moment.now);
+        let (was_down, down) = (current.reading.is_down(), reading.is_down());
+        current.close_segment(record, from, now);
+        (current.reading, current.cause, current.since) = (reading, cause, now);
+        current.planned = down & moment.is_planned;
+        self.down ^= u64::from(down != was_down) << index;
         if down && !was_down {
-            next.outage_began = now;
-            next.all_planned = planned;
-            next.lost = *moment.lost.get_or_insert_with(|| nodes_lost(player));
-            next.fault_before = player.fault_behind();
-            next.restorations_before = player.restorations();
-            let record = &mut self.record.services[index];
+            current.outage_began = now;
+            current.all_planned = current.planned;
+            current.lost = *moment.lost.get_or_insert_with(|| nodes_lost(player));
+            current.fault_before = moment.fault_behind;
+            current.restorations_before = moment.restorations;
             record.first_outage_ns.get_or_insert(now.0);
-        } else if was_down && down {
-            next.all_planned &= planned;
-        } else if was_down && next.outage_began >= self.from {
-            let current = &*next;
-            let record = &mut self.record.services[index];
-            record.outages_ns.push(now.since(current.outage_began).0);
-            record
-                .outage_months
-                .push(month(current.outage_began.since(self.from)));
-            record.planned_outages += u64::from(current.all_planned);
-            let nothing_came_back = player.restorations() == current.restorations_before;
+        } else if down {
+            current.all_planned &= current.planned;
+        } else if was_down && current.outage_began >= from {
+            current.close_outage(record, from, now);
+            let nothing_came_back = moment.restorations == current.restorations_before;
             if let Some(fault) = current.fault_before.filter(|_| nothing_came_back) {
                 record.failovers_ns.push(now.since(fault).0);
             }
-        }
-    }
-
-    /// Books the time since the last change of a service.
-    #[inline(always)]
-    fn close_segment(&mut self, index: usize, now: Nanos) {
-        let current = &self.services[index];
-        let begin = current.since.max(self.from);
-        let length = now.since(begin).0;
-        if length == 0 || current.reading.condition == Condition::Up {
-            return;
-        }
-        let record = &mut self.record.services[index];
-        match current.reading.condition {
-            Condition::Up => {}
-            Condition::Degraded => record.degraded_ns += length,
-            Condition::ReadOnly | Condition::Down => {
-                record.down_ns += length;
-                if current.planned {
-                    record.planned_ns += length;
-                }
-                record.cause_ns[current.cause] += length;
-                record.lost_ns[current.lost] += length;
-                if current.reading.condition == Condition::ReadOnly {
-                    record.read_only_ns += length;
-                }
-                let offset = begin.since(self.from).0;
-                spread_over_months(&mut record.month_ns, offset, length);
-            }
-        }
-        if current.reading.success < 1.0 {
-            record.failed_s += (1.0 - current.reading.success) * Nanos(length).seconds();
         }
     }
 
@@ -306,18 +320,11 @@ impl Recorder {
         player: &Player<'_, W>,
         end: Nanos,
     ) -> ReplicationRecord {
-        for index in 0..self.services.len() {
-            self.close_segment(index, end);
-            let current = self.services[index];
-            let down = current.reading.is_down();
-            let record = &mut self.record.services[index];
-            record.up_at_end = !down;
-            if down && current.outage_began >= self.from && current.outage_began < end {
-                record.outages_ns.push(end.since(current.outage_began).0);
-                record
-                    .outage_months
-                    .push(month(current.outage_began.since(self.from)));
-                record.planned_outages += u64::from(current.all_planned);
+        for (current, record) in self.services.iter().zip(&mut self.record.services) {
+            current.close_segment(record, self.from, end);
+            record.up_at_end = !current.reading.is_down();
+            if !record.up_at_end && (self.from..end).contains(&current.outage_began) {
+                current.close_outage(record, self.from, end);
             }
         }
         self.record.tallies = self.tallies.finish(end);
@@ -351,18 +358,14 @@ fn month(since: Nanos) -> u32 {
     (since.0 / MONTH_NS) as u32
 }
 
-#[inline]
+#[inline(always)]
 fn spread_over_months(months: &mut [u64], mut offset: u64, mut length: u64) {
-    while length > 0 {
-        let month = ((offset / MONTH_NS) as usize).min(months.len() - 1);
-        let room = if month + 1 == months.len() {
-            length
-        } else {
-            MONTH_NS - offset % MONTH_NS
-        };
-        let part = length.min(room);
+    let mut month = (offset / MONTH_NS) as usize;
+    // What lies beyond the last month belongs to it.
+    while month + 1 < months.len() && offset + length > (month as u64 + 1) * MONTH_NS {
+        let part = (month as u64 + 1) * MONTH_NS - offset;
         months[month] += part;
-        offset += part;
-        length -= part;
+        (month, offset, length) = (month + 1, offset + part, length - part);
     }
+    months[month.min(months.len() - 1)] += length;
 }

@@ -119,7 +119,7 @@ impl<'m, const W: usize> Simulator<'m, W> {
         if let Some(sight) = self.readings.news(model, player.state(), served) {
             self.recorder.update_to(player, &sight.services);
             if let Some((load, recorder)) = load {
-                recorder.update_to(load, &sight.places, player.now(), &self.recorder);
+                recorder.update_to(load, &sight.work, player.now());
             }
         }
     }

@@ -110,10 +110,18 @@ impl Durations {
 
     /// Adds one duration in nanoseconds.
     pub fn record(&mut self, ns: u64) {
-        self.sums.add(ns);
-        self.min = self.min.min(ns);
-        self.max = self.max.max(ns);
-        self.store.record(ns);
+        self.record_all(&[ns]);
+    }
+
+    /// Adds many.
+    pub fn record_all(&mut self, all_ns: &[u64]) {
+        let (mut sums, mut min, mut max) = (self.sums, self.min, self.max);
+        for &ns in all_ns {
+            sums.add(ns);
+            (min, max) = (min.min(ns), max.max(ns));
+        }
+        (self.sums, self.min, self.max) = (sums, min, max);
+        self.store.record_all(all_ns);
     }
 
     /// Adds all durations of `other`.
@@ -242,17 +250,18 @@ impl Durations {
 }
 
 impl Store {
-    fn record(&mut self, ns: u64) {
+    fn record_all(&mut self, all_ns: &[u64]) {
         match self {
-            Self::Exact(values) if values.len() < KEPT_EXACTLY => values.push(ns),
-            Self::Exact(_) => self.binned().saturating_record(ns),
-            Self::Binned(histogram) => histogram.saturating_record(ns),
+            Self::Exact(values) if values.len() + all_ns.len() <= KEPT_EXACTLY => {
+                values.extend_from_slice(all_ns);
+            }
+            _ => bin(self.binned(), all_ns),
         }
     }
 
     fn merge(&mut self, other: &Self) {
         match other {
-            Self::Exact(values) => values.iter().for_each(|&ns| self.record(ns)),
+            Self::Exact(values) => self.record_all(values),
             Self::Binned(histogram) => self
                 .binned()
                 .add(histogram)
@@ -264,9 +273,7 @@ impl Store {
     fn binned(&mut self) -> &mut Histogram<u64> {
         if let Self::Exact(values) = self {
             let mut histogram = empty_histogram();
-            values
-                .iter()
-                .for_each(|&ns| histogram.saturating_record(ns));
+            bin(&mut histogram, values);
             *self = Self::Binned(histogram);
         }
         match self {
@@ -288,6 +295,17 @@ impl Store {
                     ))
                 })
                 .collect(),
+        }
+    }
+}
+
+/// Equal ones in a row, such as times that a protocol fixes, are counted at once.
+fn bin(histogram: &mut Histogram<u64>, all_ns: &[u64]) {
+    let mut first = 0;
+    for (place, &ns) in all_ns.iter().enumerate() {
+        if all_ns.get(place + 1) != Some(&ns) {
+            histogram.saturating_record_n(ns, (place + 1 - first) as u64);
+            first = place + 1;
         }
     }
 }

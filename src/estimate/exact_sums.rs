@@ -18,6 +18,7 @@ pub(super) struct ExactSums {
 }
 
 impl ExactSums {
+    #[inline]
     pub(super) fn add(&mut self, value: u64) {
         let wide = u128::from(value);
         self.merge(&Self {
@@ -28,6 +29,7 @@ impl ExactSums {
         });
     }
 
+    #[inline]
     pub(super) fn merge(&mut self, other: &Self) {
         let (squares, overflowed) = self.squares.overflowing_add(other.squares);
         self.count += other.count;

@@ -57,8 +57,9 @@ pub struct Reading {
 
 impl Reading {
     /// Is it not up?
+    #[inline]
     pub fn is_down(&self) -> bool {
-        self.condition >= Condition::ReadOnly
+        matches!(self.condition, Condition::ReadOnly | Condition::Down)
     }
 }
 

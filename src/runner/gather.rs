@@ -578,12 +578,8 @@ impl ServiceSum {
         self.unplanned_outages
             .push((outages - record.planned_outages) as f64);
         self.up_at_end += u64::from(record.up_at_end);
-        for length in &record.outages_ns {
-            self.outage_lengths.record(*length);
-        }
-        for length in &record.failovers_ns {
-            self.failovers.record(*length);
-        }
+        self.outage_lengths.record_all(&record.outages_ns);
+        self.failovers.record_all(&record.failovers_ns);
         for (total, part) in self.cause_s.iter_mut().zip(&record.cause_ns) {
             *total += Nanos(*part).seconds();
         }

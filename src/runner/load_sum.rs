@@ -153,11 +153,13 @@ impl DemandSum {
         self.failed.push(record.failed);
         self.delayed.push(record.delayed);
         self.waited.push(record.waited_s);
-        for trouble in &record.troubles {
-            let counts = [trouble.failed, trouble.delayed, trouble.queued];
-            for (all, count) in self.troubles.iter_mut().zip(counts) {
-                all.record(as_duration(count));
-            }
+        let mut counts = Vec::with_capacity(record.troubles.len());
+        for (kind, all) in self.troubles.iter_mut().enumerate() {
+            counts.clear();
+            counts.extend(record.troubles.iter().map(|trouble| {
+                as_duration([trouble.failed, trouble.delayed, trouble.queued][kind])
+            }));
+            all.record_all(&counts);
         }
     }
 }

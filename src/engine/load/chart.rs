@@ -193,8 +193,10 @@ fn steady_rates(demand: &DemandChart, hour: usize) -> [f64; DEMAND_COLUMNS] {
     ]
 }
 
+#[inline]
 fn add(sums: &mut [f64], row: &[f64], seconds: f64) {
-    for (sum, rate) in sums.iter_mut().zip(row) {
-        *sum += rate * seconds;
+    let sums = &mut sums[..row.len()];
+    for column in 0..row.len() {
+        sums[column] += row[column] * seconds;
     }
 }

@@ -15,3 +15,4 @@ pub mod chart;
 pub mod flow;
 pub mod record;
 pub mod recorder;
+pub(super) mod work;

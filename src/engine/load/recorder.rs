@@ -9,12 +9,12 @@
 
 use super::chart::{self, Chart, DEMAND_COLUMNS, HOUR, NODE_COLUMNS};
 use super::record::{DemandRecord, Disruption, LoadRecord, NodeRecord};
-use crate::automaton::mix::mix;
-use crate::automaton::{Nanos, NodeSet};
-use crate::engine::branch::hash::{Numbers, hash_of};
+use super::work::Work;
+use crate::automaton::Nanos;
+use crate::engine::memory::{Fingerprint, Table};
 use crate::engine::play::Player;
 use crate::engine::record::Recorder;
-use crate::model::measure::{Condition, Reading};
+use crate::model::measure::Condition;
 use crate::world::load::Load;
 
 /// Charts that are kept; a cluster that has more states than this begins anew.
@@ -37,15 +37,16 @@ struct Backlog {
 pub struct LoadRecorder<const W: usize> {
     from: Nanos,
     charts: Vec<Chart>,
-    /// Where work lands in each, and whether the peaks of this replication have seen all of it.
-    landed: Vec<(Vec<NodeSet<W>>, bool)>,
-    known: Numbers,
+    /// Whether the peaks of this replication have seen all of each.
+    is_seen: Vec<bool>,
+    /// Their numbers, by the fingerprint of their work.
+    known: Table,
+    /// The chart at hand, and that fingerprint.
     at: usize,
+    of: Option<Fingerprint>,
     since: Nanos,
-    places: Vec<NodeSet<W>>,
-    readings: Vec<Reading>,
-    /// The places as they will be; kept for its memory.
-    next: Vec<NodeSet<W>>,
+    /// As it was read last, where nobody else reads it.
+    work: Work<W>,
     sums: Vec<f64>,
     peaks: Vec<f64>,
     backlogs: Vec<Backlog>,
@@ -59,13 +60,12 @@ impl<const W: usize> LoadRecorder<W> {
         LoadRecorder {
             from: warm_up,
             charts: Vec::new(),
-            landed: Vec::new(),
-            known: Numbers::default(),
+            is_seen: Vec::new(),
+            known: Table::default(),
             at: 0,
+            of: None,
             since: Nanos::ZERO,
-            places: Vec::new(),
-            readings: Vec::new(),
-            next: Vec::new(),
+            work: Work::default(),
             sums: vec![0.0; columns],
             peaks: vec![0.0; columns],
             backlogs: vec![Backlog::default(); load.demands.len()],
@@ -78,41 +78,29 @@ impl<const W: usize> LoadRecorder<W> {
         self.since = Nanos::ZERO;
         self.sums.fill(0.0);
         self.peaks.fill(0.0);
-        self.landed
-            .iter_mut()
-            .for_each(|(_, is_seen)| *is_seen = false);
+        self.is_seen.fill(false);
         self.backlogs.fill(Backlog::default());
         self.troubles.iter_mut().for_each(Vec::clear);
-        load.places(player.state(), &mut self.places);
-        read(load, services, &mut self.readings);
-        self.find_chart(load);
+        self.update(load, player, services);
     }
 
     /// Something has changed that may matter. The services have been read before.
     pub fn update(&mut self, load: &Load<W>, player: &Player<'_, W>, services: &Recorder) {
-        let mut places = std::mem::take(&mut self.next);
-        load.places(player.state(), &mut places);
-        self.update_to(load, &places, player.now(), services);
-        self.next = places;
+        let mut work = std::mem::take(&mut self.work);
+        work.read(load, player.state(), |service| services.reading(service));
+        self.update_to(load, &work, player.now());
+        self.work = work;
     }
 
-    /// The same where it is known where work lands.
-    pub(crate) fn update_to(
-        &mut self,
-        load: &Load<W>,
-        places: &[NodeSet<W>],
-        now: Nanos,
-        services: &Recorder,
-    ) {
-        let mut is_same = places == self.places;
-        for (place, demand) in load.demands.iter().enumerate() {
-            let reading = services.reading(demand.service);
-            is_same &= std::mem::replace(&mut self.readings[place], reading) == reading;
-        }
-        if !is_same {
+    /// The same where the work is known.
+    #[inline]
+    pub(crate) fn update_to(&mut self, load: &Load<W>, work: &Work<W>, now: Nanos) {
+        if self.of.replace(work.fingerprint) != Some(work.fingerprint) {
             self.pass(load, now);
-            self.places.copy_from_slice(places);
-            self.find_chart(load);
+            self.at = match self.known.get(work.fingerprint) {
+                Some(at) => at as usize,
+                None => self.draw_chart(load, work),
+            };
         }
     }
 
@@ -151,32 +139,19 @@ impl<const W: usize> LoadRecorder<W> {
         }
     }
 
-    /// The chart of the present state, made if it is new.
-    fn find_chart(&mut self, load: &Load<W>) {
-        let mut hash = 0;
-        for reading in &self.readings {
-            hash = mix(hash, reading.success.to_bits() ^ reading.condition as u64);
-        }
-        let hash = hash_of(&(hash, &self.places));
-        let is_it = |at: u32| {
-            let mut demands = self.charts[at as usize].demands.iter().enumerate();
-            self.landed[at as usize].0 == self.places
-                && demands.all(|(place, demand)| demand.reading == self.readings[place])
-        };
-        if let Some(at) = self.known.find(hash, is_it) {
-            self.at = at as usize;
-            return;
-        }
+    /// The number of a new chart.
+    fn draw_chart(&mut self, load: &Load<W>, work: &Work<W>) -> usize {
         if self.charts.len() >= MAX_CHARTS {
             self.charts.clear();
-            self.landed.clear();
-            self.known = Numbers::default();
+            self.is_seen.clear();
+            self.known = Table::default();
         }
-        self.at = self.charts.len();
+        self.known
+            .insert(work.fingerprint, self.charts.len() as u32);
         self.charts
-            .push(Chart::new(load, &self.places, &self.readings));
-        self.landed.push((self.places.clone(), false));
-        self.known.insert(hash, self.at as u32);
+            .push(Chart::new(load, &work.places, &work.readings));
+        self.is_seen.push(false);
+        self.charts.len() - 1
     }
 
     /// Books the time since the last change.
@@ -187,7 +162,7 @@ impl<const W: usize> LoadRecorder<W> {
             return;
         }
         let chart = &self.charts[self.at];
-        if !std::mem::replace(&mut self.landed[self.at].1, load.settings.day.len() == 1) {
+        if !std::mem::replace(&mut self.is_seen[self.at], load.settings.day.len() == 1) {
             chart.raise(begin, now, &mut self.peaks);
         }
         if chart.is_steady && self.backlogs.iter().all(|b| b.requests == 0.0) {
@@ -323,6 +298,7 @@ impl<const W: usize> LoadRecorder<W> {
         }
     }
 
+    #[inline(always)]
     fn open_trouble(&mut self, demand: usize) {
         let sums = &self.sums[demand * DEMAND_COLUMNS..];
         self.backlogs[demand].trouble.get_or_insert(Disruption {
@@ -332,7 +308,7 @@ impl<const W: usize> LoadRecorder<W> {
         });
     }
 
-    #[inline]
+    #[inline(always)]
     fn close_trouble(&mut self, demand: usize) {
         let sums = &self.sums[demand * DEMAND_COLUMNS..];
         if let Some(begin) = self.backlogs[demand].trouble.take() {
@@ -343,10 +319,4 @@ impl<const W: usize> LoadRecorder<W> {
             });
         }
     }
-}
-
-fn read<const W: usize>(load: &Load<W>, services: &Recorder, into: &mut Vec<Reading>) {
-    into.clear();
-    let demands = load.demands.iter();
-    into.extend(demands.map(|demand| services.reading(demand.service)));
 }
