@@ -73,7 +73,7 @@ pub struct Agenda {
     firing: Timer,
     armings: u64,
     now: Nanos,
-    /// The pace of each timer for which it was changed.
+    /// The pace of each timer up to the last for which it was changed: most agendas have none to copy.
     paces: Vec<Pace>,
 }
 
@@ -93,7 +93,7 @@ impl Agenda {
             firing: NOBODY,
             armings: 0,
             now: Nanos::ZERO,
-            paces: vec![Pace::default(); timers],
+            paces: Vec::new(),
         };
         agenda.clear();
         agenda
@@ -134,7 +134,7 @@ impl Agenda {
         self.soon.clear();
         self.is_soon.fill(false);
         self.firing = NOBODY;
-        self.paces.fill(Pace::default());
+        self.paces.clear();
         self.armings = 0;
         self.now = Nanos::ZERO;
     }
@@ -275,6 +275,9 @@ impl Agenda {
             let stretched = (rest.0 as f64 / factor + 0.5).min(Nanos::NEVER.0 as f64);
             self.now + Nanos(stretched as u64)
         };
+        if self.paces.len() <= timer.0 as usize {
+            self.paces.resize(timer.0 as usize + 1, Pace::default());
+        }
         self.paces[timer.0 as usize] = Pace {
             arming: key.number(),
             factor,
@@ -295,10 +298,10 @@ impl Agenda {
         if key.is_idle() {
             return None;
         }
-        let pace = self.paces[timer.0 as usize];
-        if pace.arming != key.number() {
+        let pace = self.paces.get(timer.0 as usize);
+        let Some(pace) = pace.filter(|pace| pace.arming == key.number()) else {
             return Some((Nanos(key.time).since(self.now), 1.0));
-        }
+        };
         let passed = self.now.since(pace.since);
         let used = if pace.factor == 1.0 {
             passed.0

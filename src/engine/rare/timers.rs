@@ -5,6 +5,7 @@ use super::levels::{Levels, NO_EVENT};
 use crate::automaton::{Delay, Driver, Nanos, StreamId, Timer};
 use crate::engine::agenda::Agenda;
 use crate::engine::memory::Timekeeper;
+use std::sync::Arc;
 
 /// What is known of a timer since it was armed.
 #[derive(Clone, Copy)]
@@ -40,7 +41,10 @@ pub(super) struct Age {
 #[derive(Clone)]
 pub(super) struct Timers {
     pub agenda: Agenda,
+    /// Only of the few that may be drawn anew or stand for an event: every copy takes them along.
     runs: Vec<Run>,
+    /// The place of each timer among those, or one beyond all.
+    places: Arc<[usize]>,
     /// The events of cuts that still may happen, one bit each.
     pub possible: u128,
     step: u32,
@@ -53,7 +57,12 @@ pub(super) struct Timers {
 }
 
 impl Timers {
-    pub fn new(timers: usize) -> Timers {
+    /// So many timers, of which these are `followed`.
+    pub fn new(timers: usize, followed: &[Timer]) -> Timers {
+        let mut places = vec![usize::MAX; timers];
+        for (place, timer) in followed.iter().enumerate() {
+            places[timer.0 as usize] = place;
+        }
         let idle = Run {
             delay: Delay::Fixed(Nanos::ZERO),
             drawn: Nanos::ZERO,
@@ -65,7 +74,8 @@ impl Timers {
         };
         Timers {
             agenda: Agenda::new(timers),
-            runs: vec![idle; timers],
+            runs: vec![idle; followed.len()],
+            places: places.into(),
             possible: 0,
             step: 0,
             wait_until: Nanos::ZERO,
@@ -114,14 +124,21 @@ impl Timers {
     #[inline]
     pub fn begin_event(&mut self, time: Nanos, timer: Timer) {
         self.agenda.begin_event(time, timer);
+        self.agenda.make_way(timer);
         self.step += 1;
         self.forget_event(timer);
     }
 
     #[inline]
+    fn place(&self, timer: Timer) -> Option<usize> {
+        Some(self.places[timer.0 as usize]).filter(|place| *place < self.runs.len())
+    }
+
+    #[inline]
     fn forget_event(&mut self, timer: Timer) {
-        let run = &mut self.runs[timer.0 as usize];
-        if run.event != NO_EVENT {
+        if let Some(run) = self.place(timer).map(|place| &mut self.runs[place])
+            && run.event != NO_EVENT
+        {
             self.possible &= !(1 << run.event);
             run.event = NO_EVENT;
         }
@@ -130,9 +147,9 @@ impl Timers {
     /// The bit of the event that a running timer stands for, 0 without one.
     #[inline]
     pub fn event(&self, timer: Timer) -> u128 {
-        match self.runs[timer.0 as usize].event {
-            NO_EVENT => 0,
-            event => 1 << event,
+        match self.place(timer).map(|place| self.runs[place].event) {
+            None | Some(NO_EVENT) => 0,
+            Some(event) => 1 << event,
         }
     }
 
@@ -140,7 +157,7 @@ impl Timers {
     /// hazard, or where it is known already when it runs out.
     #[inline]
     pub fn age(&self, timer: Timer) -> Option<Age> {
-        let run = &self.runs[timer.0 as usize];
+        let run = &self.runs[self.place(timer)?];
         if !run.continuable || run.floor >= run.drawn {
             return None;
         }
@@ -157,8 +174,8 @@ impl Timers {
     /// Lets a running timer run out at another age than the one that was drawn.
     pub fn run_out_at(&mut self, timer: Timer, of: &Age, age_s: f64) {
         let rest = Nanos::from_seconds(age_s - of.age_s);
-        let run = &mut self.runs[timer.0 as usize];
-        run.drawn = Nanos::from_seconds(of.age_s) + rest;
+        let place = self.place(timer).expect("it has an age");
+        self.runs[place].drawn = Nanos::from_seconds(of.age_s) + rest;
         self.agenda.arm(timer, rest);
         if of.pace != 1.0 {
             self.agenda.pace(timer, of.pace);
@@ -170,10 +187,10 @@ impl Timers {
     fn note_floor(&mut self, timer: Timer) {
         let now = self.now();
         let (window, window_step) = (self.window, self.window_step);
-        let Some((rest, pace)) = self.agenda.rest(timer) else {
+        let Some((place, (rest, pace))) = self.place(timer).zip(self.agenda.rest(timer)) else {
             return;
         };
-        let run = &mut self.runs[timer.0 as usize];
+        let run = &mut self.runs[place];
         let open = self.informed && now < self.wait_until;
         if !open || run.armed > window_step || run.floor_window == window {
             return;
@@ -197,8 +214,11 @@ impl Timekeeper for Hand<'_> {
     fn start(&mut self, timer: Timer, &delay: &Delay, _stream: StreamId) -> bool {
         let drawn = self.chance.delay(delay);
         let timers = &mut *self.timers;
-        timers.forget_event(timer);
         let runs = timers.agenda.start(timer, drawn);
+        let Some(place) = timers.place(timer) else {
+            return runs;
+        };
+        timers.forget_event(timer);
         let event = if self.levels.has_event(timer) && drawn < Nanos::NEVER {
             self.levels.event(timer, delay)
         } else {
@@ -207,7 +227,7 @@ impl Timekeeper for Hand<'_> {
         if event != NO_EVENT {
             timers.possible |= 1 << event;
         }
-        timers.runs[timer.0 as usize] = Run {
+        timers.runs[place] = Run {
             delay,
             drawn,
             floor: Nanos::ZERO,

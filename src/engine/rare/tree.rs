@@ -112,7 +112,7 @@ pub struct Splitter<'m, const W: usize> {
     /// What was done and read before, in a large design.
     calls: Option<Box<Calls<W>>>,
     readings: Readings<W>,
-    /// Timers that come by chance.
+    /// Timers that come by chance; the events of cuts are among them.
     by_chance: Vec<Timer>,
     seed: u64,
     from: Nanos,
@@ -234,7 +234,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
     fn begin(&mut self, replication: u64) -> Trajectory<W> {
         let blueprint = self.model.blueprint();
         let mut state = blueprint.blank_state();
-        let mut timers = Timers::new(blueprint.timer_count());
+        let mut timers = Timers::new(blueprint.timer_count(), &self.by_chance);
         timers.clear();
         let mut hand = Hand {
             timers: &mut timers,
