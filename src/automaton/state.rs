@@ -116,6 +116,31 @@ impl<const W: usize> State<W> {
         &self.sets
     }
 
+    /// Tells the number of each set that is different in another state. Few are.
+    pub(crate) fn each_difference(&self, other: &State<W>, mut tell: impl FnMut(usize)) {
+        const ROW: usize = 16;
+        let (ours, theirs) = (&self.sets[..], &other.sets[..]);
+        for first in (0..ours.len()).step_by(ROW) {
+            if let (Some(ours), Some(theirs)) = (
+                ours[first..].first_chunk::<ROW>(),
+                theirs[first..].first_chunk::<ROW>(),
+            ) {
+                let mut apart = NodeSet::EMPTY;
+                for place in 0..ROW {
+                    apart |= ours[place] ^ theirs[place];
+                }
+                if apart.is_empty() {
+                    continue;
+                }
+            }
+            for place in first..ours.len().min(first + ROW) {
+                if ours[place] != theirs[place] {
+                    tell(place);
+                }
+            }
+        }
+    }
+
     /// The values of all counters.
     pub fn counters(&self) -> &[u64] {
         &self.counters

@@ -168,16 +168,20 @@ impl<'c, const W: usize> Watch<'c, W> {
         }
     }
 
+    /// May any component have failed or be back in this state?
+    #[inline]
+    pub fn is_behind(&self, state: &State<W>) -> bool {
+        let differs = |any, (id, seen): &(SetId, NodeSet<W>)| any | (state.set(*id) != *seen);
+        self.sets.iter().fold(false, differs)
+    }
+
     /// Looks at the state after an event; true where any component has failed or is back.
     pub fn look(&mut self, state: &State<W>, mut changed: impl FnMut(usize, bool)) -> bool {
-        let mut differs = false;
-        for (id, seen) in &mut self.sets {
-            let value = state.set(*id);
-            differs |= value != *seen;
-            *seen = value;
-        }
-        if !differs {
+        if !self.is_behind(state) {
             return false;
+        }
+        for (id, seen) in &mut self.sets {
+            *seen = state.set(*id);
         }
         let mut any = false;
         for (index, works) in self.works.iter_mut().enumerate() {

@@ -124,13 +124,11 @@ impl<const W: usize> Trail<W> {
             return false;
         };
         let model = player.model();
-        let both = before.sets().iter().zip(player.state().sets());
-        let changed = both.enumerate().filter(|(_, (before, now))| before != now);
         let (mut any, mut readers) = (false, 0);
-        for (index, _) in changed {
+        before.each_difference(player.state(), |set| {
             any = true;
-            readers |= model.readers(index);
-        }
+            readers |= model.readers(set);
+        });
         let by_chance = model.blueprint().timer_info(timer).class == TimerClass::Chance;
         let lost = before.set(model.node_up()) - player.state().set(model.node_up());
         let accident = match by_chance && !lost.is_empty() {

@@ -58,10 +58,16 @@ pub fn times<const W: usize>(
     let mut trail = Trail::of(service);
     trail.begin(player);
     loop {
-        let more = match down {
-            true => trail.advance(player, replication.end),
-            false => player.advance(replication.end).is_some(),
+        let is_touched = match down {
+            true => trail.advance(player, replication.end).then_some(true),
+            false => (player.advance(replication.end))
+                .map(|touched| touched.measures >> service & 1 == 1),
         };
+        let more = is_touched.is_some();
+        let turns = is_touched == Some(true) && is_down(player) != down;
+        if more && !turns && !watch.is_behind(player.state()) {
+            continue;
+        }
         let now = if more { player.now() } else { replication.end };
         let length = now.since(since.max(replication.warm_up).min(now)).0;
         if length > 0 {
@@ -79,17 +85,17 @@ pub fn times<const W: usize>(
             true => order.retain(|failed| *failed != index as u16),
             false => order.push(index as u16),
         });
-        match (down, is_down(player)) {
-            (false, true) => trail.begin(player),
-            (true, false) => {
+        match (turns, down) {
+            (false, _) => {}
+            (true, false) => trail.begin(player),
+            (true, true) => {
                 for wait in trail.waits(model) {
                     let from = wait.from.max(replication.warm_up);
                     times.wait(Some(wait.timer), from, wait.to);
                 }
             }
-            _ => {}
         }
-        down = is_down(player);
+        down ^= turns;
     }
     player.failure()?;
     Ok(times)
