@@ -1,5 +1,6 @@
 //! The downtime of a service in each replication as things are, and in variants of the design, which
-//! are played no further than it takes to see that they change nothing, or every replication alike.
+//! are played no further than it takes to see that they change nothing, the worst replications alone, or
+//! all alike.
 
 use crate::automaton::Nanos;
 use crate::engine::simulate::Simulator;
@@ -116,6 +117,11 @@ impl<'a> Baseline<'a> {
         }
         let (sample, rest) = self.others.split_at(self.sample);
         play(sample, &mut moves_s)?;
+        // What waits for a rare outage moves the replications that have one, and those are the worst.
+        let milder_s = &moves_s[(moves_s.len() - sample.len()) / 2..];
+        if milder_s.iter().all(|one| *one == 0.0) {
+            return Ok(found);
+        }
         if rest.is_empty() || !is_steady(&moves_s) {
             play(rest, &mut moves_s)?;
             return Ok(found);
@@ -249,6 +255,22 @@ mod tests {
             tried(1, |down| down + if down > 148.0 { 500.0 } else { 5.0 }),
             (100, true)
         );
+    }
+
+    #[test]
+    fn a_change_of_the_very_worst_replications_is_played_no_further_than_the_sample() {
+        let beyond = |limit: f64| move |down| down + if down > limit { 500.0 } else { 0.0 };
+        assert_eq!(tried(1, beyond(148.0)), (30, true));
+        assert_eq!(tried(1, beyond(135.0)), (100, true));
+    }
+
+    #[test]
+    fn a_change_that_strikes_by_chance_is_seldom_taken_for_one_of_the_worst() {
+        let strikes = |down: f64| down + 500.0 * f64::from(uniform(&mut down.to_bits()) < 0.15);
+        let stopped = (0..1000)
+            .filter(|seed| tried(*seed, strikes).0 == 30)
+            .count();
+        assert!(stopped < 35, "{stopped}");
     }
 
     #[test]

@@ -452,7 +452,7 @@ impl Lab<'_> {
         let (little, steady) = match base.nothing_s > 0.0 {
             true => (
                 "less than a thousandth in those",
-                ", and what changes all alike only in a sample",
+                ", and what changes all alike, or the worst alone, only in a sample",
             ),
             false => ("nothing in the fifth", ""),
         };
