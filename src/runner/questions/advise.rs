@@ -9,7 +9,9 @@ use crate::model::build;
 use crate::runner::downtime::{self, Budget};
 use crate::runner::outcome::ServiceOutcome;
 use crate::runner::share::Shares;
-use crate::runner::{Effort, RunError, RunOutcome, Watcher, paired, parallel};
+use crate::runner::{
+    Begun, Effort, Looks, RunError, RunOutcome, Watcher, paired, parallel, run_until,
+};
 use crate::scenario::snapshot::Snapshot;
 use crate::scenario::{Files, Scenario, refused};
 use std::sync::atomic::Ordering;
@@ -260,11 +262,17 @@ impl<'a> Bench<'a> {
             .collect();
         let mut found = Vec::new();
         if !touched.is_empty() {
-            let part = Read::downtimes_of(touched.iter().copied()).of(scenario, self.files);
-            let begun = crate::runner::run_until(&part, self.files, &self.few, None, watcher)?;
+            let (glance, settled) = self.glance(scenario, &touched, watcher)?;
+            let is_open = |name: &&str| !settled.iter().any(|worth| worth.service == *name);
+            let open: Vec<&str> = touched.iter().copied().filter(is_open).collect();
+            let begun = match glance {
+                Some(glance) if open.is_empty() => glance,
+                begun => self.play(scenario, &open, begun, self.few.replications, watcher)?,
+            };
             let run = begun.so_far();
             *replications = run.replications;
-            found = worth(&self.all, &run);
+            found = settled;
+            found.extend(worth(&self.all, &run));
             if let Some(ranked) = found.iter_mut().find(|worth| worth.service == self.name) {
                 let scales = Scales {
                     service: &self.name,
@@ -292,6 +300,47 @@ impl<'a> Bench<'a> {
             played.map_or_else(|| self.untouched(name), Worth::clone)
         };
         Ok(parts().map(of_service).collect())
+    }
+
+    /// So many replications of these services of a changed design, which may have been `begun`.
+    fn play(
+        &self,
+        scenario: &Scenario,
+        services: &[&str],
+        begun: Option<Begun>,
+        replications: u64,
+        watcher: &dyn Watcher,
+    ) -> Result<Begun, RunError> {
+        let part = Read::downtimes_of(services.iter().copied()).of(scenario, self.files);
+        let looks = Looks {
+            begun,
+            first: replications,
+            is_enough: &|_| true,
+        };
+        run_until(&part, self.files, &self.few, Some(looks), watcher)
+    }
+
+    /// The first replications where services besides the ranked one have much the same downtime in each, and
+    /// what they make clear of those. What only they depend on need not be played any further.
+    fn glance(
+        &self,
+        scenario: &Scenario,
+        touched: &[&str],
+        watcher: &dyn Watcher,
+    ) -> Result<(Option<Begun>, Vec<Worth>), RunError> {
+        let is_even = |name: &str| name != self.name && paired::is_even(&self.all, name);
+        if self.few.replications == self.effort.replications
+            || !touched.iter().any(|name| is_even(name))
+        {
+            return Ok((None, Vec::new()));
+        }
+        let begun = self.play(scenario, touched, None, paired::GLANCE, watcher)?;
+        let mut found = worth(&self.all, &begun.so_far());
+        found.retain(|worth| {
+            let before = self.untouched(&worth.service).downtime_minutes;
+            is_even(&worth.service) && paired::is_clear(&worth.saved_minutes, before.estimate)
+        });
+        Ok((Some(begun), found))
     }
 
     /// A service that a change has nothing to do with.
