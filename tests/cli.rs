@@ -275,6 +275,21 @@ fn a_second_decides_nothing() {
     assert!(!text.contains("about that"), "{text}");
 }
 
+/// Nobody reads the load of the first.
+#[test]
+fn the_table_of_compare_is_the_same_whether_or_not_results_are_kept() {
+    let kept = folder("compare-kept");
+    let designs = [
+        "scenarios/full-copy/2-node.toml",
+        "scenarios/textbook/hot-load.toml",
+    ];
+    let compare = [&["compare", "--replications", "20"][..], &designs].concat();
+    let and_kept = [&compare[..], &["--out", kept.to_str().unwrap()]].concat();
+    assert_eq!(succeeds(&compare), succeeds(&and_kept));
+    let json = std::fs::read_to_string(kept.join("compare.json")).unwrap();
+    assert!(json.contains("failed_requests_per_year"));
+}
+
 #[test]
 fn json_of_compare_has_the_published_names() {
     let found = json(&with(&["compare", TWO, THREE], &["--format", "json"]));

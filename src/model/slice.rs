@@ -109,6 +109,16 @@ impl<const W: usize> Model<W> {
         self
     }
 
+    /// This model for those who do not ask what becomes of requests. Levels of load remain signals.
+    pub(crate) fn without_load(mut self) -> Model<W> {
+        let others = !self.load_bit();
+        for interest in &mut self.interest {
+            interest.measures &= others;
+        }
+        self.load = None;
+        self
+    }
+
     /// This model without the automata that are not in `needed`. Measures that
     /// depend on those no longer mean anything.
     pub fn restricted_to(mut self, needed: u128) -> Model<W> {

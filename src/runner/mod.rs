@@ -151,6 +151,10 @@ pub trait Watcher: Sync {
     fn reads_rows(&self) -> bool {
         true
     }
+    /// Does anybody read what became of requests, and how busy nodes were? Else it is not followed.
+    fn reads_load(&self) -> bool {
+        true
+    }
     /// From now on there is something to keep.
     fn keep(&self) {}
 }
@@ -227,7 +231,10 @@ fn run_words<const W: usize>(
     watcher: &dyn Watcher,
 ) -> Result<Begun, RunError> {
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
-    let model = model.for_measures();
+    let model = match watcher.reads_load() {
+        true => model.for_measures(),
+        false => model.without_load().for_measures(),
+    };
     let mut gatherer = Gatherer::new(scenario, &model, effort);
     if let Some(begun) = looks.as_mut().and_then(|looks| looks.begun.take()) {
         gatherer.take_over(begun.sums);
