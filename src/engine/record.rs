@@ -50,6 +50,16 @@ pub struct ServiceRecord {
     pub first_outage_ns: Option<u64>,
 }
 
+impl ServiceRecord {
+    /// A time of the counted part by which the longest outage was over, within a month.
+    pub(crate) fn after_longest_outage(&self) -> Nanos {
+        let longest = self.outages_ns.iter().zip(&self.outage_months).max();
+        longest.map_or(Nanos::ZERO, |(length, month)| {
+            Nanos(MONTH_NS).times(u64::from(*month) + 1) + Nanos(*length)
+        })
+    }
+}
+
 /// One replication.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ReplicationRecord {

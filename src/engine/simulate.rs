@@ -55,6 +55,11 @@ impl<'m, const W: usize> Simulator<'m, W> {
         self
     }
 
+    /// From now on replications have this length: each is the beginning of the longer one with its number.
+    pub(crate) fn set_horizon(&mut self, horizon: Nanos) {
+        self.end = self.warm_up + horizon;
+    }
+
     /// Plays to the end, with a stop where counting begins if anybody needs one.
     // One loop for all cases: with a second one the compiler would no longer put
     // the player's step into it, and every event would pay for a call.

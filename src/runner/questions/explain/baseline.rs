@@ -35,12 +35,28 @@ pub struct Downtimes {
     pub margin_s: f64,
 }
 
+/// One of the very worst replications, up to the end of what has made it so.
+struct Opening {
+    replication: u64,
+    horizon: Nanos,
+    down_s: f64,
+}
+
+/// What is kept of a replication.
+struct Played {
+    down_s: f64,
+    events: u64,
+    after_longest_outage: Nanos,
+}
+
 pub struct Baseline<'a> {
     effort: &'a Effort,
     watcher: &'a dyn Watcher,
     pub down: Downtimes,
     /// So many seconds more or less in a replication are no change.
     pub nothing_s: f64,
+    /// Of a large run: what a variant is tried on before all else, the shortest first.
+    openings: Vec<Opening>,
     /// The replications with most downtime in groups, the worst first.
     looks: [Vec<u64>; 2],
     /// The others in the order of their numbers, which is that of chance, and how many are a sample.
@@ -55,11 +71,32 @@ impl<'a> Baseline<'a> {
         watcher: &'a dyn Watcher,
     ) -> Result<Self, RunError> {
         let idle = Idle::new(|| part.simulator(effort, watcher));
-        let play = |number: usize| idle.with(|one| part.downtime(one, number as u64, watcher));
-        let played = parallel::try_count(effort.replications as usize, &play)?;
-        let is_large = played.iter().map(|(_, events)| events).sum::<u64>() >= MANY_EVENTS;
-        let down_s: Vec<f64> = played.iter().map(|(down_s, _)| *down_s).collect();
-        Ok(Self::of(down_s, is_large, effort, watcher))
+        let play =
+            |replication, horizon| idle.with(|one| part.play(one, replication, horizon, watcher));
+        let whole = |number: usize| play(number as u64, effort.horizon);
+        let played = parallel::try_count(effort.replications as usize, &whole)?;
+        let is_large = played.iter().map(|one| one.events).sum::<u64>() >= MANY_EVENTS;
+        let down_s: Vec<f64> = played.iter().map(|one| one.down_s).collect();
+        let mut base = Self::of(down_s, is_large, effort, watcher);
+        if base.looks[1].is_empty() {
+            return Ok(base);
+        }
+        for (rank, &replication) in base.looks[0].iter().enumerate() {
+            // One in full: a setting may matter only when machines are old.
+            let horizon = match rank {
+                0 => effort.horizon,
+                _ => played[replication as usize]
+                    .after_longest_outage
+                    .min(effort.horizon),
+            };
+            base.openings.push(Opening {
+                replication,
+                horizon,
+                down_s: play(replication, horizon)?.down_s,
+            });
+        }
+        base.openings.order_by_key(|opening| opening.horizon);
+        Ok(base)
     }
 
     fn of(down_s: Vec<f64>, is_large: bool, effort: &'a Effort, watcher: &'a dyn Watcher) -> Self {
@@ -74,6 +111,7 @@ impl<'a> Baseline<'a> {
             effort,
             watcher,
             nothing_s: if is_large { NOTHING * mean_s } else { 0.0 },
+            openings: Vec::new(),
             looks,
             sample: sample.min(others.len()),
             others,
@@ -88,9 +126,31 @@ impl<'a> Baseline<'a> {
     /// changes nothing: the others are not played.
     pub fn beside<const W: usize>(&self, part: &Part<W>) -> Result<Downtimes, RunError> {
         let mut simulator = part.simulator(self.effort, self.watcher);
-        self.follow(&mut |replication| {
-            Ok(part.downtime(&mut simulator, replication, self.watcher)?.0)
-        })
+        let mut downtime = |replication, horizon| {
+            Ok(part
+                .play(&mut simulator, replication, horizon, self.watcher)?
+                .down_s)
+        };
+        if self.opens_alike(&mut downtime)? {
+            return Ok(self.down.clone());
+        }
+        self.follow(&mut |replication| downtime(replication, self.effort.horizon))
+    }
+
+    /// Are there openings, and does a variant leave them as they are?
+    fn opens_alike(
+        &self,
+        downtime: &mut dyn FnMut(u64, Nanos) -> Result<f64, RunError>,
+    ) -> Result<bool, RunError> {
+        let years: f64 = self.openings.iter().map(|one| one.horizon.years()).sum();
+        let mut left_s = self.nothing_s * years / self.effort.horizon.years();
+        for opening in &self.openings {
+            left_s -= (downtime(opening.replication, opening.horizon)? - opening.down_s).abs();
+            if left_s < 0.0 {
+                return Ok(false);
+            }
+        }
+        Ok(!self.openings.is_empty())
     }
 
     fn follow(
@@ -195,22 +255,26 @@ impl<const W: usize> Part<W> {
         .heeding(watcher.stop())
     }
 
-    /// The downtime of the service in seconds, on the same random numbers as ever, and the events.
-    fn downtime(
+    /// So much of a replication, on the same random numbers as ever.
+    fn play(
         &self,
         simulator: &mut Simulator<'_, W>,
         replication: u64,
+        horizon: Nanos,
         watcher: &dyn Watcher,
-    ) -> Result<(f64, u64), RunError> {
+    ) -> Result<Played, RunError> {
         if watcher.stop().load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
         }
+        simulator.set_horizon(horizon);
         let record = simulator.replicate(replication);
         let record = record.map_err(|error| RunError::of_replication(replication, error))?;
-        Ok((
-            Nanos(record.services[self.service].down_ns).seconds(),
-            record.events,
-        ))
+        let service = &record.services[self.service];
+        Ok(Played {
+            down_s: Nanos(service.down_ns).seconds(),
+            events: record.events,
+            after_longest_outage: service.after_longest_outage(),
+        })
     }
 }
 
@@ -218,7 +282,8 @@ impl<const W: usize> Part<W> {
 mod tests {
     use super::*;
     use crate::engine::branch::uniform;
-    use crate::runner::Alone;
+    use crate::runner::{Alone, testing};
+    use crate::scenario::NoFiles;
 
     const EFFORT: Effort = Effort {
         replications: 100,
@@ -271,6 +336,34 @@ mod tests {
             .filter(|seed| tried(*seed, strikes).0 == 30)
             .count();
         assert!(stopped < 35, "{stopped}");
+    }
+
+    #[test]
+    fn openings_have_the_long_outages_that_a_variant_may_shorten() {
+        let part = |acts: &str, delay: &str| {
+            let text = format!(
+                "schema = 1\nname = 'x'\nprofile = 'textbook-99'\n[[node]]\nname = 'db'\ncount = 4\n\
+                 [process.mariadb]\nrestart = 'on-abnormal'\nrestart_delay = '{delay}'\n\
+                 [protocol.galera]\nkind = 'galera'\n\
+                 [operator.dba]\nwhen = 'any(node.up) and not any(galera.primary)'\nnotices = '30min'\n\
+                 acts = '{acts}'\nprotocol = 'galera'\naction = 'bootstrap'\n\
+                 [service.write]\nup = 'any(galera.writable)'\n"
+            );
+            Part::<1>::of(&testing::scenario(&text), &NoFiles, 0).unwrap()
+        };
+        let effort = testing::effort(100, Nanos::from_seconds(1.2e9));
+        let alone = Alone::default();
+        let base = Baseline::play(&part("30min", "5s"), &effort, &alone).unwrap();
+        let years = |one: &Opening| one.horizon.years() / effort.horizon.years();
+        assert!((1.0..4.9).contains(&base.openings.iter().map(years).sum::<f64>()));
+        assert!(base.openings.iter().all(|one| one.down_s > 3600.0));
+        let beside = |acts, delay| base.beside(&part(acts, delay)).unwrap().each_s;
+        assert_eq!(beside("30min", "6s"), base.down.each_s);
+        let sooner = beside("20min", "5s");
+        for opening in &base.openings {
+            let place = opening.replication as usize;
+            assert!(sooner[place] < base.down.each_s[place] - 599.0);
+        }
     }
 
     #[test]
