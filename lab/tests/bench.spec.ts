@@ -79,6 +79,8 @@ test("a link brings others to the same situation", async ({ page, context }) => 
   await open(page);
   await page.getByLabel("Cut the power of etcd1").click();
   await page.getByLabel("Cut the power of etcd2").click();
+  // Until the story of these cuts has come, there is nothing to play either.
+  await expect(state(page)).toContainText("write is down", { timeout: 20_000 });
   await expect(page.getByRole("button", { name: "Play" })).toBeDisabled({ timeout: 20_000 });
   const here = await said(page);
   await page.getByRole("button", { name: "Share" }).click();
@@ -86,7 +88,7 @@ test("a link brings others to the same situation", async ({ page, context }) => 
   const address = await page.getByLabel("Copy a link").last().inputValue();
   const other = await context.newPage();
   await other.goto(address);
-  await expect(state(other)).toContainText("write is down");
+  await expect(state(other)).toContainText("write is down", { timeout: 20_000 });
   expect(await said(other)).toEqual(here);
 });
 
