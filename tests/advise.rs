@@ -206,6 +206,29 @@ fn a_change_that_goes_on_after_its_first_look_has_the_replications_of_one_run() 
 }
 
 #[test]
+fn a_glance_settles_a_service_that_is_down_much_the_same_in_every_replication() {
+    let ask = |more: &str| -> Value {
+        let fixed = "advise scenarios/full-copy/4-node.toml --service database_write --change partial-coverage,one-node-fewer --format json";
+        let arguments: Vec<&str> = fixed.split(' ').chain(more.split(' ')).collect();
+        serde_json::from_str(&succeeds(&arguments)).expect("JSON")
+    };
+    let (soon, fifty) = (ask("--threads 2"), ask("--replications 50"));
+    assert_eq!(change(&soon, "partial-coverage")["replications"], 12);
+    let [soon, fifty] = [&soon, &fifty].map(|report| &change(report, "one-node-fewer")["services"]);
+    let saved = "saved_minutes_per_year";
+    // The others go on as if nothing had been left out.
+    assert!(end(&soon["query_jobs"][saved], "high") < 0.0);
+    assert_eq!(soon["query_jobs"][saved], fifty["query_jobs"][saved]);
+    // Sessions are down while any of the nodes is: 0.99^3 - 0.99^4 of a year.
+    let (sessions, truth) = (&soon["sessions"][saved], 0.99f64.powi(3) * 0.01 * 525_960.0);
+    assert_ne!(*sessions, fifty["sessions"][saved]);
+    assert!(
+        (end(sessions, "low")..end(sessions, "high")).contains(&truth),
+        "{sessions}"
+    );
+}
+
+#[test]
 fn changes_find_the_files_that_a_protocol_names() {
     let text = "[[node]]\nname = 'db'\ncount = 3\n[process.mariadb]\n\
         [protocol.galera]\nkind = 'galera'\n\

@@ -271,8 +271,8 @@ impl<'a> Bench<'a> {
             };
             let run = begun.so_far();
             *replications = run.replications;
-            found = settled;
-            found.extend(worth(&self.all, &run));
+            found = worth(&self.all, &run);
+            found.extend(settled);
             if let Some(ranked) = found.iter_mut().find(|worth| worth.service == self.name) {
                 let scales = Scales {
                     service: &self.name,
