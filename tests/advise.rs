@@ -229,6 +229,14 @@ fn a_glance_settles_a_service_that_is_down_much_the_same_in_every_replication() 
 }
 
 #[test]
+fn towards_a_precision_the_first_look_at_a_change_goes_as_far_as_that_at_the_design() {
+    let asked = "advise scenarios/full-copy/2-node.toml --service database_write --change partial-coverage --rel-err 10% --set run.replications=20 --set run.horizon=2y --format json";
+    let report: Value =
+        serde_json::from_str(&succeeds(&asked.split(' ').collect::<Vec<_>>())).expect("JSON");
+    assert_eq!(change(&report, "partial-coverage")["replications"], 256);
+}
+
+#[test]
 fn changes_find_the_files_that_a_protocol_names() {
     let text = "[[node]]\nname = 'db'\ncount = 3\n[process.mariadb]\n\
         [protocol.galera]\nkind = 'galera'\n\

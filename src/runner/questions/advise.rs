@@ -312,12 +312,19 @@ impl<'a> Bench<'a> {
         watcher: &dyn Watcher,
     ) -> Result<Begun, RunError> {
         let part = Read::downtimes_of(services.iter().copied()).of(scenario, self.files);
+        let is_in_steps = begun.is_some() || replications < self.few.replications;
         let looks = Looks {
             begun,
             first: replications,
             is_enough: &|_| true,
         };
-        run_until(&part, self.files, &self.few, Some(looks), watcher)
+        run_until(
+            &part,
+            self.files,
+            &self.few,
+            is_in_steps.then_some(looks),
+            watcher,
+        )
     }
 
     /// The first replications where services besides the ranked one have much the same downtime in each, and
@@ -329,7 +336,9 @@ impl<'a> Bench<'a> {
         watcher: &dyn Watcher,
     ) -> Result<(Option<Begun>, Vec<Worth>), RunError> {
         let is_even = |name: &str| name != self.name && paired::is_even(&self.all, name);
-        if self.few.replications == self.effort.replications
+        let is_soon = self.few.replications < self.effort.replications;
+        if !is_soon
+            || self.effort.relative_error.is_some()
             || !touched.iter().any(|name| is_even(name))
         {
             return Ok((None, Vec::new()));
