@@ -15,6 +15,7 @@ use std::time::Instant;
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     cli::say::set(arguments.quiet, arguments.verbose);
+    cli::progress::catch_interrupt();
     let begun = Instant::now();
     let outcome = match &arguments.command {
         Command::New(arguments) => cli::new::new(arguments),

@@ -58,7 +58,7 @@ class Estimate:
 
     def __str__(self) -> str:
         write = writer(self)
-        if self.low == self.high:
+        if self.low == self.high or write(self.low).startswith(">"):
             return write(self.estimate)
         low, high = write(self.low), write(self.high)
         number, unit = _parts(low)
@@ -127,16 +127,22 @@ def _nines(share: float) -> float:
     return math.inf if share <= 0 else max(0.0, -math.log10(share))
 
 
+def _percent(share: float, digits: int) -> str:
+    """Write a share in percent; what would round to 100% becomes a lower bound."""
+    text = f"{share:.{digits}%}"
+    return f">{1 - 10 ** -(digits + 2):.{digits}%}" if text.startswith("100") else text
+
+
 def writer(of: Estimate) -> Callable[[float], str]:
     """Choose how the numbers of an estimate are written, both ends like the number itself."""
     if of.unit == "share":
         # Two digits of what is missing to 100%, or of what there is.
         rest = min(1 - of.estimate, of.estimate)
         rest = rest if rest > 0 else max(1 - of.low, 1e-12)
-        digits = min(max(0, 1 - math.floor(math.log10(rest)) - 2), 13) if rest < 1 else 0
+        digits = min(max(0, 1 - math.floor(math.log10(rest)) - 2), 10) if rest < 1 else 0
         if of.estimate < 0.5 and digits > 3:
             return lambda share: f"{share:.2g}"
-        return lambda share: f"{share:.{digits}%}"
+        return lambda share: _percent(share, digits)
     if of.unit == "nines":
         return lambda nines: f"{nines:.1f}"
     if of.unit == "s":

@@ -16,6 +16,17 @@ pub fn note() {
     json::made_with(|| settings(std::env::args_os()));
 }
 
+/// The value of `--format` in this process, given or by default.
+pub(super) fn format() -> Option<String> {
+    let matches = Arguments::command().try_get_matches().ok()?;
+    let mut given = &matches;
+    while let Some((_, inner)) = given.subcommand() {
+        given = inner;
+    }
+    let format = given.try_get_raw("format").ok()??.next()?;
+    Some(format.to_string_lossy().into_owned())
+}
+
 /// The settings in the arguments of a process; none if it is not this program's.
 fn settings(arguments: impl Iterator<Item = OsString>) -> Option<Settings> {
     let program = Arguments::command();

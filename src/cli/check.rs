@@ -1,12 +1,14 @@
 //! `quorate check`: is a scenario sound? Nothing is simulated.
 
 use super::options::{self, Format, Loaded, ScenarioOptions};
-use super::progress::Progress;
+use super::progress::{self, Progress};
+use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output};
 use crate::automaton::{Distribution, Timer};
 use crate::model::{Model, build};
 use crate::report::json;
 use crate::report::numbers::counted;
+use crate::report::table::ADD_A_SERVICE;
 use crate::runner::explore::{self, DeadEnd};
 use crate::scenario::ages::Ages;
 use crate::scenario::refused::{self, Refused};
@@ -37,6 +39,8 @@ pub struct CheckArguments {
     /// What is printed on stdout; csv and md are as human
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
+    #[command(flatten)]
+    threads: ThreadOptions,
 }
 
 /// What a scenario contains, for programs.
@@ -71,8 +75,12 @@ struct Value {
 
 /// Reads the scenarios, builds their models, and says what they contain.
 pub fn check(arguments: &CheckArguments) -> Outcome {
+    arguments.threads.start()?;
     let mut contents = Vec::new();
     for path in &arguments.scenarios {
+        if progress::is_stopped() {
+            break;
+        }
         let loaded = options::load(path, &arguments.change)?;
         let refused = refused::all(&loaded.scenario);
         if let Some(first) = refused.first().filter(|_| arguments.strict) {
@@ -129,9 +137,14 @@ fn describe<const W: usize>(
 ) -> String {
     let blueprint = model.blueprint();
     let mut text = String::new();
+    let measures_nothing = scenario.services.is_empty() && scenario.tallies.is_empty();
+    let verdict = match measures_nothing {
+        true => "valid, but it has no service",
+        false => "sound",
+    };
     let _ = writeln!(
         text,
-        "{}: sound; {}, {}, {}, {}, {}",
+        "{}: {verdict}; {}, {}, {}, {}, {}",
         scenario.name,
         counted(scenario.nodes.len(), "node"),
         counted(scenario.processes.len(), "process"),
@@ -139,6 +152,9 @@ fn describe<const W: usize>(
         counted(scenario.services.len(), "service"),
         counted(blueprint.timer_count(), "timer"),
     );
+    if measures_nothing {
+        let _ = writeln!(text, "  {ADD_A_SERVICE}");
+    }
     constant_lives(scenario, &mut text);
     if arguments.signals {
         signals(model, &mut text);

@@ -5,6 +5,7 @@ use super::level::LevelOptions;
 use super::options::{self, Format, Loaded, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
+use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, say};
 use crate::engine::replay::{self, Plan};
 use crate::model::{Model, build};
@@ -58,10 +59,13 @@ pub struct ClaimsArguments {
     timelines: bool,
     #[command(flatten)]
     output: OutputOptions,
+    #[command(flatten)]
+    threads: ThreadOptions,
 }
 
 /// Checks claims and prints what became of them.
 pub fn claims(arguments: &ClaimsArguments) -> Outcome {
+    arguments.threads.start()?;
     let books = books(&arguments.places)?;
     check_ids(&books, &arguments.only)?;
     let output = arguments.output.out.as_deref();

@@ -2,6 +2,7 @@
 
 use super::files::{DiskFiles, read_text};
 use super::progress::{self, Progress};
+use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output};
 use crate::lab::answer::{self, Answer, Solution};
 use crate::lab::exercise::{self, Exercise, Task};
@@ -43,6 +44,8 @@ pub struct ExerciseArguments {
     /// The language: en or ko
     #[arg(long, default_value = "en", value_parser = clap::builder::PossibleValuesParser::new(LANGUAGES))]
     lang: String,
+    #[command(flatten)]
+    threads: ThreadOptions,
 }
 
 /// What else there is to do.
@@ -74,6 +77,7 @@ enum TableFormat {
 
 /// Lists exercises, asks one, or collects what was answered.
 pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
+    arguments.threads.start()?;
     if let Some(Action::Collect { folder, format }) = &arguments.action {
         return collect(folder, *format);
     }
@@ -157,7 +161,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
 
 /// Asks until somebody gives an answer that can be understood.
 fn ask(task: &Task, right: &Answer, language: &str) -> Result<String, Failure> {
-    progress::catch_interrupt();
+    progress::release();
     let stdin = std::io::stdin();
     loop {
         eprint!("> ");

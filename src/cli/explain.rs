@@ -5,6 +5,7 @@ use super::level::LevelOptions;
 use super::options::{self, Format, Loaded, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
+use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, say};
 use crate::automaton::Nanos;
 use crate::engine::Player;
@@ -62,10 +63,13 @@ pub struct ExplainArguments {
     all: bool,
     #[command(flatten)]
     output: OutputOptions,
+    #[command(flatten)]
+    threads: ThreadOptions,
 }
 
 /// Finds the outage and tells what led to it.
 pub fn explain(arguments: &ExplainArguments) -> Outcome {
+    arguments.threads.start()?;
     let loaded = options::load(&arguments.scenario, &arguments.change)?;
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;

@@ -3,6 +3,7 @@
 use super::options::{self, Format, Loaded, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
+use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, say};
 use crate::engine::explore::Limits;
 use crate::report::{explore as report, json};
@@ -34,10 +35,13 @@ pub struct ExploreArguments {
     services: Vec<String>,
     #[command(flatten)]
     output: OutputOptions,
+    #[command(flatten)]
+    threads: ThreadOptions,
 }
 
 /// Explores one scenario and prints what was found.
 pub fn explore(arguments: &ExploreArguments) -> Outcome {
+    arguments.threads.start()?;
     let loaded = options::load(&arguments.scenario, &arguments.change)?;
     let services = ServiceOptions {
         only: arguments.services.clone(),

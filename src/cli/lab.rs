@@ -1,6 +1,7 @@
 //! `quorate lab`: the page on which a class takes clusters apart, served from the program itself.
 
 use super::files::read_text;
+use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, progress, say};
 use crate::lab::request;
 use clap::Args;
@@ -8,6 +9,7 @@ use serde_json::json;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use tiny_http::{Header, Method, Request, Response, Server};
 
@@ -38,10 +40,13 @@ pub struct LabArguments {
     /// In place of the page: answer one of its questions as JSON, and end; - reads it from a pipe
     #[arg(long, value_name = "JSON", conflicts_with_all = ["scenario", "port", "no_open"])]
     ask: Option<String>,
+    #[command(flatten)]
+    threads: ThreadOptions,
 }
 
 /// Serves the page until somebody stops the program.
 pub fn lab(arguments: &LabArguments) -> Outcome {
+    arguments.threads.start()?;
     if let Some(question) = &arguments.ask {
         let question = match question.as_str() {
             "-" => read_text(Path::new("-"))?,
@@ -69,17 +74,27 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
     }
     let server = Arc::new(server);
     let hosts = [format!("127.0.0.1:{port}"), format!("localhost:{port}")];
-    std::thread::scope(|scope| {
-        for _ in 0..THREADS {
-            scope.spawn(|| {
-                while !stop.load(std::sync::atomic::Ordering::Relaxed) {
-                    if let Ok(Some(request)) = server.recv_timeout(LOOK) {
-                        serve(request, &hosts);
-                    }
+    let busy = Arc::new(AtomicUsize::new(0));
+    // The workers are not joined: a study that is being computed must not delay the end.
+    for _ in 0..THREADS {
+        let (server, hosts, busy) = (server.clone(), hosts.clone(), busy.clone());
+        std::thread::spawn(move || {
+            loop {
+                if let Ok(request) = server.recv() {
+                    busy.fetch_add(1, Ordering::Relaxed);
+                    serve(request, &hosts);
+                    busy.fetch_sub(1, Ordering::Relaxed);
                 }
-            });
-        }
-    });
+            }
+        });
+    }
+    while !stop.load(Ordering::Acquire) {
+        std::thread::sleep(LOOK);
+    }
+    if busy.load(Ordering::Relaxed) > 0 {
+        return Err(Failure::Interrupted);
+    }
+    progress::accept_signal();
     Ok(Ending::Ok)
 }
 

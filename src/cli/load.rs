@@ -3,6 +3,7 @@
 
 use super::options::{self, Format, ScenarioOptions};
 use super::output::{self, Output};
+use super::threads::ThreadOptions;
 use super::{Ending, Outcome, progress};
 use crate::engine::loss::Loss;
 use crate::report::{json, load as report, pictures};
@@ -24,6 +25,9 @@ pub enum LossOrder {
     /// One after the other, each after the cluster has come to rest
     InSequence,
 }
+
+/// Former name of [`LossOrder`].
+pub use self::LossOrder as How;
 
 /// Arguments of `quorate load`.
 #[derive(Clone, Debug, Args)]
@@ -50,10 +54,13 @@ pub struct LoadArguments {
     /// Folder for the result as JSON and CSV, and the figure (made if it is missing)
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
+    #[command(flatten)]
+    threads: ThreadOptions,
 }
 
 /// Plays the losses and prints what the nodes bear after each.
 pub fn load(arguments: &LoadArguments) -> Outcome {
+    arguments.threads.start()?;
     // There is no part of a survey that could be kept: a signal ends it.
     let stop = progress::catch_interrupt();
     let loaded = options::load(&arguments.scenario, &arguments.change)?;

@@ -15,6 +15,7 @@ pub mod files;
 mod gather;
 mod grid;
 pub mod import;
+mod interrupted;
 pub mod lab;
 pub mod level;
 pub mod load;
@@ -39,6 +40,7 @@ mod study_plan;
 mod submit;
 pub mod sweep;
 mod sweep_json;
+mod threads;
 pub mod verify;
 
 pub use crate::runner::Failure;
@@ -145,6 +147,11 @@ pub type Outcome = Result<Ending, Failure>;
 /// Turns the outcome of a command into an exit code; failures go to stderr.
 pub fn end(outcome: Outcome) -> ExitCode {
     match outcome {
+        // A signal outranks every other ending, whichever phase it has reached.
+        Ok(_) if progress::is_signalled() => {
+            interrupted::close();
+            ExitCode::from(130)
+        }
         Ok(Ending::Ok) => ExitCode::SUCCESS,
         Ok(Ending::Refuted) => ExitCode::from(1),
         Ok(Ending::Imprecise) => ExitCode::from(3),
@@ -154,7 +161,7 @@ pub fn end(outcome: Outcome) -> ExitCode {
             let code = match failure {
                 Failure::Interrupted => 130,
                 // What a command says that was stopped on its way.
-                Failure::Other(_) if progress::is_stopped() => 130,
+                _ if progress::is_stopped() => 130,
                 Failure::Scenario(_) | Failure::Other(_) => 2,
             };
             complain(failure);

@@ -63,6 +63,7 @@ pub fn new(arguments: &NewArguments) -> Outcome {
             output::print(&list())?;
             return Err("name a template, e.g. quorate new galera".to_owned().into());
         }
+        super::progress::release();
         ask(&mut arguments, &mut std::io::stdin().lock())?;
     }
     let name = arguments.template.as_deref().unwrap_or_default();

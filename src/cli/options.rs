@@ -2,6 +2,7 @@
 
 use super::files::{DiskFiles, read_text};
 use super::level::LevelOptions;
+use super::threads::ThreadOptions;
 use super::{Failure, asked, say};
 use crate::automaton::Nanos;
 use crate::engine::solve::Limits;
@@ -249,13 +250,8 @@ impl EffortOptions {
 
     /// Sets up the worker threads.
     pub fn start_threads(&self) -> Result<(), Failure> {
-        if let Some(threads) = self.threads {
-            rayon::ThreadPoolBuilder::new()
-                .num_threads(usize::from(threads))
-                .build_global()
-                .map_err(|error| format!("cannot start {threads} threads: {error}"))?;
-        }
-        Ok(())
+        let threads = self.threads;
+        ThreadOptions { threads }.start()
     }
 }
 

@@ -2,7 +2,7 @@
 //! then renamed, so an interruption leaves the old one or the new one.
 
 use super::standing::{self, Place};
-use super::{Failure, progress, say};
+use super::{Failure, interrupted, progress, say};
 use crate::report::files::lock::Lock;
 use crate::report::pictures;
 use crate::report::plot::Chart;
@@ -29,6 +29,7 @@ const LOCK: &str = ".quorate.lock";
 /// Prints a result. A reader that has gone away (`| head`) is no error; a full
 /// disk is.
 pub fn print(text: &str) -> Result<(), Failure> {
+    let text = interrupted::marked_for_stdout(text);
     print_with(|stdout| stdout.write_all(text.as_bytes()))
 }
 
@@ -37,6 +38,7 @@ pub fn print_with(
     write: impl FnOnce(&mut dyn Write) -> std::io::Result<()>,
 ) -> Result<(), Failure> {
     progress::hold();
+    interrupted::note_printed();
     let mut stdout = BufWriter::new(std::io::stdout().lock());
     match write(&mut stdout).and_then(|()| stdout.flush()) {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
@@ -71,6 +73,7 @@ impl Output {
     /// Writes a text file. Results in JSON come first: they tell whether this command may
     /// take the place of what is there.
     pub fn text(&self, name: &str, text: &str) -> Result<(), Failure> {
+        let text = &*interrupted::marked_for_file(name, text);
         let result = name.ends_with(".json").then_some(text);
         self.put(name, text.as_bytes(), result)
     }

@@ -17,6 +17,9 @@ use std::time::{Duration, Instant};
 /// Set by the first signal; the second one ends the program at once.
 static STOP: OnceLock<Arc<AtomicBool>> = OnceLock::new();
 
+/// Whether a signal has set it, and not a time limit.
+static SIGNALLED: AtomicBool = AtomicBool::new(false);
+
 /// What would be lost if the program ended now: [`NOTHING`], or [`SOMETHING`]; or it ends.
 static AT_STAKE: AtomicU8 = AtomicU8::new(NOTHING);
 const NOTHING: u8 = 0;
@@ -143,6 +146,24 @@ pub fn hold() {
     }
 }
 
+/// Undoes [`hold`] before a prompt: a signal ends the program while it waits for input.
+pub(super) fn release() {
+    let _ = AT_STAKE.compare_exchange(SOMETHING, NOTHING, Ordering::AcqRel, Ordering::Acquire);
+    if is_signalled() {
+        end_if_nothing_is_lost();
+    }
+}
+
+/// Whether the process has received Ctrl-C or SIGTERM.
+pub(super) fn is_signalled() -> bool {
+    SIGNALLED.load(Ordering::Relaxed)
+}
+
+/// Treats the signal as the normal end of a server that had nothing to do.
+pub(super) fn accept_signal() {
+    SIGNALLED.store(false, Ordering::Relaxed);
+}
+
 /// Has somebody stopped the program?
 pub fn is_stopped() -> bool {
     STOP.get().is_some_and(|stop| stop.load(Ordering::Relaxed))
@@ -169,7 +190,8 @@ pub fn catch_interrupt() -> Arc<AtomicBool> {
         let seen = flag.clone();
         // Without a handler Ctrl-C simply ends the program, which is no worse.
         let _ = ctrlc::set_handler(move || {
-            if seen.swap(true, Ordering::Relaxed) {
+            SIGNALLED.store(true, Ordering::Relaxed);
+            if seen.swap(true, Ordering::Release) {
                 std::process::exit(130);
             }
             // Another thread, so that a second signal finds its handler.

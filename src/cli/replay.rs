@@ -2,16 +2,21 @@
 
 use super::files::read_text;
 use super::options::{self, Format, Loaded, ScenarioOptions, ServiceOptions};
+use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, progress};
 use crate::engine::replay::{self, Plan};
 use crate::model::{Model, build};
 use crate::report::replace::replace;
 use crate::report::replay::{self as timeline, Timeline};
 use crate::report::trace;
+use crate::runner::parallel;
 use crate::scenario::faults::{self, FaultScript};
 use clap::Args;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
+
+/// Replications that each thread plays between two checks for a signal.
+const PER_THREAD: usize = 8;
 
 /// Arguments of `quorate replay`.
 #[derive(Clone, Debug, Args)]
@@ -39,11 +44,13 @@ pub struct ReplayArguments {
     /// Show every signal in the human timeline, not only those that services use
     #[arg(long)]
     all: bool,
+    #[command(flatten)]
+    threads: ThreadOptions,
 }
 
 /// Plays the script and prints the timeline.
 pub fn replay(arguments: &ReplayArguments) -> Outcome {
-    progress::catch_interrupt();
+    arguments.threads.start()?;
     let loaded = options::load(&arguments.scenario, &arguments.change)?;
     arguments
         .services
@@ -67,14 +74,19 @@ fn play<const W: usize>(
     let plan = Plan::new(script, &model, scenario)?;
     let seed = arguments.seed.unwrap_or(scenario.run.seed);
     let mut timelines = Vec::new();
-    for replication in 0..arguments.replications {
+    let play = |replication: &u64| {
+        let (replication, max_events) = (*replication, scenario.run.max_events);
+        let (changes, losses) =
+            replay::replay_with_losses(&model, &plan, seed, replication, max_events)
+                .map_err(|error| format!("replication {replication}: {error}"))?;
+        Ok::<_, String>(Timeline::new(&model, &plan, replication, &changes).with_losses(losses))
+    };
+    let replications: Vec<u64> = (0..arguments.replications).collect();
+    for wave in replications.chunks(PER_THREAD * parallel::current_num_threads()) {
         if stop.load(Ordering::Relaxed) {
             break;
         }
-        let (changes, losses) =
-            replay::replay_with_losses(&model, &plan, seed, replication, scenario.run.max_events)
-                .map_err(|error| format!("replication {replication}: {error}"))?;
-        timelines.push(Timeline::new(&model, &plan, replication, &changes).with_losses(losses));
+        timelines.extend(parallel::try_map(wave, play)?);
     }
     let is_whole = timelines.len() as u64 == arguments.replications;
     if timelines.is_empty() {

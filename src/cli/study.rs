@@ -5,6 +5,7 @@ use super::progress::{self, Progress};
 use super::rows::{self, RowOptions};
 use super::submit::{Jobs, submit};
 use super::sweep::shard;
+use super::threads::ThreadOptions;
 use super::{Arguments, Command, Ending, Failure, Outcome, output, say, study_plan};
 use crate::automaton::Nanos;
 use crate::report::json;
@@ -71,6 +72,8 @@ pub struct ReproduceArguments {
     /// What is printed: a table, or with json the run
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
+    #[command(flatten)]
+    threads: ThreadOptions,
 }
 
 /// Computes a study, or says or does something with it.
@@ -147,6 +150,7 @@ pub fn merge(arguments: &MergeArguments) -> Outcome {
 
 /// Computes a point again.
 pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
+    arguments.threads.start()?;
     let host = &Progress::new("reproduce", false).reading_rows(false);
     let manifest = Manifest::read(&arguments.folder)?;
     manifest.is_of_this_version()?;

@@ -1,6 +1,6 @@
 //! A sweep as JSON, printed point by point: all of it would not fit into memory.
 
-use super::{Failure, output};
+use super::{Failure, output, progress};
 use crate::report::json;
 use crate::runner::outcome::SCHEMA;
 use serde_json::{Value, json};
@@ -26,6 +26,7 @@ impl Points {
     pub fn end(self) -> Result<(), Failure> {
         match self.printed {
             0 => output::print(&json::pretty(&json!({ "schema": SCHEMA, "points": [] }))),
+            _ if progress::is_signalled() => output::print("\n  ],\n  \"interrupted\": true\n}\n"),
             _ => output::print("\n  ]\n}\n"),
         }
     }

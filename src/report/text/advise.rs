@@ -4,6 +4,7 @@ use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 use crate::report::numbers;
 use crate::report::table::{folded, plain_table};
+use crate::report::text::layout;
 use crate::runner::advise::{Advice, Tried, Worth, worst};
 use crate::runner::downtime;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
@@ -220,8 +221,7 @@ pub fn human(report: &AdviceReport) -> String {
     for column in table.column_iter_mut() {
         column.set_padding((0, 1));
     }
-    table.set_content_arrangement(comfy_table::ContentArrangement::Dynamic);
-    table.set_width(100);
+    layout::fit(&mut table, 100);
     let _ = writeln!(text, "{table}");
     text.push_str(&folded(&remarks(report)));
     text

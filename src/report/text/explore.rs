@@ -3,6 +3,7 @@
 use crate::engine::explore::survive::LossOrder;
 use crate::model::measure::Condition;
 use crate::report::table::{folded_to, plain_table};
+use crate::report::text::layout;
 use crate::runner::explore::{
     AfterReturn, CutSequence, DeadEnd, Exploration, FurtherCut, Return, Survival,
 };
@@ -63,8 +64,7 @@ fn narrow(table: &mut comfy_table::Table) {
     for column in table.column_iter_mut() {
         column.set_padding((0, 1));
     }
-    table.set_content_arrangement(comfy_table::ContentArrangement::Dynamic);
-    table.set_width(WIDTH);
+    layout::fit(table, WIDTH);
 }
 
 /// The ways of losing nodes that were tried, in their order.

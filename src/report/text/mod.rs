@@ -7,6 +7,7 @@ pub mod comparison;
 pub mod data_loss;
 pub mod explain;
 pub mod explore;
+pub(crate) mod layout;
 pub mod load;
 pub mod numbers;
 pub mod plan;

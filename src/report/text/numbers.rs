@@ -19,22 +19,57 @@ const LEAST: f64 = 1e-6;
 /// A value and its interval, as two short lines.
 pub type TwoLines = (String, String);
 
-/// An availability in percent, with two digits of the unavailability.
+/// Decimals of a percentage at most: twelve nines, or 32 microseconds a year.
+pub(crate) const MAX_DECIMALS: usize = 10;
+
+/// An availability in percent, with two digits of the unavailability. It is never printed as
+/// 100%: what is too close to it is a lower bound, without an interval.
 pub fn availability(unavailability: &Estimate) -> TwoLines {
+    let Estimate {
+        estimate,
+        low,
+        high,
+        ..
+    } = *unavailability;
+    if estimate.is_nan() {
+        return ("unknown".to_owned(), String::new());
+    }
     let digits = percent_digits(unavailability);
-    let percent = |u: f64| format!("{:.digits$}", floor_to(100.0 * (1.0 - u), digits));
+    let is_beyond = |u: f64| missing_units(u, digits) < 1.0 - ALLOWANCE;
+    let percent = |u: f64| percent_up(u, digits);
+    if is_beyond(estimate) {
+        return (format!("> {}%", percent(high)), String::new());
+    }
+    let above = if is_beyond(low) { ">" } else { "" };
     (
-        if unavailability.estimate == 0.0 {
-            format!("> {}%", percent(unavailability.high))
-        } else {
-            format!("{}%", percent(unavailability.estimate))
-        },
-        format!(
-            "{}..{}",
-            percent(unavailability.high),
-            percent(unavailability.low)
-        ),
+        format!("{}%", percent(estimate)),
+        format!("{}..{above}{}", percent(high), percent(low)),
     )
+}
+
+/// A value with its interval in parentheses, if it has one.
+pub(crate) fn one_line((value, interval): TwoLines) -> String {
+    match interval.is_empty() {
+        true => value,
+        false => format!("{value} ({interval})"),
+    }
+}
+
+/// The part of the last digit that rounding down ignores, so that the binary representation
+/// does not turn 99.99 into 99.98.
+const ALLOWANCE: f64 = 1e-3;
+
+/// An unavailability in units of the last of `digits` decimals of a percentage.
+fn missing_units(unavailability: f64, digits: usize) -> f64 {
+    unavailability * 10f64.powi(digits as i32 + 2)
+}
+
+/// The availability in percent, rounded down to `digits` decimals, and always below 100.
+pub(crate) fn percent_up(unavailability: f64, digits: usize) -> String {
+    let scale = 10f64.powi(digits as i32);
+    let missing = (missing_units(unavailability, digits) - ALLOWANCE).ceil();
+    let units = 100.0 * scale - missing.clamp(1.0, 100.0 * scale);
+    format!("{:.digits$}", units / scale)
 }
 
 /// Digits after the point so that the unavailability shows two of its own, or one
@@ -45,20 +80,16 @@ fn percent_digits(unavailability: &Estimate) -> usize {
     } else {
         unavailability.high
     };
-    if scale <= 0.0 || !scale.is_finite() {
+    if scale <= 0.0 {
+        return MAX_DECIMALS;
+    }
+    if !scale.is_finite() {
         return 2;
     }
     let uncertain =
         unavailability.estimate > 0.0 && unavailability.high > 2.0 * unavailability.estimate;
     let digits = (-(100.0 * scale).log10()).ceil() as i64 + i64::from(!uncertain);
-    digits.clamp(1, 13) as usize
-}
-
-/// Rounds down, so that 99.99999% never turns into 100%. The allowance of a
-/// thousandth of the last digit keeps 99.99 from becoming 99.98 by representation.
-fn floor_to(value: f64, digits: usize) -> f64 {
-    let scale = 10f64.powi(digits as i32);
-    (value * scale + 1e-3).floor() / scale
+    digits.clamp(1, MAX_DECIMALS as i64) as usize
 }
 
 /// The number of nines: -log10 of the unavailability.
@@ -71,6 +102,9 @@ pub fn nines(unavailability: &Estimate) -> TwoLines {
             "-".to_owned()
         }
     };
+    if unavailability.high == 0.0 {
+        return (of(0.0), String::new());
+    }
     if unavailability.estimate == 0.0 {
         return (format!("> {}", of(unavailability.high)), String::new());
     }
@@ -89,6 +123,9 @@ pub fn duration(seconds: &Estimate) -> TwoLines {
     };
     let (unit, name) = unit_for(scale);
     let one = |value: f64| significant(value / unit, 3);
+    if seconds.estimate == 0.0 && seconds.high < LEAST {
+        return (length(seconds.high), String::new());
+    }
     if seconds.estimate == 0.0 {
         return (format!("< {} {name}", one(seconds.high)), String::new());
     }
@@ -114,6 +151,7 @@ pub fn length(seconds: f64) -> String {
 pub fn yearly(seconds: &Estimate) -> String {
     match seconds.estimate > 0.0 {
         true => length(seconds.estimate),
+        false if seconds.high < LEAST => length(seconds.high),
         false => format!("less than {}", length(seconds.high)),
     }
 }
@@ -128,6 +166,9 @@ fn unit_for(seconds: f64) -> (f64, &'static str) {
 
 /// A plain number with its interval; small ones with two digits each.
 pub fn plain(estimate: &Estimate) -> TwoLines {
+    if estimate.estimate == 0.0 && estimate.high == 0.0 {
+        return ("0".to_owned(), String::new());
+    }
     if estimate.estimate == 0.0 {
         return (
             format!("< {}", significant(estimate.high, 2)),
@@ -179,9 +220,12 @@ pub fn signed_duration(seconds: &Estimate) -> TwoLines {
     )
 }
 
-/// A share as a percentage with at most ten decimals and no zeros at the end.
+/// A share as a percentage with at most ten decimals and no zeros at the end; only 1 is 100.
 pub fn trimmed_percent(share: f64) -> String {
-    let text = format!("{:.10}", 100.0 * share);
+    let text = match format!("{:.MAX_DECIMALS$}", 100.0 * share) {
+        text if share < 1.0 && text.starts_with("100") => percent_up(0.0, MAX_DECIMALS),
+        text => text,
+    };
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
@@ -204,7 +248,7 @@ pub fn significant(value: f64, digits: i32) -> String {
 /// A share in percent, e.g. `83%` or `0.4%`.
 pub fn percent(share: f64) -> String {
     if (0.995..1.0).contains(&share) {
-        format!("{:.1}%", floor_to(100.0 * share, 1))
+        format!("{}%", percent_up(1.0 - share, 1))
     } else if share >= 0.1 {
         format!("{:.0}%", 100.0 * share)
     } else {
@@ -267,6 +311,16 @@ mod tests {
         assert_eq!(availability(&estimate(1e-8, 5e-9, 2e-8)).0, "99.9999990%");
         assert_eq!(availability(&estimate(1e-2, 9e-3, 1.1e-2)).0, "99.0%");
         assert_eq!(availability(&estimate(0.0, 0.0, 1e-5)).0, "> 99.9990%");
+        assert_eq!(
+            availability(&estimate(1e-4, 0.0, 2e-4)).1,
+            "99.980..>99.999"
+        );
+        for tiny in [9e-13, 1e-16, 1e-300, 0.0] {
+            let bound = ("> 99.9999999999%".to_owned(), String::new());
+            assert_eq!(availability(&estimate(tiny, tiny, tiny)), bound);
+        }
+        assert_eq!(percent(1.0 - 1e-9), "99.9%");
+        assert_eq!(trimmed_percent(1.0 - 1e-15), "99.9999999999");
     }
 
     #[test]

@@ -5,6 +5,7 @@ use crate::report::numbers;
 #[cfg(feature = "pictures")]
 use crate::report::plot::Chart;
 use crate::report::table::{folded, plain_table};
+use crate::report::text::layout;
 use crate::runner::outcome::SCHEMA;
 use crate::runner::plan::{Assessed, Planned, Targets};
 use crate::sort::OrderBy;
@@ -190,8 +191,7 @@ pub fn human(report: &PlanReport) -> String {
     for column in table.column_iter_mut() {
         column.set_padding((0, 1));
     }
-    table.set_content_arrangement(comfy_table::ContentArrangement::Dynamic);
-    table.set_width(100);
+    layout::fit(&mut table, 100);
     let _ = writeln!(text, "{table}");
     text.push_str(&folded(&remarks(report)));
     text
@@ -210,8 +210,7 @@ fn shown(report: &PlanReport) -> Vec<&DesignReport> {
 
 fn row(design: &DesignReport) -> [String; 6] {
     let availability = design.unavailability.map_or(String::new(), |u| {
-        let (value, interval) = numbers::availability(&u);
-        format!("{value}\n({interval})")
+        numbers::one_line(numbers::availability(&u)).replace(" (", "\n(")
     });
     [
         design.name(),

@@ -191,13 +191,11 @@ pub fn human(report: &SolveForReport) -> String {
     };
     table.set_header([first.as_str(), "availability", "downtime/year"]);
     for tried in &report.tried {
-        let (value, interval) = numbers::availability(&tried.unavailability);
         let seconds = tried.unavailability.scaled(Nanos::SECONDS_PER_YEAR);
-        let (down, between) = numbers::duration(&seconds);
         table.add_row([
             numbers::significant(tried.at, 3),
-            format!("{value} ({interval})"),
-            format!("{down} ({between})"),
+            numbers::one_line(numbers::availability(&tried.unavailability)),
+            numbers::one_line(numbers::duration(&seconds)),
         ]);
     }
     for column in table.column_iter_mut() {
@@ -242,8 +240,8 @@ fn lead(report: &SolveForReport) -> String {
         }
     }
     if let Some(down) = &report.unavailability {
-        let (value, interval) = numbers::availability(down);
-        let _ = writeln!(text, "That gives {value} ({interval}).");
+        let availability = numbers::one_line(numbers::availability(down));
+        let _ = writeln!(text, "That gives {availability}.");
     }
     text
 }

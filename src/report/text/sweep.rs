@@ -4,9 +4,10 @@ use crate::estimate::Estimate;
 use crate::report::numbers;
 use crate::report::sweep::{Columns, Row};
 use crate::report::table;
+use crate::report::text::layout;
 use crate::scenario::study::is_time;
 use crate::sort::IntoTree;
-use comfy_table::{CellAlignment, ColumnConstraint, ContentArrangement, Width};
+use comfy_table::{CellAlignment, ColumnConstraint, Width};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
@@ -64,8 +65,6 @@ pub fn human(title: &str, columns: &Columns, rows: &[&Row]) -> String {
             .chain([ColumnConstraint::UpperBoundary(Width::Fixed(20))])
             .chain([ColumnConstraint::ContentWidth; 4]),
     );
-    table.set_content_arrangement(ContentArrangement::Dynamic);
-    table.set_width(WIDTH);
     for (index, column) in table.column_iter_mut().enumerate() {
         column.set_padding((0, 2));
         if index != swept {
@@ -75,6 +74,7 @@ pub fn human(title: &str, columns: &Columns, rows: &[&Row]) -> String {
     if let Some(last) = table.column_iter_mut().last() {
         last.set_padding((0, 0));
     }
+    layout::fit(&mut table, WIDTH);
     format!("{title}\n{table}\n")
 }
 

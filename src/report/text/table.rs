@@ -1,6 +1,6 @@
 //! Tables for people, at most 100 columns wide.
 
-use super::data_loss;
+use super::{data_loss, layout};
 use crate::estimate::Estimate;
 use crate::report::comparison::{Comparison, is_claim};
 use crate::report::load;
@@ -9,18 +9,26 @@ use crate::report::{planned, sentence};
 use crate::runner::RunOutcome;
 use crate::runner::auto::TOOK_SIMULATE;
 use crate::runner::outcome::{ServiceOutcome, is_of_arithmetic};
-use comfy_table::{
-    Cell, ColumnConstraint, ContentArrangement, LineStyle, Table, TableStyle, Width,
-};
+use comfy_table::{Cell, ColumnConstraint, LineStyle, Table, TableStyle, Width};
 use std::fmt::Write;
 
 /// The widest table that is printed.
 const WIDTH: u16 = 100;
-/// The widest first column; longer names are wrapped.
+/// The widest first column; longer names are wrapped between their words.
 const FIRST: u16 = 20;
+
+/// What to do about a scenario that measures nothing.
+pub(crate) const ADD_A_SERVICE: &str =
+    "Availability is computed for services. Add one, e.g. [service.web] up = \"any(node.up)\"";
 
 /// The result of one run.
 pub fn run(outcome: &RunOutcome) -> String {
+    if outcome.services.is_empty() && outcome.tallies.is_empty() && outcome.data_loss.is_empty() {
+        let name = &outcome.scenario;
+        return format!(
+            "{name}: no result, because the scenario has no service.\n{ADD_A_SERVICE}\n"
+        );
+    }
     let mut text = String::new();
     text.push_str(&folded(&format!("{}: {}", outcome.scenario, how(outcome))));
     if !outcome.services.is_empty() {
@@ -28,6 +36,7 @@ pub fn run(outcome: &RunOutcome) -> String {
         for (name, service) in &outcome.services {
             table.add_row(row(name, service));
         }
+        layout::fit(&mut table, WIDTH);
         let _ = writeln!(text, "{table}");
     }
     text.push_str(&planned::tables(std::slice::from_ref(outcome)));
@@ -55,6 +64,7 @@ pub fn comparison(comparison: &Comparison) -> String {
             }
         }
     }
+    layout::fit(&mut table, WIDTH);
     let _ = writeln!(text, "{table}");
     text.push_str(&planned::tables(&comparison.designs));
     text.push_str(&data_loss::table(&comparison.designs));
@@ -241,8 +251,6 @@ fn new_table(first: &str) -> Table {
         std::iter::once(ColumnConstraint::UpperBoundary(Width::Fixed(FIRST)))
             .chain([ColumnConstraint::ContentWidth; 5]),
     );
-    table.set_content_arrangement(ContentArrangement::Dynamic);
-    table.set_width(WIDTH);
     for column in table.column_iter_mut() {
         column.set_padding((0, 1));
     }

@@ -2,7 +2,11 @@
 
 use super::font;
 use super::scene::TEXT_PX;
+use crate::report::numbers::{MAX_DECIMALS, percent_up};
 use crate::sort::OrderBy;
+
+/// Intervals between the labels of an upright axis at most.
+const MAX_RUNGS: f64 = 10.0;
 
 /// Number of nines of an unavailability: 2 for 0.01, 3 for 0.001.
 pub(super) fn nines(unavailability: f64) -> f64 {
@@ -11,26 +15,22 @@ pub(super) fn nines(unavailability: f64) -> f64 {
 
 /// An unavailability as an availability in percent, with two digits after the last nine.
 pub(super) fn percent(unavailability: f64) -> String {
-    /// f64 percentages carry no more decimals than this.
-    const MOST_DECIMALS: f64 = 13.0;
-    let missing = 100.0 * unavailability;
-    if missing <= 0.0 {
-        return "100%".to_owned();
+    if unavailability <= 0.0 {
+        return format!("> {}%", percent_up(0.0, MAX_DECIMALS));
     }
-    let decimals = 1.0 - missing.log10().floor();
-    if decimals > MOST_DECIMALS {
+    let decimals = (1.0 - (100.0 * unavailability).log10().floor()).max(0.0) as usize;
+    if decimals > MAX_DECIMALS {
         return format!("{:.1} nines", nines(unavailability));
     }
-    // Rounded down, as the tables do: 99.9899% must not be printed as 99.990%.
-    let scale = 10_f64.powf(decimals.max(0.0));
-    let percent = ((100.0 - missing) * scale + 1e-3).floor() / scale;
-    format!("{:.*}%", decimals.max(0.0) as usize, percent)
+    format!("{}%", percent_up(unavailability, decimals))
 }
 
-/// Availability of exactly `nines` nines, as in `99.9%`.
-fn percent_of_nines(nines: i32) -> String {
-    let missing = 10_f64.powi(2 - nines);
-    format!("{:.*}%", (nines - 2).max(0) as usize, 100.0 - missing)
+/// The percentage at a tick; empty where it has too many decimals to be read.
+fn tick_percent(unavailability: f64, decimals: i32) -> String {
+    match decimals.max(0) as usize {
+        decimals if decimals > MAX_DECIMALS => String::new(),
+        decimals => format!("{}%", percent_up(unavailability, decimals)),
+    }
 }
 
 /// Maps unavailability to a horizontal position.
@@ -132,7 +132,7 @@ impl NinesAxis {
                 (true, 1) => "1 nine".to_owned(),
                 (true, n) => format!("{n} nines"),
             },
-            percent: percent_of_nines(n),
+            percent: tick_percent(unavailability, n - 2),
             percent_line: 0,
         }
     }
@@ -144,11 +144,7 @@ impl NinesAxis {
             unavailability,
             x: self.x(unavailability),
             nines: String::new(),
-            percent: format!(
-                "{:.*}%",
-                (n - 1).max(0) as usize,
-                100.0 - 100.0 * unavailability
-            ),
+            percent: tick_percent(unavailability, n - 1),
             percent_line: 0,
         }
     }
@@ -156,7 +152,9 @@ impl NinesAxis {
     /// Labels for an axis whose `left` is its lower end and `right` its upper one:
     /// there is room for a percentage at each.
     pub(super) fn rungs(&self) -> Vec<Rung> {
+        let every = (self.span() / MAX_RUNGS).ceil() as usize;
         let mut ticks: Vec<NinesTick> = (self.low..=self.high)
+            .step_by(every)
             .map(|n| self.whole(n, true))
             .collect();
         if self.span() <= 2.0 {
@@ -212,7 +210,7 @@ mod tests {
         assert_eq!(percent(0.012), "98.8%");
         assert_eq!(percent(4.7e-5), "99.9953%");
         assert_eq!(percent(1.0), "0%");
-        assert_eq!(percent(0.0), "100%");
+        assert_eq!(percent(0.0), "> 99.9999999999%");
         assert_eq!(percent(1e-15), "15.0 nines");
     }
 

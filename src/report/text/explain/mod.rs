@@ -5,6 +5,7 @@ pub mod story;
 use crate::estimate::Estimate;
 use crate::report::numbers;
 use crate::report::table::{folded, plain_table};
+use crate::report::text::layout;
 use crate::runner::RunOutcome;
 use crate::runner::explain::importance::{Cut, Importance, ServiceImportance, Waited};
 use crate::runner::explain::sensitivity::{Flip, Sensitivity, ServiceSensitivity};
@@ -219,8 +220,7 @@ fn table(header: &[&str], rows: impl Iterator<Item = Vec<String>>) -> String {
     for column in table.column_iter_mut() {
         column.set_padding((0, 1));
     }
-    table.set_content_arrangement(comfy_table::ContentArrangement::Dynamic);
-    table.set_width(100);
+    layout::fit(&mut table, 100);
     if any {
         format!("{table}\n")
     } else {
