@@ -25,6 +25,8 @@ pub mod library;
 pub mod limits;
 pub mod load;
 pub mod maintenance;
+#[cfg(feature = "studies")]
+pub(crate) mod meaning;
 pub mod nearest;
 pub mod overrides;
 pub mod pace;

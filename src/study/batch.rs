@@ -3,9 +3,9 @@
 //! can share them.
 
 use super::Host;
+use super::fingerprints::Fingerprints;
 use super::points::Points;
 use super::store::{Plan, Store};
-use crate::automaton::fnv::fnv1a;
 use crate::engine::{replay, streams};
 use crate::model::build;
 use crate::protocol::CATALOGUE;
@@ -18,7 +18,7 @@ use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::faults::FaultScript;
 use crate::scenario::nearest::suggestion;
 use crate::scenario::study::LOSS_MEASURES;
-use crate::scenario::{Files, Scenario, read};
+use crate::scenario::{Files, Scenario, meaning, read};
 use std::collections::HashSet;
 use std::path::Path;
 use std::sync::Arc;
@@ -115,7 +115,7 @@ impl Batch<'_> {
     }
 
     fn plan(&self, index: usize) -> Result<Plan, Failure> {
-        let scenario = self.scenario(index)?;
+        let (scenario, fingerprints) = self.fingerprinted(index)?;
         let built = match build::set_width(&scenario) {
             1 => self.builds::<1>(index, &scenario),
             _ => self.builds::<16>(index, &scenario),
@@ -131,7 +131,8 @@ impl Batch<'_> {
             return Err(format!("{}: {why}", self.points.name(index)).into());
         }
         let values = self.points.point(index);
-        Ok(Plan::new(self.making(index, &scenario), &values, services))
+        let making = self.making(index, &scenario, fingerprints);
+        Ok(Plan::new(making, &values, services).known_by(fingerprints, &values))
     }
 
     fn builds<const W: usize>(&self, index: usize, scenario: &Scenario) -> ScenarioResult<()> {
@@ -158,6 +159,31 @@ impl Batch<'_> {
 
     /// The scenario at a point, as `quorate run --set ...` would read it.
     pub fn scenario(&self, index: usize) -> Result<Scenario, Failure> {
+        self.read(index, read::scenario)
+    }
+
+    /// The same with the hashes of all that its rows depend on and no other column tells.
+    pub(super) fn fingerprinted(&self, index: usize) -> Result<(Scenario, Fingerprints), Failure> {
+        let (scenario, meaning) = self.read(index, read::scenario_and_meaning)?;
+        let plain = Fingerprints {
+            text: scenario.fingerprint,
+            meaning,
+        };
+        let fingerprints = match (self.script(index), self.request.states) {
+            (Some(Script { text, .. }), _) => plain.with(text, &meaning::of_text(text).to_string()),
+            (None, Some(states)) if self.request.engine == EngineName::Solve => {
+                plain.with(&states.to_string(), &states.to_string())
+            }
+            _ => plain,
+        };
+        Ok((scenario, fingerprints))
+    }
+
+    fn read<T>(
+        &self,
+        index: usize,
+        read: fn(&str, &str, &read::Surroundings<'_>) -> ScenarioResult<T>,
+    ) -> Result<T, Failure> {
         let source = &self.sources[self.points.scenario(index)];
         let around = read::Surroundings {
             files: self.files(index),
@@ -165,14 +191,18 @@ impl Batch<'_> {
             profile: self.points.profile(index).or(self.profile),
             overrides: &self.points.overrides(index),
         };
-        read::scenario(&source.name, &source.text, &around)
+        read(&source.name, &source.text, &around)
             .map_err(|error| Failure::Scenario(error.at_point(&self.points.name(index))))
     }
 
-    fn making(&self, index: usize, scenario: &Scenario) -> Making {
+    fn making(&self, index: usize, scenario: &Scenario, fingerprints: Fingerprints) -> Making {
         let effort = self.request.effort(scenario, u64::MAX);
+        let fingerprint = match self.points.is_fingerprinted_by_meaning() {
+            true => fingerprints.meaning,
+            false => fingerprints.text,
+        };
         let mut by_chance = Making {
-            fingerprint: format!("{:016x}", scenario.fingerprint),
+            fingerprint: format!("{fingerprint:016x}"),
             engine: self.request.engine.in_results(),
             generator: streams::GENERATOR,
             seed: effort.seed,
@@ -182,25 +212,9 @@ impl Batch<'_> {
             replications: effort.replications,
             confidence: effort.confidence,
         };
-        // What no column tells goes into the fingerprint.
-        let with = |more: &str| {
-            format!(
-                "{:016x}",
-                fnv1a(
-                    scenario
-                        .fingerprint
-                        .to_le_bytes()
-                        .into_iter()
-                        .chain(more.bytes())
-                )
-            )
-        };
         match (self.request.engine, self.request.method) {
             (EngineName::Solve, _) => {
                 (by_chance.generator, by_chance.replications) = ("none", 0);
-                if let Some(states) = self.request.states {
-                    by_chance.fingerprint = with(&states.to_string());
-                }
             }
             (EngineName::Rare, _) if scenario.fails_by_calendar().next().is_some() => {
                 by_chance.engine = "simulate"
@@ -212,7 +226,6 @@ impl Batch<'_> {
             return by_chance;
         };
         Making {
-            fingerprint: with(&script.text),
             engine: "replay",
             horizon_years: script.faults.until.years(),
             warm_up_s: 0.0,
@@ -304,12 +317,14 @@ impl Batch<'_> {
             .measures()
             .iter()
             .any(|measure| LOSS_MEASURES.contains(measure));
+        let (scenario, fingerprints) = self.fingerprinted(index)?;
         let scenario = &Scenario {
             counts_data_loss,
-            ..self.scenario(index)?
+            ..scenario
         };
         let files = self.files(index);
-        let (values, making) = (self.points.point(index), self.making(index, scenario));
+        let values = self.points.point(index);
+        let making = self.making(index, scenario, fingerprints);
         let effort = &self.request.effort(scenario, u64::MAX);
         if let Some(script) = self.script(index) {
             let mut found =

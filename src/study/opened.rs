@@ -175,6 +175,7 @@ impl Opened {
             command,
             hash: format!("{hash:016x}"),
             seed: plans[0].making.seed,
+            by_meaning: true,
             request: Some(self.request),
             name: self.name.clone(),
             study: self.text.clone(),

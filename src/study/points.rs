@@ -28,6 +28,12 @@ pub trait Points: Sync {
         None
     }
 
+    /// Do its rows show the hash of what the scenario means? Those of a sweep show the hash of its
+    /// text, as `quorate run` does.
+    fn is_fingerprinted_by_meaning(&self) -> bool {
+        false
+    }
+
     /// The point in words, for progress and errors.
     fn name(&self, index: usize) -> String {
         let pairs = self.paths().into_iter().zip(self.point(index));
@@ -82,5 +88,9 @@ impl Points for Study {
 
     fn profile(&self, index: usize) -> Option<&str> {
         self.value(index, PROFILE)
+    }
+
+    fn is_fingerprinted_by_meaning(&self) -> bool {
+        true
     }
 }

@@ -2,7 +2,7 @@
 
 use super::batch::Batch;
 use super::manifest::{self, Manifest};
-use super::{Host, store};
+use super::{Host, fingerprints, store};
 use crate::engine::play::Player;
 use crate::model::build;
 use crate::runner::{Failure, Watcher, parallel};
@@ -89,6 +89,8 @@ fn part_of(costs: &[u64], part: usize, parts: usize) -> Vec<usize> {
 /// The study that these folders are parts of, and those of them that have rows.
 pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathBuf>), Failure> {
     let mut first: Option<(Manifest, &PathBuf)> = None;
+    let mut last: Option<Manifest> = None;
+    let mut has_earlier_build = false;
     let mut begun = Vec::new();
     for folder in parts {
         let place = folder.display();
@@ -101,14 +103,19 @@ pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathB
             }
         }
         let other = Manifest::read(folder)?;
+        if !other.by_meaning && !std::mem::replace(&mut has_earlier_build, true) {
+            host.note(&fingerprints::earlier_build_note(folder));
+        }
         let (known, at) = first.get_or_insert_with(|| (other.clone(), folder));
-        if let Some(what) = known.difference(&other) {
+        // Parts that were read from the same texts are compared cheaply, and mostly follow each other.
+        if let Some(what) = last.as_ref().unwrap_or(known).difference(&other) {
             return Err(format!(
                 "{} and {place} are no parts of one study: {what}",
                 at.display()
             )
             .into());
         }
+        last = Some(other).filter(|other| other.request.is_some());
     }
     let (manifest, _) =
         first.ok_or("none of these is a folder that `quorate study --out` has made".to_owned())?;

@@ -6,6 +6,7 @@
 //! where it was. The folder is locked meanwhile.
 
 use super::Host;
+use super::fingerprints::{self, Fingerprints, Meanings};
 use super::spool::Spool;
 use crate::automaton::fnv::fnv1a;
 use crate::report::files::lock::{Lock, NoLock};
@@ -32,6 +33,11 @@ pub struct Plan {
     /// Its services, in order.
     pub services: Arc<[String]>,
     key: u64,
+    fingerprints: Fingerprints,
+    /// Finds the point however its scenario and values are spelled.
+    meaning_key: Option<u64>,
+    /// Its values, where a list or table among them may be laid out otherwise in a row.
+    spelling: Box<[String]>,
 }
 
 impl Plan {
@@ -41,6 +47,23 @@ impl Plan {
             key: key(&making.fingerprint, values.iter().map(String::as_str)),
             making,
             services: services.into(),
+            fingerprints: Fingerprints::default(),
+            meaning_key: None,
+            spelling: Box::default(),
+        }
+    }
+
+    /// The same plan, which also takes rows of any other spelling of its point.
+    pub(super) fn known_by(self, fingerprints: Fingerprints, values: &[String]) -> Plan {
+        let texts = || values.iter().map(String::as_str);
+        Plan {
+            fingerprints,
+            meaning_key: Some(fingerprints::key(fingerprints.meaning, texts())),
+            spelling: match texts().any(fingerprints::has_layout) {
+                true => values.into(),
+                false => Box::default(),
+            },
+            ..self
         }
     }
 }
@@ -59,6 +82,8 @@ pub struct Store<'a> {
     columns: &'a Columns,
     plans: &'a [Plan],
     index_of: HashMap<u64, usize>,
+    index_of_meaning: HashMap<u64, usize>,
+    meanings: Meanings,
     /// The first line of the file.
     header: String,
     folder: Option<PathBuf>,
@@ -82,6 +107,8 @@ struct Earlier {
     rows: usize,
     /// Rows of other points or runs.
     foreign: usize,
+    /// Rows that were taken under another fingerprint than they have in the file.
+    relabelled: usize,
     /// Points of which there are rows.
     points: BTreeSet<usize>,
 }
@@ -113,6 +140,10 @@ impl<'a> Store<'a> {
             columns,
             plans,
             index_of: plans.iter().map(|plan| plan.key).zip(0..).collect(),
+            index_of_meaning: (plans.iter().zip(0..))
+                .filter_map(|(plan, index)| Some((plan.meaning_key?, index)))
+                .collect(),
+            meanings: Meanings::of(plans.iter().map(|plan| plan.fingerprints)),
             header: columns.csv(std::iter::empty()),
             folder: folder.map(Path::to_owned),
             spool: Spool::new(plans.len(), folder),
@@ -142,6 +173,11 @@ impl<'a> Store<'a> {
 
     fn take_over(&mut self, folder: &Path, host: &dyn Host) -> Result<(), Failure> {
         let path = folder.join(NAME);
+        let is_of_earlier_build = fingerprints::is_of_earlier_build(folder);
+        self.meanings.look_in(folder);
+        let shows_text = |plan: &&Plan| plan.making.fingerprint == plan.fingerprints.of_text();
+        let of_sweep = self.plans.iter().filter(shows_text);
+        fingerprints::record(folder, of_sweep.map(|plan| plan.fingerprints));
         let current = match path.exists() {
             true => Some(self.read(&path).map_err(|error| {
                 format!(
@@ -159,13 +195,17 @@ impl<'a> Store<'a> {
         let halves = self.drop_halves();
         let is_ours = |file: &Earlier| file.foreign == 0 && file.points.is_disjoint(&halves);
         earlier.retain(is_ours);
+        let is_relabelled = current.as_ref().is_some_and(|file| file.relabelled > 0);
+        if is_of_earlier_build && self.finished().next().is_some() {
+            host.note(&fingerprints::earlier_build_note(folder));
+        }
         let stranger = current.filter(|file| !is_ours(file));
         // At every instant each row stands in a file: one goes only when another one has it.
         let mut aside = match &stranger {
             Some(file) => Some(rename(&file.path, folder)?),
             None => None,
         };
-        if aside.is_some() || !earlier.is_empty() {
+        if aside.is_some() || !earlier.is_empty() || is_relabelled {
             self.has_changed = true;
             self.save()?;
         }
@@ -194,10 +234,12 @@ impl<'a> Store<'a> {
         self.has_changed = true;
         for folder in folders {
             let path = folder.join(NAME);
+            self.meanings.look_in(folder);
             let found = self.read(&path);
             let found =
                 found.map_err(|error| format!("{} cannot be used: {error}", path.display()))?;
-            if found.foreign > 0 {
+            // Points that an earlier build computed for another design than today's are missing.
+            if found.foreign > 0 && !fingerprints::is_of_earlier_build(folder) {
                 return Err(Failure::Other(format!(
                     "{}: {} of {} rows are of other points or runs",
                     path.display(),
@@ -210,6 +252,17 @@ impl<'a> Store<'a> {
         Ok(())
     }
 
+    /// Takes the rows of this sweep from a folder that also holds others, wherever they were put aside.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn add_earlier_from(&mut self, folder: &Path) {
+        self.meanings.look_in(folder);
+        for path in previous(folder).into_iter().chain([folder.join(NAME)]) {
+            // Sweeps over other paths have other columns.
+            let _ = self.read(&path);
+        }
+        self.drop_halves();
+    }
+
     /// Takes the rows that belong to this sweep out of a file.
     fn read(&mut self, path: &Path) -> io::Result<Earlier> {
         let mut found = Earlier {
@@ -218,34 +271,42 @@ impl<'a> Store<'a> {
         };
         // The rows of a point stand together, unless somebody has sorted the file.
         let (mut point, mut rows) = (None, Vec::new());
-        self.columns.read_each(&mut File::open(path)?, &mut |row| {
-            found.rows += 1;
-            if !self.services.contains(row.service()) {
-                self.services.insert(row.service().to_owned());
-            }
-            let index = self
-                .index(&row)
-                .filter(|index| row.is_made_by(&self.plans[*index].making));
-            let Some(index) = index else {
-                found.foreign += 1;
-                return Ok(());
-            };
-            if point != Some(index) {
-                if let Some(before) = point.replace(index) {
-                    self.put_read(before, &mut rows)?;
+        self.columns
+            .read_each(&mut File::open(path)?, &mut |mut row| {
+                found.rows += 1;
+                if !self.services.contains(row.service()) {
+                    self.services.insert(row.service().to_owned());
                 }
-                found.points.insert(index);
-                rows = self
-                    .rows(index)
-                    .map_err(|error| io::Error::other(error.to_string()))?;
-            }
-            match rows.iter().find(|other| other.service() == row.service()) {
-                None => rows.push(row),
-                Some(other) if *other == row => {}
-                Some(_) => found.foreign += 1,
-            }
-            Ok(())
-        })?;
+                let mut index = self.index(&row);
+                if index.is_none()
+                    && let Some(same) = self.index_by_meaning(&row)
+                {
+                    let plan = &self.plans[same];
+                    row = row.relabelled(self.columns, &plan.making.fingerprint, &plan.spelling);
+                    index = Some(same);
+                    found.relabelled += 1;
+                }
+                let index = index.filter(|index| row.is_made_by(&self.plans[*index].making));
+                let Some(index) = index else {
+                    found.foreign += 1;
+                    return Ok(());
+                };
+                if point != Some(index) {
+                    if let Some(before) = point.replace(index) {
+                        self.put_read(before, &mut rows)?;
+                    }
+                    found.points.insert(index);
+                    rows = self
+                        .rows(index)
+                        .map_err(|error| io::Error::other(error.to_string()))?;
+                }
+                match rows.iter().find(|other| other.service() == row.service()) {
+                    None => rows.push(row),
+                    Some(other) if *other == row => {}
+                    Some(_) => found.foreign += 1,
+                }
+                Ok(())
+            })?;
         if let Some(last) = point {
             self.put_read(last, &mut rows)?;
         }
@@ -256,6 +317,17 @@ impl<'a> Store<'a> {
         self.index_of
             .get(&key(row.fingerprint(), row.values()))
             .copied()
+    }
+
+    fn index_by_meaning(&mut self, row: &Row) -> Option<usize> {
+        let known = &self.index_of_meaning;
+        let find = |meaning| {
+            known
+                .get(&fingerprints::key(meaning, row.values()))
+                .copied()
+        };
+        let shown = u64::from_str_radix(row.fingerprint(), 16).ok()?;
+        find(shown).or_else(|| find(self.meanings.of_text(shown)?))
     }
 
     fn put_read(&mut self, index: usize, rows: &mut [Row]) -> io::Result<()> {

@@ -356,6 +356,26 @@ impl Row {
         }
     }
 
+    /// The same row under another fingerprint, and with another spelling of its values if one is given.
+    #[cfg(feature = "studies")]
+    pub(crate) fn relabelled(
+        &self,
+        columns: &Columns,
+        fingerprint: &str,
+        values: &[String],
+    ) -> Row {
+        let made = MADE.iter().position(|name| *name == "fingerprint");
+        let place = made.map(|at| FRONT.len() + self.paths + at);
+        let cells = self.cells().enumerate().map(|(at, cell)| {
+            let value = columns.path_at(at).and_then(|path| values.get(path));
+            match place == Some(at) {
+                true => fingerprint,
+                false => value.map_or(cell, String::as_str),
+            }
+        });
+        Row::new(cells, columns)
+    }
+
     /// The cells, in the order of the columns.
     fn cells(&self) -> impl Iterator<Item = &str> {
         (0..self.ends.len()).map(|at| self.cell(at))

@@ -72,6 +72,37 @@ fn merged(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Item> {
 
 /// Reads and checks a scenario.
 pub fn scenario(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Scenario> {
+    Ok(with_documents(name, text, around)?.0)
+}
+
+/// Reads a scenario, and hashes what it means however its files are spelled.
+#[cfg(feature = "studies")]
+pub(crate) fn scenario_and_meaning(
+    name: &str,
+    text: &str,
+    around: &Surroundings<'_>,
+) -> Result<(Scenario, u64)> {
+    use super::meaning::{Meaning, entries};
+    let (scenario, item, profile) = with_documents(name, text, around)?;
+    let mut meaning = Meaning::with_files(around.files);
+    meaning.document(entries(&item), &["protocol"]);
+    scenario.protocols.iter().for_each(|p| meaning.protocol(p));
+    for (path, value) in around.overrides {
+        meaning.argument(path, value);
+    }
+    meaning.word(profile.name.as_deref().unwrap_or_default());
+    if let Some(profile) = profile.reader()? {
+        meaning.document(profile.entries().map(|(key, _, item)| (key, item)), &[]);
+    }
+    Ok((scenario, meaning.hash()))
+}
+
+/// A scenario with the merged document and the profile that it was read from.
+fn with_documents(
+    name: &str,
+    text: &str,
+    around: &Surroundings<'_>,
+) -> Result<(Scenario, Item, Profile)> {
     let witness = Witness::new(around.files);
     let around = &Surroundings {
         files: &witness,
@@ -150,7 +181,7 @@ pub fn scenario(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Sce
     };
     scenario.settle_ages();
     r.finish()?;
-    Ok(scenario)
+    Ok((scenario, item, profile))
 }
 
 fn check_schema(r: &Reader<'_>) -> Result<()> {

@@ -1,0 +1,150 @@
+//! The two hashes of a point, and how rows that show the hash of a text are matched by meaning.
+//!
+//! Rows of a study show the hash of meaning. Rows of a sweep, and those that earlier builds wrote for
+//! a study, show the hash of the text. What such a hash meant is known from the folder: a sweep
+//! records it in a hidden file, and the manifest of a study has the texts themselves.
+
+use super::manifest::{self, Manifest};
+use super::opened::Opened;
+use crate::automaton::fnv::fnv1a;
+use crate::report::replace::replace;
+use crate::runner::parallel;
+use crate::scenario::meaning::Meaning;
+use std::collections::{HashMap, HashSet};
+use std::fmt::Write;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// One line for each point: the hash of its text and that of its meaning.
+const RECORD: &str = ".sweep.fingerprints";
+
+/// The hashes of one point.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Fingerprints {
+    /// Of the bytes of all that was read, as `quorate run` prints it.
+    pub text: u64,
+    /// Of what that means.
+    pub meaning: u64,
+}
+
+impl Fingerprints {
+    /// With one more input.
+    pub fn with(self, text: &str, meaning: &str) -> Fingerprints {
+        let with =
+            |hash: u64, more: &str| fnv1a(hash.to_le_bytes().into_iter().chain(more.bytes()));
+        Fingerprints {
+            text: with(self.text, text),
+            meaning: with(self.meaning, meaning),
+        }
+    }
+
+    /// The hash of the text as a row shows it.
+    pub fn of_text(self) -> String {
+        format!("{:016x}", self.text)
+    }
+}
+
+/// Is a swept value a list or a table, which can be laid out in several ways?
+pub(super) fn has_layout(value: &str) -> bool {
+    value.starts_with(['[', '{'])
+}
+
+/// Identifies a point by its meaning and its swept values.
+pub(super) fn key<'a>(hash: u64, values: impl Iterator<Item = &'a str>) -> u64 {
+    let mut meaning = Meaning::default();
+    for value in values {
+        match has_layout(value) {
+            true => meaning.argument("", value),
+            false => meaning.word(value),
+        }
+    }
+    meaning.hash() ^ hash
+}
+
+/// What hashes of texts mean.
+pub(super) struct Meanings {
+    known: HashMap<u64, u64>,
+    /// Folders that are read only when a hash is unknown: a manifest costs a pass over its points.
+    unread: Vec<PathBuf>,
+}
+
+impl Meanings {
+    /// Those of the points that are computed now.
+    pub fn of(points: impl Iterator<Item = Fingerprints>) -> Meanings {
+        Meanings {
+            known: points.map(|one| (one.text, one.meaning)).collect(),
+            unread: Vec::new(),
+        }
+    }
+
+    /// Adds those of the points that were computed in a folder.
+    pub fn look_in(&mut self, folder: &Path) {
+        self.unread.push(folder.to_owned());
+    }
+
+    /// The hash of what a text meant.
+    pub fn of_text(&mut self, text: u64) -> Option<u64> {
+        while !self.known.contains_key(&text) {
+            let folder = self.unread.pop()?;
+            let mut manifests = manifest::previous(&folder);
+            manifests.push(folder.join(manifest::NAME));
+            let of_studies = manifests.iter().filter_map(|path| of_manifest(path));
+            for one in recorded(&folder).into_iter().chain(of_studies.flatten()) {
+                self.known.entry(one.text).or_insert(one.meaning);
+            }
+        }
+        self.known.get(&text).copied()
+    }
+}
+
+/// The points of a study whose rows show hashes of texts.
+fn of_manifest(path: &Path) -> Option<Vec<Fingerprints>> {
+    let manifest = Manifest::read_file(path).ok().filter(|m| !m.by_meaning)?;
+    let opened = Opened::again(&manifest).ok()?;
+    let batch = opened.batch();
+    let points: Vec<usize> = (0..batch.points.count()).collect();
+    let found = parallel::map(&points, |index| Some(batch.fingerprinted(*index).ok()?.1));
+    Some(found.into_iter().flatten().collect())
+}
+
+fn recorded(folder: &Path) -> Vec<Fingerprints> {
+    let text = fs::read_to_string(folder.join(RECORD)).unwrap_or_default();
+    let pair = |line: &str| {
+        let (text, meaning) = line.split_once(' ')?;
+        Some(Fingerprints {
+            text: u64::from_str_radix(text, 16).ok()?,
+            meaning: u64::from_str_radix(meaning, 16).ok()?,
+        })
+    };
+    text.lines().filter_map(pair).collect()
+}
+
+/// Adds points to the record of a folder.
+pub(super) fn record(folder: &Path, points: impl Iterator<Item = Fingerprints>) {
+    let mut all = recorded(folder);
+    let mut known: HashSet<Fingerprints> = all.iter().copied().collect();
+    let before = all.len();
+    all.extend(points.filter(|one| known.insert(*one)));
+    if all.len() > before {
+        let mut text = String::new();
+        for one in all {
+            let _ = writeln!(text, "{:016x} {:016x}", one.text, one.meaning);
+        }
+        // Without it an edited scenario is only computed again; a full disk is reported with the rows.
+        let _ = replace(&folder.join(RECORD), text.as_bytes());
+    }
+}
+
+/// Was the study in a folder last computed by a build that hashed texts?
+pub(super) fn is_of_earlier_build(folder: &Path) -> bool {
+    Manifest::read(folder).is_ok_and(|manifest| !manifest.by_meaning)
+}
+
+/// The version in the rows does not tell such builds apart, and some of their results were corrected.
+pub(super) fn earlier_build_note(folder: &Path) -> String {
+    format!(
+        "note: {} has rows from an earlier build, which are kept as they are; if CHANGELOG.md lists a \
+         corrected result that concerns them, compute the study in a new folder",
+        folder.display()
+    )
+}
