@@ -8,6 +8,9 @@ use crate::scenario::{reader, units};
 use minijinja::{Environment, UndefinedBehavior, Value};
 use std::collections::BTreeMap;
 
+/// The longest formula, in characters. Compiling one takes time by the square of its length.
+const MAX_LENGTH: usize = 10_000;
+
 /// The value of a formula at each point; `what` it is meant to be.
 pub(super) fn at_points(
     item: &Item,
@@ -23,7 +26,14 @@ pub(super) fn at_points(
         );
         ScenarioError::at(&item.origin, format!("this is no {what}: {error}"), "here").help(help)
     };
-    let written = with_variables(reader::text(item)?, &paths);
+    let text = reader::text(item)?;
+    let length = text.chars().count();
+    if length > MAX_LENGTH {
+        let message = format!("this {what} has {length} characters; the limit is {MAX_LENGTH}");
+        return Err(ScenarioError::at(&item.origin, message, "too long")
+            .help("test many values at once with `PATH in [1, 2, 3]`, or split the study"));
+    }
+    let written = with_variables(text, &paths);
     let mut environment = Environment::new();
     environment.set_undefined_behavior(UndefinedBehavior::Strict);
     let formula = environment.compile_expression(&written).map_err(wrong)?;
