@@ -36,14 +36,22 @@ struct Language {
     values: BTreeMap<String, String>,
 }
 
+fn languages() -> Result<BTreeMap<String, Language>, String> {
+    toml::from_str(include_str!("../../../models/keywords.toml"))
+        .and_then(toml::Table::try_into)
+        .map_err(|error| format!("the keywords: {error}"))
+}
+
+/// The keywords of all daemons, separated by whitespace.
+pub(crate) fn all_words() -> String {
+    let languages = languages().unwrap_or_default().into_values();
+    languages.map(|language| language.words + "\n").collect()
+}
+
 /// Everything that looks like a slip of the finger, and values that do not fit.
 pub fn findings(site: &Site) -> Result<Vec<Finding>, String> {
-    let text = include_str!("../../../models/keywords.toml");
-    let languages: BTreeMap<String, Language> = toml::from_str(text)
-        .and_then(toml::Table::try_into)
-        .map_err(|error| format!("the keywords: {error}"))?;
     let mut found = Vec::new();
-    for (name, language) in &languages {
+    for (name, language) in &languages()? {
         let words: BTreeSet<&str> = language.words.split_whitespace().into_tree();
         for file in site.files().filter(|file| file.format.name == name) {
             let look = Look {

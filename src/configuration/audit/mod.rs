@@ -4,7 +4,7 @@
 
 mod agree;
 mod context;
-mod keywords;
+pub(super) mod keywords;
 mod language;
 mod rules;
 

@@ -2,6 +2,7 @@
 
 use super::Mended;
 use super::keywords::{MISSPELT, UNFIT};
+use crate::sort::OrderBy;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -150,6 +151,15 @@ fn plain(template: &str) -> String {
     })
 }
 
+/// What a code means, without the values of any one finding.
+pub(crate) struct Summary<'a> {
+    pub code: &'a str,
+    pub severity: Severity,
+    pub text: String,
+    pub write: String,
+    pub source: &'a str,
+}
+
 /// All rules.
 pub struct Rules {
     rules: Vec<Rule>,
@@ -193,6 +203,61 @@ impl Rules {
     /// All rules about settings.
     pub fn all(&self) -> impl Iterator<Item = &Rule> {
         self.rules.iter()
+    }
+
+    /// Every code that a finding can have.
+    pub(crate) fn summaries(&self) -> Vec<Summary<'_>> {
+        let keywords = "models/keywords.toml";
+        let of_readers = [
+            (
+                BROKEN,
+                "a file has a syntax error",
+                "the daemon's file format",
+            ),
+            (MISSPELT, "a keyword is misspelt", keywords),
+            (
+                UNFIT,
+                "a setting has a value that the daemon does not accept",
+                keywords,
+            ),
+        ];
+        let of_readers = of_readers.map(|(code, text, source)| Summary {
+            code,
+            severity: Severity::Error,
+            text: text.to_owned(),
+            write: String::new(),
+            source,
+        });
+        let of_rules = self.rules.iter().map(|rule| Summary {
+            code: &rule.code,
+            severity: rule.severity,
+            text: plain(&rule.text),
+            write: plain(&rule.write),
+            source: &rule.source,
+        });
+        let of_agreements = self.agreements.iter().map(|one| Summary {
+            code: &one.code,
+            severity: one.severity,
+            text: match one.same.is_empty() {
+                true => format!(
+                    "{} must differ between hosts: {}",
+                    one.different.join(", "),
+                    one.text
+                ),
+                false => format!(
+                    "{} must be the same on all hosts: {}",
+                    one.same.join(", "),
+                    one.text
+                ),
+            },
+            write: String::new(),
+            source: &one.source,
+        });
+        let mut all: Vec<Summary<'_>> = of_readers.into();
+        all.extend(of_rules.chain(of_agreements));
+        all.order_by(|a, b| a.code.cmp(b.code));
+        all.dedup_by_key(|one| one.code);
+        all
     }
 
     /// The rule with this code.

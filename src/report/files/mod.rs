@@ -9,6 +9,7 @@ pub mod markdown;
 pub mod parquet;
 #[cfg(feature = "files")]
 pub mod replace;
+pub(crate) mod sarif;
 pub mod schema;
 pub mod sweep;
 pub mod trace;

@@ -1,7 +1,7 @@
 //! What rules found in configuration files, and what it costs: for people as a compiler would say it,
-//! as JSON, SARIF, CSV and Markdown.
+//! as JSON, CSV and Markdown.
 
-use crate::configuration::audit::{Finding, Rules, Severity};
+use crate::configuration::audit::{Finding, Severity};
 use crate::configuration::listing::Setting;
 use crate::configuration::secret;
 use crate::configuration::source::Place;
@@ -11,8 +11,9 @@ use crate::report::escape::{csv_cell, markdown_cell, terminal};
 use crate::report::numbers;
 use crate::sort::OrderBy;
 use serde::Serialize;
-use serde_json::{Value, json};
 use std::fmt::Write;
+
+pub use crate::report::files::sarif::sarif;
 
 /// Places of one finding that are shown by line and not only counted.
 const SHOWN: usize = 4;
@@ -59,9 +60,9 @@ pub struct FindingReport {
     pub cost: Option<Cost>,
     /// The line as it is written, without secrets.
     #[serde(skip)]
-    written: String,
+    pub(crate) written: String,
     #[serde(skip)]
-    width: usize,
+    pub(crate) width: usize,
 }
 
 impl FindingReport {
@@ -233,7 +234,7 @@ fn write_group(text: &mut String, group: &[&FindingReport]) {
 }
 
 /// What a finding costs, in words.
-fn told(cost: &Cost) -> String {
+pub(crate) fn told(cost: &Cost) -> String {
     let Estimate {
         estimate,
         low,
@@ -311,44 +312,6 @@ pub fn markdown(report: &AuditReport) -> String {
         );
     }
     text
-}
-
-/// What tools for code review read.
-pub fn sarif(report: &AuditReport, rules: &Rules) -> Value {
-    let results = report.findings.iter().map(|one| {
-        let cost = one
-            .cost
-            .as_ref()
-            .map_or(String::new(), |cost| format!(" It {}.", told(cost)));
-        json!({
-            "ruleId": one.code,
-            "level": one.severity,
-            "message": { "text": format!("{}{cost}", one.message) },
-            "locations": [{ "physicalLocation": {
-                "artifactLocation": { "uri": one.file.replace(' ', "%20") },
-                "region": { "startLine": one.line, "startColumn": one.column },
-            }}],
-        })
-    });
-    let descriptions = rules.all().map(|rule| {
-        json!({
-            "id": rule.code,
-            "shortDescription": { "text": rule.source },
-            "help": { "text": if rule.write.is_empty() { &rule.source } else { &rule.write } },
-        })
-    });
-    json!({
-        "$schema": "https://json.schemastore.org/sarif-2.1.0.json",
-        "version": "2.1.0",
-        "runs": [{
-            "tool": { "driver": {
-                "name": "quorate",
-                "version": env!("CARGO_PKG_VERSION"),
-                "rules": descriptions.collect::<Vec<_>>(),
-            }},
-            "results": results.collect::<Vec<_>>(),
-        }],
-    })
 }
 
 /// What `quorate import` found, for programs.
