@@ -1,11 +1,16 @@
 //! A scenario while it is written: tables in their order, each value with the place that it comes
 //! from, and what no file says.
 
+mod nodes;
+
 use super::amount;
 use super::item::Item;
 use super::machines::{Machines, free_name, is_of_world};
 use super::site::{Host, Site};
+use crate::scenario::library;
 use crate::sort::{IntoTree, OrderBy};
+#[cfg(feature = "terminal")]
+pub(crate) use nodes::UNUSED_REPAIR_HOURS;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
@@ -448,8 +453,18 @@ impl<'a> Draft<'a> {
         &mut self.processes[place]
     }
 
-    /// The whole text.
+    /// The whole text, with a built-in failure profile.
     pub fn write(&mut self, title: &str, profile: &str) -> String {
+        self.write_with(
+            title,
+            profile,
+            library::profile(profile).unwrap_or_default(),
+        )
+    }
+
+    /// The same with any profile, given by its name or path and its text.
+    pub(super) fn write_with(&mut self, title: &str, profile: &str, profile_text: &str) -> String {
+        self.write_machines(profile_text);
         let mut text = String::new();
         let _ = writeln!(
             text,
@@ -462,14 +477,8 @@ impl<'a> Draft<'a> {
             let _ = writeln!(text, "# - {one}");
         }
         let _ = writeln!(text, "schema = 1\nname = {}", quoted(title));
-        // What happens to a single machine is said by the machine itself.
-        let is_inside = |machine: &usize| self.inside.iter().any(|(inner, _)| inner == machine);
-        let has_profile = !self.used.iter().all(is_inside);
-        if has_profile {
-            let _ = writeln!(text, "profile = {}", quoted(profile));
-        }
+        let _ = writeln!(text, "profile = {}", quoted(profile));
         text.push_str("ages = \"mixed\"\n\n");
-        self.write_machines(has_profile);
         self.tables.order_by_key(|(part, _)| *part);
         let mut above = None;
         for (part, table) in &self.tables {
@@ -488,51 +497,6 @@ impl<'a> Draft<'a> {
         text.truncate(text.trim_end().len());
         text.push('\n');
         text
-    }
-
-    fn write_machines(&mut self, has_profile: bool) {
-        let used = std::mem::take(&mut self.used);
-        let mut around: BTreeSet<usize> = BTreeSet::new();
-        for machine in &used {
-            let mut table = Table::element("node");
-            table.put("name", quoted(&self.machines.get(*machine).name), "");
-            if let Some((_, outer)) = self.inside.iter().find(|(inner, _)| inner == machine) {
-                around.insert(*outer);
-                if has_profile {
-                    // It fails with the machine that it is in, and not by itself.
-                    table.put("failure", quoted("never"), "");
-                }
-            }
-            self.add(Part::Machines, table);
-        }
-        for outer in around {
-            let inner = self
-                .inside
-                .iter()
-                .filter(|(inner, one)| *one == outer && used.contains(inner));
-            let inner: BTreeSet<usize> = inner.map(|(inner, _)| *inner).into_tree();
-            let inner: Vec<String> = (inner.iter())
-                .map(|inner| self.machines.get(*inner).name.clone())
-                .collect();
-            let name = self.name(&format!("{}_itself", self.machines.get(outer).name));
-            let mut table = Table::element("component");
-            table.remark("All of these are on one machine.");
-            table
-                .put("name", quoted(&name), "")
-                .put("kind", quoted("power"), "");
-            table.put("nodes", list(inner), "");
-            table.put(
-                "failure",
-                "{ dist = \"exponential\", mean = \"3140h\" }",
-                "as a machine of the profile",
-            );
-            table.put(
-                "repair",
-                "{ dist = \"lognormal\", median = \"1h\", sigma = 1.4 }",
-                "",
-            );
-            self.add(Part::Machines, table);
-        }
     }
 }
 

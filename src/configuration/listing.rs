@@ -1,8 +1,7 @@
 //! Every setting of a file in a line of its own, with its place and what became of it.
 
-use super::amount;
 use super::item::Item;
-use super::secret::is_secret;
+use super::{amount, disclosure};
 use serde::Serialize;
 use serde_json::{Number, Value};
 
@@ -20,7 +19,7 @@ pub struct Setting {
     /// What a time is counted in.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unit: Option<String>,
-    /// Is it a password, or a person?
+    /// Is the value redacted, because it is a secret or may hold one?
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub secret: bool,
     /// The value of the scenario that was made from it.
@@ -34,12 +33,12 @@ pub struct Setting {
 /// The settings among these items.
 pub fn settings(root: &Item) -> Vec<Setting> {
     let mut found = Vec::new();
-    root.walk(&mut |path, item| {
+    disclosure::walk(root, &mut |path, item, is_public| {
         // A section by itself sets nothing.
         if item.value.is_empty() && item.name.is_empty() && !item.items.is_empty() {
             return;
         }
-        let secret = is_secret(path, item);
+        let secret = !is_public;
         let (value, unit) = match secret {
             true => (Value::Null, None),
             false => value(item),

@@ -6,6 +6,7 @@
 
 pub mod amount;
 pub mod audit;
+pub(crate) mod disclosure;
 pub mod draft;
 mod file;
 pub mod formats;
@@ -22,4 +23,6 @@ pub mod standby_names;
 mod syntax;
 mod systems;
 
+#[cfg(feature = "terminal")]
+pub(crate) use import::import_with;
 pub use import::{Imported, import};

@@ -32,7 +32,7 @@ const SECRET: [&str; 25] = [
 ];
 
 /// Is this the key of a password, or of something like it?
-fn is_secret_key(key: &str) -> bool {
+pub(super) fn is_secret_key(key: &str) -> bool {
     let key = key.to_ascii_lowercase().replace('-', "_");
     if key == "discovery" || key == "etcd_discovery" {
         return true;
@@ -40,7 +40,10 @@ fn is_secret_key(key: &str) -> bool {
     let is_file = ["file", "path", "_dir"]
         .iter()
         .any(|end| key.ends_with(end));
-    !is_file && (key.ends_with("pass") || SECRET.iter().any(|part| key.contains(part)))
+    let ends = ["pass", "pwd", "_pw", "_pin", "_token", "_cookie"];
+    !is_file
+        && (ends.iter().any(|end| key.ends_with(end))
+            || SECRET.iter().any(|part| key.contains(part)))
 }
 
 /// Does a text have a password in it: `--requirepass abc`, `user:abc@host`?

@@ -3,9 +3,12 @@
 use super::{Format, Looks, Reading};
 use crate::configuration::amount::Unit;
 use crate::configuration::item::Item;
-use crate::configuration::source::Source;
+use crate::configuration::source::{Problem, Source};
 use crate::configuration::syntax::{flags, yaml};
 use std::sync::Arc;
+
+/// Services of one Compose file: as many as a scenario has processes. Each is compared with all others.
+const MAX_SERVICES: usize = 1000;
 
 pub const COMPOSE: Format = Format {
     name: "compose",
@@ -150,8 +153,17 @@ fn extra_arguments(items: &mut Vec<Item>) {
 
 /// Each service has its name, and its environment is one of settings, however it is written.
 fn compose(source: &Arc<Source>) -> Reading {
-    let (mut items, problems) = yaml::read(source);
+    let (mut items, mut problems) = yaml::read(source);
+    let mut room = MAX_SERVICES;
     for services in items.iter_mut().filter(|item| item.key == "services") {
+        if let Some(first) = services.items.get(room) {
+            let why = format!(
+                "a Compose file may have {MAX_SERVICES} services; this one and those after it are not read"
+            );
+            problems.push(Problem::new(first.place.clone(), why));
+            services.items.truncate(room);
+        }
+        room -= services.items.len();
         for service in &mut services.items {
             service.name = std::mem::take(&mut service.key);
             join(&mut service.items, "command");
@@ -178,7 +190,7 @@ fn join(items: &mut Vec<Item>, key: &str) {
     let mut is_first = true;
     items.retain_mut(|item| {
         let stays = item.key != key || std::mem::take(&mut is_first);
-        if item.key == key {
+        if stays && item.key == key {
             item.value.clone_from(&whole);
         }
         stays

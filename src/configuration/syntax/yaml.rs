@@ -11,6 +11,8 @@ use std::sync::Arc;
 /// Levels at most, and values with all that anchors repeat.
 const MAX_DEPTH: usize = 64;
 const MAX_VALUES: usize = 200_000;
+/// Bytes of all values, each with the keys that lead to it, and with all that anchors repeat.
+const MAX_BYTES: usize = 16 << 20;
 
 /// The items of all documents of a file.
 pub fn read(source: &Arc<Source>) -> (Vec<Item>, Vec<Problem>) {
@@ -20,6 +22,8 @@ pub fn read(source: &Arc<Source>) -> (Vec<Item>, Vec<Problem>) {
         found: Vec::new(),
         anchors: HashMap::new(),
         values: 0,
+        size: 0,
+        cursor: (0, 0, 0),
         twice: Vec::new(),
     };
     let mut problems = Vec::new();
@@ -66,6 +70,9 @@ struct Reader<'a> {
     found: Vec<Item>,
     anchors: HashMap<usize, Copied>,
     values: usize,
+    size: usize,
+    /// The line, column and byte of the last event, so that a long line is scanned once.
+    cursor: (usize, usize, usize),
     /// Keys that stand twice in one mapping.
     twice: Vec<Problem>,
 }
@@ -95,6 +102,12 @@ impl Copied {
         1 + self.items.iter().map(Copied::count).sum::<usize>()
     }
 
+    /// Its bytes below keys that have `above` bytes.
+    fn size(&self, above: usize) -> usize {
+        let path = above + self.key.len();
+        path + self.value.len() + self.items.iter().map(|item| item.size(path)).sum::<usize>()
+    }
+
     fn item(&self, source: &Arc<Source>) -> Item {
         let items = self.items.iter().map(|item| item.item(source)).collect();
         Item::new(&self.key, &self.value, source, self.span.clone()).with(items)
@@ -102,9 +115,30 @@ impl Copied {
 }
 
 impl Reader<'_> {
-    fn bytes(&self, span: Span) -> Range<usize> {
-        let [start, end] = [span.start, span.end].map(|m| self.source.at(m.line(), m.col()));
+    fn bytes(&mut self, span: Span) -> Range<usize> {
+        let [start, end] = [span.start, span.end].map(|m| self.byte(m.line(), m.col()));
         start..end.max(start)
+    }
+
+    fn byte(&mut self, line: usize, column: usize) -> usize {
+        let (text, (last_line, last_column, last)) = (&self.source.text, self.cursor);
+        let near = match column.checked_sub(last_column) {
+            _ if line != last_line => None,
+            Some(ahead) => text[last..]
+                .char_indices()
+                .nth(ahead)
+                .map(|(at, _)| last + at),
+            None => text[..last]
+                .char_indices()
+                .nth_back(last_column - column - 1)
+                .map(|(at, _)| at),
+        };
+        let byte = near.unwrap_or_else(|| self.source.at(line, column));
+        // Past the end of the text a column says nothing about its byte.
+        if byte < text.len() {
+            self.cursor = (line, column, byte);
+        }
+        byte
     }
 
     fn take(&mut self, event: Event<'_>, span: Range<usize>) -> Result<(), String> {
@@ -121,16 +155,30 @@ impl Reader<'_> {
         }
     }
 
-    fn count(&mut self, more: usize) -> Result<(), String> {
-        self.values += more;
-        match self.values > MAX_VALUES {
-            true => Err(format!("more than {MAX_VALUES} values")),
+    /// The bytes of the keys that lead to the next value.
+    fn path(&self) -> usize {
+        let keys = self.open.iter().map(|open| open.item.key.len());
+        let next = self.open.last().and_then(|open| open.key.as_ref());
+        keys.sum::<usize>() + next.map_or(0, |(key, _)| key.len())
+    }
+
+    fn count(&mut self, values: usize, bytes: usize) -> Result<(), String> {
+        self.values += values;
+        self.size += bytes;
+        if self.values > MAX_VALUES {
+            return Err(format!("more than {MAX_VALUES} values"));
+        }
+        match self.size > MAX_BYTES {
+            true => Err(format!(
+                "more than {} MiB with its aliases written out",
+                MAX_BYTES >> 20
+            )),
             false => Ok(()),
         }
     }
 
     fn scalar(&mut self, text: &str, span: Range<usize>, anchor: usize) -> Result<(), String> {
-        self.count(1)?;
+        self.count(1, self.path() + text.len())?;
         let awaits_key = |open: &Open| !open.is_list && open.key.is_none();
         if let Some(open) = self.open.last_mut().filter(|open| awaits_key(open)) {
             if text != "<<" && !open.keys.insert(text.to_owned()) {
@@ -167,7 +215,7 @@ impl Reader<'_> {
     }
 
     fn begin(&mut self, is_list: bool, span: Range<usize>, anchor: usize) -> Result<(), String> {
-        self.count(1)?;
+        self.count(1, self.path())?;
         if self.open.len() >= MAX_DEPTH {
             return Err("too many levels".to_owned());
         }
@@ -198,18 +246,21 @@ impl Reader<'_> {
 
     fn remember(&mut self, anchor: usize, item: &Item, is_list: bool) {
         if anchor > 0 {
-            self.anchors.insert(anchor, Copied::of(item, is_list));
+            let copied = Copied::of(item, is_list);
+            self.size += copied.size(0);
+            self.anchors.insert(anchor, copied);
         }
     }
 
     fn alias(&mut self, anchor: usize, span: Range<usize>) -> Result<(), String> {
+        let path = self.path();
         let (key, _) = self.key(&span);
         let Some(copied) = self.anchors.get(&anchor) else {
             return Ok(());
         };
-        let (many, is_list) = (copied.count(), copied.is_list);
-        let mut item = copied.item(self.source);
-        self.count(many)?;
+        let (many, size, is_list) = (copied.count(), copied.size(path), copied.is_list);
+        self.count(many, size)?;
+        let mut item = self.anchors[&anchor].item(self.source);
         // `<<: *anchor` lays the items of the anchor under those that follow.
         if key == "<<" || is_list {
             for mut one in item.items {

@@ -1,0 +1,70 @@
+//! The nodes of an imported scenario, and the hosts that containers and instances share.
+
+use super::{Draft, Part, Table, list, quoted};
+use crate::sort::IntoTree;
+use std::collections::BTreeSet;
+
+impl Draft<'_> {
+    /// Adds the tables of all machines. `profile` is the text of the failure profile.
+    pub(super) fn write_machines(&mut self, profile: &str) {
+        let used = std::mem::take(&mut self.used);
+        let mut hosts: BTreeSet<usize> = BTreeSet::new();
+        for machine in &used {
+            let mut table = Table::element("node");
+            table.put("name", quoted(&self.machines.get(*machine).name), "");
+            if let Some((_, outer)) = self.inside.iter().find(|(inner, _)| inner == machine) {
+                hosts.insert(*outer);
+                table.put("failure", quoted("never"), "it fails with its host");
+            }
+            self.add(Part::Machines, table);
+        }
+        let profile: toml::Table = toml::from_str(profile).unwrap_or_default();
+        let node = profile.get("node").and_then(toml::Value::as_table);
+        let node = node.cloned().unwrap_or_default();
+        for host in hosts {
+            let inner = self.inside.iter();
+            let inner = inner.filter(|(inner, outer)| *outer == host && used.contains(inner));
+            let inner: BTreeSet<usize> = inner.map(|(inner, _)| *inner).into_tree();
+            self.write_host(host, &inner, &node);
+        }
+    }
+
+    /// A host fails like a machine of the profile, and takes all that runs on it along.
+    fn write_host(&mut self, host: usize, inner: &BTreeSet<usize>, node: &toml::Table) {
+        let name = self.name(&format!("{}_itself", self.machines.get(host).name));
+        let inner = inner.iter().map(|one| &self.machines.get(*one).name);
+        let mut table = Table::element("component");
+        table
+            .remark(
+                "All of these are on one machine. To simulate each as a machine of its own, remove",
+            )
+            .remark("this table and their `failure = \"never\"`.")
+            .put("name", quoted(&name), "")
+            .put("kind", quoted("power"), "")
+            .put("nodes", list(inner), "");
+        let from_profile = "copied from the profile's [node]";
+        if !node.contains_key("failure") && !node.contains_key("availability") {
+            table.put("failure", quoted("never"), "the profile has none");
+        }
+        for key in ["failure", "availability", "repair", "ages"] {
+            if let Some(value) = node.get(key) {
+                table.put(key, value.to_string(), from_profile);
+            }
+        }
+        if !node.contains_key("repair") {
+            table.put("repair", quoted("0s"), "the profile has none");
+        }
+        self.add(Part::Machines, table);
+        self.assume(
+            "how a shared host fails: like a machine of the profile; the profile's shocks and \
+             partitions treat each node on it as a machine",
+        );
+        if node.contains_key("repair_hours") {
+            self.assume(UNUSED_REPAIR_HOURS);
+        }
+    }
+}
+
+/// A component has no working hours, so the host's downtime is too short under such a profile.
+pub(crate) const UNUSED_REPAIR_HOURS: &str = "when a shared host is repaired: at any hour, because \
+    the profile's `repair_hours` apply to nodes only; lengthen the `repair` of its [[component]]";
