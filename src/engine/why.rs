@@ -39,8 +39,8 @@ pub struct RuleFinder<const W: usize> {
     somebody: Vec<Option<Timer>>,
     up: SetId,
     units: Units<W>,
-    /// By service and cause, as far as they have been needed.
-    scopes: RefCell<BTreeMap<(usize, usize), Arc<Scope>>>,
+    /// By the signals that are to blame, as far as they have been needed.
+    scopes: RefCell<BTreeMap<Vec<SetId>, Arc<Scope>>>,
 }
 
 /// What the false part of a service's rule depends on.
@@ -158,15 +158,13 @@ impl<const W: usize> RuleFinder<W> {
     }
 
     fn scope(&self, model: &Model<W>, service: usize, state: &State<W>) -> Arc<Scope> {
-        let cause = model.services()[service].blame.cause(state);
+        let missing = model.services()[service].blame.missing(state);
         let mut scopes = self.scopes.borrow_mut();
-        let scope = scopes.entry((service, cause));
-        let scope = scope.or_insert_with(|| Arc::new(self.find_scope(model, service, state)));
-        scope.clone()
+        let find = |sets: &Vec<SetId>| Arc::new(self.find_scope(model, sets.clone()));
+        scopes.entry(missing).or_insert_with_key(find).clone()
     }
 
-    fn find_scope(&self, model: &Model<W>, service: usize, state: &State<W>) -> Scope {
-        let mut sets = model.services()[service].blame.missing(state);
+    fn find_scope(&self, model: &Model<W>, mut sets: Vec<SetId>) -> Scope {
         let nearest = sets
             .iter()
             .fold(0, |all, set| all | self.authors[set.0 as usize]);

@@ -3,6 +3,7 @@
 mod pace;
 mod upkeep;
 
+use super::blame;
 use super::demand;
 use super::derived::DerivedSignal;
 use super::measure::{Blame, Replicated, Service, Tally};
@@ -430,6 +431,7 @@ impl<'a, const W: usize> Builder<'a, W> {
     }
 
     fn services(&self) -> Result<Vec<Service<W>>> {
+        let depths = blame::depths(&self.blueprint, &self.automata);
         let groups = self.for_clients();
         let compile = |test: &crate::scenario::expression::Condition, origin: &Origin| {
             Test::compile(test, &self.blueprint, &groups).map_err(|e| place(e, origin))
@@ -454,7 +456,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                     .transpose()?;
                 Ok(Service {
                     name: spec.name.clone(),
-                    blame: Blame::new(&up, &self.blueprint, self.signals.up),
+                    blame: Blame::upstream_first(&up, &self.blueprint, self.signals.up, &depths),
                     up,
                     read_only,
                     success,
@@ -498,11 +500,13 @@ impl<'a, const W: usize> Builder<'a, W> {
     }
 
     fn finish(mut self) -> Result<Model<W>> {
+        let load = self.load.take();
+        let measures = self.scenario.services.len()
+            + self.scenario.tallies.len()
+            + usize::from(load.is_some());
+        self.check_limits(measures)?;
         let services = self.services()?;
         let tallies = self.tallies()?;
-        let load = self.load.take();
-        let measures = services.len() + tallies.len() + usize::from(load.is_some());
-        self.check_limits(measures)?;
         let mut interest = vec![Interest::default(); self.blueprint.set_count()];
         for (index, automaton) in self.automata.iter().enumerate() {
             for id in automaton.reads() {

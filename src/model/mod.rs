@@ -4,6 +4,7 @@
 //! [`Driver`] for what belongs to time and chance. Everything else (simulation,
 //! replay, and later solving and exploring) only reads this function.
 
+mod blame;
 pub mod build;
 pub mod demand;
 pub mod derived;

@@ -1,6 +1,7 @@
 //! Expressions with their names looked up, ready to be evaluated on a state.
 
 mod number;
+mod order;
 mod quorum;
 
 pub use number::{Count, Share};
@@ -94,28 +95,24 @@ impl<const W: usize> Set<W> {
                 }
                 Set::Fixed(set)
             }
-            SetExpression::Meet(a, b) => {
-                let mut parts = Vec::new();
-                for part in [*compile(a)?, *compile(b)?] {
-                    match part {
-                        Set::Meet(inner) => parts.extend(inner),
-                        other => parts.push(other),
-                    }
-                }
-                Set::Meet(parts)
-            }
+            SetExpression::Meet(a, b) => Set::meet(vec![*compile(a)?, *compile(b)?]),
             SetExpression::Join(a, b) => {
-                let mut parts = Vec::new();
-                for part in [*compile(a)?, *compile(b)?] {
-                    match part {
-                        Set::Join(inner) => parts.extend(inner),
-                        other => parts.push(other),
-                    }
-                }
-                Set::Join(parts)
+                let split = |part| match part {
+                    Set::Join(inner) => inner,
+                    other => vec![other],
+                };
+                Set::Join(order::flattened(vec![*compile(a)?, *compile(b)?], split))
             }
             SetExpression::Without(a, b) => Set::Without(compile(a)?, compile(b)?),
         })
+    }
+
+    /// The intersection of these sets.
+    fn meet(parts: Vec<Self>) -> Self {
+        Set::Meet(order::flattened(parts, |part| match part {
+            Set::Meet(inner) => inner,
+            other => vec![other],
+        }))
     }
 
     /// The value in this state.
@@ -241,8 +238,14 @@ impl<const W: usize> Test<W> {
             Condition::Compare(left, comparison, right) => {
                 compile_comparison(left, *comparison, right, blueprint, groups)?
             }
-            Condition::And(parts) => Test::And(all(parts)?),
-            Condition::Or(parts) => Test::Or(all(parts)?),
+            Condition::And(parts) => Test::And(order::flattened(all(parts)?, |part| match part {
+                Test::And(inner) => inner,
+                other => vec![other],
+            })),
+            Condition::Or(parts) => Test::Or(order::flattened(all(parts)?, |part| match part {
+                Test::Or(inner) => inner,
+                other => vec![other],
+            })),
             Condition::Not(part) => Test::Not(Box::new(Self::compile(part, blueprint, groups)?)),
         })
     }

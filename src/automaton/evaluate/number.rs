@@ -1,6 +1,6 @@
 //! Counts and shares with their names looked up.
 
-use super::{Groups, LookupError, Set, Test, quorum};
+use super::{Groups, LookupError, Set, Test, order, quorum};
 use crate::automaton::{Alike, Blueprint, Level, SetId, State};
 use crate::scenario::expression::{CountExpression, Name, ShareExpression};
 
@@ -67,7 +67,11 @@ impl<const W: usize> Count<W> {
                 Count::If(Box::new(Test::compile(test, blueprint, groups)?))
             }
             CountExpression::Sum(parts) => {
-                Count::Sum(parts.iter().map(count).collect::<Result<_, _>>()?)
+                let parts = parts.iter().map(count).collect::<Result<_, _>>()?;
+                Count::Sum(order::flattened(parts, |part| match part {
+                    Count::Sum(inner) => inner,
+                    other => vec![other],
+                }))
             }
             CountExpression::Product(a, b) => {
                 Count::Product(Box::new(count(a)?), Box::new(count(b)?))
