@@ -7,6 +7,7 @@
 
 pub mod agenda;
 pub mod branch;
+pub(crate) mod budget;
 pub mod changes;
 mod clock;
 pub mod components;

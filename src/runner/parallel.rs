@@ -70,6 +70,45 @@ pub fn try_count<R: Send, E: Send>(
     Ok(all)
 }
 
+/// Runs the tasks below `count` in order until their work reaches `budget`. Each task returns its
+/// result and its work. A task counts if those before it have left any budget, so the results do
+/// not depend on the threads.
+pub fn try_within<R: Send, E: Send>(
+    budget: u64,
+    count: usize,
+    task: &(dyn Fn(usize) -> Result<(R, u64), E> + Sync),
+) -> Result<Vec<R>, E> {
+    let mut slots = Vec::new();
+    slots.resize_with(count, || Mutex::new(None));
+    // The next task, and the work of the finished ones, all of which come before it.
+    let queue = Mutex::new((0, 0u64));
+    for_each(count, &|_| {
+        let number = {
+            let (next, spent) = &mut *queue.lock().unwrap_or_else(PoisonError::into_inner);
+            if *spent >= budget {
+                return;
+            }
+            std::mem::replace(next, *next + 1)
+        };
+        let result = task(number);
+        let work = result.as_ref().map_or(budget, |(_, work)| *work);
+        let (_, spent) = &mut *queue.lock().unwrap_or_else(PoisonError::into_inner);
+        *spent = spent.saturating_add(work);
+        *slots[number].lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
+    });
+    let (mut all, mut spent) = (Vec::new(), 0u64);
+    for slot in slots {
+        if spent >= budget {
+            break;
+        }
+        let result = slot.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let (result, work) = result.expect("only tasks beyond the budget are left out")?;
+        spent = spent.saturating_add(work);
+        all.push(result);
+    }
+    Ok(all)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -80,5 +119,13 @@ mod tests {
         assert_eq!(map(&numbers, |n| *n), numbers);
         let from_the_middle = |n: &usize| if *n < 4_999 { Ok(()) } else { Err(*n) };
         assert_eq!(try_map(&numbers, from_the_middle), Err(4_999));
+    }
+
+    #[test]
+    fn a_budget_ends_at_the_same_task_on_any_threads() {
+        // 0 + 1 + ... + 99 = 4950; an error beyond that does not count.
+        let task = |n: usize| if n < 100 { Ok((n, n as u64)) } else { Err(n) };
+        assert_eq!(try_within(4950, 1000, &task), Ok((0..100).collect()));
+        assert_eq!(try_within(4951, 1000, &task), Err(100));
     }
 }

@@ -109,6 +109,8 @@ struct Solved {
     beyond: Option<f64>,
     /// Does something end for ever in a horizon that could not be followed?
     ends: bool,
+    /// The services that are down in some state, however unlikely.
+    can_fail: Vec<usize>,
 }
 
 impl Solved {
@@ -343,6 +345,7 @@ impl<'a, const W: usize> Solver<'a, W> {
             method: run.method,
             beyond: chain.beyond.map(|state| run.share[state as usize]),
             ends: span.is_some() && !is_followed,
+            can_fail: Vec::new(),
         };
         for measure in measures {
             let of = (*measure, limits);
@@ -394,6 +397,9 @@ impl<'a, const W: usize> Solver<'a, W> {
                 let answer =
                     measures::service_heeding(chain, run, span, measure, causes, total_s, stop)?;
                 solved.services.push((measure, answer));
+                if (0..chain.len()).any(|state| chain.look(state, measure).is_down()) {
+                    solved.can_fail.push(measure);
+                }
                 if limits.years {
                     let year = year::solved(chain, run, self.effort, measure, stop)?;
                     solved.years.extend(year.map(|year| (measure, year)));

@@ -10,6 +10,7 @@
 use super::distance::Event;
 use super::{Brancher, Overflow, Phases, Situation, Wait, Waiting};
 use crate::automaton::{Nanos, State, Timer, TimerClass};
+use crate::engine::budget;
 use crate::model::Model;
 use crate::sort::OrderBy;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -20,6 +21,10 @@ const REST: Nanos = Nanos(86_400_000_000_000);
 const MAX_CLOCKS: usize = 2_000;
 /// Alternatives of chance that are followed side by side.
 const MAX_ALTERNATIVES: usize = 8;
+
+/// An event with more outcomes than this is sampled instead, so many times.
+const MAX_LISTED: usize = 1024;
+const SAMPLES: usize = 256;
 
 /// A distribution with more than one point is drawn from.
 const POINTS: usize = 2;
@@ -58,6 +63,8 @@ pub struct Cuts {
     pub complete_to: usize,
     /// Is the service down before anything happens?
     pub down_at_start: bool,
+    /// Whether the work budget ended the search.
+    pub over_budget: bool,
 }
 
 /// A set of events that leaves the service up, and where it leads.
@@ -73,6 +80,7 @@ struct Survived {
 struct Search<'b, 'm, const W: usize> {
     brancher: &'b mut Brancher<'m, W>,
     down: &'b dyn Fn(&State<W>) -> bool,
+    stop: &'b AtomicBool,
     events: Vec<Event>,
     /// Situations, by number.
     known: Vec<Situation<W>>,
@@ -88,7 +96,9 @@ struct Search<'b, 'm, const W: usize> {
 pub fn searcher<const W: usize>(model: &Model<W>) -> Brancher<'_, W> {
     let waiting = Waiting::untimed(model.blueprint().distributions(), POINTS);
     let mut brancher = Brancher::new(model, waiting, 0);
-    brancher.set_phases(Phases::Drawn(0), usize::MAX);
+    brancher.set_phases(Phases::Drawn(0), MAX_LISTED);
+    brancher.set_samples(SAMPLES);
+    brancher.meter.allow(budget::SEARCH / 4);
     brancher
 }
 
@@ -103,6 +113,7 @@ pub fn cuts<const W: usize>(
     let mut search = Search {
         brancher,
         down,
+        stop,
         events: Vec::new(),
         known: Vec::new(),
         limits,
@@ -110,12 +121,15 @@ pub fn cuts<const W: usize>(
         bytes: 0,
         found: Vec::new(),
     };
-    let start = search.start()?;
+    let start = match search.start() {
+        Err(Overflow::Stopped) => Vec::new(),
+        start => start?,
+    };
     let down_at_start = start.iter().any(|at| search.is_down(*at));
-    let complete_to = if down_at_start {
+    let complete_to = if down_at_start || start.is_empty() {
         0
     } else {
-        search.run(start, stop)?
+        search.run(start)?
     };
     let events = search.events;
     Ok(Cuts {
@@ -124,6 +138,7 @@ pub fn cuts<const W: usize>(
             .collect(),
         complete_to,
         down_at_start,
+        over_budget: search.brancher.meter.is_exhausted(),
     })
 }
 
@@ -177,7 +192,7 @@ impl<const W: usize> Search<'_, '_, W> {
     }
 
     /// Tries sets of growing size; up to which size is it complete?
-    fn run(&mut self, start: Vec<usize>, stop: &AtomicBool) -> Result<usize, Overflow> {
+    fn run(&mut self, start: Vec<usize>) -> Result<usize, Overflow> {
         let mut frontier = vec![Survived {
             set: Vec::new(),
             settled: start.clone(),
@@ -191,11 +206,14 @@ impl<const W: usize> Search<'_, '_, W> {
                     if self.tries >= self.limits.tries
                         || self.bytes > MOST_BYTES
                         || self.found.len() >= self.limits.cuts
-                        || stop.load(Ordering::Relaxed)
+                        || self.stop.load(Ordering::Relaxed)
                     {
                         return Ok(order - 1);
                     }
-                    next.extend(self.attempt(&survived, event)?);
+                    match self.attempt(&survived, event) {
+                        Err(Overflow::Stopped) => return Ok(order - 1),
+                        found => next.extend(found?),
+                    }
                 }
             }
             if next.is_empty() {
@@ -265,13 +283,7 @@ impl<const W: usize> Search<'_, '_, W> {
         from: &Situation<W>,
         timer: Timer,
     ) -> Result<Vec<Situation<W>>, Overflow> {
-        let mut successors = match self.brancher.fire(from, timer) {
-            // A shock among hundreds of nodes: a few of all that it may hit.
-            Err(Overflow::Alternatives(..)) => (0..MAX_ALTERNATIVES as u64)
-                .map(|way| self.brancher.fire_drawn(from, timer, way << 32))
-                .collect::<Result<_, _>>()?,
-            found => found?,
-        };
+        let mut successors = self.brancher.fire(from, timer)?;
         successors.order_by(|a, b| b.probability.total_cmp(&a.probability));
         successors.truncate(MAX_ALTERNATIVES);
         Ok(successors.into_iter().map(|s| s.situation).collect())
@@ -282,6 +294,9 @@ impl<const W: usize> Search<'_, '_, W> {
         let mut open = vec![(from, Nanos::ZERO, 0)];
         let mut settled: Vec<Situation<W>> = Vec::new();
         while let Some((situation, passed, clocks)) = open.pop() {
+            if self.stop.load(Ordering::Relaxed) {
+                return Err(Overflow::Stopped);
+            }
             let left = situation.next_clock().map(|(left, _)| left);
             match left {
                 Some(left) if passed + left <= REST && clocks < MAX_CLOCKS => {

@@ -1,9 +1,11 @@
 //! Runs the transition function once for every combination of alternatives.
 
 use super::gathered::Gathered;
+use super::sampling::{self, Sampling};
 use super::situation::{Before, Pending, Situation, Wait};
 use super::waiting::{Fit, Treatment, Waiting};
 use crate::automaton::{Command, Delay, Disturbance, Driver, Nanos, StreamId, Timer, TimerClass};
+use crate::engine::budget::{self, Meter};
 use crate::engine::streams::split_mix;
 use crate::model::{Cause, Model, Runaway};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -39,7 +41,7 @@ pub enum Overflow {
          the last was drawn by `{0}`"
     )]
     Alternatives(String, usize),
-    /// Somebody stopped it; see [`Brancher::heed`].
+    /// It was stopped (see [`Brancher::heed`]), or its work budget is spent.
     #[error("stopped before all alternatives were listed")]
     Stopped,
 }
@@ -64,6 +66,9 @@ pub struct Brancher<'m, const W: usize> {
     running: Running,
     shortest_chance_s: f64,
     steps: u64,
+    /// Past its limit every event ends with [`Overflow::Stopped`].
+    pub(crate) meter: Meter,
+    sampling: Sampling,
     race: Race,
     spare: Spare<W>,
 }
@@ -341,6 +346,8 @@ impl<'m, const W: usize> Brancher<'m, W> {
             running: Running::default(),
             shortest_chance_s: f64::INFINITY,
             steps: 0,
+            meter: Meter::default(),
+            sampling: Sampling::default(),
             race: Race::default(),
             spare: Spare::default(),
         }
@@ -355,6 +362,16 @@ impl<'m, const W: usize> Brancher<'m, W> {
     pub fn set_phases(&mut self, phases: Phases, max_alternatives: usize) {
         self.phases = phases;
         self.max_alternatives = max_alternatives.min(MAX_ALTERNATIVES);
+    }
+
+    /// An event with too many alternatives is drawn so many times from now on; with 0 it is an error.
+    pub(crate) fn set_samples(&mut self, samples: usize) {
+        self.sampling.samples = samples;
+    }
+
+    /// How many events were sampled so far, and their timers.
+    pub(crate) fn sampled(&self) -> (u64, &[Timer]) {
+        (self.sampling.count, &self.sampling.timers)
     }
 
     /// Gives up as soon as somebody stops it, or the situations that follow one cause
@@ -535,13 +552,37 @@ impl<'m, const W: usize> Brancher<'m, W> {
         from: &Before<'_, W>,
         cause: Cause<'_, W>,
     ) -> Result<Vec<Successor<W>>, Overflow> {
+        let (phases, samples) = (self.phases, self.sampling.samples);
+        let timer = match cause {
+            Cause::Fire(timer) => Some(timer),
+            _ => None,
+        };
+        if !self.sampling.knows(timer) {
+            match self.list(from, cause) {
+                Err(Overflow::Alternatives(..)) if samples > 0 => {}
+                listed => return listed,
+            }
+        }
+        self.sampling.record(timer);
+        let seed = match phases {
+            Phases::Drawn(state) => state,
+            Phases::Every => 0,
+        };
+        sampling::sample(samples, seed, |seed| {
+            self.phases = phases;
+            self.draw(from, cause, seed)
+        })
+    }
+
+    fn list(
+        &mut self,
+        from: &Before<'_, W>,
+        cause: Cause<'_, W>,
+    ) -> Result<Vec<Successor<W>>, Overflow> {
         let mut successors = Gathered::default();
         self.tape.rewind(None);
         let phases = self.phases;
         for count in 0..self.max_alternatives {
-            if self.stop.is_some_and(|stop| stop.load(Ordering::Relaxed)) {
-                return Err(Overflow::Stopped);
-            }
             // All alternatives of one step meet the same phases.
             self.phases = phases;
             let (situation, disturbance) = self.step(from, cause)?;
@@ -605,12 +646,17 @@ impl<'m, const W: usize> Brancher<'m, W> {
         from: &Before<'_, W>,
         cause: Cause<'_, W>,
     ) -> Result<(Situation<W>, Disturbance), Overflow> {
+        if self.meter.is_exhausted() || self.stop.is_some_and(|stop| stop.load(Ordering::Relaxed)) {
+            return Err(Overflow::Stopped);
+        }
         self.steps += 1;
         let Situation {
             mut state,
             pending,
             interruptions,
         } = from.copy(self.spare.0.pop());
+        self.meter
+            .charge(budget::of_transition(&state, pending.len()));
         self.running.set_to(&pending);
         let mut asked = Asked {
             model: self.model,

@@ -19,6 +19,7 @@ mod driver;
 mod exchange;
 mod gathered;
 pub mod hash;
+mod sampling;
 mod situation;
 pub mod waiting;
 

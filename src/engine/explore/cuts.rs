@@ -188,19 +188,24 @@ impl<'e, 'm, const W: usize> Hunt<'e, 'm, W> {
         Ok(self.cuts)
     }
 
+    /// The services for which no part of this sequence is known to be a cut.
+    fn open(&self, stages: &[Stage]) -> Vec<usize> {
+        let is_new = |place: &usize| {
+            let known = self.known.get(*place).into_iter().flatten();
+            let found = self.cuts.sequences[*place].iter().map(|cut| &cut.stages);
+            !known.chain(found).any(|cut| is_part(cut, stages))
+        };
+        (0..self.well.len())
+            .filter(|place| self.well[*place])
+            .filter(is_new)
+            .collect()
+    }
+
     /// One more stage. What it leads to, if that leaves anything to look for.
     fn attempt(&mut self, node: &Node<W>, stage: Stage) -> Result<Option<Node<W>>, ExploreError> {
         let mut stages = node.stages.clone();
         stages.push(stage);
-        let is_new = |place: &usize| {
-            let known = self.known.get(*place).into_iter().flatten();
-            let found = self.cuts.sequences[*place].iter().map(|cut| &cut.stages);
-            !known.chain(found).any(|cut| is_part(cut, &stages))
-        };
-        let open: Vec<usize> = (0..self.well.len())
-            .filter(|place| self.well[*place])
-            .filter(is_new)
-            .collect();
+        let open = self.open(&stages);
         if open.is_empty() {
             return Ok(None);
         }
@@ -248,7 +253,12 @@ impl<'e, 'm, const W: usize> Hunt<'e, 'm, W> {
 
     /// All ways to let `size` of the faults happen at one instant that can happen here.
     fn stages(&self, node: &Node<W>, size: usize) -> Vec<Stage> {
-        let possible = self.possible(node);
+        let mut possible = self.possible(node);
+        // A fault that completes a cut by itself is in no larger stage of a minimal one.
+        possible.retain(|fault| {
+            let stages = [&node.stages[..], &[vec![*fault]]].concat();
+            !self.open(&stages).is_empty()
+        });
         let mut all: Vec<(Stage, usize)> = vec![(Vec::new(), 0)];
         for _ in 0..size {
             all = all

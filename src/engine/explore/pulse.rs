@@ -8,10 +8,19 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub enum ExploreError {
     /// A step cannot be listed.
     #[error("{0}")]
-    Overflow(#[from] Overflow),
-    /// Somebody stopped it.
+    Overflow(#[source] Overflow),
+    /// It was stopped, or its work budget is spent.
     #[error("stopped before it was complete")]
     Interrupted,
+}
+
+impl From<Overflow> for ExploreError {
+    fn from(overflow: Overflow) -> Self {
+        match overflow {
+            Overflow::Stopped => ExploreError::Interrupted,
+            other => ExploreError::Overflow(other),
+        }
+    }
 }
 
 /// Looks whether somebody wants a search to end.

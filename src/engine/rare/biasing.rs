@@ -16,7 +16,7 @@
 
 use super::chance::Chance;
 use crate::automaton::{Nanos, Timer};
-use crate::engine::branch::{Brancher, Overflow, Situation, Wait, Waiting};
+use crate::engine::branch::{Brancher, Overflow, Phases, Situation, Wait, Waiting};
 use crate::model::Model;
 use crate::model::measure::{Condition, Reading};
 use crate::sort::OrderBy;
@@ -28,6 +28,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 const FAILURES: f64 = 0.5;
 /// States that are listed at most.
 const MAX_STATES: usize = 1_000_000;
+/// Outcomes of one event at most; each state lists them all, at quadratic cost.
+const MAX_ALTERNATIVES: usize = 1024;
 /// Bytes at most that those of a large cluster may take.
 const MAX_BYTES: usize = 1 << 30;
 /// Steps of a cycle at most.
@@ -158,6 +160,7 @@ impl<'m, const W: usize> Biaser<'m, W> {
             fits_checked: 0,
             stop: None,
         };
+        biaser.brancher.set_phases(Phases::Every, MAX_ALTERNATIVES);
         let mut first: Vec<(Situation<W>, f64)> = Vec::new();
         for successor in biaser.brancher.begin()? {
             biaser.pass_instants(successor.situation, successor.probability, &mut first)?;

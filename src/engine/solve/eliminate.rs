@@ -114,12 +114,24 @@ impl Reduction {
                 .iter()
                 .map(|(caller, share)| visits[*caller as usize] * share)
                 .sum();
+            keep_in_range(visits, *state as usize);
         }
     }
 }
 
+/// Visits are only relative to each other. Counted from a very rare state they would overflow, so
+/// all are scaled down, exactly, when one grows too large; the rarest then become 0.
+fn keep_in_range(visits: &mut [f64], latest: usize) {
+    /// 2^512.
+    const LARGE: f64 = f64::from_bits((1023 + 512) << 52);
+    if visits[latest] > LARGE {
+        visits.iter_mut().for_each(|visits| *visits /= LARGE);
+    }
+}
+
 /// Visits of each state of a small chain, given as a full matrix of step
-/// probabilities in rows; the diagonal is not read. The first state has 1 visit.
+/// probabilities in rows; the diagonal is not read. The first state has 1 visit, unless
+/// the others would overflow then.
 pub fn dense_visits(
     matrix: &mut [f64],
     states: usize,
@@ -146,6 +158,7 @@ pub fn dense_visits(
     visits[0] = 1.0;
     for k in 1..n {
         visits[k] = (0..k).map(|i| visits[i] * matrix[i * n + k]).sum();
+        keep_in_range(&mut visits, k);
     }
     Ok(visits)
 }

@@ -11,6 +11,7 @@ use super::stop::heed;
 use crate::automaton::{Nanos, Timer};
 use crate::engine::branch::hash::BuildWordHasher;
 use crate::engine::branch::{Brancher, Exchange, Situation, Successor, Wait, Waiting, uniform};
+use crate::engine::budget;
 use crate::model::Model;
 use std::collections::HashSet;
 use std::hash::BuildHasher;
@@ -77,9 +78,11 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
         // either.
         let distributions = model.blueprint().distributions();
         let waiting = Waiting::timed(distributions, Nanos::NEVER, 1, limits.stages);
+        let mut brancher = Brancher::new(model, waiting, 1);
+        brancher.meter.allow(budget::SEARCH / 4);
         Walker {
             exchange: Exchange::of(model),
-            brancher: Brancher::new(model, waiting, 1),
+            brancher,
             limits,
             exact: false,
             stop,
@@ -88,7 +91,15 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
         }
     }
 
+    /// `false` as well where the work budget ends the check.
     fn are_too_many(&mut self) -> Result<bool, GenerateError> {
+        match self.count() {
+            Err(GenerateError::Interrupted) if self.brancher.meter.is_exhausted() => Ok(false),
+            found => found,
+        }
+    }
+
+    fn count(&mut self) -> Result<bool, GenerateError> {
         let begun = self.brancher.begin_drawn(0)?;
         let Some(start) = self.settle(begun, 1.0)? else {
             return Ok(false);

@@ -5,6 +5,7 @@ use super::stop::{Stopped, heed};
 use crate::automaton::{Distribution, Nanos, Timer};
 use crate::engine::branch::hash::{BuildWordHasher, Numbers, hash_of};
 use crate::engine::branch::{Brancher, Exchange, Overflow, Situation, Wait, Waiting};
+use crate::engine::budget;
 use crate::engine::solve::stationary;
 use crate::estimate::phase_type::Kept;
 use crate::model::Model;
@@ -16,6 +17,8 @@ use std::sync::atomic::AtomicBool;
 const PILOT_STATES: usize = 500;
 /// Who asks for more states than usual also grants them memory: what an ordinary one takes.
 const BYTES_PER_STATE: usize = 2048;
+/// A chain that is compared with other engines gets one work budget for so many states allowed.
+const STATES_PER_BUDGET: usize = 50_000;
 /// What a listed state takes besides its situation and its steps.
 const BYTES_BESIDES: usize = 160;
 
@@ -86,6 +89,17 @@ impl Limits {
         }
     }
 
+    /// The work that the list may take. Only an explicit request for a chain has no budget.
+    fn work(&self) -> u64 {
+        match (self.exact, self.compared) {
+            (true, _) => budget::SEARCH / 4,
+            (false, true) => {
+                budget::SEARCH.saturating_mul(self.states.div_ceil(STATES_PER_BUDGET) as u64)
+            }
+            (false, false) => u64::MAX,
+        }
+    }
+
     /// How the times of a model are to be approximated.
     fn waiting(&self, distributions: &[Distribution], short: Nanos) -> Waiting {
         let mut waiting = Waiting::timed(distributions, short, self.points, self.stages);
@@ -106,7 +120,7 @@ pub enum GenerateError {
     /// Somebody stopped it.
     #[error("interrupted")]
     Interrupted,
-    /// An exact chain was asked for, and there is none.
+    /// An exact chain was asked for and there is none, or the work budget is spent.
     #[error("{0}")]
     Inexact(String),
 }
@@ -215,6 +229,8 @@ struct Generator<'m, const W: usize> {
     /// weights, so it is settled before the first one of a kind is.
     kind_weights: Vec<f64>,
     rows: Vec<Option<Row>>,
+    /// Where each state was last put in a row; a shock makes rows too long to search.
+    places: Vec<u32>,
     open: BinaryHeap<Waits>,
     start: Vec<(u32, f64)>,
     interrupted_clocks: bool,
@@ -233,6 +249,7 @@ impl<'m, const W: usize> Generator<'m, W> {
     fn new(mut brancher: Brancher<'m, W>, limits: &Limits, stop: &'m AtomicBool) -> Self {
         let max_bytes = limits.most_bytes();
         brancher.heed(stop, max_bytes);
+        brancher.meter.allow(limits.work());
         Generator {
             exchange: Exchange::of(brancher.model()),
             brancher,
@@ -243,6 +260,7 @@ impl<'m, const W: usize> Generator<'m, W> {
             kind_numbers: HashMap::default(),
             kind_weights: Vec::new(),
             rows: Vec::new(),
+            places: Vec::new(),
             open: BinaryHeap::new(),
             start: Vec::new(),
             interrupted_clocks: false,
@@ -256,6 +274,15 @@ impl<'m, const W: usize> Generator<'m, W> {
     }
 
     fn list(&mut self, limit: usize) -> Result<(), GenerateError> {
+        match self.list_within_budget(limit) {
+            Err(GenerateError::Interrupted) if self.brancher.meter.is_exhausted() => Err(
+                GenerateError::Inexact("listing its states exceeds the work budget".to_owned()),
+            ),
+            listed => listed,
+        }
+    }
+
+    fn list_within_budget(&mut self, limit: usize) -> Result<(), GenerateError> {
         for successor in self.brancher.begin()? {
             let state = self.number(successor.situation, successor.probability);
             self.start.push((state, successor.probability));
@@ -347,6 +374,7 @@ impl<'m, const W: usize> Generator<'m, W> {
         self.kinds.push(kind);
         self.weigh(state, weight);
         self.rows.push(None);
+        self.places.push(0);
         self.patient.push(false);
         self.open.push(Waits { weight, state });
         state
@@ -415,9 +443,13 @@ impl<'m, const W: usize> Generator<'m, W> {
         }
         let weight = self.weights[from as usize] * probability;
         let to = self.number(situation, weight);
-        match next.iter_mut().find(|(known, _)| *known == to) {
-            Some((_, sum)) => *sum += probability,
-            None => next.push((to, probability)),
+        let place = &mut self.places[to as usize];
+        match next.get_mut(*place as usize) {
+            Some((known, sum)) if *known == to => *sum += probability,
+            _ => {
+                *place = next.len() as u32;
+                next.push((to, probability));
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 //! What commands ask beyond a single run: each plays or solves the scenario in many variants.
 
 pub mod advise;
+pub(crate) mod choices;
 pub mod claims;
 mod course;
 pub mod explain;

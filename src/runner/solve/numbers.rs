@@ -11,6 +11,9 @@ use crate::sort::OrderBy;
 /// Where mean over the horizon and long run differ by more than this part, the start
 /// matters, and the mean over the horizon is what is asked for.
 pub(super) const START_MATTERS: f64 = 0.01;
+/// Smaller probabilities and yearly rates lose their digits in a float, and become an upper bound.
+const SMALLEST: f64 = 1e-300;
+
 impl<const W: usize> Solver<'_, W> {
     /// A share of time with the interval that approximations and bounds leave.
     fn estimate(&self, value: f64, error: f64, beyond: f64) -> Estimate {
@@ -52,7 +55,24 @@ impl<const W: usize> Solver<'_, W> {
         // Outages that nobody has looked at are as long as the others.
         let unseen = shares.outages_per_s * answer.beyond / shares.down.max(f64::MIN_POSITIVE);
         let outages_per_s = self.estimate(shares.outages_per_s, error, unseen);
-        let unavailability = share(shares.down);
+        let underflows = shares.down < SMALLEST && part.can_fail.contains(&index);
+        let bounded = |found: Estimate, bound: f64| match underflows {
+            true => Estimate {
+                estimate: 0.0,
+                low: 0.0,
+                high: found.high.max(bound),
+                ..found
+            },
+            false => found,
+        };
+        let unavailability = bounded(share(shares.down), SMALLEST);
+        if underflows {
+            notes.push(format!(
+                "{}: the unavailability is below {SMALLEST:e}, too small to compute; \
+                 the figures are bounds",
+                spec.name
+            ));
+        }
         let failed = share(shares.failed);
         let mut attribution: Vec<CauseShare> = causes
             .iter()
@@ -74,7 +94,7 @@ impl<const W: usize> Solver<'_, W> {
             request_availability: failed.complement(),
             read_only: spec.read_only.is_some().then(|| share(shares.read_only)),
             downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),
-            outages_per_year: outages_per_s.scaled(Nanos::SECONDS_PER_YEAR),
+            outages_per_year: bounded(outages_per_s.scaled(Nanos::SECONDS_PER_YEAR), SMALLEST),
             up_at_end: share(answer.up_at_end.map_or(answer.steady.down, |up| 1.0 - up))
                 .complement(),
             mttf_s: plain(answer.mttf_s),

@@ -52,7 +52,7 @@ pub fn because(facts: &[Fact], verdict: Verdict) -> String {
 
 fn sentence(fact: &Fact) -> String {
     match &fact.about {
-        About::Loss(found) => of_loss(found),
+        About::Loss(found) => of_loss(found, fact.truth),
         About::Course {
             when,
             condition,
@@ -78,7 +78,7 @@ fn sentence(fact: &Fact) -> String {
 }
 
 /// What is left after a loss; how it came is told after it.
-fn of_loss(found: &LossFound) -> String {
+fn of_loss(found: &LossFound, truth: Truth) -> String {
     let (word, back) = match found.asked {
         Asked::Survives => ("served", ""),
         Asked::Readable => ("readable", ""),
@@ -96,6 +96,12 @@ fn of_loss(found: &LossFound) -> String {
         .collect();
     let always = failing.iter().all(|(_, share)| *share == 0.0);
     let (count, total) = (failing.len(), found.choices.len());
+    if truth == Truth::Unknown {
+        return format!(
+            "too many choices to try them all: {service} is {word} after each of {total} sampled \
+             losses{back} of {nodes}"
+        );
+    }
     if count == 0 && total > 1 {
         return format!("{service} is {word} after every loss{back} of {nodes}");
     }

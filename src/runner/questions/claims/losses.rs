@@ -6,6 +6,7 @@ use super::courses::{Course, Plays, Script, Watched, is_served};
 use super::finding::{About, Example, Fact, LossFound, Truth};
 use crate::model::measure::Condition as State;
 use crate::runner::RunError;
+use crate::runner::questions::choices::{self, binomial};
 use crate::scenario::claims::language::{Asked, CourseTime, LossOrder};
 use crate::scenario::claims::written;
 use crate::scenario::faults::{self, FaultScript};
@@ -20,6 +21,8 @@ const PHASE_S: u64 = 60;
 const REST_S: u64 = 4 * 3_600;
 /// Choices of nodes at most.
 const MAX_CHOICES: usize = 500;
+/// Choices that are tried where there are more than that. They can only refute a claim.
+const SAMPLED_CHOICES: usize = 64;
 
 /// What is asked of a service after a loss.
 pub struct Question<'a> {
@@ -39,30 +42,31 @@ pub struct Question<'a> {
 
 /// Every choice of so many of the nodes, by name.
 pub fn choices(nodes: &[String], count: usize) -> Result<Vec<Vec<String>>, RunError> {
-    let mut found: Vec<Vec<usize>> = vec![Vec::new()];
-    for _ in 0..count {
-        found = found
-            .into_iter()
-            .flat_map(|chosen: Vec<usize>| {
-                let next = chosen.last().map_or(0, |last| last + 1);
-                (next..nodes.len()).map(move |node| {
-                    let mut longer = chosen.clone();
-                    longer.push(node);
-                    longer
-                })
-            })
-            .take(MAX_CHOICES + 1)
-            .collect();
-    }
-    if found.len() > MAX_CHOICES || count > nodes.len() {
+    if binomial(nodes.len(), count) > MAX_CHOICES as f64 || count > nodes.len() {
         return Err(RunError::Explore(format!(
             "there are too many or no choices of {count} of {} nodes (at most {MAX_CHOICES} are \
              tried): name the nodes that are lost, e.g. {{server1, server2}}",
             nodes.len()
         )));
     }
+    Ok(named(nodes, count, MAX_CHOICES))
+}
+
+/// Every choice of so many of the nodes, or a sample where they are too many.
+pub(super) fn choices_or_sample(
+    nodes: &[String],
+    count: usize,
+) -> Result<Vec<Vec<String>>, RunError> {
+    match binomial(nodes.len(), count) > MAX_CHOICES as f64 {
+        true => Ok(named(nodes, count, SAMPLED_CHOICES)),
+        false => choices(nodes, count),
+    }
+}
+
+fn named(nodes: &[String], count: usize, most: usize) -> Vec<Vec<String>> {
     let named = |choice: Vec<usize>| choice.into_iter().map(|i| nodes[i].clone()).collect();
-    Ok(found.into_iter().map(named).collect())
+    let chosen = choices::of(nodes.len(), count, most);
+    chosen.into_iter().map(named).collect()
 }
 
 /// What is found after each of these choices of nodes is lost in one way; nothing where the

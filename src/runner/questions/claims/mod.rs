@@ -15,6 +15,7 @@ mod losses;
 mod surroundings;
 mod values;
 
+use crate::runner::questions::choices::binomial;
 use crate::runner::questions::part::Read;
 use crate::runner::{RunError, Watcher};
 use crate::scenario::claims::language::{
@@ -347,9 +348,10 @@ impl Judge<'_> {
         let index = self.design_of(case, test.design.as_ref());
         let design = &self.designs[index];
         let choices = match &test.who {
-            Who::Any(count) => losses::choices(&design.nodes(), *count)?,
+            Who::Any(count) => losses::choices_or_sample(&design.nodes(), *count)?,
             Who::These(nodes) => vec![nodes.iter().map(|node| node.text.clone()).collect()],
         };
+        let is_sample = matches!(test.who, Who::Any(count) if (choices.len() as f64) < binomial(design.scenario.nodes.len(), count));
         let service = self.service(case, index, &test.service)?;
         let one = choices.first().map_or(0, Vec::len) == 1;
         let ways: &[LossOrder] = match (&test.how, &self.trial) {
@@ -369,7 +371,10 @@ impl Judge<'_> {
         };
         let mut truths = Vec::new();
         for how in ways {
-            if let Some(fact) = losses::test(&question, &mut self.plays, *how, &choices)? {
+            if let Some(mut fact) = losses::test(&question, &mut self.plays, *how, &choices)? {
+                if is_sample && fact.truth == Truth::Yes {
+                    fact.truth = Truth::Unknown;
+                }
                 truths.push(fact.truth);
                 facts.push(fact);
             }
