@@ -3,6 +3,9 @@
 //! Writes come evenly wherever a node that clients reach acknowledges them. They are *lost* when
 //! writing goes on and none of the copies that are written to has them, whether or not a disk
 //! somewhere still does. So a cluster that waits for its last copy loses time and no data.
+//!
+//! Nothing says how clients divide their writes among several primaries, so a second counts in
+//! full when any of its writes is lost, and it counts once.
 
 use crate::automaton::{Flow, Nanos, NodeSet, Replication, SetId, State};
 use crate::model::Model;
@@ -26,11 +29,35 @@ pub struct LedgerRecord {
 }
 
 /// Writes that the same copies have.
-#[derive(Clone, Copy)]
 struct Entry<const W: usize> {
     shard: usize,
     holders: NodeSet<W>,
+    /// The holders of what other primaries acknowledged in the same seconds.
+    rivals: Vec<NodeSet<W>>,
     length: Nanos,
+}
+
+impl<const W: usize> Entry<W> {
+    fn parts(&self) -> impl Iterator<Item = NodeSet<W>> {
+        std::iter::once(self.holders).chain(self.rivals.iter().copied())
+    }
+
+    /// The same seconds with these sets of holders, of which there is one at least.
+    fn of(shard: usize, mut parts: impl Iterator<Item = NodeSet<W>>, length: Nanos) -> Self {
+        let holders = parts.next().unwrap_or(NodeSet::EMPTY);
+        let mut rivals = Vec::new();
+        for part in parts {
+            if part != holders && !rivals.contains(&part) {
+                rivals.push(part);
+            }
+        }
+        Entry {
+            shard,
+            holders,
+            rivals,
+            length,
+        }
+    }
 }
 
 /// See [`Ledger::sources`].
@@ -140,63 +167,84 @@ impl<'m, const W: usize> Ledger<'m, W> {
 
     /// Enters what was written since the flows began.
     fn book(&mut self, state: &State<W>, now: Nanos) {
-        let began = std::mem::replace(&mut self.since, now);
-        for place in 0..self.flows.len() {
-            let flow = &self.flows[place];
-            if flow.writers.is_empty() || now == began {
-                continue;
+        let began = std::mem::replace(&mut self.since, now).max(self.from);
+        if now <= began {
+            return;
+        }
+        let flows = std::mem::take(&mut self.flows);
+        let written = |shard| {
+            let all = flows.iter();
+            all.filter(move |flow| flow.shard == shard && !flow.writers.is_empty())
+        };
+        for shard in 0..self.system.shards() {
+            if written(shard).any(|flow| flow.is_stale) {
+                self.lose(now.since(began), began, now);
+            } else if written(shard).next().is_some() {
+                self.book_shard(shard, written(shard), state, now.since(began));
             }
-            if flow.is_stale {
-                self.lose(now.since(began.max(self.from)), began, now);
-                continue;
-            }
-            let (shard, mut holders, mut rest) = (flow.shard, flow.to, now.since(began));
-            let mut late = flow.to - flow.synchronous;
-            if late.is_empty() {
-                self.enter(shard, holders, rest);
-                continue;
-            }
-            for source in flow.from {
-                late -= self.system.flushed_to(source, state);
-            }
-            while let Some(lag) = late.iter().map(|copy| self.system.lag(copy)).max() {
-                self.enter(shard, holders, rest.since(lag));
-                rest = rest.min(lag);
-                holders -= late.filter(|copy| self.system.lag(copy) == lag);
-                late &= holders;
-            }
-            self.enter(shard, holders, rest);
+        }
+        self.flows = flows;
+    }
+
+    /// Enters the writes of the last `length`, the oldest first: a lagging copy lacks the newest.
+    fn book_shard<'f>(
+        &mut self,
+        shard: usize,
+        flows: impl Iterator<Item = &'f Flow<W>> + Clone,
+        state: &State<W>,
+        length: Nanos,
+    ) {
+        let system = self.system;
+        let late = |flow: &Flow<W>| match flow.to - flow.synchronous {
+            late if late.is_empty() => late,
+            late => (flow.from.iter())
+                .fold(late, |late, source| late - system.flushed_to(source, state)),
+        };
+        let all_late = flows
+            .clone()
+            .fold(NodeSet::EMPTY, |all, flow| all | late(flow));
+        let mut age = length;
+        while age > Nanos::ZERO {
+            let behind = all_late.filter(|copy| system.lag(copy) >= age);
+            let lags = (all_late - behind).iter().map(|copy| system.lag(copy));
+            let younger = lags.max().unwrap_or(Nanos::ZERO);
+            let holders = flows.clone().map(|flow| match behind.is_empty() {
+                true => flow.to,
+                false => flow.to - (late(flow) & behind),
+            });
+            self.enter(Entry::of(shard, holders, age.since(younger)));
+            age = younger;
         }
     }
 
-    fn enter(&mut self, shard: usize, holders: NodeSet<W>, length: Nanos) {
-        let mut all = self.entries.iter_mut();
-        match all.find(|entry| entry.shard == shard && entry.holders == holders) {
-            Some(entry) => entry.length = entry.length + length,
-            None if length == Nanos::ZERO => {}
-            None => self.entries.push(Entry {
-                shard,
-                holders,
-                length,
-            }),
+    fn enter(&mut self, new: Entry<W>) {
+        let same = self.entries.iter_mut().find(|entry| {
+            entry.shard == new.shard && entry.holders == new.holders && entry.rivals == new.rivals
+        });
+        match same {
+            Some(entry) => entry.length = entry.length + new.length,
+            None => self.entries.push(new),
         }
     }
 
     /// Who follows a copy has what that has.
     fn spread(&mut self) {
         let mut place = 0;
-        while let Some(&entry) = self.entries.get(place) {
-            let mut holders = entry.holders;
-            for flow in &self.flows {
-                if flow.shard == entry.shard && flow.from.intersects(holders) {
-                    holders |= flow.to;
+        while let Some(entry) = self.entries.get(place) {
+            let with_followers = |mut holders: NodeSet<W>| {
+                for flow in &self.flows {
+                    if flow.shard == entry.shard && flow.from.intersects(holders) {
+                        holders |= flow.to;
+                    }
                 }
-            }
-            if holders == entry.holders {
+                holders
+            };
+            if entry.parts().all(|part| with_followers(part) == part) {
                 place += 1;
             } else {
+                let new = Entry::of(entry.shard, entry.parts().map(with_followers), entry.length);
                 self.entries.swap_remove(place);
-                self.enter(entry.shard, holders, entry.length);
+                self.enter(new);
             }
         }
     }
@@ -216,7 +264,10 @@ impl<'m, const W: usize> Ledger<'m, W> {
                 continue;
             }
             self.entries.retain(|entry| {
-                let is_lost = entry.shard == shard && !entry.holders.intersects(written | merging);
+                let is_lost = entry.shard == shard
+                    && entry
+                        .parts()
+                        .any(|part| !part.intersects(written | merging));
                 if is_lost {
                     lost = lost + entry.length;
                 }
@@ -232,7 +283,7 @@ impl<'m, const W: usize> Ledger<'m, W> {
     }
 
     fn lose(&mut self, length: Nanos, at: Nanos, until: Nanos) {
-        if length == Nanos::ZERO || until < self.from {
+        if length == Nanos::ZERO {
             return;
         }
         let lost = Nanos(length.0.div_ceil(self.system.shards() as u64));
