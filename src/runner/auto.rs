@@ -8,7 +8,7 @@
 use super::downtime::{self, Budget};
 use super::outcome::ServiceOutcome;
 use super::rare::{self, Method};
-use super::{Effort, RunError, RunOutcome, Watcher, solve};
+use super::{Effort, RunError, RunOutcome, Watcher, requests, solve};
 use crate::engine::solve::Limits;
 use crate::model::build;
 use crate::scenario::{Files, Scenario};
@@ -82,7 +82,7 @@ pub fn run(
         if let Ok(mut outcome) = rare {
             let note = format!("--engine auto took rare: {reason}, and {why_rare}");
             outcome.notes.insert(0, note);
-            return Ok(outcome);
+            return requests::simulated(outcome, scenario, files, effort, watcher);
         }
     }
     let mut outcome = super::run(scenario, files, effort, watcher)?;

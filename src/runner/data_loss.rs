@@ -1,6 +1,7 @@
 //! How much the replicated systems of a run lose and how often: RPO and RTO.
 
 use super::Effort;
+use crate::automaton::Nanos;
 use crate::engine::ledger::LedgerRecord;
 use crate::estimate::{Durations, Estimate, Moments, Quantiles, open_total, rare_total};
 use crate::model::Model;
@@ -56,15 +57,16 @@ impl Total {
         }
     }
 
-    fn add(&mut self, records: &[LedgerRecord]) {
+    fn add(&mut self, records: &[LedgerRecord], horizon: Nanos) {
         let records = self
             .systems
             .iter()
             .filter_map(|system| records.get(*system));
         let losses = records.flat_map(|record| &record.losses);
         self.events.push(losses.clone().count() as f64);
-        self.seconds
-            .push(losses.fold(0.0, |sum, loss| sum + loss.lost.seconds()));
+        let seconds = losses.fold(0.0, |sum, loss| sum + loss.lost.seconds());
+        // Several systems may lose the writes of the same second.
+        self.seconds.push(seconds.min(horizon.seconds()));
     }
 
     /// A loss of `unseen_s`, all that was written during a repair, need not have been seen.
@@ -72,7 +74,9 @@ impl Total {
         let yearly = 1.0 / effort.horizon.years();
         LostWrites {
             data_loss_events: rare_total(&self.events, 1.0, effort.confidence).scaled(yearly),
-            lost_seconds: open_total(&self.seconds, unseen_s, effort.confidence).scaled(yearly),
+            lost_seconds: open_total(&self.seconds, unseen_s, effort.confidence)
+                .scaled(yearly)
+                .clamped(0.0, Nanos::SECONDS_PER_YEAR),
         }
     }
 }
@@ -102,9 +106,9 @@ impl LossSum {
         }
     }
 
-    pub fn add(&mut self, records: &[LedgerRecord]) {
+    pub fn add(&mut self, records: &[LedgerRecord], horizon: Nanos) {
         for (sum, record) in self.systems.iter_mut().zip(records) {
-            sum.total.add(records);
+            sum.total.add(records, horizon);
             for loss in &record.losses {
                 sum.losses.record(loss.lost.0);
             }
@@ -114,7 +118,7 @@ impl LossSum {
         }
         self.services
             .iter_mut()
-            .for_each(|total| total.add(records));
+            .for_each(|total| total.add(records, horizon));
     }
 
     pub fn of_systems(&self, effort: &Effort, unseen_s: f64) -> Vec<(String, DataLossOutcome)> {

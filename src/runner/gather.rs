@@ -8,7 +8,7 @@ use super::outcome::{
     CauseShare, NodesDown, PlannedOutcome, ReplicationRow, RoundsOutcome, RunOutcome, SCHEMA,
     ServiceOutcome, TallyLevel, TallyMean, worst_relative_error,
 };
-use super::year;
+use super::{requests, year};
 use crate::automaton::Nanos;
 use crate::engine::record::{LOST_LEVELS, ReplicationRecord, ServiceRecord};
 use crate::engine::streams;
@@ -21,9 +21,6 @@ use crate::scenario::{Scenario, ServiceSpec};
 use crate::sort::{IntoTree, OrderBy};
 use std::collections::BTreeMap;
 
-/// At most this many single months are kept for the distributions of monthly and yearly
-/// downtime.
-const MAX_MONTHS: usize = 4_000_000;
 /// Steps of a distribution that is drawn.
 const CURVE_POINTS: usize = 2000;
 
@@ -184,13 +181,19 @@ impl Gatherer {
     pub fn add(&mut self, record: ReplicationRecord) {
         self.events += record.events;
         self.replications += 1;
-        self.losses.add(&record.ledgers);
+        self.losses.add(&record.ledgers, self.effort.horizon);
         let end = self.effort.warm_up + self.effort.horizon;
         let sums = self.services.iter_mut().zip(&record.services);
         let row = sums.map(|(sum, service)| sum.add(service, end));
         if self.keeps_rows {
+            let mut services: Vec<_> = row.collect();
+            if let (Some(sum), Some(load)) = (&self.load, &record.load) {
+                for (service, share) in sum.failed_shares(load) {
+                    services[service].1 = share * self.effort.horizon.seconds();
+                }
+            }
             self.rows.push(ReplicationRow {
-                services: row.collect(),
+                services,
                 events: record.events,
             });
         } else {
@@ -434,7 +437,13 @@ impl Gatherer {
         };
         let confidence = self.effort.confidence;
         let unavailability = self.unavailability(sum);
-        let failed = self.share_of_time(&sum.failed);
+        let load = self.load.as_ref();
+        let load = load.and_then(|load| load.demand(index, self.assumed_s()));
+        let failed = match (&load, &sum.spec.demand) {
+            (Some(load), _) => load.failed_share,
+            (None, Some(_)) => requests::unknown(confidence),
+            (None, None) => self.share_of_time(&sum.failed),
+        };
         let total: f64 = sum.cause_s.iter().sum();
         let mut attribution: Vec<CauseShare> = sum
             .causes
@@ -477,10 +486,7 @@ impl Gatherer {
             failover_s: failovers.quantiles(confidence),
             attribution,
             nodes_down: sum.by_nodes_down(),
-            load: self
-                .load
-                .as_ref()
-                .and_then(|load| load.demand(index, self.assumed_s())),
+            load,
             claimed: sum.spec.claimed,
             failover_steps: failovers.cdf_points(CURVE_POINTS),
             outage_steps: outages.cdf_points(CURVE_POINTS),
@@ -586,7 +592,7 @@ impl ServiceSum {
         for (total, part) in self.lost_s.iter_mut().zip(&record.lost_ns) {
             *total += Nanos(*part).seconds();
         }
-        if self.months.down_s.len() < MAX_MONTHS {
+        if self.months.has_room() {
             self.months.add(record);
         }
         (down, record.failed_s, outages as f64)

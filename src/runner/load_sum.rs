@@ -1,11 +1,12 @@
 //! Sums up the load of replications.
 
 use super::Effort;
+use super::months::Months;
 use super::outcome::{DemandOutcome, NodeLoad, NodesOutcome, Utilisation};
 use crate::automaton::Nanos;
 use crate::engine::load::record::{DemandRecord, LoadRecord};
-use crate::estimate::{Durations, Estimate, Moments, mean, rare_total};
-use crate::world::load::Load;
+use crate::estimate::{Durations, Estimate, Moments, Quantiles, mean, open_total, rare_total};
+use crate::world::load::{Load, PlacedDemand};
 
 /// What was counted about the load in a run.
 pub struct LoadSum {
@@ -20,11 +21,13 @@ pub struct LoadSum {
 
 struct DemandSum {
     rate_per_s: f64,
+    waits_without_limit: bool,
     requests: Moments,
     failed: Moments,
     delayed: Moments,
     waited: Moments,
     troubles: [Durations; 3],
+    months: Months,
 }
 
 struct NodeSum {
@@ -42,7 +45,7 @@ impl LoadSum {
             demands: load
                 .demands
                 .iter()
-                .map(|demand| (demand.service, DemandSum::new(demand.rate_per_s)))
+                .map(|demand| (demand.service, DemandSum::new(demand)))
                 .collect(),
             nodes: names
                 .into_iter()
@@ -72,6 +75,13 @@ impl LoadSum {
         self.overload.push(record.overload_s);
     }
 
+    /// Each service with a demand, and the share of its requests that failed in one replication.
+    pub fn failed_shares(&self, record: &LoadRecord) -> impl Iterator<Item = (usize, f64)> {
+        let demands = self.demands.iter().zip(&record.demands);
+        demands
+            .map(|((service, _), one)| (*service, one.failed / one.requests.max(f64::MIN_POSITIVE)))
+    }
+
     /// The outcome for a service, if it has a demand. `assumed_s` is how long an outage
     /// would be where none was seen.
     pub fn demand(&self, service: usize, assumed_s: f64) -> Option<DemandOutcome> {
@@ -79,7 +89,7 @@ impl LoadSum {
         let confidence = self.effort.confidence;
         let years = self.effort.horizon.years();
         let assumed = sum.rate_per_s * assumed_s;
-        let failed = rare_total(&sum.failed, assumed, confidence);
+        let failed = open_total(&sum.failed, assumed, confidence);
         let delayed = rare_total(&sum.delayed, assumed, confidence);
         // How many requests come does not depend on chance.
         let requests = sum.requests.mean();
@@ -89,6 +99,7 @@ impl LoadSum {
         };
         let served = requests - sum.failed.mean();
         let waited = rare_total(&sum.waited, assumed * assumed_s, confidence);
+        let per_outage = |kind: usize| sum.troubles[kind].quantiles(confidence).map(as_requests);
         Some(DemandOutcome {
             requests_per_s: sum.rate_per_s,
             failed_requests_per_year: failed.scaled(1.0 / years),
@@ -96,9 +107,11 @@ impl LoadSum {
             failed_share: share(failed),
             delayed_share: share(delayed),
             mean_wait_s: (served > 0.0).then(|| waited.scaled(1.0 / served)),
-            failed_per_outage: sum.troubles[0].quantiles(confidence),
-            delayed_per_outage: sum.troubles[1].quantiles(confidence),
-            queued_per_outage: sum.troubles[2].quantiles(confidence),
+            failed_per_outage: per_outage(0),
+            delayed_per_outage: per_outage(1),
+            queued_per_outage: per_outage(2),
+            waits_without_limit: sum.waits_without_limit,
+            months: sum.months.clone(),
         })
     }
 
@@ -137,14 +150,16 @@ impl LoadSum {
 }
 
 impl DemandSum {
-    fn new(rate_per_s: f64) -> DemandSum {
+    fn new<const W: usize>(demand: &PlacedDemand<W>) -> DemandSum {
         DemandSum {
-            rate_per_s,
+            rate_per_s: demand.rate_per_s,
+            waits_without_limit: !demand.sheds_load(),
             requests: Moments::new(),
             failed: Moments::new(),
             delayed: Moments::new(),
             waited: Moments::new(),
             troubles: [Durations::new(), Durations::new(), Durations::new()],
+            months: Months::default(),
         }
     }
 
@@ -164,10 +179,28 @@ impl DemandSum {
     }
 }
 
-/// Numbers of requests are kept as durations are: a request for a second, so that [`Quantiles`]
-/// in seconds are numbers of requests. More than 1e10 requests count as so many.
+/// Numbers of requests are kept in a histogram of durations, this many to a second. That tells
+/// apart a hundredth of a request, and holds up to 9e13.
+const REQUESTS_PER_SECOND: f64 = 1e4;
+
 fn as_duration(requests: f64) -> u64 {
-    Nanos::from_seconds(requests).0
+    Nanos::from_seconds(requests / REQUESTS_PER_SECOND).0
+}
+
+fn as_requests(mut found: Quantiles) -> Quantiles {
+    let ends = &mut found.intervals;
+    let ends = [&mut ends.p50, &mut ends.p95, &mut ends.p99, &mut ends.mean];
+    let values = [
+        &mut found.p50,
+        &mut found.p95,
+        &mut found.p99,
+        &mut found.max,
+        &mut found.mean,
+    ];
+    for value in values.into_iter().chain(ends.into_iter().flatten()) {
+        *value *= REQUESTS_PER_SECOND;
+    }
+    found
 }
 
 #[cfg(test)]
@@ -176,9 +209,11 @@ mod tests {
 
     #[test]
     fn numbers_of_requests_survive_as_durations() {
-        let mut durations = Durations::new();
-        durations.record(as_duration(12.5));
-        let quantiles = durations.quantiles(0.95).expect("one");
-        assert_eq!(quantiles.max, 12.5);
+        for requests in [12.5, 1.6e11] {
+            let mut durations = Durations::new();
+            durations.record(as_duration(requests));
+            let quantiles = as_requests(durations.quantiles(0.95).expect("one"));
+            assert!((quantiles.max / requests - 1.0).abs() < 1e-12);
+        }
     }
 }

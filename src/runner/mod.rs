@@ -22,6 +22,7 @@ pub(crate) mod parallel;
 pub mod questions;
 pub mod rare;
 pub mod request;
+mod requests;
 pub mod share;
 pub mod solve;
 #[cfg(test)]

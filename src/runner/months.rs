@@ -3,6 +3,10 @@
 use crate::automaton::Nanos;
 use crate::engine::record::{MONTHS, ServiceRecord};
 
+/// At most this many single months are kept for the distributions of monthly and yearly
+/// downtime.
+const MAX_MONTHS: usize = 4_000_000;
+
 /// Downtime and outages of each simulated month, and what need not have shown in them.
 #[derive(Clone, Debug, Default)]
 pub struct Months {
@@ -29,6 +33,21 @@ impl Months {
             let year = (*month as usize / MONTHS).min(years - 1);
             self.outages[first + year] += 1;
         }
+    }
+
+    /// Adds the months of one replication, as seconds of full outage that fail as many requests.
+    pub(super) fn add_failed(&mut self, failed: &[f64], requests_per_s: f64) {
+        self.in_replication = failed.len();
+        let seconds = |failed: &f64| match *failed > 0.0 {
+            true => failed / requests_per_s,
+            false => 0.0,
+        };
+        self.down_s.extend(failed.iter().map(seconds));
+    }
+
+    /// Is there room for another replication?
+    pub(super) fn has_room(&self) -> bool {
+        self.down_s.len() < MAX_MONTHS
     }
 
     /// With the length of outages that nobody has seen.

@@ -184,7 +184,8 @@ pub struct ServiceOutcome {
     pub availability: Estimate,
     /// Share of time in which it is not, summed as such.
     pub unavailability: Estimate,
-    /// Share of requests that succeed, where requests come evenly.
+    /// Share of requests that succeed. With a demand it is the complement of
+    /// [`DemandOutcome::failed_share`], overload included; without one, requests come evenly.
     pub request_availability: Estimate,
     /// Share of time in which it is not up but can be read.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -286,7 +287,8 @@ pub struct NodesDown {
 pub struct DemandOutcome {
     /// Requests per second that come, the mean of a day.
     pub requests_per_s: f64,
-    /// Requests per year that fail: refused, timed out, or unlucky (the `success` share).
+    /// Requests per year that fail: refused, timed out, beyond the capacity, or outside the
+    /// `success` share.
     pub failed_requests_per_year: Estimate,
     /// Requests per year that are served after a long wait.
     pub delayed_requests_per_year: Estimate,
@@ -303,6 +305,12 @@ pub struct DemandOutcome {
     pub delayed_per_outage: Option<Quantiles>,
     /// The largest backlog of one.
     pub queued_per_outage: Option<Quantiles>,
+    /// Has the demand neither a timeout nor a queue limit? Then a request that waits in an
+    /// overload counts as served, however late.
+    pub waits_without_limit: bool,
+    /// Failed requests of each simulated month, as seconds of full outage.
+    #[serde(skip)]
+    pub months: Months,
 }
 
 /// How busy the nodes are.

@@ -40,9 +40,28 @@ pub fn unavailability(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<E
     Some(by_rows(&a, &b))
 }
 
+/// Share of failed requests of a service in `a` minus that in `b`; none unless it has a demand
+/// in both.
+pub fn failed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Estimate> {
+    let (a, b) = (Side::of(a, service)?, Side::of(b, service)?);
+    let (of_a, of_b) = (a.found.load.as_ref()?, b.found.load.as_ref()?);
+    if !(a.has_simulated_rows() && b.has_simulated_rows()) {
+        return Some(independent_difference(
+            &of_a.failed_share,
+            &of_b.failed_share,
+        ));
+    }
+    Some(of_pairs(&a, &b, a.failed_s().zip(b.failed_s())))
+}
+
 fn by_rows(a: &Side<'_>, b: &Side<'_>) -> Estimate {
+    of_pairs(a, b, a.down_s().zip(b.down_s()))
+}
+
+/// The mean difference of seconds in each replication, as a share of the horizon.
+fn of_pairs(a: &Side<'_>, b: &Side<'_>, pairs: impl Iterator<Item = (f64, f64)>) -> Estimate {
     let horizon_s = a.run.horizon_years * Nanos::SECONDS_PER_YEAR;
-    let paired = a.down_s().zip(b.down_s()).map(|(x, y)| x - y);
+    let paired = pairs.map(|(x, y)| x - y);
     let unseen_s = a.found.months.unseen_s.max(b.found.months.unseen_s);
     let found = open_difference(paired, unseen_s, a.run.confidence);
     found.scaled(1.0 / horizon_s).clamped(-1.0, 1.0)
@@ -154,6 +173,18 @@ impl<'a> Side<'a> {
         let place = self.place;
         let rows = self.run.per_replication.iter();
         rows.map(move |row| row.services[place].0)
+    }
+
+    /// Failed requests in each replication, as seconds of full outage.
+    fn failed_s(&self) -> impl Iterator<Item = f64> + use<'a> {
+        let place = self.place;
+        let rows = self.run.per_replication.iter();
+        rows.map(move |row| row.services[place].1)
+    }
+
+    /// The rows of other engines know nothing of load.
+    fn has_simulated_rows(&self) -> bool {
+        self.run.engine == "simulate" && !self.run.per_replication.is_empty()
     }
 
     fn is_even(&self) -> bool {

@@ -33,6 +33,13 @@ pub struct PlacedDemand<const W: usize> {
     pub places: Option<u32>,
 }
 
+impl<const W: usize> PlacedDemand<W> {
+    /// Does a timeout or a queue limit turn overload into failures, instead of a backlog?
+    pub(crate) fn sheds_load(&self) -> bool {
+        self.timeout.is_some() || self.places.is_some()
+    }
+}
+
 /// All work in a scenario.
 #[derive(Clone, Debug)]
 pub struct Load<const W: usize> {
@@ -145,11 +152,19 @@ impl<const W: usize> Load<W> {
         &'a self,
         places: &'a [NodeSet<W>],
     ) -> impl Iterator<Item = (&'a PlacedDemand<W>, NodeSet<W>)> {
-        let mut at = 0;
+        self.placed(places).map(|(demand, [on, _])| (demand, on))
+    }
+
+    /// The sets `on` and `each` of every demand, out of [`Load::places`].
+    pub(crate) fn placed<'a>(
+        &'a self,
+        places: &'a [NodeSet<W>],
+    ) -> impl Iterator<Item = (&'a PlacedDemand<W>, [NodeSet<W>; 2])> {
+        let mut places = places.iter().copied();
         self.demands.iter().map(move |demand| {
-            let on = places.get(at).copied().unwrap_or(NodeSet::EMPTY);
-            at += 1 + usize::from(demand.each.is_some());
-            (demand, on)
+            let on = places.next();
+            let each = demand.each.as_ref().and_then(|_| places.next());
+            (demand, [on, each].map(|set| set.unwrap_or(NodeSet::EMPTY)))
         })
     }
 }

@@ -29,6 +29,14 @@ impl DemandChart {
     pub fn is_open(&self) -> bool {
         matches!(self.reading.condition, Condition::Up | Condition::Degraded)
     }
+
+    /// Requests per second that can be served; the same in every hour.
+    pub(super) fn capacity_per_s(&self) -> f64 {
+        match self.is_open() {
+            true => self.flows[0].capacity_per_s,
+            false => 0.0,
+        }
+    }
 }
 
 /// Everything about one state.
@@ -38,6 +46,8 @@ pub struct Chart {
     pub demands: Vec<DemandChart>,
     /// Nothing builds up or waits at any hour: rates times time are all there is.
     pub is_steady: bool,
+    /// For each hour of the day: the demands that are not fully up or are overloaded, a bit each.
+    disrupted: Vec<u64>,
     columns: usize,
     /// Hours of the day: 24, or 1 where all are alike.
     hours: u64,
@@ -59,13 +69,13 @@ impl Chart {
         let mean_s = flow::mean_service_s(load, places);
         let day = &load.settings.day;
         let demands: Vec<DemandChart> = load
-            .served_on(places)
+            .placed(places)
             .zip(readings)
-            .map(|((demand, on), reading)| DemandChart {
+            .map(|((demand, sets), reading)| DemandChart {
                 reading: *reading,
                 flows: day
                     .iter()
-                    .map(|factor| flow::flow(load, demand, on, &burden, &mean_s, *factor))
+                    .map(|factor| flow::end_to_end(load, demand, sets, &burden, &mean_s, *factor))
                     .collect(),
             })
             .collect();
@@ -74,7 +84,16 @@ impl Chart {
             let grows = chart.is_open() && chart.flows.iter().any(|f| f.growth_per_s > 0.0);
             !waits_for_service && !grows
         });
+        let disrupted = |hour: usize| {
+            let is_disrupted = |demand: &DemandChart| {
+                demand.reading.condition != Condition::Up || demand.flows[hour].is_overloaded()
+            };
+            let all = demands.iter().enumerate();
+            all.map(|(index, demand)| u64::from(is_disrupted(demand)) << index)
+                .sum()
+        };
         let mut chart = Chart {
+            disrupted: (0..day.len()).map(disrupted).collect(),
             columns: columns(load),
             hours: day.len() as u64,
             demands,
@@ -119,6 +138,24 @@ impl Chart {
             true => hour as usize,
             false => (hour % self.hours) as usize,
         }
+    }
+
+    /// Is a demand not fully up, or overloaded, in an hour?
+    #[inline]
+    pub(super) fn is_disrupted(&self, demand: usize, hour: u64) -> bool {
+        self.disrupted[self.hour_of_day(hour)] >> demand & 1 == 1
+    }
+
+    /// The first time after `from` at which a daily overload begins or ends, `to` at the latest.
+    #[inline]
+    pub(super) fn next_turn(&self, from: Nanos, to: Nanos) -> Nanos {
+        if self.hours == 1 {
+            return to;
+        }
+        let hour = from.0 / HOUR.0;
+        let (earlier, later) = self.disrupted.split_at(self.hour_of_day(hour));
+        let turn = later.iter().chain(earlier).position(|set| *set != later[0]);
+        turn.map_or(to, |hours| Nanos((hour + hours as u64) * HOUR.0).min(to))
     }
 
     /// Adds what the time from `from` to `to` brings, to every column.

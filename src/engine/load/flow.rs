@@ -33,6 +33,24 @@ impl Flow {
             self.wait_s
         }
     }
+
+    /// Do more requests arrive than can be served?
+    pub(crate) fn is_overloaded(&self) -> bool {
+        self.growth_per_s > 0.0 || exceeds(self.arrivals_per_s, self.capacity_per_s)
+    }
+
+    /// Share that is never served if this state lasts.
+    pub(crate) fn unserved(&self) -> f64 {
+        match self.growth_per_s > 0.0 {
+            true => self.lost + self.growth_per_s / self.arrivals_per_s,
+            false => self.lost,
+        }
+    }
+}
+
+/// Exactly at capacity is not overloaded, whatever the last digit says.
+fn exceeds(arrivals_per_s: f64, capacity_per_s: f64) -> bool {
+    arrivals_per_s > capacity_per_s * (1.0 + 1e-9)
 }
 
 /// Mean service time in seconds that a request of this demand keeps one core busy.
@@ -85,6 +103,9 @@ pub fn flow<const W: usize>(
         arrivals_per_s,
         ..Flow::default()
     };
+    if on.is_empty() {
+        flow.lost = 1.0;
+    }
     let (mut waited, mut served) = (0.0, 0.0);
     for node in on {
         let node = node.index();
@@ -92,7 +113,12 @@ pub fn flow<const W: usize>(
         let here = arrivals_per_s / nodes;
         let capacity = capacity_per_s(burden, node, demand.rate_per_s / nodes);
         flow.capacity_per_s += capacity;
-        let waiting = waiting(load, demand, cpu, mean_s[node]);
+        let mut waiting = waiting(load, demand, cpu, mean_s[node]);
+        if demand.sheds_load() && demand.work.cpu > 0.0 && exceeds(here, capacity) {
+            // The queue formulas shed base load too, but only requests can fail.
+            waiting.lost = waiting.lost.max(1.0 - capacity / here);
+            waiting.late = waiting.late.min(1.0 - waiting.lost);
+        }
         if waiting.mean_s.is_finite() {
             flow.lost += waiting.lost / nodes;
             flow.late += waiting.late / nodes;
@@ -101,14 +127,42 @@ pub fn flow<const W: usize>(
         } else {
             flow.is_endless = true;
             flow.late += 1.0 / nodes;
-            // Exactly as busy as it can be is not overloaded, whatever the last digit says.
-            if here > capacity * (1.0 + 1e-9) {
+            if exceeds(here, capacity) {
                 flow.growth_per_s += here - capacity;
             }
         }
     }
     if served > 0.0 {
         flow.wait_s = waited / served;
+    }
+    flow
+}
+
+/// [`flow`], limited by the slowest of the nodes that each do the work of every request.
+pub(crate) fn end_to_end<const W: usize>(
+    load: &Load<W>,
+    demand: &PlacedDemand<W>,
+    [on, each]: [NodeSet<W>; 2],
+    burden: &Burden,
+    mean_s: &[f64],
+    factor: f64,
+) -> Flow {
+    let mut flow = flow(load, demand, on, burden, mean_s, factor);
+    if on.is_empty() || !demand.each.as_ref().is_some_and(|(_, work)| work.cpu > 0.0) {
+        return flow;
+    }
+    flow.capacity_per_s = (each.iter())
+        .map(|node| capacity_per_s(burden, node.index(), demand.rate_per_s))
+        .fold(flow.capacity_per_s, f64::min);
+    if exceeds(flow.arrivals_per_s, flow.capacity_per_s) {
+        let excess = flow.arrivals_per_s - flow.capacity_per_s;
+        if demand.sheds_load() {
+            flow.lost = flow.lost.max(excess / flow.arrivals_per_s);
+            flow.late = flow.late.min(1.0 - flow.lost);
+        } else {
+            flow.growth_per_s = flow.growth_per_s.max(excess);
+            (flow.is_endless, flow.late) = (true, 1.0);
+        }
     }
     flow
 }

@@ -5,6 +5,7 @@
 //! | `flow` | one state, one level of demand: queues in equilibrium |
 //! | `chart` | one state, the hours of a day |
 //! | `recorder` | one replication: charts integrated over time, backlogs as fluids |
+//! | `monthly` | failed requests by calendar month |
 //! | `record` | what that finds |
 //!
 //! Between two changes of the cluster queues are taken to be in equilibrium, because they get
@@ -13,6 +14,7 @@
 
 pub mod chart;
 pub mod flow;
+mod monthly;
 pub mod record;
 pub mod recorder;
 pub(super) mod work;

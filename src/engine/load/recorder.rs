@@ -5,20 +5,24 @@
 //! time-out: then those of the last such span before its return are a backlog. At
 //! an overloaded node without any limit the backlog is what comes beyond its
 //! capacity. A backlog drains with what capacity there is to spare; until it is
-//! gone everybody waits.
+//! gone everybody waits. Work is conserved: no more is served than there was capacity for.
 
 use super::chart::{self, Chart, DEMAND_COLUMNS, HOUR, NODE_COLUMNS};
+use super::monthly::MonthlyFailures;
 use super::record::{DemandRecord, Disruption, LoadRecord, NodeRecord};
 use super::work::Work;
 use crate::automaton::Nanos;
 use crate::engine::memory::{Fingerprint, Table};
 use crate::engine::play::Player;
-use crate::engine::record::Recorder;
-use crate::model::measure::Condition;
-use crate::world::load::Load;
+use crate::engine::record::{MONTHS, Recorder};
+use crate::world::load::{Load, PlacedDemand};
 
 /// Charts that are kept; a cluster that has more states than this begins anew.
 const MAX_CHARTS: usize = 1024;
+/// A twelfth of a year.
+const MONTH: Nanos = Nanos((Nanos::SECONDS_PER_YEAR * 1e9) as u64 / MONTHS as u64);
+/// A backlog of more than this many seconds of requests is no daily peak: it never drains.
+const DAY_S: f64 = 86_400.0;
 
 /// What is remembered of a demand between two changes.
 #[derive(Clone, Copy, Debug, Default)]
@@ -29,6 +33,8 @@ struct Backlog {
     for_return: bool,
     /// At which rate they came, in that case.
     arrivals_per_s: f64,
+    /// Requests that could have been served so far.
+    capacity: f64,
     /// The stretch of trouble at hand: the sums at its beginning, and the largest backlog.
     trouble: Option<Disruption>,
 }
@@ -51,6 +57,8 @@ pub struct LoadRecorder<const W: usize> {
     peaks: Vec<f64>,
     backlogs: Vec<Backlog>,
     troubles: Vec<Vec<Disruption>>,
+    months: Vec<MonthlyFailures>,
+    month_end: Nanos,
 }
 
 impl<const W: usize> LoadRecorder<W> {
@@ -70,6 +78,8 @@ impl<const W: usize> LoadRecorder<W> {
             peaks: vec![0.0; columns],
             backlogs: vec![Backlog::default(); load.demands.len()],
             troubles: vec![Vec::new(); load.demands.len()],
+            months: vec![MonthlyFailures::default(); load.demands.len()],
+            month_end: warm_up + MONTH,
         }
     }
 
@@ -81,6 +91,8 @@ impl<const W: usize> LoadRecorder<W> {
         self.is_seen.fill(false);
         self.backlogs.fill(Backlog::default());
         self.troubles.iter_mut().for_each(Vec::clear);
+        self.months.iter_mut().for_each(MonthlyFailures::clear);
+        self.month_end = self.from + MONTH;
         self.update(load, player, services);
     }
 
@@ -108,17 +120,19 @@ impl<const W: usize> LoadRecorder<W> {
     pub fn finish(&mut self, load: &Load<W>, end: Nanos) -> LoadRecord {
         self.pass(load, end);
         let count = load.demands.len();
-        for demand in 0..count {
+        for (demand, placed) in load.demands.iter().enumerate() {
+            self.fail_backlog(demand, self.never_served(demand, placed.rate_per_s));
             self.close_trouble(demand);
         }
+        self.end_month();
         let (demands, nodes) = self.sums.split_at(count * DEMAND_COLUMNS);
         let peaks = &self.peaks[count * DEMAND_COLUMNS..];
         let last = nodes.len() - 2;
         LoadRecord {
             demands: demands
                 .chunks_exact(DEMAND_COLUMNS)
-                .zip(&self.troubles)
-                .map(|(sums, troubles)| DemandRecord {
+                .zip(self.troubles.iter().zip(&self.months))
+                .map(|(sums, (troubles, months))| DemandRecord {
                     requests: sums[0],
                     failed: sums[1],
                     delayed: sums[2],
@@ -137,6 +151,38 @@ impl<const W: usize> LoadRecorder<W> {
             above_limit_s: nodes[last],
             overload_s: nodes[last + 1],
         }
+    }
+
+    /// The part of the backlog at the horizon that counts as failed. What a peak or a repair
+    /// has left is served later, unless the capacity of the whole run fell short of it.
+    fn never_served(&self, demand: usize, rate_per_s: f64) -> f64 {
+        let backlog = &self.backlogs[demand];
+        if backlog.requests > rate_per_s * DAY_S {
+            return backlog.requests;
+        }
+        let sums = &self.sums[demand * DEMAND_COLUMNS..];
+        (sums[0] - sums[1] - backlog.capacity).clamp(0.0, backlog.requests.max(0.0))
+    }
+
+    /// Empties a backlog, of which so many requests fail.
+    fn fail_backlog(&mut self, demand: usize, requests: f64) {
+        let sums = &mut self.sums[demand * DEMAND_COLUMNS..];
+        let backlog = &mut self.backlogs[demand];
+        sums[1] += requests;
+        if !backlog.for_return {
+            // They were counted as delayed when they arrived.
+            sums[2] = (sums[2] - requests).max(0.0);
+        }
+        backlog.requests = 0.0;
+        self.months[demand].backlog_failed(requests);
+    }
+
+    fn end_month(&mut self) {
+        for (demand, months) in self.months.iter_mut().enumerate() {
+            let failed = self.sums[demand * DEMAND_COLUMNS + 1];
+            months.end_month(failed, self.backlogs[demand].requests);
+        }
+        self.month_end = self.month_end + MONTH;
     }
 
     /// The number of a new chart.
@@ -165,27 +211,42 @@ impl<const W: usize> LoadRecorder<W> {
         if !std::mem::replace(&mut self.is_seen[self.at], load.settings.day.len() == 1) {
             chart.raise(begin, now, &mut self.peaks);
         }
-        if chart.is_steady && self.backlogs.iter().all(|b| b.requests == 0.0) {
-            for demand in 0..load.demands.len() {
-                if self.charts[self.at].demands[demand].reading.condition == Condition::Up {
-                    self.close_trouble(demand);
-                } else {
-                    self.open_trouble(demand);
-                }
-            }
-            self.charts[self.at].integrate(begin, now, &mut self.sums);
-            return;
+        let seconds = (now - begin).seconds();
+        for (backlog, demand) in self.backlogs.iter_mut().zip(&chart.demands) {
+            backlog.capacity += demand.capacity_per_s() * seconds;
         }
         let mut at = begin;
         while at < now {
-            let hour = at.0 / HOUR.0;
+            if at == self.month_end {
+                self.end_month();
+            }
+            at = self.pass_part(load, at, now.min(self.month_end));
+        }
+    }
+
+    /// Books as much of the time from `at` to `until` as one step can; returns where that ends.
+    #[inline]
+    fn pass_part(&mut self, load: &Load<W>, at: Nanos, until: Nanos) -> Nanos {
+        let hour = at.0 / HOUR.0;
+        if !self.charts[self.at].is_steady || self.backlogs.iter().any(|b| b.requests != 0.0) {
             let end = match load.settings.day.len() {
-                1 => now,
-                _ => Nanos((hour + 1) * HOUR.0).min(now),
+                1 => until,
+                _ => Nanos((hour + 1) * HOUR.0).min(until),
             };
             self.pass_hour(load, hour, (end - at).seconds());
-            at = end;
+            return end;
         }
+        for demand in 0..load.demands.len() {
+            if self.charts[self.at].is_disrupted(demand, hour) {
+                self.open_trouble(demand);
+            } else {
+                self.close_trouble(demand);
+            }
+        }
+        let chart = &self.charts[self.at];
+        let end = chart.next_turn(at, until);
+        chart.integrate(at, end, &mut self.sums);
+        end
     }
 
     /// Books a part of one hour, with the backlogs.
@@ -196,27 +257,31 @@ impl<const W: usize> LoadRecorder<W> {
             *sum += rate * seconds;
         }
         for (demand, placed) in load.demands.iter().enumerate() {
-            let timeout = placed.timeout.map(|timeout| timeout.seconds());
-            self.pass_demand(demand, hour, seconds, timeout);
+            self.pass_demand(demand, placed, hour, seconds);
         }
     }
 
-    fn pass_demand(&mut self, demand: usize, hour: u64, seconds: f64, timeout_s: Option<f64>) {
+    fn pass_demand(&mut self, demand: usize, placed: &PlacedDemand<W>, hour: u64, seconds: f64) {
         let chart = &self.charts[self.at];
         let fare = &chart.demands[demand];
         let flow = fare.flows[chart.hour_of_day(hour)];
         let steady = demand * DEMAND_COLUMNS;
         let rates = [0, 1, 2, 3].map(|column| chart.row(hour)[steady + column]);
         let (is_open, reading) = (fare.is_open(), fare.reading);
-        let overloaded = is_open && flow.growth_per_s > 0.0;
-        if reading.condition != Condition::Up || overloaded {
+        let is_disrupted = chart.is_disrupted(demand, hour);
+        if is_disrupted {
             self.open_trouble(demand);
         } else if self.backlogs[demand].requests == 0.0 {
             self.close_trouble(demand);
         }
         if !is_open {
+            let timeout_s = placed.timeout.map(|timeout| timeout.seconds());
             self.wait_for_return(demand, flow.arrivals_per_s, seconds, timeout_s);
             return;
+        }
+        if placed.sheds_load() && flow.is_overloaded() {
+            // Nothing is to spare: whoever is served from the backlog displaces a new request.
+            self.fail_backlog(demand, self.backlogs[demand].requests);
         }
         let backlog = &mut self.backlogs[demand];
         let sums = &mut self.sums[steady..steady + DEMAND_COLUMNS];
@@ -227,7 +292,7 @@ impl<const W: usize> LoadRecorder<W> {
         }
         let taken = flow.arrivals_per_s * reading.success;
         let mut rest = seconds;
-        if overloaded {
+        if flow.growth_per_s > 0.0 {
             let growth = flow.growth_per_s * reading.success;
             sums[0] += flow.arrivals_per_s * seconds;
             sums[1] += (flow.arrivals_per_s - taken) * seconds;
@@ -237,7 +302,8 @@ impl<const W: usize> LoadRecorder<W> {
             backlog.requests = grown;
             rest = 0.0;
         } else if backlog.requests > 0.0 {
-            let spare = (flow.capacity_per_s - taken).max(0.0);
+            let served = taken * (1.0 - flow.lost);
+            let spare = (flow.capacity_per_s - served).max(0.0);
             let drained_s = if spare > 0.0 {
                 backlog.requests / spare
             } else {
@@ -250,13 +316,16 @@ impl<const W: usize> LoadRecorder<W> {
                 backlog.requests - spare * busy
             };
             sums[0] += flow.arrivals_per_s * busy;
-            sums[1] += (flow.arrivals_per_s - taken) * busy;
-            sums[2] += taken * busy;
+            sums[1] += (flow.arrivals_per_s - served) * busy;
+            sums[2] += served * busy;
             sums[3] += (backlog.requests + left) / 2.0 * busy;
             backlog.requests = left;
             rest = seconds - busy;
-            if left == 0.0 && reading.condition == Condition::Up {
-                self.close_trouble(demand);
+            if left == 0.0 {
+                self.months[demand].backlog_drained();
+                if !is_disrupted {
+                    self.close_trouble(demand);
+                }
             }
         }
         let sums = &mut self.sums[steady..steady + DEMAND_COLUMNS];
@@ -277,6 +346,9 @@ impl<const W: usize> LoadRecorder<W> {
         seconds: f64,
         timeout_s: Option<f64>,
     ) {
+        if timeout_s.is_none() {
+            self.fail_backlog(demand, self.backlogs[demand].requests);
+        }
         let backlog = &mut self.backlogs[demand];
         let sums = &mut self.sums[demand * DEMAND_COLUMNS..][..DEMAND_COLUMNS];
         let arrived = arrivals_per_s * seconds;
@@ -287,10 +359,7 @@ impl<const W: usize> LoadRecorder<W> {
         let waiting = (before + arrived).min(most.max(before - arrived).max(0.0));
         sums[0] += arrived;
         sums[1] += before + arrived - waiting;
-        backlog.requests = if timeout_s.is_some() { waiting } else { 0.0 };
-        if timeout_s.is_none() {
-            sums[1] += waiting;
-        }
+        backlog.requests = waiting;
         backlog.for_return = true;
         backlog.arrivals_per_s = arrivals_per_s;
         if let Some(trouble) = &mut backlog.trouble {
@@ -314,7 +383,7 @@ impl<const W: usize> LoadRecorder<W> {
         if let Some(begin) = self.backlogs[demand].trouble.take() {
             self.troubles[demand].push(Disruption {
                 failed: sums[1] - begin.failed,
-                delayed: sums[2] - begin.delayed,
+                delayed: (sums[2] - begin.delayed).max(0.0),
                 queued: begin.queued,
             });
         }

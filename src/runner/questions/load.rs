@@ -66,6 +66,9 @@ pub struct Row {
     pub services: Vec<ServiceRow>,
     /// The largest demand below the limit.
     pub capacity: Capacity,
+    /// Services whose requests no node takes after some choice. Their work is then missing from
+    /// the utilisation, which must not be compared with a limit.
+    pub unserved: Vec<String>,
 }
 
 /// Utilisation of the nodes that are left.
@@ -95,7 +98,7 @@ pub struct ServiceRow {
     pub wait_s: Option<f64>,
     /// The longest mean wait, in the busiest hour.
     pub peak_wait_s: Option<f64>,
-    /// Share of requests that fail, mean over the choices at the mean demand.
+    /// Share of requests that fail or exceed the capacity, mean over the choices at the mean demand.
     pub failed_share: f64,
 }
 
@@ -195,8 +198,8 @@ struct LossLoad {
     /// For each demand: is it up, its mean wait, its wait in the busiest hour, failed share.
     services: Vec<(bool, f64, f64, f64)>,
     room: Option<(f64, usize, Resource)>,
-    /// Has every demand somebody who takes it?
-    is_served: bool,
+    /// For each demand: does a node take its requests?
+    is_served: Vec<bool>,
 }
 
 impl<const W: usize> Context<'_, W> {
@@ -214,6 +217,7 @@ impl<const W: usize> Context<'_, W> {
             memory: busy(&found, 1, documented.memory.get(lost).copied()),
             services: self.services(&found),
             capacity: self.capacity(&found),
+            unserved: self.unserved(&found),
         })
     }
 
@@ -230,19 +234,20 @@ impl<const W: usize> Context<'_, W> {
         let burden = self.load.burden(&places);
         let running = state.set(self.model.node_up()) & self.load.bearers();
         let mean_s = flow::mean_service_s(self.load, &places);
-        let services = self.load.served_on(&places).map(|(demand, on)| {
+        let services = self.load.placed(&places).map(|(demand, sets)| {
             let reading = self.model.services()[demand.service].read(&state);
             let is_up = matches!(reading.condition, Condition::Up | Condition::Degraded);
-            let flow = |factor| flow::flow(self.load, demand, on, &burden, &mean_s, factor);
+            let flow = |factor| flow::end_to_end(self.load, demand, sets, &burden, &mean_s, factor);
             let (now, peak) = (flow(1.0), flow(self.peak));
-            let failed = 1.0 - reading.success * (1.0 - now.lost);
+            let failed = 1.0 - reading.success * (1.0 - now.unserved());
             (is_up, now.wait(), peak.wait(), failed)
         });
         let services = services.collect();
         let is_served = self
             .load
             .served_on(&places)
-            .all(|(demand, on)| demand.rate_per_s == 0.0 || !on.is_empty());
+            .map(|(demand, on)| demand.rate_per_s == 0.0 || !on.is_empty())
+            .collect();
         Ok(LossLoad {
             busy: [Resource::Cpu, Resource::Memory]
                 .map(|resource| self.utilisations(&burden, running, resource)),
@@ -283,6 +288,14 @@ impl<const W: usize> Context<'_, W> {
             .collect()
     }
 
+    fn unserved(&self, found: &[LossLoad]) -> Vec<String> {
+        let demands = self.load.demands.iter().enumerate();
+        demands
+            .filter(|(index, _)| found.iter().any(|one| !one.is_served[*index]))
+            .map(|(_, demand)| self.model.services()[demand.service].name.clone())
+            .collect()
+    }
+
     fn capacity(&self, found: &[LossLoad]) -> Capacity {
         let tightest = found
             .iter()
@@ -294,7 +307,7 @@ impl<const W: usize> Context<'_, W> {
             .filter(|service| service.up < found.len())
             .map(|service| service.service)
             .collect();
-        let is_served = found.iter().all(|one| one.is_served);
+        let is_served = self.unserved(found).is_empty();
         Capacity {
             factor: match tightest {
                 Some((room, ..)) if is_served => room / self.peak,

@@ -40,13 +40,6 @@ pub fn blank(scenario: &Scenario, effort: &Effort) -> RunOutcome {
 /// What this engine does not look at, where the scenario has it.
 pub fn not_looked_at(scenario: &Scenario) -> Vec<String> {
     let mut notes = Vec::new();
-    if scenario
-        .services
-        .iter()
-        .any(|service| service.demand.is_some())
-    {
-        notes.push("load is not followed; --engine simulate does".to_owned());
-    }
     if !scenario.maintenances.is_empty() {
         notes.push("rounds of maintenance are not counted; --engine simulate does".to_owned());
     }

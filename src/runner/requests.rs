@@ -1,0 +1,76 @@
+//! Request availability of services with a demand, which only a simulation of the load tells.
+
+use super::outcome::ServiceOutcome;
+use super::{Effort, RunError, RunOutcome, Watcher};
+use crate::estimate::Estimate;
+use crate::scenario::{Files, Scenario};
+
+/// A request availability that was not computed.
+pub(super) fn unknown(confidence: f64) -> Estimate {
+    Estimate {
+        estimate: f64::NAN,
+        low: 0.0,
+        high: 1.0,
+        confidence,
+    }
+}
+
+/// Withdraws the request availability of every service with a demand: without queues it would
+/// ignore overload.
+pub(super) fn withdrawn(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutcome {
+    for (name, service) in &mut outcome.services {
+        let mut specs = scenario.services.iter();
+        if specs.any(|spec| spec.name == *name && spec.demand.is_some()) {
+            service.request_availability = unknown(outcome.confidence);
+        }
+    }
+    outcome
+}
+
+/// Completes a result of `solve` or `rare` with simulated requests and utilisation.
+pub(super) fn simulated(
+    mut outcome: RunOutcome,
+    scenario: &Scenario,
+    files: &dyn Files,
+    effort: &Effort,
+    watcher: &dyn Watcher,
+) -> Result<RunOutcome, RunError> {
+    if outcome.interrupted || !scenario.services.iter().any(|s| s.demand.is_some()) {
+        return Ok(outcome);
+    }
+    // The precision that was asked for is that of the downtime.
+    let effort = Effort {
+        replications: effort.replications.min(scenario.run.replications),
+        relative_error: None,
+        ..*effort
+    };
+    let found = match super::run(scenario, files, &effort, watcher) {
+        Err(RunError::Interrupted) => {
+            outcome.interrupted = true;
+            return Ok(outcome);
+        }
+        found => found?,
+    };
+    for (name, service) in &mut outcome.services {
+        if let Some(simulated) = found.service(name).filter(|one| one.load.is_some()) {
+            service.request_availability = simulated.request_availability;
+            service.load.clone_from(&simulated.load);
+        }
+    }
+    outcome.load = found.load;
+    outcome.interrupted = found.interrupted;
+    outcome.notes.push(format!(
+        "requests and utilisation come from {} simulation runs, because `{}` does not model load",
+        found.replications, outcome.engine
+    ));
+    Ok(outcome)
+}
+
+impl ServiceOutcome {
+    /// The share of failed requests, where it is clearly more than downtime explains: the time
+    /// availability alone would then mislead.
+    pub(crate) fn failures_beyond_downtime(&self) -> Option<Estimate> {
+        let (failed, down) = (self.load.as_ref()?.failed_share, self.unavailability);
+        (failed.low > down.high && failed.estimate > 2.0 * down.estimate).then_some(failed)
+    }
+}
