@@ -89,9 +89,10 @@ pub trait Automaton<const W: usize>: Send + Sync {
     /// One of this automaton's own timers has run out.
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>);
 
-    /// May this order concern it? It hears no others.
-    fn hears(&self, command: &Command<W>) -> bool {
-        command.action_for(self.name()).is_some()
+    /// Whether [`obey`](Automaton::obey) is called for this command. The default is every
+    /// command; an automaton that declares fewer saves the engines those calls.
+    fn hears(&self, _command: &Command<W>) -> bool {
+        true
     }
 
     /// Somebody (a fault script, an operator) gives an order that it [hears](Automaton::hears).

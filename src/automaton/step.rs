@@ -40,6 +40,9 @@ impl Mark {
     pub const Restore: Mark = Mark::Return;
 }
 
+/// Former name of [`Driver`].
+pub use self::Driver as Reader;
+
 /// Whoever reads the model gives meaning to time and chance: it samples delays
 /// and draws choices, or takes them as rates, or tries each in turn.
 pub trait Driver {

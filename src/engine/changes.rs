@@ -18,6 +18,9 @@ pub struct Change<const W: usize> {
     pub rules: Vec<Rule<W>>,
 }
 
+/// Former name of [`Happening`].
+pub use self::Happening as What;
+
 /// What a line of a timeline tells.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Happening<const W: usize> {
@@ -105,7 +108,7 @@ impl<const W: usize> Default for Writer<W> {
 
 impl<const W: usize> Writer<W> {
     /// A fault of a script has happened.
-    pub(super) fn write_fault(&mut self, player: &Player<'_, W>, index: usize) {
+    pub fn fault(&mut self, player: &Player<'_, W>, index: usize) {
         self.change(player.now(), Happening::Fault(index));
         self.write(player);
     }

@@ -9,6 +9,9 @@ use crate::automaton::{Nanos, Timer};
 use crate::model::measure::Condition;
 use std::collections::BTreeMap;
 
+/// Former name of [`ComponentTimes`].
+pub use self::ComponentTimes as Times;
+
 /// Times of one replication, in nanoseconds.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ComponentTimes {

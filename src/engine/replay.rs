@@ -33,6 +33,7 @@ struct PlannedFault<const W: usize> {
     when: PlannedTime<W>,
     fault: Scripted<W>,
     words: FaultWords,
+    text: String,
 }
 
 enum Scripted<const W: usize> {
@@ -64,10 +65,12 @@ impl<const W: usize> Plan<W> {
             .faults
             .iter()
             .map(|fault| {
+                let words = FaultWords::of(&fault.action);
                 Ok(PlannedFault {
                     when: lookup.time(&fault.when)?,
                     fault: lookup.fault(&fault.action, &fault.origin)?,
-                    words: FaultWords::of(&fault.action),
+                    text: words.to_string(),
+                    words,
                 })
             })
             .collect::<ScenarioResult<Vec<_>>>()?;
@@ -85,6 +88,11 @@ impl<const W: usize> Plan<W> {
     /// A fault in words.
     pub fn fault_words(&self, index: usize) -> &FaultWords {
         &self.faults[index].words
+    }
+
+    /// The English sentence of [`Plan::fault_words`].
+    pub fn fault_text(&self, index: usize) -> &str {
+        &self.faults[index].text
     }
 
     /// The number of faults.
@@ -404,7 +412,7 @@ pub trait Witness<const W: usize> {
 impl<const W: usize> Witness<W> for Writer<W> {
     fn fault(&mut self, player: &Player<'_, W>, index: usize, more_at_once: bool) {
         self.more_at_once = more_at_once;
-        self.write_fault(player, index);
+        Writer::fault(self, player, index);
         self.more_at_once = false;
     }
 
@@ -415,7 +423,7 @@ impl<const W: usize> Witness<W> for Writer<W> {
 
 impl<const W: usize> Witness<W> for (Writer<W>, Vec<Ledger<'_, W>>) {
     fn fault(&mut self, player: &Player<'_, W>, index: usize, more_at_once: bool) {
-        self.0.fault(player, index, more_at_once);
+        Witness::fault(&mut self.0, player, index, more_at_once);
         for ledger in &mut self.1 {
             ledger.follow(player.state(), player.now());
         }

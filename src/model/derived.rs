@@ -2,7 +2,7 @@
 //! `web = "proc.nginx & proc.auth_portal_4430"`.
 
 use crate::automaton::evaluate::Set;
-use crate::automaton::{Alike, Automaton, Blueprint, SetId, Step, Timer};
+use crate::automaton::{Alike, Automaton, Blueprint, Command, SetId, Step, Timer};
 
 /// Keeps one defined signal equal to its expression.
 pub struct DerivedSignal<const W: usize> {
@@ -56,5 +56,9 @@ impl<const W: usize> Automaton<W> for DerivedSignal<W> {
         self.expression.tell_apart(alike);
         alike.sets.push(self.target);
         true
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

@@ -6,7 +6,7 @@
 //! without changing the service, because automata speak to each other in no other way.
 
 use super::Model;
-use crate::automaton::{Alike, Automaton, Blueprint, Interest, SetId, Step, Timer};
+use crate::automaton::{Alike, Automaton, Blueprint, Command, Interest, SetId, Step, Timer};
 
 /// Stands in the place of an automaton that has been taken out.
 struct Absent;
@@ -23,6 +23,10 @@ impl<const W: usize> Automaton<W> for Absent {
     fn fire(&self, _: Timer, _: &mut Step<'_, W>) {}
     fn treats_alike(&self, _: &mut Alike<W>, _: &Blueprint<W>) -> bool {
         true
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }
 

@@ -21,7 +21,9 @@
 
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site};
-use crate::automaton::{Automaton, Blueprint, Level, Node, NodeSet, Reason, SetId, Step, Timer};
+use crate::automaton::{
+    Automaton, Blueprint, Command, Level, Node, NodeSet, Reason, SetId, Step, Timer,
+};
 use crate::scenario::error::Result;
 use std::collections::BTreeSet;
 
@@ -249,4 +251,8 @@ impl<const W: usize> Automaton<W> for Copysets<W> {
     }
 
     fn fire(&self, _timer: Timer, _step: &mut Step<'_, W>) {}
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
+    }
 }

@@ -284,6 +284,10 @@ impl<const W: usize> Automaton<W> for DynamicVoting<W> {
         self.vote(step);
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Some(("bootstrap", _)) = command.action_for(&self.name) {
             self.bootstrap(step);

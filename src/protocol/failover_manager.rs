@@ -510,6 +510,10 @@ impl<const W: usize> Automaton<W> for FailoverManager<W> {
         self.tell(step).into_iter().collect()
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         let Some((action, nodes)) = command.action_for(&self.name) else {
             return;

@@ -24,8 +24,8 @@ use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site};
 use crate::automaton::{
-    Automaton, Blueprint, Delay, Flow, Nanos, Node, NodeSet, Reason, Replication, SetId, State,
-    Step, Timer, Waits,
+    Automaton, Blueprint, Command, Delay, Flow, Nanos, Node, NodeSet, Reason, Replication, SetId,
+    State, Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
 use crate::{signals, variables};
@@ -315,5 +315,9 @@ impl<const W: usize> Automaton<W> for Kafka<W> {
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         self.tell(step).into_iter().collect()
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

@@ -151,7 +151,7 @@ const fn names<const N: usize>(of: Meanings) -> [&'static str; N] {
 pub type Resolver<'a, const W: usize> = dyn Fn(&LocatedSet) -> Result<Set<W>> + 'a;
 
 /// An automaton that models a real system.
-pub trait Protocol<const W: usize>: Automaton<W> {
+pub trait Protocol<const W: usize>: Automaton<W> + upcast::Upcast<W> {
     /// Looks up the set expressions among the parameters. Called once, when all
     /// signals of the scenario have their names.
     fn link(&mut self, _resolve: &Resolver<'_, W>) -> Result<()> {
@@ -161,6 +161,34 @@ pub trait Protocol<const W: usize>: Automaton<W> {
     /// What it tells others of who is there, if that is its business.
     fn membership(&self) -> Option<Membership> {
         None
+    }
+
+    /// The protocol as a plain automaton.
+    fn into_automaton(self: Box<Self>) -> Box<dyn Automaton<W>>
+    where
+        Self: 'static,
+    {
+        self.upcast()
+    }
+}
+
+/// Lets [`Protocol::into_automaton`] have a default, where `Self` is not known to be sized.
+mod upcast {
+    use crate::automaton::Automaton;
+
+    pub trait Upcast<const W: usize> {
+        fn upcast(self: Box<Self>) -> Box<dyn Automaton<W>>
+        where
+            Self: 'static;
+    }
+
+    impl<const W: usize, T: Automaton<W>> Upcast<W> for T {
+        fn upcast(self: Box<Self>) -> Box<dyn Automaton<W>>
+        where
+            Self: 'static,
+        {
+            self
+        }
     }
 }
 

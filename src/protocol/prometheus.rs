@@ -27,7 +27,8 @@
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site};
 use crate::automaton::{
-    Automaton, Blueprint, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step, Timer, Timers,
+    Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
+    Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -406,5 +407,9 @@ impl<const W: usize> Automaton<W> for Prometheus<W> {
             }
         }
         self.settle(step);
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

@@ -18,7 +18,7 @@
 use super::daemons::Daemons;
 use super::{About, Protocol, Site};
 use crate::automaton::{
-    Automaton, Blueprint, Delay, Nanos, Node, Reason, SetId, Step, Timer, Waits,
+    Automaton, Blueprint, Command, Delay, Nanos, Node, Reason, SetId, Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
 use crate::{signals, variables};
@@ -155,5 +155,9 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         self.tell(step).into_iter().collect()
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

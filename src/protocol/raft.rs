@@ -38,8 +38,8 @@ use super::generations::Generations;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site};
 use crate::automaton::{
-    Automaton, Blueprint, Counters, Delay, Distribution, Flow, Nanos, Node, NodeSet, Reason,
-    Replication, SetId, Sets, State, Step, Timer, Timers,
+    Automaton, Blueprint, Command, Counters, Delay, Distribution, Flow, Nanos, Node, NodeSet,
+    Reason, Replication, SetId, Sets, State, Step, Timer, Timers,
 };
 use crate::scenario::ages::Ages;
 use crate::scenario::error::Result;
@@ -578,6 +578,10 @@ impl<const W: usize> Automaton<W> for Raft<W> {
             self.resigns(leader, step);
         }
         self.settle(step);
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }
 

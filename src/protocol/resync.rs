@@ -264,6 +264,10 @@ impl<const W: usize> Automaton<W> for Resync<W> {
         self.follow(step);
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Some(("restore", _)) = command.action_for(&self.name) {
             self.restore(step);

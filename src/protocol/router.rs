@@ -23,7 +23,8 @@ use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site};
 use crate::automaton::{
-    Automaton, Blueprint, Delay, Nanos, Node, NodeSet, Reason, SetId, Sets, Step, Timer, Waits,
+    Automaton, Blueprint, Command, Delay, Nanos, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
+    Waits,
 };
 use crate::scenario::error::Result;
 use crate::{signals, variables};
@@ -235,5 +236,9 @@ impl<const W: usize> Automaton<W> for Router<W> {
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         self.tell(step).into_iter().collect()
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

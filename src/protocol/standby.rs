@@ -236,4 +236,8 @@ impl<const W: usize> Automaton<W> for Standby<W> {
         }
         self.follow(step);
     }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
+    }
 }

@@ -6,6 +6,9 @@ use super::expression::CountExpression;
 use super::maintenance::LocatedCondition;
 use super::parameters::LocatedSet;
 
+/// Former name of [`FactorSpec`].
+pub use self::FactorSpec as Times;
+
 /// A number that may follow the state: a constant, a count, or one count over another.
 #[derive(Clone, Debug)]
 pub enum FactorSpec {

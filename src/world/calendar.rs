@@ -5,7 +5,8 @@
 //! working hours have none.
 
 use crate::automaton::{
-    Automaton, Blueprint, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer, TimerClass,
+    Automaton, Blueprint, Command, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer,
+    TimerClass,
 };
 use crate::scenario::hours::{Hours, WEEK_S};
 
@@ -110,5 +111,9 @@ impl<const W: usize> Automaton<W> for Calendars<W> {
             step.set_count(calendar.place, next as u64);
             self.wait(calendar, now_s, step);
         }
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

@@ -7,7 +7,7 @@
 //! supply it are down.
 
 use crate::automaton::{
-    Alike, Automaton, Blueprint, Delay, Life, Mark, NodeSet, SetId, Step, StreamId, Timer,
+    Alike, Automaton, Blueprint, Command, Delay, Life, Mark, NodeSet, SetId, Step, StreamId, Timer,
     TimerClass,
 };
 use crate::scenario::{Battery, Component, ComponentKind};
@@ -180,5 +180,9 @@ impl<const W: usize> Automaton<W> for Components<W> {
         }
         alike.sets.extend(self.writes());
         true
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

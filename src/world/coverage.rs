@@ -189,6 +189,10 @@ impl<const W: usize> Automaton<W> for Coverage<W> {
         }
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         match command.action_for(&self.name) {
             Some(("intervene", _)) => self.intervene(step),

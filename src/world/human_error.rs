@@ -143,4 +143,8 @@ impl<const W: usize> Automaton<W> for HumanError<W> {
             ));
         }
     }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
+    }
 }

@@ -537,6 +537,10 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
         }
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         let Command::Operator {
             protocol, action, ..

@@ -162,4 +162,8 @@ impl<const W: usize> Automaton<W> for Operator<W> {
             step.arm(self.timer, self.notices);
         }
     }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
+    }
 }

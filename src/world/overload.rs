@@ -9,7 +9,7 @@
 
 use super::load::{Load, Resource};
 use crate::automaton::{
-    Automaton, Blueprint, Counter, Delay, Nanos, NodeSet, SetId, Step, Timer, TimerClass,
+    Automaton, Blueprint, Command, Counter, Delay, Nanos, NodeSet, SetId, Step, Timer, TimerClass,
 };
 
 /// The automaton of all `load.NAME` signals.
@@ -97,5 +97,9 @@ impl<const W: usize> Automaton<W> for Overload<W> {
         }
         self.next_hour(step);
         self.update(step);
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

@@ -3,6 +3,9 @@
 use crate::automaton::evaluate::{Count, Set, Test};
 use crate::automaton::{Node, SetId, State};
 
+/// Former name of [`Factor`].
+pub use self::Factor as Times;
+
 /// A number that may follow the state.
 #[derive(Clone, Debug)]
 pub enum Factor<const W: usize> {

@@ -14,7 +14,7 @@
 //! is installed, and while somebody works on the wrong node.
 
 use crate::automaton::Blueprint;
-use crate::automaton::{Automaton, NodeSet, SetId, Step, Timer};
+use crate::automaton::{Automaton, Command, NodeSet, SetId, Step, Timer};
 use crate::scenario::maintenance::MaintenanceSpec;
 
 /// The public signals of one maintenance.
@@ -43,6 +43,9 @@ impl MaintenanceSignals {
         }
     }
 }
+
+/// Former name of [`FaultSigns`].
+pub use self::FaultSigns as Trouble;
 
 /// What has to be looked at to know whether an unplanned fault is at work.
 #[derive(Clone, Debug)]
@@ -150,4 +153,8 @@ impl<const W: usize> Automaton<W> for Watch<W> {
     }
 
     fn fire(&self, _timer: Timer, _step: &mut Step<'_, W>) {}
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
+    }
 }

@@ -88,6 +88,10 @@ impl<const W: usize> Automaton<W> for Shocks<W> {
         }
         true
     }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
+    }
 }
 
 /// The automaton of spontaneous partitions: one at a time of each kind. It keeps
@@ -223,5 +227,9 @@ impl<const W: usize> Automaton<W> for Partitions<W> {
             }
         }
         self.update(step);
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

@@ -12,7 +12,7 @@
 use super::pace::Factor;
 use crate::automaton::evaluate::Test;
 use crate::automaton::{
-    Automaton, Blueprint, Delay, Distribution, Level, SetId, Step, Timer, TimerClass,
+    Automaton, Blueprint, Command, Delay, Distribution, Level, SetId, Step, Timer, TimerClass,
 };
 use crate::scenario::transition::{CounterSpec, TransitionSpec};
 
@@ -169,5 +169,9 @@ impl<const W: usize> Automaton<W> for Transitions<W> {
             }
         }
         self.settle(step);
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

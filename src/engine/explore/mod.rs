@@ -21,4 +21,4 @@ pub mod survive;
 pub mod window;
 
 pub use pulse::ExploreError;
-pub use rest::{Act, Explorer, Limits, Rest, RestConditions, Rests};
+pub use rest::{Act, Explorer, Limits, Rest, RestConditions, Rests, Seen};

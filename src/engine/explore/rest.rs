@@ -1,7 +1,8 @@
 //! What a cluster comes to rest in after something has happened to it.
 
 use super::graph::{End, Graph, Marks};
-use super::pulse::{ExploreError, Pulse};
+pub use super::pulse::ExploreError;
+use super::pulse::Pulse;
 use crate::automaton::{Command, Nanos, SetId, Timer};
 use crate::engine::branch::hash::BuildWordHasher;
 use crate::engine::branch::{Brancher, Overflow, Phases, Situation, Wait, Waiting};
@@ -41,6 +42,9 @@ impl Default for Limits {
         }
     }
 }
+
+/// Former name of [`RestConditions`].
+pub use self::RestConditions as Seen;
 
 /// The conditions that a service has while the cluster is at rest: mostly one; several
 /// where something goes round for ever (a unit that is restarted again and again).

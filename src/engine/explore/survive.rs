@@ -4,6 +4,9 @@ use super::pulse::ExploreError;
 use super::rest::{Act, Explorer, RestConditions, Rests};
 use crate::automaton::{Command, Nanos, Node, NodeCommand, NodeSet};
 
+/// Former name of [`LossOrder`].
+pub use self::LossOrder as How;
+
 /// How nodes are lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum LossOrder {

@@ -2,6 +2,12 @@
 
 use super::chart::NODE_COLUMNS;
 
+/// Former path of the recorder.
+pub use super::recorder::LoadRecorder;
+
+/// Former name of [`Disruption`].
+pub use self::Disruption as Trouble;
+
 /// One stretch of trouble of a service: from when it is not fully up, or a node that serves it
 /// is overloaded, until it is up, nothing is overloaded, and the backlog is gone.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

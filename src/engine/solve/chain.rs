@@ -2,6 +2,9 @@
 
 use crate::model::measure::Condition;
 
+/// Former name of [`ServiceState`].
+pub use self::ServiceState as Look;
+
 /// What one service looks like in one state.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ServiceState {

@@ -462,6 +462,10 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
         self.settle(step);
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         let Some((action, nodes)) = command.action_for(&self.name) else {
             return;

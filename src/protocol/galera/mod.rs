@@ -469,6 +469,10 @@ impl<const W: usize> Automaton<W> for Galera<W> {
         self.follow_up(step);
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Some((action, nodes)) = command.action_for(&self.name) {
             self.operate(action, nodes, step);

@@ -60,8 +60,8 @@ mod sessions;
 
 use super::{About, Protocol, Resolver, Site};
 use crate::automaton::{
-    Automaton, Blueprint, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step, Timer,
-    TimerClass, Timers,
+    Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
+    Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -591,5 +591,9 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
             self.sessions_time_out(view, self.servers[server], step);
             self.publish(step);
         }
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
     }
 }

@@ -445,6 +445,10 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
         self.settle(step);
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         let Some((action, nodes)) = command.action_for(&self.name) else {
             return;

@@ -405,6 +405,10 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
         self.follow_up(step);
     }
 
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
     /// SENTINEL FAILOVER, at the first running sentinel that can do it.
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         let Some(("failover", _)) = command.action_for(&self.name) else {

@@ -11,6 +11,8 @@ mod names;
 #[cfg(feature = "studies")]
 pub mod study;
 
+/// Former name of [`Results`].
+pub use found::Results as Found;
 pub use found::{KINDS, Results};
 
 use minijinja::{Environment, context};

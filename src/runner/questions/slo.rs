@@ -8,7 +8,7 @@
 use crate::automaton::Nanos;
 use crate::engine::record::MONTHS;
 use crate::estimate::{Estimate, Moments, Quantiles, mean, rare_total, sample_quantile};
-use crate::runner::months::Months;
+pub use crate::runner::months::Months;
 use crate::runner::outcome::SCHEMA;
 use crate::runner::{RunOutcome, outcome::in_order};
 use serde::Serialize;

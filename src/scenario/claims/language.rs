@@ -103,6 +103,9 @@ pub enum Who {
     These(Vec<Word>),
 }
 
+/// Former name of [`LossOrder`].
+pub use self::LossOrder as How;
+
 /// How nodes are lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LossOrder {

@@ -55,6 +55,8 @@ pub use error::PlotError;
 pub use failover::{DurationsOf, Failover, FailoverLatency};
 pub use front::{Front, FrontPoint};
 pub use heat::Heat;
+/// Former name of [`LinePoint`].
+pub use lines::LinePoint as Found;
 pub use lines::{LinePoint, Lines, ServiceLine};
 pub use load::{Load, LoadPanel, LoadPoint};
 pub use panels::{Dot, Panels};

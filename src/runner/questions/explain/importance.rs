@@ -52,6 +52,9 @@ pub struct Waited {
     pub share: Estimate,
 }
 
+/// Former name of [`ServiceImportance`].
+pub use self::ServiceImportance as Found;
+
 /// What matters to a service.
 #[derive(Clone, Debug, Default)]
 pub struct ServiceImportance {

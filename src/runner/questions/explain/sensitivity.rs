@@ -77,6 +77,9 @@ pub struct Flip {
     pub minutes_per_year: Estimate,
 }
 
+/// Former name of [`ServiceSensitivity`].
+pub use self::ServiceSensitivity as Found;
+
 /// What was found: only what could be told from chance.
 #[derive(Clone, Debug, Default)]
 pub struct ServiceSensitivity {
