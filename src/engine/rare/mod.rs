@@ -18,7 +18,7 @@
 //! 3. The original goes on untouched. Where it turns out to be one of those in which
 //!    such an event comes, it does not count until it is back, because the copies
 //!    stand for that case. Copies end when they are as far from an outage again as
-//!    where they were made, and the service is up.
+//!    where they were made, the service is up, and no time-out is still running.
 //! 4. Copies are copied in the same way at their own distance. A level that few pass
 //!    makes more copies; a pilot run finds how many.
 //!
@@ -36,6 +36,7 @@ mod forced;
 mod levels;
 mod pilot;
 mod timers;
+mod transient;
 mod tree;
 mod watch;
 

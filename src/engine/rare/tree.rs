@@ -5,6 +5,7 @@ use super::forced::{self, Window};
 use super::levels::{Levels, MAX_COPIES};
 use super::pilot::Pilot;
 use super::timers::{Hand, Timers};
+use super::transient::Transient;
 use super::watch::{Ledger, Totals, Watch};
 use crate::automaton::{Nanos, State, Timer, TimerClass};
 use crate::engine::PlayError;
@@ -60,6 +61,7 @@ struct Trajectory<const W: usize> {
     state: State<W>,
     timers: Timers,
     watch: Watch,
+    transient: Transient,
     /// What the memory needs to go on with it, while it waits.
     views: Vec<u128>,
     frames: Vec<Frame>,
@@ -84,6 +86,7 @@ impl<const W: usize> Trajectory<W> {
         self.state.copy_from(&other.state);
         self.timers.copy_from(&other.timers);
         self.watch.copy_from(&other.watch);
+        self.transient = other.transient;
         self.frames.clear();
         self.weight = other.weight;
         self.possible = other.possible;
@@ -93,6 +96,11 @@ impl<const W: usize> Trajectory<W> {
         self.leaving = true;
         self.arrived = None;
         self.copied_at = None;
+    }
+
+    /// The events of cut sets whose components are in service.
+    fn in_service(&self) -> u128 {
+        self.timers.possible & !self.transient.recovering
     }
 }
 
@@ -114,6 +122,8 @@ pub struct Splitter<'m, const W: usize> {
     readings: Readings<W>,
     /// Timers that come by chance; the events of cuts are among them.
     by_chance: Vec<Timer>,
+    /// All other timers.
+    reactions: Vec<Timer>,
     seed: u64,
     from: Nanos,
     end: Nanos,
@@ -138,6 +148,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
         let blueprint = model.blueprint();
         let timers = (0..blueprint.timer_count() as u32).map(Timer);
         let chance = |timer: &Timer| blueprint.timer_info(*timer).class == TimerClass::Chance;
+        let (by_chance, reactions) = timers.partition(chance);
         Splitter {
             model,
             levels,
@@ -147,7 +158,8 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 .then(|| Calls::new(model))
                 .flatten(),
             readings: Readings::default(),
-            by_chance: timers.filter(chance).collect(),
+            by_chance,
+            reactions,
             seed,
             from: warm_up,
             end: warm_up + horizon,
@@ -259,6 +271,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
             state,
             timers,
             watch,
+            transient: Transient::default(),
             views: Vec::new(),
             frames: Vec::new(),
             weight: 1.0,
@@ -306,6 +319,8 @@ impl<'m, const W: usize> Splitter<'m, W> {
             self.halt(halt, time, timer);
             return;
         }
+        let possible = trajectory.timers.possible;
+        let in_cut = trajectory.timers.event(timer) != 0;
         trajectory.timers.begin_event(time, timer);
         let mut hand = Hand {
             timers: &mut trajectory.timers,
@@ -315,6 +330,10 @@ impl<'m, const W: usize> Splitter<'m, W> {
         let (model, state, clock) = (self.model, &mut trajectory.state, &mut hand);
         let disturbance = Calls::fire(self.calls.as_deref_mut(), model, state, clock, timer);
         trajectory.timers.agenda.end_event();
+        let (timers, transient) = (&trajectory.timers, &mut trajectory.transient);
+        if in_cut || timers.possible != possible || transient.is_active() {
+            transient.follow(&timers.agenda, &self.reactions, timers.possible & !possible);
+        }
         let mut touched = disturbance.measures | disturbance.blames & trajectory.watch.down;
         if let Some(calls) = &self.calls
             && touched & model.service_bits() != 0
@@ -370,13 +389,17 @@ impl<'m, const W: usize> Splitter<'m, W> {
         }
         trajectory.leaving = false;
         let up = trajectory.watch.down & self.levels.services == 0;
-        if trajectory.timers.possible != trajectory.possible {
+        if trajectory.in_service() != trajectory.possible {
             self.find_distance(trajectory);
         }
         while let Some(frame) = trajectory.frames.last()
             && up
             && trajectory.distance >= frame.distance
         {
+            if trajectory.transient.is_active() {
+                // The outage may yet come, after a time-out.
+                return Fate::GoesOn;
+            }
             let now = trajectory.timers.now();
             match frame.back {
                 Back::Ends => {
@@ -411,7 +434,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
 
     fn find_distance(&mut self, trajectory: &mut Trajectory<W>) {
         let before = trajectory.distance;
-        trajectory.possible = trajectory.timers.possible;
+        trajectory.possible = trajectory.in_service();
         (trajectory.distance, trajectory.nearer) = self.levels.of(trajectory.possible);
         let counts = trajectory.distance != before && trajectory.weight > 0.0;
         let Some(pilot) = self.pilot.as_mut().filter(|_| counts) else {
@@ -454,7 +477,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
         let end = self.open(trajectory);
         let probability = self.window.probability();
         if self.pilot.is_some() {
-            self.note_window(distance, probability);
+            self.note_window(trajectory, probability);
         }
         if probability > 0.0 {
             self.copy(trajectory, probability);
@@ -476,10 +499,13 @@ impl<'m, const W: usize> Splitter<'m, W> {
         }
     }
 
-    fn note_window(&mut self, distance: u32, probability: f64) {
+    fn note_window(&mut self, trajectory: &Trajectory<W>, probability: f64) {
         if let Some(pilot) = &mut self.pilot {
-            pilot.at(distance).probability += probability;
-            pilot.at(distance).windows += 1;
+            let counts = pilot.at(trajectory.distance);
+            counts.probability += probability;
+            // The short windows of a recovery would make every level look unlikely.
+            counts.windows +=
+                u64::from(trajectory.transient.recovering == 0 || counts.windows == 0);
             self.levels.tune(pilot.counts());
         }
     }
@@ -489,7 +515,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
         trajectory.idle = Some(trajectory.possible);
         if trajectory.weight > 0.0 && trajectory.nearer != 0 {
             self.open(trajectory);
-            self.note_window(trajectory.distance, self.window.probability());
+            self.note_window(trajectory, self.window.probability());
         }
     }
 
@@ -498,6 +524,9 @@ impl<'m, const W: usize> Splitter<'m, W> {
         let timers = &trajectory.timers;
         let now = timers.now();
         let mut end = self.end.min(now + self.levels.window(trajectory.distance));
+        if let Some(due) = trajectory.transient.recovery_due(&timers.agenda) {
+            end = end.min(due);
+        }
         self.window.clear();
         for timer in &self.by_chance {
             let awaited = timers.event(*timer) & trajectory.nearer != 0;

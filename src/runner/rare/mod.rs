@@ -7,6 +7,7 @@
 mod cycles;
 mod outcome;
 mod passes;
+mod roles;
 mod sums;
 
 use super::{Effort, RunError, RunOutcome, Watcher};

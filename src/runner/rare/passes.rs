@@ -1,6 +1,7 @@
 //! Splitting: one pass for all services with the same minimal cuts.
 
 use super::outcome::{blank, not_looked_at};
+use super::roles;
 use super::sums::{self, Scale, ServiceSum, TallySum};
 use crate::automaton::Nanos;
 use crate::engine::PlayError;
@@ -150,7 +151,8 @@ impl<const W: usize> Runner<'_, W> {
     ) -> Result<Pass, RunError> {
         let model = self.model(group.needed)?;
         let blueprint = model.blueprint();
-        let distance = Distance::new(&group.cuts.cuts, blueprint.timer_count());
+        let cuts = roles::for_every_placement(&group.cuts.cuts, self.scenario, &model);
+        let distance = Distance::new(&cuts, blueprint.timer_count());
         let services = group.services.iter().fold(0, |all, s| all | 1 << s);
         let levels = Levels::new(blueprint, distance, services);
         let levels = if levels.knows_anything() {

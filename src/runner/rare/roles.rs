@@ -1,0 +1,95 @@
+//! Cut sets for every placement of roles.
+//!
+//! The cut-set search starts from the initial state, in which the first node is the master and
+//! the pods run on the first workers. After a failover other nodes matter. Where roles stay where
+//! a failover has put them, the cut sets are therefore repeated for all nodes that run the same
+//! protocols. A set that is no cut set in the state at hand costs copies but adds no bias.
+
+use crate::automaton::{Node, NodeSet, Timer};
+use crate::engine::branch::{CutLimits, Event};
+use crate::engine::loss;
+use crate::model::Model;
+use crate::scenario::Scenario;
+
+/// Nodes that run the same protocols, each with the event of its failure.
+type Peers = Vec<(Node, Event)>;
+
+/// Nodes whose failover is simulated to see whether roles move, at most, for each set of peers.
+const PROBES: usize = 4;
+
+/// The cut sets and their images under exchanges of peers, the shortest first.
+pub(super) fn for_every_placement<const W: usize>(
+    cuts: &[Vec<Event>],
+    scenario: &Scenario,
+    model: &Model<W>,
+) -> Vec<Vec<Event>> {
+    let mut all = cuts.to_vec();
+    for peers in peer_groups(scenario, model) {
+        let more = with_exchanges(&all, &peers);
+        if more.len() > all.len() && roles_move(cuts, &peers, model) {
+            all = more;
+        }
+    }
+    all.sort_by_key(Vec::len);
+    all
+}
+
+fn peer_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<Peers> {
+    let mut groups: Vec<(Vec<bool>, Peers)> = Vec::new();
+    let blueprint = model.blueprint();
+    for (timer, stream) in blueprint.timer_streams().iter().enumerate() {
+        let failing = (stream.purpose == "fate").then(|| blueprint.node_named(&stream.component));
+        let Some(node) = failing.flatten() else {
+            continue;
+        };
+        let event = Event {
+            timer: Timer(timer as u32),
+            mean_s: scenario.nodes[node.index()].failure.mean(),
+        };
+        let protocols = scenario.protocols.iter();
+        let runs: Vec<bool> = protocols.map(|p| p.nodes.contains(&node.index())).collect();
+        if !runs.contains(&true) || !event.mean_s.is_finite() {
+            continue;
+        }
+        match groups.iter_mut().find(|(known, _)| *known == runs) {
+            Some((_, peers)) => peers.push((node, event)),
+            None => groups.push((runs, vec![(node, event)])),
+        }
+    }
+    groups.into_iter().map(|(_, peers)| peers).collect()
+}
+
+/// Adds the sets that come from replacing one peer by another, again and again, up to the number
+/// of cut sets that a search may return.
+fn with_exchanges(cuts: &[Vec<Event>], peers: &Peers) -> Vec<Vec<Event>> {
+    let has = |cut: &[Event], event: &Event| cut.iter().any(|e| e.timer == event.timer);
+    let failures: Vec<Event> = peers.iter().map(|(_, event)| *event).collect();
+    let mut all = cuts.to_vec();
+    let mut next = 0;
+    while let Some(cut) = all.get(next).cloned() {
+        next += 1;
+        for place in (0..cut.len()).filter(|place| has(&failures, &cut[*place])) {
+            for other in failures.iter().filter(|other| !has(&cut, other)) {
+                if all.len() >= CutLimits::default().cuts {
+                    return all;
+                }
+                let mut image = cut.clone();
+                image[place] = *other;
+                if !(all.iter()).any(|known| known.iter().all(|event| has(&image, event))) {
+                    all.push(image);
+                }
+            }
+        }
+    }
+    all
+}
+
+/// Whether the loss and return of a peer that is in a cut set leaves the cluster in another state.
+fn roles_move<const W: usize>(cuts: &[Vec<Event>], peers: &Peers, model: &Model<W>) -> bool {
+    let after = |lost| loss::after_return(model, lost, 0).ok();
+    let untouched = after(NodeSet::EMPTY);
+    (peers.iter())
+        .filter(|(_, failure)| cuts.iter().flatten().any(|e| e.timer == failure.timer))
+        .take(PROBES)
+        .any(|(node, _)| after(NodeSet::single(*node)) != untouched)
+}
