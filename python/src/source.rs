@@ -73,7 +73,8 @@ pub struct Loaded {
 }
 
 impl Subject {
-    /// Reads and checks it. What the real software would refuse is told.
+    /// Reads and checks it. Values that the real software would refuse, and inputs without effect,
+    /// are added to `told`.
     pub fn load(&self, told: &mut Vec<String>) -> Result<Loaded, Failed> {
         let (name, text) = self.scenario.read("scenario")?;
         let files = match &self.scenario {
@@ -82,10 +83,11 @@ impl Subject {
         };
         let around = surroundings(&files, self.profile.as_deref(), &self.set);
         let scenario = read::scenario(&name, &text, &around)?;
-        for refused in refused::all(&scenario) {
-            let refused = refused.to_string();
-            if !told.contains(&refused) {
-                told.push(refused);
+        let refused = refused::all(&scenario);
+        let refused = refused.iter().map(ToString::to_string);
+        for warning in refused.chain(scenario.warnings.iter().cloned()) {
+            if !told.contains(&warning) {
+                told.push(warning);
             }
         }
         Ok(Loaded {

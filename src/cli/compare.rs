@@ -36,7 +36,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     arguments.effort.start_threads()?;
     let mut designs = Vec::new();
     for path in &arguments.scenarios {
-        designs.push(options::load(path, &arguments.change)?);
+        designs.push(options::load_for_run(path, &arguments.change)?);
     }
     name_apart(designs.iter_mut().map(|design| &mut design.scenario));
     let services = &arguments.services;
@@ -44,6 +44,9 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let Some(first) = designs.first() else {
         return Err(Failure::Other("compare needs a scenario".to_owned()));
     };
+    for (path, design) in arguments.scenarios.iter().zip(&designs) {
+        super::ineffective::warn(path, design, &arguments.change, &arguments.effort);
+    }
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     // One effort for all: paired differences need the same replications.

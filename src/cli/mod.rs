@@ -15,6 +15,7 @@ pub mod files;
 mod gather;
 mod grid;
 pub mod import;
+mod ineffective;
 mod interrupted;
 pub mod lab;
 pub mod level;

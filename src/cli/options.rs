@@ -143,6 +143,15 @@ pub struct Loaded {
 
 /// Reads a scenario file. What is found with it will say what the command was asked for.
 pub fn load(path: &Path, options: &ScenarioOptions) -> Result<Loaded, Failure> {
+    let loaded = load_for_run(path, options)?;
+    for resized in &loaded.scenario.resized {
+        say::note(&format!("note: {resized}"));
+    }
+    Ok(loaded)
+}
+
+/// The same for a command that prints the notes of a run, which say where resized nodes stand.
+pub(super) fn load_for_run(path: &Path, options: &ScenarioOptions) -> Result<Loaded, Failure> {
     asked::note();
     let text = read_text(path)?;
     let files = DiskFiles::around(path);
@@ -156,6 +165,9 @@ pub fn load(path: &Path, options: &ScenarioOptions) -> Result<Loaded, Failure> {
     say::detail(|| described(path, &scenario));
     for refused in refused::all(&scenario) {
         eprintln!("warning: {refused}");
+    }
+    for warning in &scenario.warnings {
+        eprintln!("warning: {}: {warning}", scenario.name);
     }
     Ok(Loaded { scenario, files })
 }

@@ -129,6 +129,10 @@ impl crate::study::Host for Progress {
     fn note(&self, text: &str) {
         self.bar.suspend(|| say::note(text));
     }
+
+    fn warn(&self, text: &str) {
+        self.bar.suspend(|| eprintln!("warning: {text}"));
+    }
 }
 
 /// From now on there is something to lose: a signal no longer ends the program, the command

@@ -5,7 +5,7 @@ use super::options::{
 };
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::{Ending, Outcome};
+use super::{Ending, Outcome, ineffective};
 use crate::report::{csv, json, markdown, table};
 use crate::runner::RunOutcome;
 use clap::Args;
@@ -29,11 +29,17 @@ pub struct RunArguments {
 /// Runs one scenario and prints what was found.
 pub fn run(arguments: &RunArguments) -> Outcome {
     arguments.effort.start_threads()?;
-    let loaded = options::load(&arguments.scenario, &arguments.change)?;
+    let loaded = options::load_for_run(&arguments.scenario, &arguments.change)?;
     arguments
         .services
         .check(std::iter::once(&loaded.scenario))?;
     let effort = arguments.effort.effort(&loaded.scenario);
+    ineffective::warn(
+        &arguments.scenario,
+        &loaded,
+        &arguments.change,
+        &arguments.effort,
+    );
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     let progress = Progress::new(&loaded.scenario.name, arguments.output.no_progress)

@@ -49,7 +49,7 @@ impl Asked {
             Engine::Auto => auto::settled(scenario, files, effort, self.counted, watcher),
             _ => self.asked(scenario, files, effort, true, watcher),
         };
-        Ok(outcome?.of(scenario))
+        Ok(described(outcome?, scenario))
     }
 
     /// Runs one of several scenarios that are compared: on the same random numbers, unless
@@ -66,7 +66,7 @@ impl Asked {
             let (budget, all) = (&Budget::AMONG_MANY, |_: &str| true);
             downtime::settle(&mut outcome, scenario, files, effort, &all, budget, watcher)?;
         }
-        Ok(outcome.of(scenario))
+        Ok(described(outcome, scenario))
     }
 
     /// With this engine; `years` of solve for those who wait for a single run.
@@ -99,4 +99,10 @@ impl Asked {
             }
         }
     }
+}
+
+/// The result with the notes that belong to the design and not to the engine.
+fn described(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutcome {
+    outcome.notes.extend(scenario.resized.iter().cloned());
+    outcome.of(scenario)
 }

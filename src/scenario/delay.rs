@@ -109,7 +109,7 @@ fn at_depth(item: &Item, files: &dyn Files, depth: usize) -> Result<Distribution
     Ok(result)
 }
 
-fn positive_mean(item: &Item) -> Result<f64> {
+pub(super) fn positive_mean(item: &Item) -> Result<f64> {
     let seconds = reader::mean_s(item)?;
     if seconds > 0.0 {
         return Ok(seconds);

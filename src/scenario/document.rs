@@ -24,6 +24,69 @@ pub struct Item {
     pub origin: Origin,
 }
 
+impl Item {
+    /// The name by which an element of a list is found: its `name`, or its `id`.
+    pub(crate) fn name(&self) -> Option<&str> {
+        let Value::Table(table) = &self.value else {
+            return None;
+        };
+        match &table.get("name").or_else(|| table.get("id"))?.value {
+            Value::Text(name) => Some(name),
+            _ => None,
+        }
+    }
+
+    /// The value under a key of a table, or the element of a list that has this name.
+    pub(crate) fn child(&self, key: &str) -> Option<&Item> {
+        match &self.value {
+            Value::Table(table) => table.get(key),
+            Value::Array(items) => items.iter().find(|item| item.name() == Some(key)),
+            _ => None,
+        }
+    }
+
+    /// The value at a dotted path, as `--set` follows it.
+    pub(crate) fn at(&self, path: &str) -> Option<&Item> {
+        path.split('.').try_fold(self, Item::child)
+    }
+
+    /// The value at a dotted path, to be changed.
+    pub(crate) fn at_mut(&mut self, path: &str) -> Option<&mut Item> {
+        path.split('.')
+            .try_fold(self, |item, key| match &mut item.value {
+                Value::Table(table) => table.get_mut(key),
+                Value::Array(items) => items.iter_mut().find(|item| item.name() == Some(key)),
+                _ => None,
+            })
+    }
+
+    /// The value as TOML on one line, as it could be written on the command line.
+    pub(crate) fn toml(&self) -> String {
+        let quoted = |text: &str| toml::Value::String(text.to_owned()).to_string();
+        match &self.value {
+            Value::Text(text) => quoted(text),
+            Value::Integer(number) => number.to_string(),
+            Value::Float(number) => format!("{number:?}"),
+            Value::Boolean(set) => set.to_string(),
+            Value::Array(items) => {
+                let items: Vec<String> = items.iter().map(Item::toml).collect();
+                format!("[{}]", items.join(", "))
+            }
+            Value::Table(table) => {
+                let is_bare = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
+                let pair = |Entry { key, item, .. }: &Entry| match !key.is_empty()
+                    && key.chars().all(is_bare)
+                {
+                    true => format!("{key} = {}", item.toml()),
+                    false => format!("{} = {}", quoted(key), item.toml()),
+                };
+                let pairs: Vec<String> = table.entries.iter().map(pair).collect();
+                format!("{{ {} }}", pairs.join(", "))
+            }
+        }
+    }
+}
+
 /// A TOML value. Dates have no use here and are refused.
 #[derive(Clone, Debug)]
 pub enum Value {

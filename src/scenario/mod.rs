@@ -36,12 +36,14 @@ pub mod reader;
 pub mod recorded;
 pub mod refused;
 pub mod release;
+mod resize;
 pub mod shorthand;
 pub(crate) mod snapshot;
 pub mod study;
 pub mod template;
 pub mod transition;
 pub mod units;
+mod unused;
 pub mod waits;
 
 use crate::automaton::{Distribution, Nanos};
@@ -139,6 +141,10 @@ pub struct Scenario {
     pub claims: Vec<Claim>,
     /// A hash of everything that the result depends on, for reports.
     pub fingerprint: u64,
+    /// Where the nodes stand after overrides have changed the size of a group.
+    pub resized: Vec<String>,
+    /// Inputs that have no effect, each with the reason.
+    pub warnings: Vec<String>,
 }
 
 impl Scenario {

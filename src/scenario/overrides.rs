@@ -9,21 +9,18 @@
 use super::document::{self, Entry, Item, Table, Value};
 use super::error::{COMMAND_LINE, Origin, Result, ScenarioError, SourceText};
 use super::nearest::suggestion;
-use super::{reader, shorthand};
+use super::resize::{self, Resize};
+use super::shorthand;
 use std::sync::Arc;
 
+/// Short for the count of the first group.
+const NODES: &str = "nodes";
 /// Deeper paths than this lead nowhere.
 const MAX_SEGMENTS: usize = 16;
 
 /// Applies one override to the document of a scenario.
 pub fn apply(scenario: &mut Item, path: &str, value: &str) -> Result<()> {
-    let argument = Origin {
-        source: Arc::new(SourceText {
-            name: COMMAND_LINE.to_owned(),
-            text: format!("--set {path}={value}"),
-        }),
-        span: 6..6 + path.len(),
-    };
+    let argument = argument(path, value);
     let item = document::parse_argument(path, value)?;
     let segments = full_path(scenario, path);
     if segments.len() > MAX_SEGMENTS || segments.iter().any(String::is_empty) {
@@ -37,17 +34,87 @@ pub fn apply(scenario: &mut Item, path: &str, value: &str) -> Result<()> {
     place(scenario, &segments, item, &argument)
 }
 
+/// What a list of overrides did beside setting values.
+#[derive(Default)]
+pub(crate) struct Applied {
+    /// The groups whose size changed.
+    pub resizes: Vec<Resize>,
+    /// Warnings about overrides that a later one replaces.
+    pub superseded: Vec<String>,
+}
+
+/// Applies overrides in their order. A new count resizes its group, so later overrides see the
+/// resized design.
+pub(crate) fn apply_all(scenario: &mut Item, overrides: &[(String, String)]) -> Result<Applied> {
+    let full = |(path, _): &(String, String)| full_path(scenario, path).join(".");
+    let paths: Vec<String> = overrides.iter().map(full).collect();
+    let mut applied = Applied::default();
+    for (index, (path, value)) in overrides.iter().enumerate() {
+        let (own, later) = (&paths[index], &overrides[index + 1..]);
+        let replacing = |path: &str| paths[index + 1..].iter().position(|p| contains(p, path));
+        let group = own
+            .strip_prefix("node.")
+            .and_then(|rest| rest.strip_suffix(".count"));
+        if let Some(place) = replacing(own) {
+            let is_used = |group| {
+                later[..place]
+                    .iter()
+                    .any(|(_, value)| value.contains(group))
+            };
+            if !group.is_some_and(is_used) {
+                let (by, other) = &later[place];
+                if other != value {
+                    let warning =
+                        format!("--set {path}={value} has no effect: {by}={other} replaces it");
+                    applied.superseded.push(warning);
+                }
+                // Two resizes in a row could lose a site that one keeps.
+                if group.is_some() {
+                    continue;
+                }
+            }
+        }
+        let Some(group) = group else {
+            apply(scenario, path, value)?;
+            continue;
+        };
+        if path == NODES && value != "1" {
+            resize::check_shorthand(scenario, &argument(path, value))?;
+        }
+        let before = scenario.clone();
+        apply(scenario, path, value)?;
+        let stated = |path: &str| replacing(path).is_some();
+        (applied.resizes).extend(resize::adapt(&before, scenario, group, &stated)?);
+    }
+    Ok(applied)
+}
+
+/// Is the value at `inner` the one at `outer`, or a part of it?
+fn contains(outer: &str, inner: &str) -> bool {
+    (inner.strip_prefix(outer)).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+fn argument(path: &str, value: &str) -> Origin {
+    Origin {
+        source: Arc::new(SourceText {
+            name: COMMAND_LINE.to_owned(),
+            text: format!("--set {path}={value}"),
+        }),
+        span: 6..6 + path.len(),
+    }
+}
+
 fn full_path(scenario: &Item, path: &str) -> Vec<String> {
     let mut segments: Vec<String> = path.split('.').map(str::to_owned).collect();
     let Value::Table(table) = &scenario.value else {
         return segments;
     };
-    if path == "nodes"
+    if path == NODES
         && let Some(Item {
             value: Value::Array(groups),
             ..
         }) = table.get("node")
-        && let Some(name) = groups.first().and_then(element_name)
+        && let Some(name) = groups.first().and_then(Item::name)
     {
         return vec!["node".to_owned(), name.to_owned(), "count".to_owned()];
     }
@@ -61,15 +128,6 @@ fn full_path(scenario: &Item, path: &str) -> Vec<String> {
         segments.insert(0, "protocol".to_owned());
     }
     segments
-}
-
-/// The name by which an element of a list is found: its `name`, or its `id`.
-fn element_name(item: &Item) -> Option<&str> {
-    let Value::Table(table) = &item.value else {
-        return None;
-    };
-    let name = table.get("name").or_else(|| table.get("id"))?;
-    reader::text(name).ok()
 }
 
 fn place(at: &mut Item, segments: &[String], value: Item, argument: &Origin) -> Result<()> {
@@ -122,12 +180,12 @@ fn in_table(
 fn element<'a>(items: &'a mut [Item], name: &str, argument: &Origin) -> Result<&'a mut Item> {
     let known: Vec<String> = items
         .iter()
-        .filter_map(element_name)
+        .filter_map(Item::name)
         .map(str::to_owned)
         .collect();
     items
         .iter_mut()
-        .find(|item| element_name(item) == Some(name))
+        .find(|item| item.name() == Some(name))
         .ok_or_else(|| {
             ScenarioError::at(
                 argument,

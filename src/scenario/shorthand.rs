@@ -12,6 +12,8 @@ const LISTS: [&str; 6] = ["node", "crew", "component", "shock", "partition", "cl
 const FAILING: [&str; 2] = ["node", "component"];
 /// The two ways to say how often something fails.
 const LIFE: [&str; 2] = ["failure", "availability"];
+/// The ways to give the scale of a distribution.
+const SCALE: [&str; 4] = ["mean", "rate", "scale", "median"];
 /// Digits after the decimal point that a share has at most, as a power of ten: 1 - 0.99 is
 /// 0.01, whatever binary fractions make of it.
 const DIGITS: f64 = 1e16;
@@ -154,10 +156,15 @@ pub fn between_failures(availability: &Item, down_s: f64) -> Result<Distribution
     Ok(Distribution::Exponential { mean })
 }
 
-/// Whoever says in one way how often something fails takes the place of the other.
+/// Removes the fields that say the same as `key` in another way: `availability` for `failure`, or
+/// the `rate` of a distribution for its `mean`.
 pub fn displace(table: &mut Table, key: &str) {
-    if LIFE.contains(&key) {
-        let other = |entry: &Entry| LIFE.contains(&entry.key.as_str()) && entry.key != key;
+    let alternatives: &[&str] = match table.get("dist") {
+        Some(_) => &SCALE,
+        None => &LIFE,
+    };
+    if alternatives.contains(&key) {
+        let other = |entry: &Entry| alternatives.contains(&entry.key.as_str()) && entry.key != key;
         table.entries.retain(|entry| !other(entry));
     }
 }

@@ -5,6 +5,7 @@
 use super::Host;
 use super::fingerprints::Fingerprints;
 use super::points::Points;
+use super::remarks::{self, Remarks};
 use super::store::{Plan, Store};
 use crate::engine::{replay, streams};
 use crate::model::build;
@@ -96,6 +97,7 @@ impl Batch<'_> {
         let count = self.points.count();
         let mut plans = Vec::with_capacity(count);
         let mut lists: HashSet<Arc<[String]>> = HashSet::new();
+        let mut remarks: HashSet<Arc<Remarks>> = HashSet::new();
         for first in (0..count).step_by(CHECKED) {
             let plan = |place| match watcher.stop().load(Ordering::Relaxed) {
                 true => Err(Failure::Interrupted),
@@ -104,6 +106,8 @@ impl Batch<'_> {
             for mut plan in parallel::try_count(CHECKED.min(count - first), &plan)? {
                 plan.services = lists.get(&plan.services).unwrap_or(&plan.services).clone();
                 lists.insert(plan.services.clone());
+                plan.remarks = remarks.get(&plan.remarks).unwrap_or(&plan.remarks).clone();
+                remarks.insert(plan.remarks.clone());
                 plans.push(plan);
             }
         }
@@ -132,7 +136,9 @@ impl Batch<'_> {
         }
         let values = self.points.point(index);
         let making = self.making(index, &scenario, fingerprints);
-        Ok(Plan::new(making, &values, services).known_by(fingerprints, &values))
+        let mut plan = Plan::new(making, &values, services).known_by(fingerprints, &values);
+        plan.remarks = Arc::new(Remarks::of(&scenario));
+        Ok(plan)
     }
 
     fn builds<const W: usize>(&self, index: usize, scenario: &Scenario) -> ScenarioResult<()> {
@@ -242,6 +248,7 @@ impl Batch<'_> {
         host: &dyn Host,
         mut show: Option<&mut Show<'_>>,
     ) -> Result<(), Failure> {
+        remarks::show(store.plans, chosen, host);
         let missing: Vec<usize> = chosen.iter().copied().filter(|i| !store.has(*i)).collect();
         let (kept, all) = (chosen.len() - missing.len(), chosen.len());
         if kept > 0 {
@@ -256,6 +263,7 @@ impl Batch<'_> {
         let (mut size, mut rest) = (least, &missing[..]);
         let mut wave = Vec::new().into_iter();
         let mut ending = Ok(());
+        let mut figures = Vec::new();
         for &index in chosen {
             if store.has(index) {
                 if let Some(show) = &mut show {
@@ -294,11 +302,15 @@ impl Batch<'_> {
             match wave.next() {
                 Some(Ok(point)) => {
                     store.add(index, &point.rows)?;
+                    figures.push(remarks::figures(&point.rows, &self.columns));
                     show.as_mut().map_or(Ok(()), |show| show(index, &point))?;
                 }
                 Some(Err(failure)) => ending = ending.and(Err(failure)),
                 None => {}
             }
+        }
+        if figures.len() == self.points.count() && chosen.is_sorted() {
+            remarks::warn_of_flat_paths(self.points, &figures, host);
         }
         ending
     }

@@ -11,6 +11,7 @@ pub mod manifest;
 pub mod opened;
 pub mod points;
 pub mod publish;
+mod remarks;
 pub mod shard;
 mod spool;
 pub mod store;
@@ -19,4 +20,9 @@ pub mod store;
 pub trait Host: crate::runner::Watcher {
     /// Something good to know, beside the result.
     fn note(&self, text: &str);
+
+    /// A warning, which is shown even where notes are not.
+    fn warn(&self, text: &str) {
+        self.note(&format!("warning: {text}"));
+    }
 }

@@ -7,6 +7,7 @@
 
 use super::Host;
 use super::fingerprints::{self, Fingerprints, Meanings};
+use super::remarks::Remarks;
 use super::spool::Spool;
 use crate::automaton::fnv::fnv1a;
 use crate::report::files::lock::{Lock, NoLock};
@@ -32,6 +33,7 @@ pub struct Plan {
     pub making: Making,
     /// Its services, in order.
     pub services: Arc<[String]>,
+    pub(super) remarks: Arc<Remarks>,
     key: u64,
     fingerprints: Fingerprints,
     /// Finds the point however its scenario and values are spelled.
@@ -47,6 +49,7 @@ impl Plan {
             key: key(&making.fingerprint, values.iter().map(String::as_str)),
             making,
             services: services.into(),
+            remarks: Arc::default(),
             fingerprints: Fingerprints::default(),
             meaning_key: None,
             spelling: Box::default(),
@@ -80,7 +83,7 @@ fn key<'a>(fingerprint: &'a str, values: impl Iterator<Item = &'a str>) -> u64 {
 /// Finished points by their index, on the disk if there is a folder.
 pub struct Store<'a> {
     columns: &'a Columns,
-    plans: &'a [Plan],
+    pub(super) plans: &'a [Plan],
     index_of: HashMap<u64, usize>,
     index_of_meaning: HashMap<u64, usize>,
     meanings: Meanings,

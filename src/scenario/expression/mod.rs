@@ -28,6 +28,18 @@ pub use parser::{parse_condition, parse_count, parse_set, parse_share};
 use std::fmt;
 use std::ops::Range;
 
+/// The spans of the names and numbers in a text that need not be an expression.
+pub(crate) fn words(text: &str) -> impl Iterator<Item = Range<usize>> {
+    let is_word = |c: char| c.is_alphanumeric() || c == '_' || c == '.';
+    let mut done = 0;
+    std::iter::from_fn(move || {
+        let start = done + text[done..].find(is_word)?;
+        let length = text[start..].find(|c| !is_word(c));
+        done = length.map_or(text.len(), |length| start + length);
+        Some(start..done)
+    })
+}
+
 /// A name with its place in the text.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Name {

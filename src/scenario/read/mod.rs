@@ -21,9 +21,9 @@ mod trouble;
 use super::document::{self, Item, Value};
 use super::error::{Result, ScenarioError};
 use super::extend;
-use super::overrides;
+use super::overrides::{self, Applied};
 use super::reader::{self, Reader};
-use super::{Files, Scenario, encoding, shorthand};
+use super::{Files, Scenario, encoding, shorthand, unused};
 use crate::automaton::fnv::fnv1a;
 pub use names::WORLD;
 use names::{Names, NodeNames};
@@ -52,8 +52,18 @@ pub struct Surroundings<'a> {
     pub overrides: &'a [(String, String)],
 }
 
-/// The document with what it extends and with its overrides.
-fn merged(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Item> {
+/// A scenario as one document.
+pub(crate) struct Merged {
+    /// With what it extends, its overrides, and the resizing that they ask for.
+    pub item: Item,
+    profile: Profile,
+    applied: Applied,
+    warnings: Vec<String>,
+}
+
+/// Merges the layers of a scenario. An ambiguous resize fails here; a size that is not valid
+/// fails when the document is read.
+pub(crate) fn merged(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Merged> {
     let item = document::parse(name, text)?;
     if text.trim().is_empty() {
         return Err(
@@ -63,11 +73,20 @@ fn merged(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Item> {
         );
     }
     let mut item = extend::whole(item, around.files)?;
-    for (path, value) in around.overrides {
-        overrides::apply(&mut item, path, value)?;
-    }
+    let applied = overrides::apply_all(&mut item, around.overrides)?;
+    check_kind(&item, name)?;
+    let r = Reader::new(&item, "a scenario")?;
+    check_schema(&r)?;
+    let profile = Profile::find(&r, around)?;
+    let warnings = profile.unused(&item, around.profile.is_some());
+    profile.complete_nodes(&mut item, around.files)?;
     shorthand::scenario(&mut item, around.files)?;
-    Ok(item)
+    Ok(Merged {
+        item,
+        profile,
+        applied,
+        warnings,
+    })
 }
 
 /// Reads and checks a scenario.
@@ -108,13 +127,18 @@ fn with_documents(
         files: &witness,
         ..*around
     };
-    let item = merged(name, text, around)?;
-    check_kind(&item, name)?;
+    let Merged {
+        item,
+        profile,
+        applied,
+        warnings,
+    } = merged(name, text, around)?;
     let r = Reader::new(&item, "a scenario")?;
-    check_schema(&r)?;
+    // `schema` and `profile` were read while merging.
+    let _ = r.item("schema");
     let title = title(&r)?;
     let description = r.text_if_any("description")?.unwrap_or_default().to_owned();
-    let profile = Profile::find(&r, around)?;
+    let _ = r.item("profile");
     let mut names = Names::default();
     let crews = nodes::crews(&r)?;
     let (nodes, groups, common_causes) = nodes::nodes(&r, &profile, &crews, &mut names, around)?;
@@ -174,13 +198,19 @@ fn with_documents(
         tallies,
         load,
         claims: services::claims(&r)?,
-        fingerprint: fingerprint(text, around, &profile, &protocols, &witness),
+        fingerprint: fingerprint(text, around, &profile, &protocols, &witness, &applied),
+        resized: Vec::new(),
+        warnings,
         protocols,
         groups,
         nodes,
     };
     scenario.settle_ages();
     r.finish()?;
+    let resizes = applied.resizes.iter();
+    scenario.resized = resizes.filter_map(|one| one.summary(&scenario)).collect();
+    let unused = unused::warnings(&scenario, &item);
+    (scenario.warnings).extend(applied.superseded.into_iter().chain(unused));
     Ok((scenario, item, profile))
 }
 
@@ -292,12 +322,16 @@ fn fingerprint(
     profile: &Profile,
     protocols: &[super::ProtocolSpec],
     witness: &Witness<'_>,
+    applied: &Applied,
 ) -> u64 {
     let own = profile.text.as_deref().unwrap_or_default();
     let mut parts: Vec<&[u8]> = vec![text.as_bytes(), own.as_bytes()];
     for (path, value) in around.overrides {
         parts.extend([path.as_bytes(), value.as_bytes()]);
     }
+    // Stored rows from builds that did not rewrite these values describe another design.
+    let rewritten = applied.resizes.iter().flat_map(|one| &one.rewritten);
+    parts.extend(rewritten.map(String::as_bytes));
     for (kind, parameters) in around.catalogue {
         if protocols.iter().any(|p| p.kind == *kind) {
             parts.extend([kind.as_bytes(), parameters.as_bytes()]);

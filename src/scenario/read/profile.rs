@@ -1,12 +1,15 @@
 //! Failure profiles: defaults for nodes, and trouble that nodes share.
 
 use super::Surroundings;
-use crate::scenario::document::{self, Item, Value};
+use crate::scenario::document::{self, Entry, Item, Table, Value};
 use crate::scenario::error::{COMMAND_LINE, Origin, Result, ScenarioError, SourceText};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
-use crate::scenario::{encoding, library, shorthand};
+use crate::scenario::{Files, delay, encoding, library, shorthand};
 use std::sync::Arc;
+
+/// The parts of a profile that are added to a scenario.
+const SHARED: [&str; 3] = ["component", "shock", "partition"];
 
 /// A failure profile, or none.
 pub struct Profile {
@@ -58,6 +61,80 @@ impl Profile {
         }
     }
 
+    /// Completes each distribution of a node that has no `dist` from the profile's, so that a
+    /// scenario or `--set` can change its mean alone.
+    pub(super) fn complete_nodes(&self, scenario: &mut Item, files: &dyn Files) -> Result<()> {
+        let Some(Value::Array(nodes)) = scenario.at_mut("node").map(|list| &mut list.value) else {
+            return Ok(());
+        };
+        for node in nodes {
+            for key in ["failure", "repair", "boot"] {
+                if let (Some(own), Some(default)) = (node.at_mut(key), self.node_default(key))
+                    && let Value::Table(part) = &own.value
+                    && part.get("dist").is_none()
+                {
+                    own.value = completed(part, default, files)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Warnings about the parts of the profile that do not reach the result. A scenario that names
+    /// a built-in profile may override some of it on purpose; `is_asked` says that the profile
+    /// comes from the command line.
+    pub(super) fn unused(&self, scenario: &Item, is_asked: bool) -> Vec<String> {
+        let Some(name) = &self.name else {
+            return Vec::new();
+        };
+        let nodes = scenario
+            .child("node")
+            .and_then(|list| reader::list(list).ok());
+        let nodes = nodes.unwrap_or_default();
+        let mut overridden = Vec::new();
+        let mut is_used = SHARED.iter().any(|key| self.top(key).is_some());
+        for (what, keys) in [
+            ("failure", &["failure", "availability"][..]),
+            ("repair", &["repair"]),
+        ] {
+            if keys.iter().all(|key| self.node_default(key).is_none()) {
+                continue;
+            }
+            // Part of a distribution, and what `--set` gives, is meant to go with the profile.
+            let is_whole = |own: &Item| {
+                let is_part = matches!(own.value, Value::Table(_)) && own.child("dist").is_none();
+                !is_part && !own.origin.is_typed()
+            };
+            let wins = |node: &&Item| keys.iter().any(|key| node.child(key).is_some_and(is_whole));
+            let groups: Vec<&str> = nodes.iter().filter(wins).filter_map(Item::name).collect();
+            is_used |= groups.len() < nodes.len();
+            if !groups.is_empty() {
+                overridden.push(format!("`{what}` of {}", groups.join(", ")));
+            }
+        }
+        let mut warnings = Vec::new();
+        if !overridden.is_empty() && (is_asked || !is_used) {
+            warnings.push(format!(
+                "the profile {name} has no effect on {}: the scenario's own values take precedence. \
+                 Remove them from [[node]] to use the profile's",
+                overridden.join(" and "),
+            ));
+        }
+        let takes_default = |coverage: &Entry| coverage.item.child("works").is_none();
+        let uses_coverage = match scenario.child("coverage").map(|item| &item.value) {
+            Some(Value::Table(coverages)) => coverages.entries.iter().any(takes_default),
+            _ => false,
+        };
+        let is_chosen = is_asked || library::profile(name).is_none();
+        if self.top("coverage").is_some() && !uses_coverage && is_chosen {
+            warnings.push(format!(
+                "`coverage` of the profile {name} has no effect: it is the default for `works` of \
+                 a [coverage.NAME] table, and the scenario has no table that takes it"
+            ));
+        }
+        warnings
+    }
+
     /// A value of the profile that belongs to no table.
     pub fn top(&self, key: &str) -> Option<&Item> {
         match &self.item.as_ref()?.value {
@@ -73,6 +150,42 @@ impl Profile {
             .map(|item| Reader::new(item, "a failure profile"))
             .transpose()
     }
+}
+
+/// `whole` with the fields of `part`. A distribution without a `mean` field, such as a mixture, is
+/// scaled to the new mean.
+fn completed(part: &Table, whole: &Item, files: &dyn Files) -> Result<Value> {
+    const WITH_MEAN: [&str; 4] = ["exponential", "weibull", "lognormal", "gamma"];
+    let kind = whole.child("dist").map(reader::text).transpose()?;
+    if let [mean] = &part.entries[..]
+        && mean.key == "mean"
+        && !kind.is_some_and(|kind| WITH_MEAN.contains(&kind))
+    {
+        let factor = delay::positive_mean(&mean.item)? / delay::distribution(whole, files)?.mean();
+        let field = |key: &str, value| Entry {
+            key: key.to_owned(),
+            key_origin: mean.key_origin.clone(),
+            item: Item {
+                value,
+                origin: mean.item.origin.clone(),
+            },
+        };
+        let entries = vec![
+            field("dist", Value::Text("scaled".to_owned())),
+            field("factor", Value::Float(factor)),
+            field("of", whole.value.clone()),
+        ];
+        return Ok(Value::Table(Table { entries }));
+    }
+    let mut table = match &whole.value {
+        Value::Table(table) => table.clone(),
+        _ => Table::default(),
+    };
+    for entry in &part.entries {
+        shorthand::displace(&mut table, &entry.key);
+    }
+    table.overlay(part);
+    Ok(Value::Table(table))
 }
 
 fn argument(name: &str) -> Origin {

@@ -3,11 +3,11 @@
 //! by which `--set` reaches it.
 
 use super::profile::Profile;
-use super::{Surroundings, merged};
+use super::{Merged, Surroundings, merged};
 use crate::scenario::Scenario;
-use crate::scenario::document::{Entry, Item, Table, Value};
+use crate::scenario::document::{Entry, Item, Value};
 use crate::scenario::error::Result;
-use crate::scenario::reader::{self, Reader};
+use crate::scenario::reader::Reader;
 use crate::scenario::units;
 
 /// Parts of a scenario that say how it is run and judged, not what it is.
@@ -174,9 +174,8 @@ pub fn settings(
     around: &Surroundings<'_>,
     scenario: &Scenario,
 ) -> Result<Settings> {
-    let item = merged(name, text, around)?;
+    let Merged { item, profile, .. } = merged(name, text, around)?;
     let r = Reader::new(&item, "a scenario")?;
-    let profile = Profile::find(&r, around)?;
     let mut found = Settings::default();
     if let Value::Table(table) = &item.value {
         if let Some(nodes) = table.get("node") {
@@ -219,7 +218,7 @@ impl Settings {
             return;
         };
         for group in groups {
-            let (Some(name), Value::Table(table)) = (element(group), &group.value) else {
+            let (Some(name), Value::Table(table)) = (group.name(), &group.value) else {
                 continue;
             };
             for key in OF_NODES.into_iter().filter(|key| table.get(key).is_none()) {
@@ -251,7 +250,7 @@ impl Settings {
             Value::Integer(count) => add(count.to_string(), Kind::Count(*count)),
             Value::Boolean(set) => add(set.to_string(), Kind::Flag(*set)),
             Value::Table(table) if table.get("dist").is_some() => {
-                add(toml(item), Kind::Distribution);
+                add(item.toml(), Kind::Distribution);
             }
             Value::Table(table) => {
                 let is_setting = |e: &&Entry| e.key != "name" && !e.key.contains('.');
@@ -261,7 +260,7 @@ impl Settings {
             }
             Value::Array(items) => {
                 for item in items {
-                    if let Some(name) = element(item).filter(|name| !name.contains('.')) {
+                    if let Some(name) = item.name().filter(|name| !name.contains('.')) {
                         self.walk(&format!("{path}.{name}"), item, protocol);
                     }
                 }
@@ -269,43 +268,6 @@ impl Settings {
             Value::Float(_) => {}
         }
     }
-}
-
-/// The name of an element of a list of tables.
-fn element(item: &Item) -> Option<&str> {
-    let Value::Table(table) = &item.value else {
-        return None;
-    };
-    reader::text(table.get("name")?).ok()
-}
-
-/// An item as it could be written on the command line.
-fn toml(item: &Item) -> String {
-    match &item.value {
-        Value::Text(text) => ::toml::Value::String(text.clone()).to_string(),
-        Value::Integer(number) => number.to_string(),
-        Value::Float(number) => format!("{number:?}"),
-        Value::Boolean(set) => set.to_string(),
-        Value::Array(items) => {
-            let items: Vec<String> = items.iter().map(toml).collect();
-            format!("[{}]", items.join(", "))
-        }
-        Value::Table(table) => format!("{{ {} }}", pairs(table).join(", ")),
-    }
-}
-
-fn pairs(table: &Table) -> Vec<String> {
-    let entries = table.entries.iter();
-    entries
-        .map(|entry| {
-            let is_bare = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
-            let key = match !entry.key.is_empty() && entry.key.chars().all(is_bare) {
-                true => entry.key.clone(),
-                false => ::toml::Value::String(entry.key.clone()).to_string(),
-            };
-            format!("{key} = {}", toml(&entry.item))
-        })
-        .collect()
 }
 
 #[cfg(test)]

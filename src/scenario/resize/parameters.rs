@@ -1,0 +1,231 @@
+//! Protocol parameters that depend on the number of members.
+
+use super::{Resize, size};
+use crate::scenario::defaults::join;
+use crate::scenario::document::{Item, Value};
+use crate::scenario::error::{Origin, Result};
+use crate::scenario::reader;
+
+/// What a parameter says of the number of members.
+#[derive(Clone, Copy)]
+enum Rule {
+    Majority,
+    All,
+    /// True for two members, as `pcs` keeps it, unless another tie-breaker is configured.
+    TwoNode,
+}
+
+/// A value follows the size where it obeys its rule at the written size.
+const RULES: [(&str, &str, Rule); 5] = [
+    ("corosync", "quorum.expected_votes", Rule::All),
+    ("corosync", "quorum.two_node", Rule::TwoNode),
+    ("drbd", "quorum.votes", Rule::Majority),
+    ("gluster", "cluster.quorum_count", Rule::Majority),
+    ("redis_sentinel", "quorum", Rule::Majority),
+];
+
+/// The nodes that a protocol or process is `on`, in order.
+fn members(scenario: &Item, part: &Item) -> Vec<String> {
+    let tables = scenario.child("node").map(reader::list);
+    let tables = tables.and_then(Result::ok).unwrap_or_default();
+    let expand = |name: &str| -> Vec<String> {
+        let table = tables.iter().find(|table| table.name() == Some(name));
+        let group = table.filter(|table| table.child("count").is_some());
+        match group.and_then(size) {
+            Some(count) => (1..=count).map(|i| format!("{name}{i}")).collect(),
+            None => vec![name.to_owned()],
+        }
+    };
+    match part.child("on").map(reader::texts) {
+        Some(names) => (names.unwrap_or_default().iter())
+            .flat_map(|(name, _)| expand(name))
+            .collect(),
+        None => tables
+            .iter()
+            .filter_map(Item::name)
+            .flat_map(expand)
+            .collect(),
+    }
+}
+
+/// The nodes whose number a quorum refers to: sentinels need not run on all members.
+fn voters(scenario: &Item, protocol: &Item) -> usize {
+    let mut voters = members(scenario, protocol);
+    let name = protocol.child("sentinel_process").map(reader::text);
+    let name = name.and_then(Result::ok).unwrap_or("redis_sentinel");
+    let process = scenario.child("process").and_then(|all| all.child(name));
+    if let Some(process) = process.filter(|_| kind(protocol) == Some("redis_sentinel")) {
+        let sentinels = members(scenario, process);
+        voters.retain(|node| sentinels.contains(node));
+    }
+    voters.len()
+}
+
+fn kind(protocol: &Item) -> Option<&str> {
+    reader::text(protocol.child("kind")?).ok()
+}
+
+fn protocols(scenario: &Item) -> Vec<(&str, &Item)> {
+    match scenario.child("protocol").map(|item| &item.value) {
+        Some(Value::Table(table)) => (table.entries.iter())
+            .map(|entry| (entry.key.as_str(), &entry.item))
+            .collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// The members of each protocol.
+pub(super) fn clusters(scenario: &Item) -> Vec<Vec<String>> {
+    let protocols = protocols(scenario).into_iter();
+    protocols.map(|(_, one)| members(scenario, one)).collect()
+}
+
+/// Adapts quorums, and lists that have one number for each member.
+pub(super) fn adapt(
+    before: &Item,
+    after: &mut Item,
+    sources: &[usize],
+    stated: &dyn Fn(&str) -> bool,
+    resize: &mut Resize,
+) -> Result<()> {
+    for (name, old) in protocols(before) {
+        let prefix = join("protocol", name);
+        let Some(new) = after.at(&prefix) else {
+            continue;
+        };
+        let mut changes = Vec::new();
+        let sizes = (voters(before, old), voters(after, new));
+        for (_, path, rule) in RULES.iter().filter(|(of, ..)| kind(old) == Some(of)) {
+            changes
+                .extend(follow(old, path, *rule, sizes).map(|value| (join(&prefix, path), value)));
+        }
+        let (were, are) = (members(before, old), members(after, new));
+        let mut lists = Vec::new();
+        number_lists(old, &prefix, were.len(), &mut lists);
+        for (path, list) in lists.into_iter().filter(|_| were.len() != are.len()) {
+            if !stated(&path) {
+                let value = by_member(list, &path, (&were, &are), sources, resize)?;
+                changes.push((path, value));
+            }
+        }
+        for (path, value) in changes.into_iter().filter(|(path, _)| !stated(path)) {
+            if let Some(item) = after.at_mut(&path) {
+                item.value = value;
+                let short = path.trim_start_matches("protocol.");
+                resize
+                    .adjusted
+                    .push(format!("{short} becomes {}", item.toml()));
+                resize.rewritten.push(path);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The value for the new number of members, if it changes.
+fn follow(protocol: &Item, path: &str, rule: Rule, (from, to): (usize, usize)) -> Option<Value> {
+    let count = |members: usize| match rule {
+        Rule::Majority => members as i64 / 2 + 1,
+        Rule::All | Rule::TwoNode => members as i64,
+    };
+    let has_tie_breaker = protocol.child("qdevice").is_some()
+        || (protocol.at("quorum.auto_tie_breaker")).is_some_and(|on| on.toml() == "true");
+    match (rule, &protocol.at(path)?.value) {
+        (Rule::TwoNode, Value::Boolean(on)) => {
+            let follows = *on == (from == 2) && *on != (to == 2) && !has_tie_breaker;
+            follows.then_some(Value::Boolean(to == 2))
+        }
+        (Rule::Majority | Rule::All, Value::Integer(written)) => {
+            let follows = *written == count(from) && *written != count(to);
+            follows.then_some(Value::Integer(count(to)))
+        }
+        _ => None,
+    }
+}
+
+/// Lists of `length` whole numbers. Those that sum to 1 may be probabilities and are left to the
+/// protocol, which rejects a list of the wrong length.
+fn number_lists<'a>(
+    item: &'a Item,
+    path: &str,
+    length: usize,
+    found: &mut Vec<(String, &'a Item)>,
+) {
+    match &item.value {
+        Value::Table(table) => {
+            for entry in &table.entries {
+                number_lists(&entry.item, &join(path, &entry.key), length, found);
+            }
+        }
+        Value::Array(list) if list.len() == length => {
+            let numbers = whole_numbers(list.iter());
+            if numbers.is_some_and(|numbers| numbers.iter().sum::<i64>() != 1) {
+                found.push((path.to_owned(), item));
+            }
+        }
+        _ => {}
+    }
+}
+
+fn whole_numbers<'a>(items: impl Iterator<Item = &'a Item>) -> Option<Vec<i64>> {
+    let most = i64::from(u32::MAX);
+    items
+        .map(|item| reader::integer(item, -most, most).ok())
+        .collect()
+}
+
+/// A list with one number for each member, for the new members.
+fn by_member(
+    list: &Item,
+    path: &str,
+    (were, are): (&[String], &[String]),
+    sources: &[usize],
+    resize: &Resize,
+) -> Result<Value> {
+    let values = reader::list(list)?;
+    let value_of = |name: &str| {
+        were.iter()
+            .position(|old| old == name)
+            .map(|at| &values[at])
+    };
+    // A single node without a number is the first of the group that it becomes.
+    let of_member = |index: usize| value_of(&resize.node(index)).or(value_of(&resize.group));
+    let own: Vec<&Item> = (0..resize.from).filter_map(of_member).collect();
+    let mut added = match resize.to > resize.from {
+        true => continued(&own, resize, path, &list.origin)?.into_iter(),
+        false => Vec::new().into_iter(),
+    };
+    let value = |name: &String| match resize.index(name).filter(|node| *node < resize.to) {
+        Some(node) if node >= resize.from => added.next(),
+        Some(node) => of_member(sources[node]).cloned(),
+        None => value_of(name).cloned(),
+    };
+    Ok(Value::Array(are.iter().filter_map(value).collect()))
+}
+
+/// The values of the new nodes, where those of the members are equal or differ by a constant step.
+pub(super) fn continued(
+    values: &[&Item],
+    resize: &Resize,
+    path: &str,
+    origin: &Origin,
+) -> Result<Vec<Item>> {
+    let added = resize.to - resize.from;
+    let numbers = whole_numbers(values.iter().copied()).unwrap_or_default();
+    let steps: Vec<i64> = numbers.windows(2).map(|pair| pair[1] - pair[0]).collect();
+    if let (Some(last), Some(item)) = (numbers.last(), values.last()) {
+        let step = steps.first().copied().unwrap_or(0);
+        let number = |more: usize| last + step * more as i64;
+        if steps.iter().all(|other| *other == step) && (step == 0 || number(added) > 0) {
+            let item = |more| Item {
+                value: Value::Integer(number(more)),
+                origin: item.origin.clone(),
+            };
+            return Ok((1..=added).map(item).collect());
+        }
+    }
+    let why = format!(
+        "`{path}` has a value for each node, and those of new nodes do not follow from them"
+    );
+    Err(resize.refusal(path, origin, why))
+}

@@ -1,0 +1,181 @@
+//! Decides which existing node each node of the resized group copies.
+//!
+//! A new node copies one in the least occupied site, then rack and so on, so it inherits a
+//! combination of failure domains that exists. A node is removed from the most occupied one.
+
+use super::Resize;
+use super::mention::{Form, Mention, Role};
+use crate::scenario::error::Result;
+
+/// How the members are spread over failure domains.
+pub(super) struct Spread<'a> {
+    mentions: &'a [Mention],
+    size: usize,
+    /// The kinds of domains that divide the whole group, the coarsest first.
+    kinds: Vec<Kind<'a>>,
+}
+
+struct Kind<'a> {
+    name: &'a str,
+    first: &'a Mention,
+    /// For each member, the first member that is in the same domains.
+    class: Vec<usize>,
+}
+
+impl Kind<'_> {
+    /// The number of `nodes` in each class.
+    fn occupancy(&self, nodes: &[usize]) -> Vec<usize> {
+        let mut counts = vec![0; self.class.len()];
+        nodes.iter().for_each(|node| counts[self.class[*node]] += 1);
+        counts
+    }
+}
+
+impl<'a> Spread<'a> {
+    pub fn new(mentions: &'a [Mention], size: usize) -> Self {
+        let partial = || mentions.iter().filter(|one| one.members.len() < size);
+        let mut kinds: Vec<Kind<'_>> = Vec::new();
+        for first in partial() {
+            let name = match &first.role {
+                Role::Domain(kind) => kind.as_str(),
+                Role::Side => first.path.as_str(),
+                Role::Other => continue,
+            };
+            if kinds.iter().any(|kind| kind.name == name) {
+                continue;
+            }
+            let is_sibling = |one: &&Mention| {
+                one.role == first.role && (one.role != Role::Side || one.path == first.path)
+            };
+            let mut domains = vec![Vec::new(); size];
+            for (index, sibling) in partial().filter(is_sibling).enumerate() {
+                for member in &sibling.members {
+                    domains[*member].push(index);
+                }
+            }
+            // Nodes that a partition does not list form one more side.
+            if first.role == Role::Side || domains.iter().all(|of| !of.is_empty()) {
+                let class = |of| domains.iter().position(|other| other == of);
+                let class = domains.iter().filter_map(class).collect();
+                kinds.push(Kind { name, first, class });
+            }
+        }
+        kinds.sort_by_key(|kind| {
+            let classes = (0..size).filter(|node| kind.class[*node] == *node).count();
+            (kind.name != "site", kind.first.role == Role::Side, classes)
+        });
+        Spread {
+            mentions,
+            size,
+            kinds,
+        }
+    }
+
+    /// For each of `nodes`, how many of `among` share its domain of each kind.
+    fn crowding(&self, nodes: &[usize], among: &[usize]) -> Vec<Vec<usize>> {
+        let counts: Vec<Vec<usize>> = self.kinds.iter().map(|k| k.occupancy(among)).collect();
+        let of = |node: &usize| {
+            let kinds = self.kinds.iter().zip(&counts);
+            kinds.map(|(kind, of)| of[kind.class[*node]]).collect()
+        };
+        nodes.iter().map(of).collect()
+    }
+
+    /// The members that remain, in their order.
+    pub fn shrink(&self, to: usize) -> Vec<usize> {
+        let mut left: Vec<usize> = (0..self.size).collect();
+        while left.len() > to {
+            let crowding = self.crowding(&left, &left);
+            let last = (0..left.len()).max_by_key(|place| &crowding[*place]);
+            left.remove(last.unwrap_or_default());
+        }
+        left
+    }
+
+    /// The members, then the one that each new node copies.
+    pub fn grow(&self, resize: &Resize) -> Result<Vec<usize>> {
+        let members: Vec<usize> = (0..self.size).collect();
+        self.check_even(&members, resize)?;
+        let mut sources = members.clone();
+        let mut special = vec![false; self.size];
+        for mention in self.mentions.iter().filter(|one| !self.follows(one)) {
+            let refuse = |why| resize.refusal(&mention.path, &mention.item.origin, why);
+            let path = &mention.path;
+            if let Role::Domain(kind) = &mention.role {
+                return Err(refuse(format!(
+                    "some of its nodes are in no {kind} list, so it is unknown whether new ones \
+                     belong in `{path}`"
+                )));
+            }
+            if mention.members.len() > 1 && mention.form != Form::Keys {
+                return Err(refuse(format!(
+                    "`{path}` names several of its nodes, and it is unknown whether new ones belong there"
+                )));
+            }
+            for member in &mention.members {
+                special[*member] = true;
+            }
+            let is_alone = |node: &usize| {
+                let mut peers = members.iter().filter(|peer| self.together(*node, **peer));
+                peers.all(|peer| special[*peer])
+            };
+            let alone = mention.members.iter().find(|node| is_alone(node));
+            // `master = "db1"` of a group of one says nothing of a second node.
+            let is_parameter = path.starts_with("protocol.") && self.size == 1;
+            if let Some(node) = alone.filter(|_| !is_parameter) {
+                return Err(refuse(format!(
+                    "`{path}` gives `{}` a role of its own, and no node without one stands beside \
+                     it for new ones to copy",
+                    resize.node(*node)
+                )));
+            }
+        }
+        while sources.len() < resize.to {
+            let crowding = self.crowding(&members, &sources);
+            let first = (0..self.size).min_by_key(|node| (&crowding[*node], special[*node]));
+            sources.push(first.unwrap_or_default());
+        }
+        Ok(sources)
+    }
+
+    /// An uneven spread is a decision that cannot be continued: three nodes in the main site and
+    /// one in the second may grow to five and one, or to three and three.
+    fn check_even(&self, members: &[usize], resize: &Resize) -> Result<()> {
+        for kind in &self.kinds {
+            let mut counts = kind.occupancy(members);
+            counts.retain(|count| *count > 0);
+            let (least, most) = (counts.iter().min(), counts.iter().max());
+            if most
+                .zip(least)
+                .is_some_and(|(most, least)| most - least > 1)
+            {
+                let counts: Vec<String> = counts.iter().map(usize::to_string).collect();
+                let path = &kind.first.path;
+                let why = format!(
+                    "`{path}` and its siblings divide its nodes unevenly ({}), so it is unknown \
+                     where new ones go",
+                    counts.join(" + ")
+                );
+                return Err(resize.refusal(path, &kind.first.item.origin, why));
+            }
+        }
+        Ok(())
+    }
+
+    fn together(&self, one: usize, other: usize) -> bool {
+        (self.kinds.iter()).all(|kind| kind.class[one] == kind.class[other])
+    }
+
+    /// Does a new node belong in this value where the node that it copies does? It does if the
+    /// value names all members, or all that stand in some failure domains.
+    fn follows(&self, mention: &Mention) -> bool {
+        let named = &mention.members;
+        if named.len() == self.size {
+            return mention.form != Form::Text;
+        }
+        let is_set = matches!(mention.form, Form::List | Form::Literal);
+        let is_role = mention.role == Role::Other && named.len() == 1;
+        let mut others = (0..self.size).filter(|node| !named.contains(node));
+        is_set && !is_role && others.all(|other| !named.iter().any(|n| self.together(*n, other)))
+    }
+}

@@ -1,0 +1,33 @@
+//! Checks through the commands that designs keep their meaning and that no input is ignored.
+
+#[path = "../support/program.rs"]
+mod program;
+mod resize;
+mod unused;
+
+use program::{Ran, with_input};
+use serde_json::Value;
+
+/// Runs a command on a scenario that comes through the pipe.
+fn ask(command: &str, scenario: &str, more: &[&str]) -> Ran {
+    with_input(&[&[command, "-"], more].concat(), scenario)
+}
+
+/// The JSON result of a command that must succeed.
+#[track_caller]
+fn json(command: &str, scenario: &str, more: &[&str]) -> Value {
+    let ran = ask(command, scenario, &[more, &["--format", "json"]].concat());
+    assert_eq!(ran.code, Some(0), "{more:?}: {}\n{scenario}", ran.stderr);
+    serde_json::from_str(&ran.stdout).expect("JSON")
+}
+
+/// The scenario of a template, with options of `quorate new`.
+fn template(name: &str, options: &[&str]) -> String {
+    program::succeeds(&[&["new", name, "-o", "-"], options].concat())
+}
+
+/// A message without its line breaks and the frame around it.
+fn unwrapped(text: &str) -> String {
+    let words = text.split_whitespace().filter(|word| *word != "│");
+    words.collect::<Vec<_>>().join(" ")
+}
