@@ -14,6 +14,7 @@ use crate::model::{Model, build};
 use crate::protocol::CATALOGUE;
 use crate::report::explain::story::{self as report, OutageStory, Story, WaitStory};
 use crate::report::explain::{self as reasons_text, Reasons};
+use crate::report::files::markdown::code_block;
 use crate::report::replay::{self as timeline, Timeline};
 use crate::report::{json, trace};
 use crate::runner::downtime::{self, Budget};
@@ -223,7 +224,8 @@ fn tell<const W: usize>(
         &signals,
     );
     output::print(&match arguments.output.format {
-        Format::Human | Format::Md => report::human(&story, &timeline, &signals),
+        Format::Human => report::human(&story, &timeline, &signals),
+        Format::Md => code_block(&report::human(&story, &timeline, &signals)),
         Format::Json => json::pretty(&story),
         Format::Csv => timeline::csv(std::slice::from_ref(&timeline)),
     })?;

@@ -3,6 +3,7 @@
 use super::options::{self, Format};
 use super::output;
 use super::{Ending, Failure, Outcome, say};
+use crate::report::files::markdown::code_block;
 use crate::report::json;
 use crate::report::replace::replace;
 use crate::scenario::nearest::suggestion;
@@ -53,6 +54,7 @@ pub fn new(arguments: &NewArguments) -> Outcome {
     if arguments.list {
         output::print(&match arguments.format {
             Format::Json => json::pretty(&all()),
+            Format::Md => code_block(&list()),
             _ => list(),
         })?;
         return Ok(Ending::Ok);

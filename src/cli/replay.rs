@@ -6,6 +6,7 @@ use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, progress};
 use crate::engine::replay::{self, Plan};
 use crate::model::{Model, build};
+use crate::report::files::markdown::code_block;
 use crate::report::replace::replace;
 use crate::report::replay::{self as timeline, Timeline};
 use crate::report::trace;
@@ -100,11 +101,11 @@ fn play<const W: usize>(
     let services = &arguments.services.only;
     let used = timeline::signals_of_services(&model, services);
     let title = format!("{} on {}", script.name, scenario.name);
+    let signals = (!arguments.all).then_some(used.as_slice());
+    let human = || timeline::human(&title, &timelines, services, signals);
     output::print(&match arguments.format {
-        Format::Human | Format::Md => {
-            let signals = (!arguments.all).then_some(used.as_slice());
-            timeline::human(&title, &timelines, services, signals)
-        }
+        Format::Human => human(),
+        Format::Md => code_block(&human()),
         Format::Json => timeline::json(&timelines),
         Format::Csv => timeline::csv(&timelines),
     })?;

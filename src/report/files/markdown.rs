@@ -1,10 +1,24 @@
-//! A Markdown table, for documents.
+//! Markdown, for documents: escaped table rows, code blocks, and the table of a run.
 
 use crate::report::escape::markdown_cell;
 use crate::report::numbers;
 use crate::report::text::data_loss;
 use crate::runner::RunOutcome;
 use std::fmt::Write;
+
+/// A line of a table, in which every cell stays text.
+pub(crate) fn table_row<T: AsRef<str>>(cells: impl IntoIterator<Item = T>) -> String {
+    let cells = cells.into_iter().map(|cell| markdown_cell(cell.as_ref()));
+    format!("| {} |\n", cells.collect::<Vec<_>>().join(" | "))
+}
+
+/// Text for a terminal, in a fence that is longer than any run of backticks in it.
+#[cfg(feature = "terminal")]
+pub(crate) fn code_block(text: &str) -> String {
+    let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
+    let fence = "`".repeat(longest.max(2) + 1);
+    format!("{fence}text\n{}\n{fence}\n", text.trim_end())
+}
 
 /// One row for each design and service; below, one for each system that has lost writes.
 pub fn designs(designs: &[RunOutcome]) -> String {

@@ -2,6 +2,7 @@
 
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
+use crate::report::files::markdown::table_row;
 use crate::report::numbers;
 use crate::report::table::{folded, plain_table};
 use crate::report::text::layout;
@@ -344,11 +345,7 @@ pub fn markdown(report: &AdviceReport) -> String {
         "| change | down | saves in a year | cost a year | cost of a minute |\n| --- | --- | --- | --- | --- |\n",
     );
     for change in report.changes.iter().filter(|change| change.applies) {
-        let cells: Vec<String> = row(change)
-            .iter()
-            .map(|cell| cell.replace('\n', " "))
-            .collect();
-        let _ = writeln!(text, "| {} |", cells.join(" | "));
+        text += &table_row(row(change));
     }
     text
 }

@@ -2,6 +2,7 @@
 
 use crate::engine::explore::survive::LossOrder;
 use crate::model::measure::Condition;
+use crate::report::files::markdown::table_row;
 use crate::report::table::{folded_to, plain_table};
 use crate::report::text::layout;
 use crate::runner::explore::{
@@ -570,7 +571,7 @@ pub fn markdown(found: &Exploration) -> String {
     let mut text = format!("| service | lost | {} |\n", ways.join(" | "));
     let _ = writeln!(text, "|{}", " --- |".repeat(ways.len() + 2));
     for line in lines(found, &ways) {
-        let _ = writeln!(text, "| {} |", line.join(" | "));
+        text += &table_row(line);
     }
     text
 }

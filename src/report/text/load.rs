@@ -3,6 +3,7 @@
 use crate::estimate::Estimate;
 use crate::report::csv::Rows;
 use crate::report::escape::csv_cell;
+use crate::report::escape::markdown_cell;
 use crate::report::numbers::{length, percent, significant};
 use crate::report::table::{folded, plain_table};
 use crate::runner::RunOutcome;
@@ -362,6 +363,7 @@ pub fn markdown(survey: &Survey) -> String {
     let mut text = "| lost |".to_owned();
     let mut line = "| --- |".to_owned();
     for (name, documented, _) in &shown {
+        let name = markdown_cell(name);
         let _ = write!(text, " {name}, mean | {name}, worst node |");
         line += " --- | --- |";
         if *documented {
@@ -385,7 +387,7 @@ pub fn markdown(survey: &Survey) -> String {
                 );
             }
         }
-        let _ = writeln!(text, " {} |", capacity(row));
+        let _ = writeln!(text, " {} |", markdown_cell(&capacity(row)));
     }
     text
 }

@@ -1,6 +1,8 @@
 //! Which design meets the targets for the least money: for people, as JSON, and as a figure.
 
 use crate::estimate::Estimate;
+use crate::report::escape::markdown_cell;
+use crate::report::files::markdown::table_row;
 use crate::report::numbers;
 #[cfg(feature = "pictures")]
 use crate::report::plot::Chart;
@@ -327,14 +329,10 @@ pub fn csv(report: &PlanReport) -> String {
 pub fn markdown(report: &PlanReport) -> String {
     let mut text = format!(
         "| design | {} a year | availability | failover p99 | busiest | misses |\n| --- | --- | --- | --- | --- | --- |\n",
-        report.currency
+        markdown_cell(&report.currency)
     );
     for design in shown(report) {
-        let cells: Vec<String> = row(design)
-            .iter()
-            .map(|cell| cell.replace('\n', " "))
-            .collect();
-        let _ = writeln!(text, "| {} |", cells.join(" | "));
+        text += &table_row(row(design));
     }
     text
 }

@@ -1,6 +1,7 @@
 //! What a run says of service level objectives, as text.
 
 use crate::estimate::Estimate;
+use crate::report::files::markdown::table_row;
 use crate::report::numbers::{self, percent, trimmed_percent};
 use crate::report::table::{folded, plain_table};
 use crate::runner::slo::{Objective, Period, SloReport};
@@ -134,7 +135,7 @@ pub fn markdown(report: &SloReport) -> String {
         " --- |".repeat(HEADER.len())
     );
     for row in rows(report) {
-        let _ = writeln!(text, "| {} |", row.join(" | "));
+        text += &table_row(row);
     }
     text
 }

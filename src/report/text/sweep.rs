@@ -1,6 +1,7 @@
 //! A sweep for people: one line for each point and service.
 
 use crate::estimate::Estimate;
+use crate::report::files::markdown::table_row;
 use crate::report::numbers;
 use crate::report::sweep::{Columns, Row};
 use crate::report::table;
@@ -9,7 +10,6 @@ use crate::scenario::study::is_time;
 use crate::sort::IntoTree;
 use comfy_table::{CellAlignment, ColumnConstraint, Width};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write;
 
 /// Longer paths are broken at their dots, longer values are cut where they are alike.
 const LONGEST: usize = 24;
@@ -87,11 +87,7 @@ pub fn markdown(columns: &Columns, rows: &[&Row]) -> String {
         .cloned()
         .chain(heads(columns))
         .collect();
-    let mut line = |cells: &[String]| {
-        // Expressions have bars in them.
-        let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();
-        let _ = writeln!(text, "| {} |", cells.join(" | "));
-    };
+    let mut line = |cells: &[String]| text += &table_row(cells);
     line(&header);
     line(&vec!["---".to_owned(); header.len()]);
     let whole = |_, value: &str| value.to_owned();

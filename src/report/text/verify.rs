@@ -1,5 +1,6 @@
 //! What `quorate verify` found, as text.
 
+use crate::report::files::markdown::table_row;
 use crate::report::numbers::{percent, significant};
 use crate::report::table::{folded, plain_table};
 use crate::runner::verify::{Comparison, EngineReport, Finding, Verification};
@@ -157,8 +158,7 @@ pub fn markdown(found: &Verification) -> String {
         let cells = row(comparison, &engines);
         let (last, cells) = cells.split_last().expect("a row has cells");
         let agree = if last.is_empty() { "yes" } else { "no" };
-        let cells = cells.join(" | ").replace('\n', " ");
-        let _ = writeln!(text, "| {cells} | {agree} |");
+        text += &table_row(cells.iter().map(String::as_str).chain([agree]));
     }
     text
 }

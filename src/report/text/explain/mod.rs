@@ -3,6 +3,7 @@
 pub mod story;
 
 use crate::estimate::Estimate;
+use crate::report::escape::markdown_cell;
 use crate::report::numbers;
 use crate::report::table::{folded, plain_table};
 use crate::report::text::layout;
@@ -260,7 +261,11 @@ pub fn markdown(found: &Reasons) -> String {
         let _ = writeln!(
             text,
             "| {} | {} | {:+.2} | {:+.2} | {:+.2} |",
-            one.parameter, one.value, e.estimate, e.low, e.high
+            markdown_cell(&one.parameter),
+            markdown_cell(&one.value),
+            e.estimate,
+            e.low,
+            e.high
         );
     }
     text
