@@ -62,7 +62,7 @@ pub struct MergeArguments {
 /// Arguments of `quorate reproduce`.
 #[derive(Clone, Debug, Args)]
 pub struct ReproduceArguments {
-    /// The folder of a study's results
+    /// The folder of a study's results, or an earlier manifest in it such as study.previous.json
     folder: PathBuf,
     /// The point, counted from 1 in the order of the file
     point: usize,
@@ -152,13 +152,20 @@ pub fn merge(arguments: &MergeArguments) -> Outcome {
 pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
     arguments.threads.start()?;
     let host = &Progress::new("reproduce", false).reading_rows(false);
-    let manifest = Manifest::read(&arguments.folder)?;
+    let earlier = Some(arguments.folder.as_path()).filter(|path| path.is_file());
+    let manifest = match earlier {
+        Some(file) => Manifest::read_file(file)?,
+        None => Manifest::read(&arguments.folder)?,
+    };
     manifest.is_of_this_version()?;
     let opened = reopen(&manifest)?;
     let batch = opened.batch();
     let plans = batch.check(host)?;
     let mut store = Store::open(None, &batch.columns, &plans, host)?;
-    store.add_from(std::slice::from_ref(&arguments.folder))?;
+    match earlier {
+        Some(file) => store.add_earlier_from(&Path::new(".").join(file).with_file_name("")),
+        None => store.add_from(std::slice::from_ref(&arguments.folder))?,
+    }
     let rows_of = |index: usize| std::iter::repeat_n(index, plans[index].services.len());
     let (what, all): (_, Vec<usize>) = match arguments.row {
         true => ("rows", store.finished().flat_map(rows_of).collect()),
