@@ -24,10 +24,11 @@ pub fn run(
     limits: &Limits,
     watcher: &dyn Watcher,
 ) -> Result<RunOutcome, RunError> {
-    match build::set_width(scenario) {
+    let outcome = match build::set_width(scenario) {
         1 => Solver::<1>::new(scenario, files, effort, limits, watcher)?.run(),
         _ => Solver::<16>::new(scenario, files, effort, limits, watcher)?.run(),
-    }
+    };
+    Ok(super::requests::withdrawn(outcome?, scenario))
 }
 
 /// What a simulation of this scenario would tell and its chain does not, if there is
