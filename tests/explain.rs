@@ -3,6 +3,11 @@
 #[path = "support/program.rs"]
 mod program;
 
+#[path = "explain/causes.rs"]
+mod causes;
+#[path = "explain/spelling.rs"]
+mod spelling;
+
 use program::{folder, run, succeeds};
 use prost::Message;
 use quorate::report::trace::{EventType, Trace};

@@ -53,6 +53,15 @@
     return `${one(low)} \u2026 ${one(high)} ${word("unit_" + unit)}`;
   };
 
+  // Root causes with what their outages mostly wait for. Results of earlier releases have only
+  // the parts of the service's expression.
+  const translated = (text) => (state.language === "ko" && Object.hasOwn(data.korean, text) ? data.korean[text] : text);
+  const causesOf = (service) => service.root_causes?.map((root) => {
+    const main = root.mechanisms[0];
+    const mechanism = main && main.kind !== "unknown" ? word("mechanism", percent(main.share / root.share), translated(main.mechanism)) : null;
+    return { name: translated(root.cause), mechanism, share: root.share };
+  }) ?? service.attribution.map((one) => ({ name: cause(one.cause), share: one.share }));
+
   // A set of nodes stands for their being down; everything else is a part of an expression.
   const cause = (text) => {
     const nodes = /^\{([\w, ]+)\}$/.exec(text);
@@ -155,8 +164,9 @@
       : word("one_design", best.scenario, state.service, upTime(down), downtime(down))];
     const equals = competing.slice(1).filter((other) => !isBetter(best, other)).map((other) => other.scenario);
     if (equals.length) text.push(word("not_apart", equals.join(", ")));
-    const causes = best.services[state.service].attribution.filter(({ share }) => share >= 0.05).slice(0, 3);
-    if (causes.length) text.push(word("held_back", causes.map((one) => `${cause(one.cause)} ${percent(one.share)}`).join(", ")));
+    const causes = causesOf(best.services[state.service]).filter(({ share }, place) => share >= 0.1 || place === 0).slice(0, 3);
+    const told = ({ name, mechanism, share }) => [`${percent(share)} ${name}`, mechanism].filter(Boolean).join(", ");
+    if (causes.length) text.push(word("held_back", causes.map(told).join("; ")));
     // The boldest claim, beside what was found for the design that it is about.
     const claimed = (design) => design.services[state.service].claimed ?? 0;
     const bold = competing.reduce((a, b) => (claimed(b) > claimed(a) ? b : a), best);
@@ -208,8 +218,8 @@
   };
 
   // --- why, and what to change --------------------------------------------------------
-  const bars = (shares) => shares.map(({ cause: text, share }) => make("div", { class: "bar" },
-    make("div", { class: "cause" }, cause(text)),
+  const bars = (shares) => shares.map(({ name, mechanism, share }) => make("div", { class: "bar" },
+    make("div", { class: "cause" }, name, mechanism ? make("div", { class: "soft" }, mechanism) : null),
     make("div", { class: "track" }, make("div", { class: "fill", style: `width:${Math.max(0, Math.min(100, 100 * share))}%` })),
     make("div", { class: "share" }, percent(share))));
   const why = () => {
@@ -217,7 +227,7 @@
     if (!shown.length) return null;
     return section("why", make("p", {}, word("why_text", state.service)), shown.map((design) => {
       const service = design.services[state.service];
-      const causes = service.attribution.filter(({ share }) => share >= 0.001).slice(0, 5);
+      const causes = causesOf(service).filter(({ share }) => share >= 0.001).slice(0, 5);
       const lost = service.nodes_down.filter(({ share }) => share >= 0.005).map(({ nodes, share }) => `${nodes}${nodes === 3 ? "+" : ""}: ${percent(share)}`);
       return make("div", {}, make("h3", {}, called(design), ` \u2013 ${downtime(service.unavailability)} ${word("down_a_year")}`),
         causes.length ? bars(causes) : make("p", { class: "soft" }, word("no_downtime")),

@@ -93,6 +93,7 @@ export interface Studied {
     failover_s: [number, number, number] | null;
     failover_steps: [number, number][];
     because: string | null;
+    root_cause: { kind: string; share: number; says: string } | null;
   }[];
 }
 

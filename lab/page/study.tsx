@@ -139,7 +139,9 @@ function Result({ service, isMain }: { service: Studied["services"][number]; isM
       {nines !== null && <Nines count={nines} />}
       <p>
         {words.down_a_year(duration(down ?? 0, words))}
-        {service.because && <span class="soft">, {words.held_back(service.because)}</span>}
+        {service.root_cause && (
+          <span class="soft">, {words.held_back(service.root_cause.says)}</span>
+        )}
       </p>
       <Failovers steps={service.failover_steps} />
     </details>

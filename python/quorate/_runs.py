@@ -150,6 +150,19 @@ class Service:
         return None if raw is None else Year(**raw)
 
     @property
+    def root_causes(self) -> dict[str, float]:
+        """Share of the downtime by the event that began the outage, largest first."""
+        return {one["cause"]: one["share"] for one in self.raw.get("root_causes", [])}
+
+    @property
+    def mechanisms(self) -> dict[str, float]:
+        """Share of the downtime by what the service waited for, largest first."""
+        return {
+            ": ".join(filter(None, (one["part"], one["mechanism"]))): one["share"]
+            for one in self.raw.get("mechanisms", [])
+        }
+
+    @property
     def attribution(self) -> dict[str, float]:
         """Share of the downtime by the part of the service's rule that was false, largest first."""
         return {one["cause"]: one["share"] for one in self.raw["attribution"]}

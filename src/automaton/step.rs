@@ -87,6 +87,8 @@ pub struct Disturbance {
     /// All else in one word, because most of it is rare: restorations in the lower
     /// half, then the flags below, then the automaton that was still reacting.
     marks: u64,
+    /// The automata that had to react, one bit each, modulo 64.
+    woken: u64,
 }
 
 const FAULT: u64 = 1 << 32;
@@ -135,6 +137,18 @@ impl Disturbance {
         let returns = u64::from(later.restorations());
         self.marks += returns * u64::from(self.marks & BY_ITSELF == 0);
         self.marks |= later.marks - returns;
+    }
+
+    /// An automaton has to react to this step.
+    #[inline]
+    pub(crate) fn wake(&mut self, automaton: usize) {
+        self.woken |= 1 << (automaton % 64);
+    }
+
+    /// The automata that had to react, one bit each, modulo 64.
+    #[inline]
+    pub(crate) fn woken(&self) -> u64 {
+        self.woken
     }
 
     fn plan(&mut self) {

@@ -6,6 +6,8 @@
 //! check does, hides what it was waiting for; where the event that armed it has changed
 //! nothing, the chain goes on with the last event that changed something its owner reads.
 //!
+//! An operator who has acted in vain and tries again was waiting for whatever came back in between.
+//!
 //! An outage may also end by accident: a process that nothing starts again runs once more
 //! because its machine happens to fail and is repaired. Before that accident nothing was under
 //! way, so the service waited for somebody to start the process, not for the accident
@@ -19,20 +21,22 @@ use crate::model::measure::Condition;
 
 /// One event during an outage.
 #[derive(Clone, Copy, Debug)]
-struct Entry {
-    at: Nanos,
-    timer: Timer,
+pub(super) struct Entry {
+    pub at: Nanos,
+    pub timer: Timer,
     /// The number of the arming that has run out.
-    arming: u64,
+    pub arming: u64,
     /// The number of the first arming of this event, if it makes any.
-    first_arming: u64,
-    /// Has it changed any set?
-    changed: bool,
+    pub first_arming: u64,
+    /// Has it changed anything?
+    pub changed: bool,
+    /// Has it brought anything back (a repair, an operator's action)?
+    pub restores: bool,
     /// The automata that read what it has changed, one bit each.
-    readers: u128,
+    pub readers: u128,
     /// It took machines down by chance while nothing was under way that would have ended the
     /// outage: the timer that stands for what was waited for.
-    accident: Option<Timer>,
+    pub accident: Option<Timer>,
 }
 
 /// A part of an outage, and the timer that ran all the while.
@@ -114,6 +118,7 @@ impl<const W: usize> Trail<W> {
     pub fn advance(&mut self, player: &mut Player<'_, W>, end: Nanos) -> bool {
         let next = player.next_arming();
         let first_arming = player.armings() + 1;
+        let restorations = player.restorations();
         let blank = || player.model().blueprint().blank_state();
         let before = self.before.get_or_insert_with(blank);
         before.copy_from(player.state());
@@ -142,6 +147,7 @@ impl<const W: usize> Trail<W> {
             arming,
             first_arming,
             changed: any,
+            restores: player.restorations() > restorations,
             readers,
         });
         true
@@ -155,47 +161,65 @@ impl<const W: usize> Trail<W> {
 
     /// What the outage waited for, the last first; it is over with the last event played.
     pub fn waits(&self, model: &Model<W>) -> Vec<Wait> {
-        let mut waits = Vec::new();
-        let mut place = self.log.len().checked_sub(1);
-        while let Some(index) = place {
-            let event = &self.log[index];
-            place = match event.accident {
-                Some(_) => None,
-                None => self.cause(index, model),
-            };
-            let wait = Wait {
-                timer: event.accident.unwrap_or(event.timer),
-                from: place.map_or(self.began, |cause| self.log[cause].at),
-                to: event.at,
-            };
-            if wait.from < wait.to {
-                waits.push(wait);
-            }
-        }
-        waits
+        walk(&self.log, self.began, model, |event| event.accident).collect()
     }
+}
 
-    /// The event since which this one was waited for; none where that was before the outage.
-    fn cause(&self, index: usize, model: &Model<W>) -> Option<usize> {
-        let event = &self.log[index];
-        let info = model.blueprint().timer_info(event.timer);
-        let earlier = &self.log[..index];
-        let armed = earlier
-            .partition_point(|other| other.first_arming <= event.arming)
-            .checked_sub(1);
-        let asks_again = match armed {
-            Some(armed) => !self.log[armed].changed,
-            // A repair that began before the outage waits for nothing else.
-            None => info.class == TimerClass::Reaction,
+/// The critical path of an outage that ends with the last event of `log`, the last wait first.
+pub(super) fn walk<const W: usize>(
+    log: &[Entry],
+    began: Nanos,
+    model: &Model<W>,
+    accident: impl Fn(&Entry) -> Option<Timer>,
+) -> impl Iterator<Item = Wait> {
+    let mut place = log.len().checked_sub(1);
+    let waits = std::iter::from_fn(move || {
+        let index = place?;
+        let event = &log[index];
+        let accident = accident(event);
+        place = match accident {
+            Some(_) => None,
+            None => cause(&log[..index], event, model),
         };
-        if !asks_again {
-            return armed;
-        }
-        let since = armed.map_or(0, |armed| armed + 1);
-        let heard = self.log[since..index].iter().rposition(|other| {
-            let owner = model.blueprint().timer_info(other.timer).owner;
-            owner != info.owner && other.readers >> info.owner.0 & 1 == 1
-        });
-        heard.map(|heard| since + heard).or(armed)
+        Some(Wait {
+            timer: accident.unwrap_or(event.timer),
+            from: place.map_or(began, |cause| log[cause].at),
+            to: event.at,
+        })
+    });
+    waits.filter(|wait| wait.from < wait.to)
+}
+
+/// The earlier event since which this one was waited for; none where that was before the outage.
+fn cause<const W: usize>(earlier: &[Entry], event: &Entry, model: &Model<W>) -> Option<usize> {
+    let info = model.blueprint().timer_info(event.timer);
+    if event.restores
+        && info.name.starts_with("operator.")
+        && let Some(enabled) = back_since_last_try(earlier, event.timer)
+    {
+        return Some(enabled);
     }
+    let armed = earlier
+        .partition_point(|other| other.first_arming <= event.arming)
+        .checked_sub(1);
+    let asks_again = match armed {
+        Some(armed) => !earlier[armed].changed,
+        // A repair that began before the outage waits for nothing else.
+        None => info.class == TimerClass::Reaction,
+    };
+    if !asks_again {
+        return armed;
+    }
+    let since = armed.map_or(0, |armed| armed + 1);
+    let heard = earlier[since..].iter().rposition(|other| {
+        other.readers >> info.owner.0 & 1 == 1 && model.owner(other.timer) != info.owner.0 as usize
+    });
+    heard.map(|heard| since + heard).or(armed)
+}
+
+/// The last event that brought something back after an operator's previous action.
+fn back_since_last_try(earlier: &[Entry], operator: Timer) -> Option<usize> {
+    let tried = (earlier.iter()).rposition(|other| other.restores && other.timer == operator)?;
+    let back = earlier.iter().rposition(|other| other.restores)?;
+    (back > tried).then_some(back)
 }

@@ -8,6 +8,7 @@
 pub mod agenda;
 pub mod branch;
 pub(crate) mod budget;
+pub mod causes;
 pub mod changes;
 mod clock;
 pub mod components;

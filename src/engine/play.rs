@@ -2,6 +2,7 @@
 //! what the step asks of time and chance.
 
 use super::agenda::{FEW_TIMERS, MAX_ARMINGS};
+use super::causes::Tracer;
 use super::clock::Clock;
 use super::memory::{Calls, Learner, Memory, Outcome};
 use super::pulse::{Halt, Pulse};
@@ -107,6 +108,8 @@ pub struct Player<'m, const W: usize> {
     restorations: u64,
     restorations_at_fault: u64,
     failure: Option<PlayError>,
+    /// Follows root causes, where they are asked for.
+    pub(super) tracer: Option<Box<Tracer<'m, W>>>,
 }
 
 impl<'m, const W: usize> Player<'m, W> {
@@ -138,6 +141,7 @@ impl<'m, const W: usize> Player<'m, W> {
             restorations: 0,
             restorations_at_fault: 0,
             failure: None,
+            tracer: None,
         }
     }
 
@@ -215,13 +219,39 @@ impl<'m, const W: usize> Player<'m, W> {
             return self.advance_by_calls(end, None);
         }
         let timer = self.begin_event(end)?;
+        let is_traced = self.trace_before(timer);
         let steps = self.steps.as_mut()?;
-        let Some(&outcome) = steps.play(self.number, timer, &mut self.clock) else {
-            return Some(self.find_out(timer));
+        let disturbance = match steps.play(self.number, timer, &mut self.clock) {
+            Some(&outcome) => {
+                self.number = outcome.state;
+                self.clock.agenda.end_event();
+                outcome.disturbance
+            }
+            None => self.find_out(timer),
         };
-        self.number = outcome.state;
-        self.clock.agenda.end_event();
-        Some(self.note(outcome.disturbance))
+        if is_traced {
+            self.trace_after(timer, &disturbance);
+        }
+        Some(self.note(disturbance))
+    }
+
+    /// Shows the tracer the event that has begun; false where it has no interest in it.
+    #[inline(always)]
+    fn trace_before(&mut self, timer: Timer) -> bool {
+        let Some(tracer) = self.tracer.as_mut().filter(|tracer| tracer.watches(timer)) else {
+            return false;
+        };
+        let state = (self.steps.as_ref()).map_or(&self.state, |steps| steps.state(self.number));
+        tracer.before(timer, self.clock.agenda.now(), &self.clock.agenda, state);
+        true
+    }
+
+    #[inline(never)]
+    fn trace_after(&mut self, timer: Timer, step: &Disturbance) {
+        let state = (self.steps.as_ref()).map_or(&self.state, |steps| steps.state(self.number));
+        if let Some(tracer) = &mut self.tracer {
+            tracer.after(timer, step, &self.clock.agenda, state);
+        }
     }
 
     /// Moves the clock to the next event, and returns its timer.
@@ -246,10 +276,14 @@ impl<'m, const W: usize> Player<'m, W> {
     ) -> Option<Touched> {
         loop {
             let timer = self.begin_event(end)?;
+            let is_traced = self.trace_before(timer);
             self.clock.agenda.make_way(timer);
             let (model, state, clock) = (self.model, &mut self.state, &mut self.clock);
             let disturbance = Calls::fire(self.calls.as_deref_mut(), model, state, clock, timer);
             self.clock.agenda.end_event();
+            if is_traced {
+                self.trace_after(timer, &disturbance);
+            }
             let touched = self.note(disturbance);
             match heeded {
                 Some(heeded)
@@ -264,9 +298,13 @@ impl<'m, const W: usize> Player<'m, W> {
     /// state that it leads to.
     #[inline(always)]
     pub(super) fn renew(&mut self, end: Nanos, mut enter: impl FnMut(Nanos, usize) -> bool) {
-        let Some(renewals) = self.steps.as_deref().map(Memory::renewals) else {
+        let is_logging = self.tracer.as_ref().is_some_and(|one| one.is_logging());
+        let Some(steps) = self.steps.as_deref().filter(|_| !is_logging) else {
             return;
         };
+        let renewals = steps.renewals();
+        // The last renewal: its timer, and the state before it.
+        let mut last = (Timer(0), 0);
         // All that changes is local meanwhile, and so stays in registers.
         let (mut number, mut events, mut restorations) =
             (self.number, self.events, self.restorations);
@@ -280,6 +318,7 @@ impl<'m, const W: usize> Player<'m, W> {
                 if events >= due || !enter(now, step.state as usize) {
                     return None;
                 }
+                last = (timer, number);
                 (number, events) = (step.state, events + 1);
                 restorations += u64::from(step.restorations);
                 if step.is_fault {
@@ -288,6 +327,13 @@ impl<'m, const W: usize> Player<'m, W> {
                 Some(streams.drawn(step.law, step.stream))
             },
         );
+        if let Some(tracer) = self.tracer.as_mut().filter(|_| events != self.events) {
+            let (timer, before) = last;
+            let step = renewals[before as usize][timer.0 as usize];
+            let states = [steps.state(before), steps.state(number)];
+            let is_fault = step.is_some_and(|step| step.is_fault);
+            tracer.skipped(timer, is_fault, self.clock.agenda.now(), states);
+        }
         (self.number, self.events, self.restorations) = (number, events, restorations);
         (self.last_fault, self.restorations_at_fault) = fault;
     }
@@ -310,7 +356,7 @@ impl<'m, const W: usize> Player<'m, W> {
 
     /// A whole step that asks questions, or that nobody has made.
     #[inline(never)]
-    fn find_out(&mut self, timer: Timer) -> Touched {
+    fn find_out(&mut self, timer: Timer) -> Disturbance {
         let steps = self.steps.as_mut().expect("whole steps are remembered");
         let mut is_worth_it = true;
         let known = steps.play_on(self.number, timer, &mut self.clock);
@@ -329,7 +375,11 @@ impl<'m, const W: usize> Player<'m, W> {
             let state = steps.number(&self.state);
             let outcome = Outcome { state, disturbance };
             steps.learnt(segment, outcome);
-            steps.note_renewal(self.number, timer, self.model.tally_bits());
+            // The tracer sees only the last of a run of renewals, which must be the last external event.
+            let is_external = |one: &Tracer<W>| one.sources().is_external(timer, &disturbance);
+            if self.tracer.as_deref().is_none_or(is_external) {
+                steps.note_renewal(self.number, timer, self.model.tally_bits());
+            }
             if steps.is_on_trial() {
                 let events = self.earlier_events + self.events;
                 is_worth_it = steps.is_worth_it(events - self.tried_at) && !steps.is_full();
@@ -343,7 +393,7 @@ impl<'m, const W: usize> Player<'m, W> {
             self.forget_steps();
             self.remember_calls();
         }
-        self.note(outcome.disturbance)
+        outcome.disturbance
     }
 
     fn forget_steps(&mut self) {

@@ -1,5 +1,6 @@
 //! What one replication has to say about each service and tally.
 
+use super::causes::CauseTimes;
 use super::ledger::LedgerRecord;
 use super::load::record::LoadRecord;
 use super::play::Player;
@@ -32,6 +33,8 @@ pub struct ServiceRecord {
     pub failovers_ns: Vec<u64>,
     /// Time not up, by the number of its cause (see `Blame`).
     pub cause_ns: Vec<u64>,
+    /// Time not up by root cause and mechanism, where these were traced.
+    pub root_causes: CauseTimes,
     /// Part of the time not up that was planned (see [`crate::world::planned`]).
     pub planned_ns: u64,
     /// Outages all of which was planned.

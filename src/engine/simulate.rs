@@ -1,5 +1,6 @@
 //! The engine `simulate`: chance decides, and the services are recorded.
 
+use super::causes::{Sources, Tracer};
 use super::ledger::Ledger;
 use super::load::recorder::LoadRecorder;
 use super::play::{PlayError, Player, Touched};
@@ -7,6 +8,7 @@ use super::readings::Readings;
 use super::record::{Recorder, ReplicationRecord};
 use crate::automaton::Nanos;
 use crate::model::Model;
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 /// Plays replications of one model, one after the other.
@@ -49,6 +51,12 @@ impl<'m, const W: usize> Simulator<'m, W> {
         self
     }
 
+    /// The same, but records have root causes.
+    pub(crate) fn tracing(mut self, sources: Arc<Sources<W>>) -> Self {
+        self.player.tracer = Some(Tracer::new(self.player.model(), sources, self.warm_up));
+        self
+    }
+
     /// The same without a memory of steps, to compare with.
     pub fn without_memory(mut self) -> Self {
         self.player = self.player.without_memory();
@@ -76,6 +84,10 @@ impl<'m, const W: usize> Simulator<'m, W> {
                 self.recorder.follow(&self.player, touched);
                 if touched & watched != 0 {
                     self.look(touched & watched);
+                    let now = self.player.now();
+                    if let Some(tracer) = &mut self.player.tracer {
+                        tracer.follow(self.recorder.down(), now, 1.0);
+                    }
                 }
             }
             if until == self.end {
@@ -136,6 +148,9 @@ impl<'m, const W: usize> Simulator<'m, W> {
         self.player.begin(self.seed, replication)?;
         self.recorder.begin(&self.player, replication, self.end);
         self.readings.begin();
+        if let Some(tracer) = &mut self.player.tracer {
+            tracer.begin(self.recorder.down());
+        }
         let load = self.player.model().load();
         if let (Some(load), Some(recorder)) = (load, &mut self.load) {
             recorder.begin(load, &self.player, &self.recorder);
@@ -146,6 +161,13 @@ impl<'m, const W: usize> Simulator<'m, W> {
         self.play();
         self.player.failure()?;
         let mut record = self.recorder.finish(&self.player, self.end);
+        if let Some(mut tracer) = self.player.tracer.take() {
+            tracer.cut_off(self.player.state(), self.end, 1.0);
+            for (service, times) in record.services.iter_mut().zip(tracer.take()) {
+                service.root_causes = times;
+            }
+            self.player.tracer = Some(tracer);
+        }
         record.load = match (load, &mut self.load) {
             (Some(load), Some(recorder)) => Some(recorder.finish(load, self.end)),
             _ => None,

@@ -1,11 +1,13 @@
 //! The driver behind the story of an outage: the same replication that `simulate` plays,
 //! once to find its outages, and once more to write down what led to one of them.
 
+use super::causes::{Root, Sources, Tracer};
 use super::changes::{Change, Writer};
 use super::critical_path::{Trail, Wait};
 use super::play::{PlayError, Player};
 use crate::automaton::Nanos;
 use crate::model::measure::{Condition, Service};
+use std::sync::Arc;
 
 /// Trouble is over when every node has been up for so long: what comes sooner still
 /// belongs to it, such as a member that joins again.
@@ -110,6 +112,24 @@ impl TroubleSince {
 
 fn is_down<const W: usize>(service: &Service<W>, player: &Player<'_, W>) -> bool {
     service.read(player.state()).condition > Condition::Degraded
+}
+
+/// The root cause of an outage, and when it happened.
+pub(crate) fn root<const W: usize>(
+    player: &mut Player<'_, W>,
+    sources: Arc<Sources<W>>,
+    service: usize,
+    replication: &Replication,
+    outage: &Outage,
+) -> Result<(Root, Nanos), PlayError> {
+    player.begin(replication.seed, replication.number)?;
+    player.tracer = Some(Tracer::new(player.model(), sources, Nanos::ZERO));
+    while player.advance(outage.began).is_some() {}
+    let asked = &player.model().services()[service];
+    while !is_down(asked, player) && player.advance(outage.began + Nanos(1)).is_some() {}
+    let tracer = player.tracer.take().expect("it was set above");
+    player.failure()?;
+    Ok(tracer.root(service, outage.began))
 }
 
 /// What an outage waited for, in the order of time; nothing where it is not over.

@@ -84,7 +84,7 @@ fn find(question: &Question, language: &Language) -> Result<Value, Failed> {
         Question::Study {
             subject,
             replications,
-        } => study::study(&Bench::open(subject)?, *replications),
+        } => study::study(&Bench::open(subject)?, *replications, language),
         Question::Exercise { name, variation } => ask(name, *variation, language),
         Question::Answer {
             name,

@@ -2,7 +2,11 @@
 
 use super::bench::Bench;
 use super::failed::Failed;
+use super::language::Language;
 use crate::estimate::Estimate;
+use crate::report::causes::{Korean, with_mechanism};
+use crate::report::numbers::percent;
+use crate::runner::causes::RootCause;
 use crate::runner::{Alone, Effort, auto};
 use serde_json::{Value, json};
 
@@ -12,7 +16,11 @@ const DIGITS: usize = 8;
 const STEPS: usize = 200;
 
 /// Runs the scenario with the engine that suits it.
-pub fn study(bench: &Bench, replications: Option<u64>) -> Result<Value, Failed> {
+pub fn study(
+    bench: &Bench,
+    replications: Option<u64>,
+    language: &Language,
+) -> Result<Value, Failed> {
     let scenario = bench.scenario();
     let replications = replications.unwrap_or(scenario.run.replications);
     let effort = Effort::counted(&scenario.run, replications);
@@ -32,6 +40,7 @@ pub fn study(bench: &Bench, replications: Option<u64>) -> Result<Value, Failed> 
             "failover_s": failover,
             "failover_steps": thinned(&found.failover_steps),
             "because": found.attribution.first().map(|first| &first.cause),
+            "root_cause": found.causes.root_causes.first().map(|root| root_cause(root, language)),
         })
     });
     Ok(json!({
@@ -41,6 +50,29 @@ pub fn study(bench: &Bench, replications: Option<u64>) -> Result<Value, Failed> 
         "confidence": outcome.confidence,
         "services": services.collect::<Vec<_>>(),
     }))
+}
+
+/// The largest root cause, and what its outages mostly wait for.
+fn root_cause(root: &RootCause, language: &Language) -> Value {
+    let in_korean = || {
+        let korean = Korean::new();
+        let cause = korean.cause(root.kind, &root.subject)?;
+        let waited = root.mechanisms.first().and_then(|main| {
+            let words = korean.mechanism(&main.kind, &main.timer, &main.about)?;
+            Some(format!(
+                ", 그중 {}는 {words} 대기",
+                percent(main.share / root.share)
+            ))
+        });
+        Some(cause + &waited.unwrap_or_default())
+    };
+    let says = (language.code() == "ko").then(in_korean).flatten();
+    let says = says.unwrap_or_else(|| with_mechanism(root));
+    json!({
+        "kind": root.kind,
+        "share": rounded(root.share),
+        "says": format!("{} {says}", percent(root.share)),
+    })
 }
 
 fn interval(found: Estimate) -> Value {

@@ -198,6 +198,7 @@ impl<const W: usize> Model<W> {
             } else if step.pending != 0 {
                 let index = step.pending.trailing_zeros() as usize;
                 step.pending &= step.pending - 1;
+                step.disturbance.wake(index);
                 let (automaton, stream) = &self.automata[index];
                 step.run(index, *stream, &self.rights);
                 react(automaton.as_ref(), step);

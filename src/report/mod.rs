@@ -3,6 +3,7 @@
 //! `text` has what people read in a terminal, `files` what programs read, `pictures` the figures, and
 //! `page` everything in one file that can be mailed.
 
+pub(crate) mod causes;
 pub mod escape;
 pub mod files;
 pub mod page;

@@ -350,6 +350,7 @@ impl ServiceOutcome {
         self.read_only = other.read_only;
         self.downtime_s_per_year = other.downtime_s_per_year;
         self.outages_per_year = other.outages_per_year;
+        self.causes = other.causes;
         self.attribution = other.attribution;
     }
 

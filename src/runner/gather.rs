@@ -1,6 +1,7 @@
 //! Sums up the records of replications, which come in their order.
 
 use super::Effort;
+use super::causes::{CauseSum, Names};
 use super::data_loss::LossSum;
 use super::load_sum::LoadSum;
 use super::months::Months;
@@ -10,6 +11,7 @@ use super::outcome::{
 };
 use super::{requests, year};
 use crate::automaton::Nanos;
+use crate::engine::causes::Sources;
 use crate::engine::record::{LOST_LEVELS, ReplicationRecord, ServiceRecord};
 use crate::engine::streams;
 use crate::estimate::{
@@ -29,6 +31,7 @@ pub struct Gatherer {
     scenario: Scenario,
     effort: Effort,
     services: Vec<ServiceSum>,
+    names: Names,
     tallies: Vec<TallySum>,
     /// For each maintenance: rounds begun, completed, abandoned, postponed.
     rounds: Vec<(String, [Moments; 4])>,
@@ -57,6 +60,7 @@ struct ServiceSum {
     outage_lengths: Durations,
     failovers: Durations,
     cause_s: Vec<f64>,
+    root_causes: CauseSum,
     lost_s: [f64; LOST_LEVELS],
     months: Months,
     /// Times to the first outage in seconds, and the time in which it was waited for.
@@ -101,6 +105,7 @@ impl Gatherer {
                 outage_lengths: Durations::new(),
                 failovers: Durations::new(),
                 cause_s: vec![0.0; service.blame.causes().len()],
+                root_causes: CauseSum::default(),
                 lost_s: [0.0; LOST_LEVELS],
                 months: Months::default(),
                 first_outages: Moments::new(),
@@ -121,6 +126,7 @@ impl Gatherer {
         Gatherer {
             scenario: scenario.clone(),
             effort: *effort,
+            names: Names::new(model, scenario, &Sources::new(model, scenario)),
             services,
             tallies,
             rounds: (model.rounds().iter())
@@ -157,6 +163,9 @@ impl Gatherer {
             row.services.retain(|_| sums.next().is_some_and(is_kept));
         }
         first.services.retain(is_kept);
+        for sum in &mut first.services {
+            sum.root_causes.leave_model(&first.names);
+        }
         first
             .tallies
             .retain(|sum| self.tallies.iter().any(|own| own.name == sum.name));
@@ -484,6 +493,7 @@ impl Gatherer {
             mean_time_between_outages_s: None,
             outage_s: outages.quantiles(confidence),
             failover_s: failovers.quantiles(confidence),
+            causes: sum.root_causes.causes(&self.names, total > 0.0),
             attribution,
             nodes_down: sum.by_nodes_down(),
             load,
@@ -586,6 +596,7 @@ impl ServiceSum {
         self.up_at_end += u64::from(record.up_at_end);
         self.outage_lengths.record_all(&record.outages_ns);
         self.failovers.record_all(&record.failovers_ns);
+        self.root_causes.times.add_all(&record.root_causes);
         for (total, part) in self.cause_s.iter_mut().zip(&record.cause_ns) {
             *total += Nanos(*part).seconds();
         }

@@ -6,6 +6,8 @@
 //! stopping rule looks only at fixed numbers of replications.
 
 pub mod auto;
+pub mod causes;
+mod chain_causes;
 pub mod data_loss;
 mod dead_end;
 mod doubt;
@@ -32,6 +34,7 @@ mod year;
 
 use crate::automaton::Nanos;
 use crate::engine::PlayError;
+use crate::engine::causes::Sources;
 use crate::engine::record::ReplicationRecord;
 use crate::engine::simulate::Simulator;
 use crate::model::{Model, build};
@@ -42,6 +45,7 @@ use gather::Gatherer;
 use idle::Idle;
 pub use outcome::RunOutcome;
 pub use questions::{advise, claims, explain, explore, load, plan, slo, solve_for, verify};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use wave::{Played, Wave};
 
@@ -252,10 +256,12 @@ fn run_words<const W: usize>(
     // Towards a precision nobody knows yet how long it takes.
     let mut expected = effort.relative_error.map_or(target, |_| look);
     let mut interrupted = false;
+    let sources = Arc::new(Sources::new(&model, scenario));
     let idle = Idle::new(|| {
         let (warm_up, horizon) = (effort.warm_up, effort.horizon);
         Simulator::new(&model, effort.seed, warm_up, horizon, effort.max_events)
             .heeding(watcher.stop())
+            .tracing(sources.clone())
     });
     while !interrupted {
         interrupted = !play_until(&idle, watcher, look, expected, &mut gatherer)?;

@@ -1,5 +1,6 @@
 //! What a run has found, under the names that scripts rely on (DESIGN 6).
 
+use super::causes::Causes;
 use super::data_loss::{DataLossOutcome, LostWrites};
 use super::months::Months;
 use crate::estimate::{Estimate, Quantiles};
@@ -223,7 +224,10 @@ pub struct ServiceOutcome {
     /// How good and how bad a year can be, where the horizon has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub year: Option<YearOutcome>,
-    /// Downtime by cause, largest share first.
+    /// Downtime by root cause and by mechanism.
+    #[serde(flatten)]
+    pub causes: Causes,
+    /// Downtime by the part of the service's expression that was false, largest share first.
     pub attribution: Vec<CauseShare>,
     /// Downtime by the number of nodes that were down when its outage began.
     pub nodes_down: Vec<NodesDown>,

@@ -3,17 +3,21 @@
 mod bounds;
 mod numbers;
 
+use super::causes::Causes;
+use super::chain_causes::Traced;
 use super::outcome::{RunOutcome, SCHEMA, YearOutcome};
 use super::{Effort, RunError, Watcher, doubt, year};
-use crate::engine::solve::generate::RACE;
+use crate::engine::causes::Sources;
+use crate::engine::solve::generate::{RACE, generate_traced};
 use crate::engine::solve::measures::{self, ServiceAnswer, TallyAnswer};
 use crate::engine::solve::merge::merged_heeding;
 use crate::engine::solve::stop::Stopped;
 use crate::engine::solve::transient::{self, Span};
-use crate::engine::solve::{Chain, GenerateError, Limits, generate, refuse_inexact, stationary};
+use crate::engine::solve::{Chain, GenerateError, Limits, refuse_inexact, stationary};
 use crate::model::{Model, build};
 use crate::scenario::{Files, Scenario};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// Solves a scenario. Every number is exact, or its interval tells how far the
 /// approximations that the notes name can be off.
@@ -89,6 +93,8 @@ struct Listed<const W: usize> {
     chain: Chain,
     /// States before equal ones were one.
     states: usize,
+    /// What root causes are computed from; none where the chain is too large.
+    traced: Option<Traced<W>>,
 }
 
 /// What one chain has to say, and how it was made.
@@ -97,6 +103,8 @@ struct Solved {
     services: Vec<(usize, ServiceAnswer)>,
     /// Single years of each service, by its number.
     years: BTreeMap<usize, YearOutcome>,
+    /// Root causes of each service, where they could be computed.
+    causes: BTreeMap<usize, Causes>,
     tallies: Vec<(usize, TallyAnswer)>,
     /// States that were listed.
     states: usize,
@@ -293,13 +301,20 @@ impl<'a, const W: usize> Solver<'a, W> {
 
     fn list(&self, model: Model<W>, limits: &Limits) -> Result<Listed<W>, RunError> {
         let stop = self.watcher.stop();
-        let chain = generate(&model, limits, stop)?;
+        // A second look only widens intervals.
+        let sources = (!limits.coarse).then(|| Arc::new(Sources::for_chain(&model, self.scenario)));
+        let (chain, trace) = generate_traced(&model, sources, limits, stop)?;
+        let traced = trace.map(|trace| Traced {
+            trace,
+            chain: chain.clone(),
+        });
         let states = chain.len();
         let chain = merged_heeding(chain, stop)?;
         Ok(Listed {
             model,
             chain,
             states,
+            traced,
         })
     }
 
@@ -315,7 +330,9 @@ impl<'a, const W: usize> Solver<'a, W> {
             model,
             chain,
             states,
+            traced,
         } = listed;
+        let is_lumped = chain.len() < states;
         let chain = self.with_short_horizon(chain, limits)?;
         let stop = self.watcher.stop();
         let run = stationary::long_run_heeding(&chain, stop)?;
@@ -338,6 +355,7 @@ impl<'a, const W: usize> Solver<'a, W> {
         let mut solved = Solved {
             services: Vec::new(),
             years: BTreeMap::new(),
+            causes: BTreeMap::new(),
             tallies: Vec::new(),
             states,
             merged: chain.len(),
@@ -351,6 +369,14 @@ impl<'a, const W: usize> Solver<'a, W> {
         for measure in measures {
             let of = (*measure, limits);
             self.read(&model, &chain, &run, span.as_ref(), of, &mut solved)?;
+        }
+        if let Some(traced) = &traced {
+            let known = (!is_lumped && chain.len() == states).then_some((&run, span.as_ref()));
+            let services: Vec<_> = (solved.services.iter())
+                .map(|(service, answer)| (*service, numbers::span_of(answer, limits).is_some()))
+                .collect();
+            let of = (&model, self.scenario, self.effort);
+            solved.causes = traced.causes(of, known, &services, stop)?;
         }
         Ok(solved)
     }

@@ -160,7 +160,7 @@ export const en = {
   guess_result: (share: string): string => `${share} of all failovers are over by then`,
   half: (time: string): string => `Half are over after ${time}.`,
   no_failover: "No failover was seen.",
-  held_back: (cause: string): string => `mostly for want of ${cause}`,
+  held_back: (cause: string): string => `root cause: ${cause}`,
   durations: { ms: "ms", s: "s", min: "min", h: "h", d: "days" },
 };
 

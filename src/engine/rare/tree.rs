@@ -10,10 +10,12 @@ use super::watch::{Ledger, Totals, Watch};
 use crate::automaton::{Nanos, State, Timer, TimerClass};
 use crate::engine::PlayError;
 use crate::engine::agenda::FEW_TIMERS;
+use crate::engine::causes::{Origin, Sources, Tracer};
 use crate::engine::memory::Calls;
 use crate::engine::pulse::{Halt, Pulse};
 use crate::engine::readings::Readings;
 use crate::model::{Cause, Model};
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 /// Copies that may wait at one time.
@@ -61,6 +63,8 @@ struct Trajectory<const W: usize> {
     state: State<W>,
     timers: Timers,
     watch: Watch,
+    /// The last external event, while it waits.
+    origin: Origin,
     transient: Transient,
     /// What the memory needs to go on with it, while it waits.
     views: Vec<u128>,
@@ -117,6 +121,8 @@ pub struct Splitter<'m, const W: usize> {
     levels: Levels,
     chance: Chance,
     ledger: Ledger,
+    /// Follows root causes. Trajectories part only while the services are up, so one serves all.
+    tracer: Option<Box<Tracer<'m, W>>>,
     /// What was done and read before, in a large design.
     calls: Option<Box<Calls<W>>>,
     readings: Readings<W>,
@@ -158,6 +164,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 .then(|| Calls::new(model))
                 .flatten(),
             readings: Readings::default(),
+            tracer: None,
             by_chance,
             reactions,
             seed,
@@ -176,6 +183,12 @@ impl<'m, const W: usize> Splitter<'m, W> {
     /// The same, but a replication ends soon after the flag is set.
     pub fn heeding(mut self, stop: &'m AtomicBool) -> Self {
         self.pulse.heed(stop);
+        self
+    }
+
+    /// The same, but totals have the root causes of the services of its levels.
+    pub(crate) fn tracing(mut self, sources: Arc<Sources<W>>) -> Self {
+        self.tracer = Some(Tracer::new(self.model, sources, self.from));
         self
     }
 
@@ -215,6 +228,9 @@ impl<'m, const W: usize> Splitter<'m, W> {
         loop {
             trajectories += 1;
             self.readings.begin();
+            if let Some(tracer) = &mut self.tracer {
+                tracer.resume(trajectory.origin);
+            }
             self.play(&mut trajectory);
             if self.failure.is_some() {
                 self.spare.append(&mut self.waiting);
@@ -233,6 +249,10 @@ impl<'m, const W: usize> Splitter<'m, W> {
             return Err(failure);
         }
         let mut totals = std::mem::take(&mut self.ledger.totals);
+        let traced = self.tracer.iter_mut().flat_map(|tracer| tracer.take());
+        for (service, times) in totals.services.iter_mut().zip(traced) {
+            service.root_causes = times;
+        }
         totals.events = self.events;
         totals.trajectories = trajectories;
         Ok(totals)
@@ -262,6 +282,9 @@ impl<'m, const W: usize> Splitter<'m, W> {
             self.run_away(Nanos::ZERO, automaton);
         }
         let watch = self.ledger.begin(self.model, &state, replication);
+        if let Some(tracer) = &mut self.tracer {
+            tracer.begin(watch.down & self.levels.services);
+        }
         let possible = timers.possible;
         let (distance, nearer) = self.levels.of(possible);
         if let Some(pilot) = &mut self.pilot {
@@ -271,6 +294,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
             state,
             timers,
             watch,
+            origin: Origin::START,
             transient: Transient::default(),
             views: Vec::new(),
             frames: Vec::new(),
@@ -302,6 +326,9 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 self.step(trajectory, time, timer);
             } else {
                 self.ledger.finish(&trajectory.watch, trajectory.weight);
+                if let Some(tracer) = &mut self.tracer {
+                    tracer.cut_off(&trajectory.state, self.end, trajectory.weight);
+                }
                 return;
             }
             if self.consider(trajectory) == Fate::Ends {
@@ -321,6 +348,10 @@ impl<'m, const W: usize> Splitter<'m, W> {
         }
         let possible = trajectory.timers.possible;
         let in_cut = trajectory.timers.event(timer) != 0;
+        let mut tracer = self.tracer.as_mut().filter(|tracer| tracer.watches(timer));
+        if let Some(tracer) = &mut tracer {
+            tracer.before(timer, time, &trajectory.timers.agenda, &trajectory.state);
+        }
         trajectory.timers.begin_event(time, timer);
         let mut hand = Hand {
             timers: &mut trajectory.timers,
@@ -330,6 +361,14 @@ impl<'m, const W: usize> Splitter<'m, W> {
         let (model, state, clock) = (self.model, &mut trajectory.state, &mut hand);
         let disturbance = Calls::fire(self.calls.as_deref_mut(), model, state, clock, timer);
         trajectory.timers.agenda.end_event();
+        if let Some(tracer) = tracer {
+            tracer.after(
+                timer,
+                &disturbance,
+                &trajectory.timers.agenda,
+                &trajectory.state,
+            );
+        }
         let (timers, transient) = (&trajectory.timers, &mut trajectory.transient);
         if in_cut || timers.possible != possible || transient.is_active() {
             transient.follow(&timers.agenda, &self.reactions, timers.possible & !possible);
@@ -350,6 +389,13 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 touched,
                 trajectory.weight,
             );
+            if let Some(tracer) = &mut self.tracer {
+                tracer.follow(
+                    trajectory.watch.down & self.levels.services,
+                    time,
+                    trajectory.weight,
+                );
+            }
         }
         if let Some(automaton) = disturbance.runaway() {
             self.run_away(time, automaton);
@@ -563,6 +609,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
             }
             let mut copy = self.spare.pop().unwrap_or_else(|| trajectory.clone());
             copy.copy_from(trajectory);
+            copy.origin = (self.tracer.as_ref()).map_or(Origin::START, |tracer| tracer.origin());
             copy.weight = trajectory.weight * factor;
             copy.watch.restart(trajectory.timers.now());
             copy.frames.push(Frame {

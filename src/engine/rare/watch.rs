@@ -1,6 +1,7 @@
 //! What weighted trajectories have to say about services and tallies.
 
 use crate::automaton::{Nanos, State};
+use crate::engine::causes::CauseTimes;
 use crate::engine::readings::Found;
 use crate::engine::record::LOST_LEVELS;
 use crate::model::Model;
@@ -24,6 +25,8 @@ pub struct ServiceTotals {
     pub planned_outages: f64,
     /// Seconds not up by cause.
     pub cause_s: Vec<f64>,
+    /// Seconds not up by root cause and mechanism, where these were traced.
+    pub root_causes: CauseTimes,
     /// Seconds not up by the nodes that were down when the outage began.
     pub lost_s: [f64; LOST_LEVELS],
     /// Was there an outage at all, from the very start?

@@ -1,11 +1,13 @@
 //! Lists the situations of a model, and makes a chain of them.
 
+use super::causes::{Edge, Trace};
 use super::chain::{Chain, ServiceState};
 use super::stop::{Stopped, heed};
 use crate::automaton::{Distribution, Nanos, Timer};
 use crate::engine::branch::hash::{BuildWordHasher, Numbers, hash_of};
-use crate::engine::branch::{Brancher, Exchange, Overflow, Situation, Wait, Waiting};
+use crate::engine::branch::{Brancher, Exchange, Overflow, Situation, Successor, Wait, Waiting};
 use crate::engine::budget;
+use crate::engine::causes::Sources;
 use crate::engine::solve::stationary;
 use crate::estimate::phase_type::Kept;
 use crate::model::Model;
@@ -147,6 +149,17 @@ pub fn generate<const W: usize>(
     limits: &Limits,
     stop: &AtomicBool,
 ) -> Result<Chain, GenerateError> {
+    Ok(generate_traced(model, None, limits, stop)?.0)
+}
+
+/// The same with the trace from which root causes are computed, where the `sources` of the model
+/// are given and the chain is small enough.
+pub(crate) fn generate_traced<const W: usize>(
+    model: &Model<W>,
+    sources: Option<Arc<Sources<W>>>,
+    limits: &Limits,
+    stop: &AtomicBool,
+) -> Result<(Chain, Option<Trace<W>>), GenerateError> {
     let distributions = model.blueprint().distributions();
     let pilot = Waiting::timed(distributions, Nanos::ZERO, 1, 1);
     let mut pilot = Generator::new(Brancher::new(model, pilot, 0), limits, stop);
@@ -157,6 +170,7 @@ pub fn generate<const W: usize>(
     drop(pilot);
     let waiting = limits.waiting(distributions, short);
     let mut generator = Generator::new(Brancher::new(model, waiting, 1), limits, stop);
+    generator.trace = sources.map(Trace::new);
     generator.list(limits.states)?;
     if limits.exact && generator.rows.iter().any(Option::is_none) {
         return Err(GenerateError::Inexact(
@@ -166,7 +180,11 @@ pub fn generate<const W: usize>(
             },
         ));
     }
-    Ok(generator.finish())
+    let mut trace = generator.trace.take();
+    if let Some(trace) = &mut trace {
+        trace.situations.clone_from(&generator.situations);
+    }
+    Ok((generator.finish(), trace))
 }
 
 /// Why a chain is not the model where phases decide who comes first.
@@ -242,6 +260,7 @@ struct Generator<'m, const W: usize> {
     max_bytes: usize,
     /// States whose stages wait for a clock.
     patient: Vec<bool>,
+    trace: Option<Trace<W>>,
     stop: &'m AtomicBool,
 }
 
@@ -269,6 +288,7 @@ impl<'m, const W: usize> Generator<'m, W> {
             bytes: 0,
             max_bytes,
             patient: Vec::new(),
+            trace: None,
             stop,
         }
     }
@@ -376,6 +396,9 @@ impl<'m, const W: usize> Generator<'m, W> {
         self.rows.push(None);
         self.places.push(0);
         self.patient.push(false);
+        if let Some(trace) = &mut self.trace {
+            trace.edges.push(Vec::new());
+        }
         self.open.push(Waits { weight, state });
         state
     }
@@ -412,10 +435,13 @@ impl<'m, const W: usize> Generator<'m, W> {
         }
         let race = Race::new(total, clock.map(Nanos::seconds));
         let mut next: Vec<(u32, f64)> = Vec::new();
-        if clock.is_some() {
+        if let Some(trace) = &mut self.trace {
+            trace.edges[state as usize].clear();
+        }
+        if let Some((_, first)) = situation.next_clock() {
             for successor in self.brancher.run_clock(&situation)? {
                 let probability = race.clock_first * successor.probability;
-                self.step_to(successor.situation, probability, state, &mut next);
+                self.step_to(successor, probability, (state, first.timer), &mut next);
             }
             self.interrupted_clocks |= !rates.is_empty();
         }
@@ -423,7 +449,7 @@ impl<'m, const W: usize> Generator<'m, W> {
             let share = race.stage_first * rate / total;
             for successor in self.brancher.end_stage(&situation, timer, race.passed)? {
                 let probability = share * successor.probability;
-                self.step_to(successor.situation, probability, state, &mut next);
+                self.step_to(successor, probability, (state, timer), &mut next);
             }
         }
         let mut row = Row::leaving(state, race.sojourn_s, next);
@@ -433,16 +459,24 @@ impl<'m, const W: usize> Generator<'m, W> {
 
     fn step_to(
         &mut self,
-        situation: Situation<W>,
+        successor: Successor<W>,
         probability: f64,
-        from: u32,
+        (from, timer): (u32, Timer),
         next: &mut Vec<(u32, f64)>,
     ) {
         if probability == 0.0 {
             return;
         }
         let weight = self.weights[from as usize] * probability;
-        let to = self.number(situation, weight);
+        let before = &self.situations[from as usize];
+        let edge = (self.trace.as_ref()).map(|t| Edge::new(&t.sources, before, timer, &successor));
+        let to = self.number(successor.situation, weight);
+        if let (Some(trace), Some(mut edge)) = (&mut self.trace, edge) {
+            (edge.to, edge.probability) = (to, probability);
+            trace.edges[from as usize].push(edge);
+            trace.steps += 1;
+        }
+        self.trace.take_if(|trace| trace.is_too_large());
         let place = &mut self.places[to as usize];
         match next.get_mut(*place as usize) {
             Some((known, sum)) if *known == to => *sum += probability,

@@ -10,7 +10,9 @@
 //!    so where the start is forgotten long before the end, and [`year`] tells how the
 //!    time down in it is spread.
 //! 5. [`measures`] reads services and tallies off both.
+//! 6. `causes` splits the downtime by root cause and mechanism.
 
+pub(crate) mod causes;
 pub mod chain;
 pub mod eliminate;
 mod foresee;

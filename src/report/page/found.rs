@@ -2,6 +2,7 @@
 
 use super::commands::command;
 use super::names::{Subject, names};
+use crate::report::causes::Korean;
 use crate::report::json::SETTINGS;
 use crate::runner::outcome::{SCHEMA, is_of_arithmetic};
 use serde_json::{Map, Value, json};
@@ -98,6 +99,7 @@ impl Results {
                 data.insert(document.kind.to_owned(), document.value.clone());
             }
         }
+        data.insert("korean".to_owned(), korean(&designs));
         let competes = designs.iter().any(|design| !is_arithmetic(design.run));
         let designs = designs.iter().zip(&names).map(|(design, name)| {
             json!({
@@ -208,6 +210,27 @@ impl Results {
             document.value.get(SETTINGS).or(first).is_none()
         })
     }
+}
+
+/// The root causes and mechanisms of all designs in Korean, by their English words.
+fn korean(designs: &[Design<'_>]) -> Value {
+    fn text<'a>(of: &'a Value, key: &str) -> &'a str {
+        of[key].as_str().unwrap_or_default()
+    }
+    let (korean, mut words) = (Korean::new(), Map::new());
+    let services = designs.iter().flat_map(|d| d.run["services"].as_object());
+    for service in services.flat_map(Map::values) {
+        for root in service["root_causes"].as_array().into_iter().flatten() {
+            let said = korean.cause(text(root, "kind"), text(root, "subject"));
+            words.extend(said.map(|said| (text(root, "cause").to_owned(), json!(said))));
+        }
+        for wait in service["mechanisms"].as_array().into_iter().flatten() {
+            let said =
+                korean.mechanism(text(wait, "kind"), text(wait, "timer"), text(wait, "about"));
+            words.extend(said.map(|said| (text(wait, "mechanism").to_owned(), json!(said))));
+        }
+    }
+    Value::Object(words)
 }
 
 /// Is a run no more than an arithmetic of nodes?

@@ -1,6 +1,7 @@
 //! The figures that belong to a run or a comparison.
 
 use crate::estimate::Estimate;
+use crate::report::causes;
 use crate::report::comparison::is_claim;
 use crate::report::numbers::trimmed_percent;
 use crate::report::plot::{
@@ -8,7 +9,6 @@ use crate::report::plot::{
     Designs, Distribution, Downtime, DurationsOf, Failover, FailoverLatency, Planned, PlannedRow,
     YearlyDowntime, YearlyDowntimes,
 };
-use crate::report::sentence;
 use crate::runner::RunOutcome;
 use crate::runner::outcome::ServiceOutcome;
 
@@ -32,7 +32,7 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
         ),
         (
             "attribution",
-            attribution(designs, caption("What the downtime is made of")),
+            attribution(designs, caption("Root causes of the downtime")),
         ),
         (
             "planned-unplanned",
@@ -129,11 +129,12 @@ fn attribution(designs: &[RunOutcome], caption: Caption) -> Option<Chart> {
                 design: design.scenario.clone(),
                 service: name.clone(),
                 causes: service
-                    .attribution
+                    .causes
+                    .root_causes
                     .iter()
-                    .map(|share| Cause {
-                        name: sentence::named(&share.cause),
-                        downtime: share.share * service.downtime_s_per_year.estimate,
+                    .map(|root| Cause {
+                        name: causes::label(root),
+                        downtime: root.share * service.downtime_s_per_year.estimate,
                     })
                     .collect(),
             })

@@ -1,9 +1,11 @@
 //! The sentences that say what costs most, and what a larger design makes worse.
 
 use crate::automaton::Nanos;
+use crate::report::causes;
 use crate::report::comparison::{Comparison, Difference, is_claim};
 use crate::report::numbers;
 use crate::runner::RunOutcome;
+use crate::runner::causes::{RootCause, UNKNOWN};
 use crate::runner::outcome::{ARITHMETIC, ServiceOutcome};
 use crate::sort::OrderBy;
 
@@ -13,13 +15,11 @@ const MOSTLY: f64 = 0.5;
 /// What costs most in a single design.
 pub fn what_costs_most(outcome: &RunOutcome) -> Option<String> {
     let (name, service) = worst_service(outcome)?;
-    let cause = service.attribution.first()?;
+    let root_causes = causes::sentence(&service.causes)?;
     Some(format!(
-        "What costs most in {}: {name} is down {} a year, {} of it because of {}.",
+        "What costs most in {}: {name} is down {} a year. {root_causes}",
         outcome.scenario,
         numbers::length(service.downtime_s_per_year.estimate),
-        numbers::percent(cause.share),
-        in_words(&cause.cause),
     ))
 }
 
@@ -91,15 +91,6 @@ fn in_words(cause: &str) -> String {
     }
 }
 
-/// A cause as it stands in a figure.
-#[cfg(feature = "pictures")]
-pub(in crate::report) fn named(cause: &str) -> String {
-    match nodes_in(cause) {
-        Some(nodes) => format!("{} down", nodes.join(", ")),
-        None => cause.to_owned(),
-    }
-}
-
 /// The nodes of a cause that is nothing but a set of them, as in `{db1, db2}`.
 fn nodes_in(cause: &str) -> Option<Vec<&str>> {
     let inside = cause.strip_prefix('{')?.strip_suffix('}')?;
@@ -141,12 +132,13 @@ fn worse(comparison: &Comparison, a: &RunOutcome, b: &RunOutcome) -> Option<Stri
     let more = worst.unavailability.scaled(-Nanos::SECONDS_PER_YEAR);
     let (_, interval) = numbers::signed_duration(&more);
     Some(format!(
-        "{} worse: {} is down {} a year instead of {}, {} ({interval}) more, because of {}.",
+        "{} worse: {} is down {} a year instead of {}, {} ({interval}) more.{} The service fails because of {}.",
         subject(a, b, &names),
         worst.service,
         numbers::length(after.downtime_s_per_year.estimate),
         numbers::length(before.downtime_s_per_year.estimate),
         numbers::length(more.estimate),
+        grown_root_cause(before, after).unwrap_or_default(),
         reason(before, after, b.nodes),
     ))
 }
@@ -167,7 +159,29 @@ fn subject(a: &RunOutcome, b: &RunOutcome, services: &[&str]) -> String {
     }
 }
 
-/// The cause that has grown most, and whether one lost server is enough for it.
+/// The root cause whose downtime has grown most, as a sentence with a space before it.
+fn grown_root_cause(before: &ServiceOutcome, after: &ServiceOutcome) -> Option<String> {
+    let growth = |root: &RootCause| {
+        let mut earlier = before.causes.root_causes.iter();
+        let earlier = earlier.find(|other| other.cause == root.cause);
+        root.share * after.downtime_s_per_year.estimate
+            - earlier.map_or(0.0, |other| {
+                other.share * before.downtime_s_per_year.estimate
+            })
+    };
+    let is_known = |of: &ServiceOutcome| {
+        of.causes
+            .root_causes
+            .iter()
+            .all(|root| root.kind != UNKNOWN)
+    };
+    let roots = after.causes.root_causes.iter();
+    let root = roots.max_by(|a, b| growth(a).total_cmp(&growth(b)))?;
+    (is_known(before) && is_known(after))
+        .then(|| format!(" Root cause: {}.", causes::with_mechanism(root)))
+}
+
+/// The part of the expression that has grown most, and whether one lost server is enough for it.
 fn reason(before: &ServiceOutcome, after: &ServiceOutcome, servers: usize) -> String {
     let seconds = |service: &ServiceOutcome, cause: &str| {
         let found = service.attribution.iter().find(|c| c.cause == cause);
@@ -220,7 +234,6 @@ mod tests {
     fn causes_read_aloud() {
         assert_eq!(in_words("{db1}"), "db1 being down");
         assert_eq!(in_words("{db1, db2}"), "db1 and db2 being down");
-        assert_eq!(named("{db1, db2}"), "db1, db2 down");
         assert_eq!(in_words("{db1} & vip"), "`{db1} & vip`");
         assert_eq!(in_words("galera.writable"), "`galera.writable`");
     }

@@ -7,6 +7,8 @@ use crate::automaton::Nanos;
 use crate::engine::rare::biasing::{Biaser, Cycles, Lengths, NotBiased};
 use crate::estimate::{Concentration, Estimate, Moments, mean, rare_total};
 use crate::model::{Model, build};
+use crate::runner::causes::Causes;
+use crate::runner::chain_causes::{long_run_causes, unknown_note};
 use crate::runner::parallel;
 use crate::runner::{Effort, RunError, RunOutcome, Watcher};
 use crate::scenario::{Files, Scenario, ServiceSpec};
@@ -64,9 +66,15 @@ pub fn run<const W: usize>(
         watcher.progress(index as u64, of);
         let sum = play(&model, index, effort, watcher)?;
         let causes = model.services()[index].blame.causes();
-        outcome
-            .services
-            .push((spec.name.clone(), sum.outcome(spec, causes)));
+        let mut found = sum.outcome(spec, causes);
+        if found.unavailability.estimate > 0.0 {
+            found.causes =
+                long_run_causes(&model, scenario, index, watcher.stop()).unwrap_or_else(|| {
+                    outcome.notes.push(unknown_note(&spec.name));
+                    Causes::unknown()
+                });
+        }
+        outcome.services.push((spec.name.clone(), found));
         if let Some(warning) = Concentration::of(&sum.totals).warning() {
             let warning = warning.replace(" replications", " batches of cycles");
             outcome.warnings.push(format!("{}: {warning}", spec.name));
@@ -254,6 +262,7 @@ impl Sum {
             mean_time_between_outages_s: any.then(|| length(&unavailability.complement())),
             outage_s: None,
             failover_s: None,
+            causes: Causes::default(),
             attribution: sums::attribution(causes, &self.cause_s),
             nodes_down: Vec::new(),
             load: None,

@@ -6,16 +6,19 @@ use super::sums::{self, Scale, ServiceSum, TallySum};
 use crate::automaton::Nanos;
 use crate::engine::PlayError;
 use crate::engine::branch::{CutLimits, Cuts, Distance, cuts, searcher};
+use crate::engine::causes::Sources;
 use crate::engine::rare::{Levels, Splitter, Totals, TreeError};
 use crate::estimate::Concentration;
 use crate::model::measure::Condition;
 use crate::model::{Model, build};
+use crate::runner::causes::Names;
 use crate::runner::idle::Idle;
 use crate::runner::outcome::{ReplicationRow, worst_relative_error};
 use crate::runner::parallel;
 use crate::runner::wave::{self, Played, Wave};
 use crate::runner::{Effort, RunError, RunOutcome, Watcher, most_rows, target};
 use crate::scenario::{Files, Scenario};
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// Replications that one thread plays in a row.
@@ -51,6 +54,7 @@ struct Runner<'a, const W: usize> {
     effort: &'a Effort,
     watcher: &'a dyn Watcher,
     whole: Model<W>,
+    sources: Arc<Sources<W>>,
 }
 
 /// Runs all passes.
@@ -60,12 +64,14 @@ pub fn run<const W: usize>(
     effort: &Effort,
     watcher: &dyn Watcher,
 ) -> Result<RunOutcome, RunError> {
+    let whole: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
     let runner = Runner::<W> {
         scenario,
         files,
         effort,
         watcher,
-        whole: build::model(scenario, files).map_err(RunError::Scenario)?,
+        sources: Arc::new(Sources::new(&whole, scenario)),
+        whole,
     };
     let target = target(effort, scenario.services.len(), most_rows(scenario))?;
     let mut passes = Vec::new();
@@ -235,7 +241,12 @@ impl<const W: usize> Runner<'_, W> {
         let length = CHUNK * 4 * parallel::current_num_threads() as u64;
         let (stop, effort) = (self.watcher.stop(), self.effort);
         let wave = Wave::new(self.watcher);
-        let idle = Idle::new(|| splitter(model, levels.clone(), effort).heeding(stop));
+        let sources = &self.sources;
+        let idle = Idle::new(|| {
+            splitter(model, levels.clone(), effort)
+                .heeding(stop)
+                .tracing(sources.clone())
+        });
         while (pass.rows.len() as u64) < until {
             let from = pass.rows.len() as u64;
             let to = (from + length).min(until);
@@ -282,6 +293,7 @@ impl<const W: usize> Runner<'_, W> {
         let scale = self.scale();
         let mut outcome = blank(self.scenario, self.effort);
         let maintained = !self.whole.rounds().is_empty();
+        let names = Names::new(&self.whole, self.scenario, &self.sources);
         let mut columns = Vec::new();
         for (index, spec) in self.scenario.services.iter().enumerate() {
             let (pass, at) = (passes.iter())
@@ -290,7 +302,7 @@ impl<const W: usize> Runner<'_, W> {
             let causes = self.whole.services()[index].blame.causes();
             let service = pass.services[at]
                 .1
-                .outcome(spec, causes, maintained, &scale);
+                .outcome(spec, (causes, &names), maintained, &scale);
             outcome.services.push((spec.name.clone(), service));
             let totals: Vec<f64> = pass.rows.iter().map(|row| row[at].0).collect();
             if let Some(warning) = concentration(&totals) {

@@ -8,6 +8,7 @@ use crate::engine::rare::{ServiceTotals, Totals};
 use crate::engine::record::LOST_LEVELS;
 use crate::estimate::{Estimate, Moments, mean, rare_total};
 use crate::runner::Effort;
+use crate::runner::causes::{CauseSum, Names};
 use crate::scenario::ServiceSpec;
 use crate::sort::OrderBy;
 
@@ -25,6 +26,7 @@ pub struct ServiceSum {
     since_first: Moments,
     down_at_end: Moments,
     cause_s: Vec<f64>,
+    root_causes: CauseSum,
     lost_s: [f64; LOST_LEVELS],
 }
 
@@ -88,6 +90,7 @@ impl ServiceSum {
             since_first: none(),
             down_at_end: none(),
             cause_s: vec![0.0; causes],
+            root_causes: CauseSum::default(),
             lost_s: [0.0; LOST_LEVELS],
         }
     }
@@ -107,6 +110,7 @@ impl ServiceSum {
         self.first_outage.push(totals.first_outage);
         self.since_first.push(totals.since_first_s);
         self.down_at_end.push(totals.down_at_end);
+        self.root_causes.times.add_all(&totals.root_causes);
         for (sum, part) in self.cause_s.iter_mut().zip(&totals.cause_s) {
             *sum += part;
         }
@@ -124,7 +128,7 @@ impl ServiceSum {
     pub fn outcome(
         &self,
         spec: &ServiceSpec,
-        causes: &[String],
+        (causes, names): (&[String], &Names),
         maintained: bool,
         scale: &Scale,
     ) -> ServiceOutcome {
@@ -147,6 +151,7 @@ impl ServiceSum {
             mean_time_between_outages_s: None,
             outage_s: None,
             failover_s: None,
+            causes: self.root_causes.causes(names, self.down.sum() > 0.0),
             attribution: attribution(causes, &self.cause_s),
             nodes_down: self.nodes_down(),
             load: None,

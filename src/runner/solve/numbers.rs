@@ -2,8 +2,10 @@
 
 use super::{Solved, Solver};
 use crate::automaton::Nanos;
+use crate::engine::solve::Limits;
 use crate::engine::solve::measures::{ServiceAnswer, Shares, TallyAnswer};
 use crate::estimate::Estimate;
+use crate::runner::causes::Causes;
 use crate::runner::outcome::{CauseShare, ServiceOutcome, TallyLevel, TallyMean};
 use crate::scenario::ServiceSpec;
 use crate::sort::OrderBy;
@@ -39,8 +41,7 @@ impl<const W: usize> Solver<'_, W> {
         notes: &mut Vec<String>,
     ) -> ServiceOutcome {
         let matters = |span: &&Shares| start_matters(span.down, answer.steady.down, 1.0);
-        let span = answer.span.as_ref();
-        let span = span.filter(|span| self.limits.compared || matters(span));
+        let span = span_of(answer, self.limits);
         if span.as_ref().is_some_and(matters) {
             notes.push(format!(
                 "{}: the mean over the horizon, which the start influences; in the long run the \
@@ -88,6 +89,14 @@ impl<const W: usize> Solver<'_, W> {
             let mean_s = time / shares.outages_per_s;
             (shares.outages_per_s > 0.0).then(|| self.estimate(mean_s, error, 0.0))
         };
+        let causes = match part.causes.get(&index) {
+            Some(causes) => causes.clone(),
+            None if attribution.is_empty() => Causes::default(),
+            None => {
+                notes.push(crate::runner::chain_causes::unknown_note(&spec.name));
+                Causes::unknown()
+            }
+        };
         ServiceOutcome {
             availability: unavailability.complement(),
             unavailability,
@@ -106,6 +115,7 @@ impl<const W: usize> Solver<'_, W> {
             mean_time_between_outages_s: mean(1.0 - shares.down),
             outage_s: None,
             failover_s: None,
+            causes,
             attribution,
             nodes_down: Vec::new(),
             planned: None,
@@ -179,6 +189,12 @@ impl<const W: usize> Solver<'_, W> {
         let mean_time_s = flow_per_s.map(|flow| mean.scaled(1.0 / flow));
         (shares, TallyMean { mean, mean_time_s })
     }
+}
+
+/// The means over the horizon, where they are reported instead of the long run.
+pub(super) fn span_of<'a>(answer: &'a ServiceAnswer, limits: &Limits) -> Option<&'a Shares> {
+    let span = answer.span.as_ref();
+    span.filter(|span| limits.compared || start_matters(span.down, answer.steady.down, 1.0))
 }
 
 /// Of two means between 0 and `most`. Little downtime can differ by much, and so can little

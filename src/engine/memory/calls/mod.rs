@@ -177,6 +177,7 @@ impl<const W: usize> Calls<W> {
             } else if self.pending != 0 {
                 let automaton = self.pending.trailing_zeros() as usize;
                 self.pending &= self.pending - 1;
+                self.disturbance.wake(automaton);
                 self.call(stage, automaton, || Call::React, 0);
                 if reactions >= MAX_REACTIONS {
                     self.run_away(automaton);

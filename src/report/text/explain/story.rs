@@ -11,6 +11,10 @@ use std::fmt::Write;
 
 /// The signal that says which nodes are up.
 const NODE_UP: &str = "node.up";
+/// How the signal of a shared component begins; it is empty while the component is down.
+pub(crate) const COMPONENT: &str = "component.";
+/// Times of a story that differ by less than this are the same but for rounding.
+const SAME_INSTANT_S: f64 = 1e-6;
 
 /// One outage of a run.
 #[derive(Clone, Debug, Serialize)]
@@ -31,6 +35,22 @@ pub struct Story {
     pub outage: OutageStory,
     /// The rules that kept the service down, as they were found.
     pub reasons: Vec<RuleLine>,
+    /// The last external event before the outage.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub root_cause: Option<RootEvent>,
+}
+
+/// The root cause of one outage.
+#[derive(Clone, Debug, Serialize)]
+pub struct RootEvent {
+    /// Seconds from the beginning of the story; negative where it was earlier.
+    pub t_s: f64,
+    /// In words.
+    pub cause: String,
+    /// As in [`RootCause`](crate::runner::causes::RootCause).
+    pub kind: &'static str,
+    /// Likewise.
+    pub subject: String,
 }
 
 /// When it was, and what happened.
@@ -93,6 +113,7 @@ impl Story {
                 ..outage
             },
             reasons: timeline.rules(&services).cloned().collect(),
+            root_cause: None,
         }
     }
 }
@@ -117,9 +138,26 @@ pub fn human(story: &Story, timeline: &Timeline, signals: &[String]) -> String {
     );
     let mut before: BTreeMap<&str, &[String]> = BTreeMap::new();
     let mut rules = story.reasons.iter().peekable();
+    let mut root = story.root_cause.as_ref();
+    if let Some(root) = root.take_if(|root| root.t_s < 0.0) {
+        let earlier = numbers::length(-root.t_s);
+        let _ = writeln!(
+            text,
+            "{:>15}  ** root cause, {earlier} earlier: {}",
+            "", root.cause
+        );
+    }
     for (t_s, event) in timeline.events() {
         while let Some(rule) = rules.next_if(|rule| rule.t_s < t_s) {
             let _ = writeln!(text, "{:>15}  -- {rule}", clock(rule.t_s));
+        }
+        if let Some(root) = root.take_if(|root| root.t_s <= t_s + SAME_INSTANT_S) {
+            let _ = writeln!(
+                text,
+                "{:>15}  ** root cause: {}",
+                clock(root.t_s),
+                root.cause
+            );
         }
         let words = match event {
             Event::Fault(fault) => Some(fault.clone()),
@@ -128,6 +166,7 @@ pub fn human(story: &Story, timeline: &Timeline, signals: &[String]) -> String {
                 let known = before.insert(name, nodes);
                 match known {
                     Some(known) => change(name, known, nodes),
+                    None if name.starts_with(COMPONENT) && !nodes.is_empty() => None,
                     None => Some(standing(name, nodes)),
                 }
             }
@@ -180,6 +219,10 @@ fn change(name: &str, before: &[String], now: &[String]) -> Option<String> {
             .collect()
     };
     let (come, gone) = (list(now, before), list(before, now));
+    if let Some(component) = name.strip_prefix(COMPONENT) {
+        let what = if now.is_empty() { "fails" } else { "is back" };
+        return (before != now).then(|| format!("** {component} {what}"));
+    }
     if name == NODE_UP {
         let fails = |nodes: &[String]| if nodes.len() == 1 { "fails" } else { "fail" };
         let is_back = |nodes: &[String]| {

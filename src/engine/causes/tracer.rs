@@ -1,0 +1,270 @@
+//! Follows root causes and critical paths while a model is simulated.
+//!
+//! While all services are up only external events are looked at. During an outage every event is
+//! logged, and the log is walked backwards when the outage ends.
+
+use super::{CauseTimes, Kind, Mechanism, Origin, Root, Sources};
+use crate::automaton::{Disturbance, Nanos, State, Timer};
+use crate::engine::agenda::Agenda;
+use crate::engine::critical_path::{Entry, walk};
+use crate::engine::why::RuleFinder;
+use crate::model::Model;
+use std::sync::Arc;
+
+/// Events in the log at most. The older half of a longer outage goes to the first wait that is left.
+const MAX_LOG: usize = 1 << 16;
+/// Failures during one outage before which the rules are asked whether recovery was under way.
+/// Later ones get the last answer, so that a service that stays down costs little.
+const MAX_ACCIDENTS: usize = 8;
+
+/// An outage that is not over.
+#[derive(Clone)]
+struct Open {
+    root: Root,
+    began: Nanos,
+    /// Its first event in the log.
+    first: usize,
+    /// Failures since then, each with what the service was waiting for in vain.
+    accidents: Vec<(Nanos, Option<Timer>)>,
+}
+
+/// Splits the downtime of services by root cause and mechanism.
+pub(crate) struct Tracer<'m, const W: usize> {
+    model: &'m Model<W>,
+    sources: Arc<Sources<W>>,
+    /// Downtime before this does not count.
+    from: Nanos,
+    /// The last external event.
+    origin: Origin,
+    /// When it happened.
+    origin_at: Nanos,
+    /// The last change of the daily load: a root cause only of what begins at that instant.
+    load: Option<(Nanos, Origin)>,
+    /// The services that are down, one bit each.
+    down: u64,
+    open: Vec<Open>,
+    log: Vec<Entry>,
+    /// Of the event at hand: what it is if it turns out to be external, the number of its arming,
+    /// the number of armings before it, and whether it may stop nodes.
+    event: (Origin, u64, u64, bool),
+    rules: Option<(RuleFinder<W>, State<W>)>,
+    times: Vec<CauseTimes>,
+}
+
+impl<'m, const W: usize> Tracer<'m, W> {
+    /// A tracer that counts downtime `from` then on.
+    pub fn new(model: &'m Model<W>, sources: Arc<Sources<W>>, from: Nanos) -> Box<Self> {
+        let open = Open {
+            root: Root::UNKNOWN,
+            began: Nanos::ZERO,
+            first: 0,
+            accidents: Vec::new(),
+        };
+        Box::new(Tracer {
+            model,
+            sources,
+            from,
+            origin: Origin::START,
+            origin_at: Nanos::ZERO,
+            load: None,
+            down: 0,
+            open: vec![open; model.services().len()],
+            log: Vec::new(),
+            event: (Origin::START, 0, 0, false),
+            rules: None,
+            times: Vec::new(),
+        })
+    }
+
+    /// A replication begins with these services down.
+    pub fn begin(&mut self, down: u64) {
+        (self.origin, self.origin_at) = (Origin::START, Nanos::ZERO);
+        (self.load, self.down) = (None, 0);
+        self.log.clear();
+        self.times.clear();
+        self.times.resize(self.open.len(), CauseTimes::default());
+        self.follow(down, Nanos::ZERO, 1.0);
+    }
+
+    /// The last external event.
+    pub fn origin(&self) -> Origin {
+        self.origin
+    }
+
+    /// Goes on with another trajectory of the replication, whose last external event this was.
+    pub fn resume(&mut self, origin: Origin) {
+        (self.origin, self.load) = (origin, None);
+    }
+
+    pub fn sources(&self) -> &Sources<W> {
+        &self.sources
+    }
+
+    /// Is an outage under way, so that no event may be skipped?
+    #[inline]
+    pub fn is_logging(&self) -> bool {
+        self.down != 0
+    }
+
+    /// Must [`Tracer::before`] and [`Tracer::after`] be called for the event of this timer?
+    #[inline(always)]
+    pub fn watches(&self, timer: Timer) -> bool {
+        self.down != 0 || self.sources.kind(timer) != Kind::Unknown
+    }
+
+    /// The next event of the agenda, that of `timer`, is about to happen at `now`.
+    #[inline]
+    pub fn before(&mut self, timer: Timer, now: Nanos, agenda: &Agenda, state: &State<W>) {
+        (self.event.1, self.event.2) = (agenda.next_arming(), agenda.armings());
+        self.event.3 = false;
+        if self.sources.kind(timer) != Kind::Unknown {
+            self.before_external(timer, now, state);
+        }
+    }
+
+    #[inline(never)]
+    fn before_external(&mut self, timer: Timer, now: Nanos, state: &State<W>) {
+        self.event.0 = self.sources.origin(timer, state);
+        self.event.3 = self.down != 0 && self.sources.may_stop_nodes(timer, state);
+        if !self.event.3 {
+            return;
+        }
+        for service in bits(self.down) {
+            if self.open[service].accidents.len() < MAX_ACCIDENTS {
+                let waited = self.waits_in_vain(service, state);
+                self.open[service].accidents.push((now, waited));
+            }
+        }
+    }
+
+    /// That event has happened.
+    #[inline]
+    pub fn after(&mut self, timer: Timer, step: &Disturbance, agenda: &Agenda, state: &State<W>) {
+        let (origin, arming, armings, may_stop_nodes) = self.event;
+        match self.sources.kind(timer) {
+            Kind::Unknown => {}
+            Kind::Load => self.load = Some((agenda.now(), origin)),
+            _ if self.sources.is_external(timer, step) => {
+                self.origin = self.sources.complete(origin, step.fault(), state);
+                self.origin_at = agenda.now();
+            }
+            _ => {}
+        }
+        if self.down == 0 {
+            return;
+        }
+        if self.log.len() == MAX_LOG {
+            self.shorten_log();
+        }
+        let woken = step.woken();
+        let others = woken & !(1 << (self.model.owner(timer) % 64));
+        self.log.push(Entry {
+            at: agenda.now(),
+            timer,
+            arming,
+            first_arming: armings + 1,
+            // A poll that finds nothing arms itself again and wakes nobody.
+            changed: others != 0 || !agenda.is_armed(timer),
+            restores: step.restorations() > 0,
+            readers: u128::from(woken) << 64 | u128::from(woken),
+            accident: (may_stop_nodes && step.fault()).then_some(timer),
+        });
+    }
+
+    /// An external event has been played without [`Tracer::before`] and [`Tracer::after`].
+    pub fn skipped(&mut self, timer: Timer, is_fault: bool, now: Nanos, states: [&State<W>; 2]) {
+        let origin = self.sources.origin(timer, states[0]);
+        self.origin = self.sources.complete(origin, is_fault, states[1]);
+        self.origin_at = now;
+    }
+
+    #[cold]
+    fn shorten_log(&mut self) {
+        self.log.drain(..MAX_LOG / 2);
+        for open in &mut self.open {
+            open.first = open.first.saturating_sub(MAX_LOG / 2);
+        }
+    }
+
+    /// These services are down after the last event. Outages that have ended count with `weight`.
+    #[inline]
+    pub fn follow(&mut self, down: u64, now: Nanos, weight: f64) {
+        if down != self.down {
+            self.turn(down, now, weight);
+        }
+    }
+
+    /// The root cause of an outage of a service that begins now, and when it happened.
+    pub fn root(&self, service: usize, now: Nanos) -> (Root, Nanos) {
+        let load = self.load.filter(|(at, _)| *at == now);
+        let (at, origin) = load.unwrap_or((self.origin_at, self.origin));
+        (self.sources.root(origin, service), at)
+    }
+
+    #[inline(never)]
+    fn turn(&mut self, down: u64, now: Nanos, weight: f64) {
+        for service in bits(self.down & !down) {
+            let open = &self.open[service];
+            let in_vain = |event: &Entry| {
+                event.accident?;
+                open.accidents.iter().rfind(|(at, _)| *at <= event.at)?.1
+            };
+            for wait in walk(&self.log[open.first..], open.began, self.model, in_vain) {
+                let seconds = weight * wait.to.since(wait.from.max(self.from)).seconds();
+                if seconds > 0.0 {
+                    let mechanism = Mechanism::Timer(self.sources.row(wait.timer));
+                    self.times[service].add((open.root, mechanism), seconds);
+                }
+            }
+        }
+        if self.down & down == 0 {
+            self.log.clear();
+        }
+        for service in bits(down & !self.down) {
+            let (root, _) = self.root(service, now);
+            let open = &mut self.open[service];
+            (open.root, open.began, open.first) = (root, now, self.log.len());
+            open.accidents.clear();
+        }
+        self.down = down;
+    }
+
+    /// A trajectory ends in this state; outages that are not over count with `weight`.
+    pub fn cut_off(&mut self, state: &State<W>, end: Nanos, weight: f64) {
+        for service in bits(self.down) {
+            let Open { root, began, .. } = self.open[service];
+            let seconds = weight * end.since(began.max(self.from)).seconds();
+            if seconds > 0.0 {
+                let waited = self.waits_in_vain(service, state);
+                let mechanism = waited.map_or(Mechanism::Unknown, |timer| {
+                    Mechanism::Timer(self.sources.row(timer))
+                });
+                self.times[service].add((root, mechanism), seconds);
+            }
+        }
+        self.down = 0;
+        self.log.clear();
+    }
+
+    /// The downtime of each service since [`Tracer::begin`].
+    pub fn take(&mut self) -> impl Iterator<Item = CauseTimes> {
+        self.times.iter_mut().map(std::mem::take)
+    }
+
+    fn waits_in_vain(&mut self, service: usize, state: &State<W>) -> Option<Timer> {
+        let model = self.model;
+        let new = || (RuleFinder::new(model), state.clone());
+        let (rules, scratch) = self.rules.get_or_insert_with(new);
+        scratch.copy_from(state);
+        rules.waits_in_vain(model, service, scratch)
+    }
+}
+
+/// The places of the bits that are set.
+fn bits(mut mask: u64) -> impl Iterator<Item = usize> {
+    std::iter::from_fn(move || {
+        let place = (mask != 0).then(|| mask.trailing_zeros() as usize);
+        mask &= mask.wrapping_sub(1);
+        place
+    })
+}

@@ -1,0 +1,352 @@
+//! Root causes and mechanisms of the downtime of a chain (see [`crate::engine::causes`]).
+//!
+//! Given the state, past and future of a chain are independent. So the time in a down state is
+//! split by two distributions: that of the external event that began the outage, which flows
+//! forwards along the steps, and that of the timer on the critical path, which flows backwards
+//! from the step that ends the outage. Both are found by Gauss-Seidel sweeps; what has not
+//! converged stays unknown.
+
+use super::chain::Chain;
+use super::stop::{Stopped, heed};
+use crate::automaton::{State, Timer};
+use crate::engine::branch::{Situation, Successor, Wait};
+use crate::engine::causes::{CauseTimes, Kind, Mechanism, Origin, Root, Sources};
+use crate::engine::why::RuleFinder;
+use crate::model::Model;
+use crate::sort::OrderBy;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+/// States at most of a chain whose causes are computed: it is solved without lumping.
+pub(crate) const MAX_STATES: usize = 20_000;
+/// Steps at most of such a chain.
+const MAX_STEPS: usize = 1_000_000;
+/// Sweeps at most for one distribution.
+const MAX_SWEEPS: usize = 2_000;
+/// Multiplications at most for one distribution.
+const MAX_WORK: usize = 200_000_000;
+/// Sweeps end when no probability changes by more than this.
+const PRECISION: f64 = 1e-12;
+/// Firings at most after which a timer that polls in vain is back in the same state.
+const POLL_CYCLE: usize = 4;
+
+/// A step of the chain with the timer that makes it.
+pub(super) struct Edge {
+    pub to: u32,
+    pub probability: f64,
+    /// The timer, as its row.
+    timer: Timer,
+    /// False where only one of its stages ends.
+    fires: bool,
+    origin: Option<Origin>,
+    /// Is it a failure that may stop nodes?
+    is_accident: bool,
+    /// The rows of the timers that it starts.
+    armed: Vec<Timer>,
+}
+
+impl Edge {
+    /// The step of a timer; where it leads and how likely it is remain to be filled in.
+    pub fn new<const W: usize>(
+        sources: &Sources<W>,
+        from: &Situation<W>,
+        timer: Timer,
+        next: &Successor<W>,
+    ) -> Edge {
+        let (step, after) = (&next.disturbance, &next.situation);
+        let wait = |of: &Situation<W>, timer: Timer| {
+            let found = of.pending.iter().find(|one| one.timer == timer);
+            found.map(|one| one.wait)
+        };
+        let fires = match (wait(from, timer), wait(after, timer)) {
+            (Some(Wait::Stage(fit, stage)), Some(Wait::Stage(same, later))) => {
+                fit != same || later <= stage
+            }
+            (Some(Wait::ClockThenStage(_, fit)), Some(Wait::Stage(same, _))) => fit != same,
+            _ => true,
+        };
+        let mut running: Vec<u32> = from.pending.iter().map(|one| one.timer.0).collect();
+        running.sort_unstable();
+        let timers = after.pending.iter().map(|one| one.timer);
+        let armed = timers.filter(|one| *one == timer || running.binary_search(&one.0).is_err());
+        let is_changed = from.state != after.state;
+        let is_origin = match sources.kind(timer) {
+            Kind::Load | Kind::Transition => is_changed,
+            _ => sources.is_external(timer, step),
+        };
+        let origin = || sources.origin(timer, &from.state);
+        Edge {
+            to: 0,
+            probability: 0.0,
+            timer: sources.row(timer),
+            fires,
+            origin: is_origin.then(|| sources.complete(origin(), step.fault(), &after.state)),
+            is_accident: step.fault() && sources.may_stop_nodes(timer, &from.state),
+            armed: armed.map(|timer| sources.row(timer)).collect(),
+        }
+    }
+}
+
+/// What a chain does not keep of the steps of its model.
+pub(crate) struct Trace<const W: usize> {
+    pub sources: Arc<Sources<W>>,
+    /// The steps that leave each state; none for states that were not expanded.
+    pub(super) edges: Vec<Vec<Edge>>,
+    pub(super) steps: usize,
+    pub(super) situations: Vec<Arc<Situation<W>>>,
+}
+
+/// How a chain spends its time.
+#[derive(Clone, Copy)]
+pub(crate) struct Occupancy<'a> {
+    /// Share of time in each state.
+    pub share: &'a [f64],
+    /// Visits of each state per second.
+    pub visits_per_s: &'a [f64],
+    /// Starts per second: one over the horizon, or none in the long run.
+    pub starts_per_s: f64,
+}
+
+/// A distribution over some labels for each state. Label 0 means unknown.
+struct Shares<L> {
+    labels: Vec<L>,
+    of_states: Vec<f64>,
+}
+
+impl<L: Ord + Copy> Shares<L> {
+    fn unknown(states: usize, unknown: L, others: impl Iterator<Item = L>) -> Self {
+        let mut labels: Vec<L> = others.filter(|label| *label != unknown).collect();
+        labels.order_by(Ord::cmp);
+        labels.dedup();
+        labels.insert(0, unknown);
+        let mut of_states = vec![0.0; states * labels.len()];
+        (of_states.iter_mut().step_by(labels.len())).for_each(|share| *share = 1.0);
+        Shares { labels, of_states }
+    }
+
+    fn index(&self, label: L) -> usize {
+        (self.labels[1..].binary_search(&label)).map_or(0, |place| place + 1)
+    }
+
+    fn of(&self, state: usize) -> &[f64] {
+        &self.of_states[state * self.labels.len()..][..self.labels.len()]
+    }
+
+    /// Repeats `update`, which adds weights by label for a state, over `states` with so many
+    /// `steps` among them.
+    fn sweep(
+        &mut self,
+        states: &[usize],
+        steps: usize,
+        stop: &AtomicBool,
+        update: impl Fn(&Self, usize, &mut [f64]),
+    ) -> Result<(), Stopped> {
+        let width = self.labels.len();
+        let mut weights = vec![0.0; width];
+        for _ in 0..MAX_SWEEPS.min(1 + MAX_WORK / (steps * width).max(1)) {
+            heed(stop)?;
+            let mut change = 0.0f64;
+            for &state in states {
+                weights.fill(0.0);
+                update(self, state, &mut weights);
+                let total: f64 = weights.iter().sum();
+                if total > 0.0 {
+                    let shares = &mut self.of_states[state * width..][..width];
+                    for (share, weight) in shares.iter_mut().zip(&weights) {
+                        change = change.max((weight / total - *share).abs());
+                        *share = weight / total;
+                    }
+                }
+            }
+            if change <= PRECISION {
+                break;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl<const W: usize> Trace<W> {
+    pub(super) fn new(sources: Arc<Sources<W>>) -> Self {
+        Trace {
+            sources,
+            edges: Vec::new(),
+            steps: 0,
+            situations: Vec::new(),
+        }
+    }
+
+    pub(super) fn is_too_large(&self) -> bool {
+        self.edges.len() > MAX_STATES || self.steps > MAX_STEPS
+    }
+
+    /// The share of time down of a service by root cause and mechanism. `chain` is the one that was
+    /// generated with this trace, before any lumping.
+    pub fn causes(
+        &self,
+        (model, chain): (&Model<W>, &Chain),
+        service: usize,
+        occupancy: Occupancy<'_>,
+        stop: &AtomicBool,
+    ) -> Result<CauseTimes, Stopped> {
+        let down: Vec<bool> = (0..self.edges.len())
+            .map(|state| chain.look(state, service).is_down())
+            .collect();
+        let in_vain = self.waits_in_vain(model, service, &down);
+        let roots = self.roots(chain, service, &down, occupancy, stop)?;
+        let waits = self.waits(&down, &in_vain, stop)?;
+        let mut times = CauseTimes::default();
+        fn likely<L: Ord + Copy>(of: &Shares<L>, state: usize) -> impl Iterator<Item = (L, f64)> {
+            let all = of.labels.iter().copied().zip(of.of(state).iter().copied());
+            // What the sweeps have left of the first guess is no cause.
+            all.filter(|(_, share)| *share > 1e3 * PRECISION)
+        }
+        for state in (0..down.len()).filter(|s| down[*s] && occupancy.share[*s] > 0.0) {
+            for (root, of_root) in likely(&roots, state) {
+                for (mechanism, of_wait) in likely(&waits, state) {
+                    let mechanism = match mechanism {
+                        Mechanism::Unknown => in_vain[state].unwrap_or(mechanism),
+                        known => known,
+                    };
+                    times.add(
+                        (root, mechanism),
+                        occupancy.share[state] * of_root * of_wait,
+                    );
+                }
+            }
+        }
+        Ok(times)
+    }
+
+    /// For each down state what the service waits for although nothing is under way.
+    fn waits_in_vain(
+        &self,
+        model: &Model<W>,
+        service: usize,
+        down: &[bool],
+    ) -> Vec<Option<Mechanism>> {
+        let rules = RuleFinder::new(model);
+        let mut scratch = model.blueprint().blank_state();
+        let of_state = |(situation, down): (&Arc<Situation<W>>, &bool)| {
+            down.then(|| scratch.copy_from(&situation.state))?;
+            let timer = rules.waits_in_vain(model, service, &mut scratch)?;
+            Some(Mechanism::Timer(self.sources.row(timer)))
+        };
+        self.situations.iter().zip(down).map(of_state).collect()
+    }
+
+    /// The steps to other states.
+    fn leaving(&self, state: usize) -> impl Iterator<Item = &Edge> {
+        let edges = self.edges[state].iter();
+        edges.filter(move |edge| edge.to as usize != state)
+    }
+
+    /// For each state the last external event; in an outage, the last one before it.
+    fn roots(
+        &self,
+        chain: &Chain,
+        service: usize,
+        down: &[bool],
+        occupancy: Occupancy<'_>,
+        stop: &AtomicBool,
+    ) -> Result<Shares<Root>, Stopped> {
+        // By state: the flows into it, each with its own root or else that of the state before.
+        let mut inflows: Vec<Vec<(usize, f64, Option<Root>)>> = vec![Vec::new(); down.len()];
+        for (state, probability) in &chain.start {
+            let flow = probability * occupancy.starts_per_s;
+            inflows[*state as usize].push((0, flow, Some(Root::START)));
+        }
+        for from in 0..down.len() {
+            let leaves: f64 = self.leaving(from).map(|edge| edge.probability).sum();
+            for edge in self.leaving(from) {
+                let to = edge.to as usize;
+                let counts = match self.sources.kind(edge.timer) {
+                    Kind::Load => !down[from] && down[to],
+                    _ => !(down[from] && down[to]),
+                };
+                let origin = edge.origin.filter(|_| counts);
+                let root = origin.map(|origin| self.sources.root(origin, service));
+                let flow = occupancy.visits_per_s[from] * edge.probability / leaves;
+                inflows[to].push((from, flow, root));
+            }
+        }
+        let all = || inflows.iter().flatten();
+        let labels = all().filter_map(|(_, _, root)| *root);
+        let mut roots = Shares::unknown(down.len(), Root::UNKNOWN, labels);
+        let states: Vec<usize> = (0..down.len()).collect();
+        roots.sweep(&states, all().count(), stop, |roots, state, weights| {
+            for (from, flow, root) in &inflows[state] {
+                match root {
+                    Some(root) => weights[roots.index(*root)] += flow,
+                    None => (weights.iter_mut().zip(roots.of(*from)))
+                        .for_each(|(weight, share)| *weight += flow * share),
+                }
+            }
+        })?;
+        Ok(roots)
+    }
+
+    /// For each down state the timer on the critical path.
+    fn waits(
+        &self,
+        down: &[bool],
+        in_vain: &[Option<Mechanism>],
+        stop: &AtomicBool,
+    ) -> Result<Shares<Mechanism>, Stopped> {
+        let states: Vec<usize> = (0..down.len()).rev().filter(|s| down[*s]).collect();
+        let edges = || states.iter().flat_map(|state| &self.edges[*state]);
+        let labels = edges().map(|edge| Mechanism::Timer(edge.timer));
+        let labels = labels.chain(in_vain.iter().flatten().copied());
+        let mut waits = Shares::unknown(down.len(), Mechanism::Unknown, labels);
+        let idle: Vec<Vec<Timer>> = (0..down.len()).map(|s| self.idle_polls(s, down)).collect();
+        waits.sweep(&states, edges().count(), stop, |waits, state, weights| {
+            for edge in self.leaving(state) {
+                let own = waits.index(Mechanism::Timer(edge.timer));
+                if !down[edge.to as usize] {
+                    weights[own] += edge.probability;
+                    continue;
+                }
+                let later = waits.of(edge.to as usize).iter().enumerate();
+                for (next, share) in later.filter(|(_, share)| **share > 0.0) {
+                    let follows = match waits.labels[next] {
+                        Mechanism::Timer(timer) if !idle[state].contains(&edge.timer) => {
+                            edge.armed.contains(&timer) || idle[state].contains(&timer)
+                        }
+                        _ => false,
+                    };
+                    let waited = match (follows, edge.is_accident) {
+                        (false, _) => next,
+                        (true, false) => own,
+                        (true, true) => in_vain[state].map_or(next, |one| waits.index(one)),
+                    };
+                    weights[waited] += edge.probability * share;
+                }
+            }
+        })?;
+        Ok(waits)
+    }
+
+    /// The timers that go round without effect in a down state: a health check, or an operator who
+    /// cannot help yet.
+    fn idle_polls(&self, state: usize, down: &[bool]) -> Vec<Timer> {
+        let state_of = |number: usize| -> &State<W> { &self.situations[number].state };
+        let is_idle = |timer: &Timer| {
+            let (mut at, mut has_fired) = (state, false);
+            for _ in 0..POLL_CYCLE {
+                let edge = self.edges[at].iter().find(|edge| edge.timer == *timer);
+                let Some(edge) = edge.filter(|e| down[e.to as usize] && e.armed.contains(timer))
+                else {
+                    return false;
+                };
+                (at, has_fired) = (edge.to as usize, has_fired || edge.fires);
+                if has_fired && state_of(at) == state_of(state) {
+                    return true;
+                }
+            }
+            false
+        };
+        let timers = self.edges[state].iter().map(|edge| edge.timer);
+        let reactions = timers.filter(|timer| self.sources.kind(*timer) == Kind::Unknown);
+        reactions.filter(|_| down[state]).filter(is_idle).collect()
+    }
+}

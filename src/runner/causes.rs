@@ -1,0 +1,262 @@
+//! The root causes of a service's downtime and the mechanisms that make it last, with their names
+//! and shares. See `engine::causes` for what they mean.
+
+use super::explain::waits::Rule;
+use crate::automaton::{Timer, TimerClass};
+use crate::engine::causes::{CauseTimes, Kind, Manner, Mechanism, Root, Source, Sources};
+use crate::model::Model;
+use crate::protocol::SOMEBODY;
+use crate::scenario::Scenario;
+use crate::scenario::waits::WaitWords;
+use crate::sort::OrderBy;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::sync::OnceLock;
+
+/// The `kind` of a root cause or a mechanism that is not known.
+pub const UNKNOWN: &str = "unknown";
+
+/// Why a service is down.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct Causes {
+    /// Downtime by the external event that began the outage, largest share first. Empty where
+    /// there was no downtime.
+    pub root_causes: Vec<RootCause>,
+    /// Downtime by what the service waited for, largest share first.
+    pub mechanisms: Vec<MechanismShare>,
+}
+
+/// A root cause and its share of the downtime.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct RootCause {
+    /// In words, e.g. `failure of rack1`.
+    pub cause: String,
+    /// What happened, e.g. `component` or `primary_crash`; docs/output.md lists them.
+    pub kind: &'static str,
+    /// The name in the scenario of what failed or acted; may be empty.
+    pub subject: String,
+    /// Its share of the downtime, 0 to 1.
+    pub share: f64,
+    /// What its outages waited for. The shares are of all downtime, and add up to `share`.
+    pub mechanisms: Vec<MechanismShare>,
+}
+
+/// What a service waited for, and for which share of its downtime.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct MechanismShare {
+    /// Completes "waiting for", e.g. `a node to boot`.
+    pub mechanism: String,
+    /// The part of the model whose timer ran, e.g. `database`.
+    pub part: String,
+    /// The kind of that part, e.g. `node` or a kind of protocol.
+    pub kind: String,
+    /// The process, component or operator that the timer is about; may be empty.
+    pub about: String,
+    /// The timer, e.g. `boot`.
+    pub timer: String,
+    /// Its share of the downtime, 0 to 1.
+    pub share: f64,
+}
+
+/// A root cause by name: kind and subject.
+pub(crate) type RootName = (&'static str, String);
+
+/// Downtime in any unit by root cause and by the rule waited for.
+type Named = BTreeMap<RootName, BTreeMap<Option<Rule>, f64>>;
+
+/// The names behind the numbers of one model's root causes and mechanisms.
+pub(crate) struct Names {
+    sources: Vec<Source>,
+    /// The rule of each row of timers, and whether it waits for a repair or a person.
+    rules: BTreeMap<Timer, (Rule, bool)>,
+}
+
+impl Names {
+    pub fn new<const W: usize>(
+        model: &Model<W>,
+        scenario: &Scenario,
+        sources: &Sources<W>,
+    ) -> Names {
+        static WORDS: OnceLock<WaitWords> = OnceLock::new();
+        let words =
+            WORDS.get_or_init(|| WaitWords::built_in().expect("they are part of the program"));
+        let blueprint = model.blueprint();
+        let mut rules = BTreeMap::new();
+        for timer in (0..blueprint.timer_count() as u32).map(Timer) {
+            if sources.row(timer) == timer {
+                let rule = Rule::of(model, scenario, words, timer);
+                let is_repair = blueprint.timer_info(timer).class == TimerClass::Chance
+                    || rule.timer == SOMEBODY;
+                rules.insert(timer, (rule, is_repair));
+            }
+        }
+        Names {
+            sources: sources.list().to_vec(),
+            rules,
+        }
+    }
+
+    /// The shares of these times.
+    pub fn causes(&self, times: &CauseTimes) -> Causes {
+        let mut named = Named::new();
+        self.add(times, &mut named);
+        Causes::of(named)
+    }
+
+    fn add(&self, times: &CauseTimes, named: &mut Named) {
+        let rule = |mechanism: &Mechanism| match mechanism {
+            Mechanism::Timer(timer) => self.rules.get(timer),
+            Mechanism::Unknown => None,
+        };
+        for cells in times.0.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
+            // A failover takes as long whether or not some other server is down: failures overlap in
+            // a way that matters only where the outages mostly wait for something to come back.
+            let balance = cells.iter().map(|((_, mechanism), time)| {
+                match rule(mechanism).is_none_or(|(_, is_repair)| *is_repair) {
+                    true => *time,
+                    false => -*time,
+                }
+            });
+            let mut root = cells[0].0.0;
+            root.overlaps &= balance.sum::<f64>() > 0.0;
+            let of_root = named.entry(self.root(root)).or_default();
+            for ((_, mechanism), time) in cells {
+                let rule = rule(mechanism).map(|(rule, _)| rule.clone());
+                *of_root.entry(rule).or_default() += time;
+            }
+        }
+    }
+
+    pub fn root(&self, root: Root) -> RootName {
+        let source = &self.sources[root.source as usize];
+        let kind = match (source.kind, root.manner) {
+            (Kind::Node, _) if root.overlaps => "overlapping_crashes",
+            (Kind::Node, Manner::Primary) => "primary_crash",
+            (Kind::Node, Manner::Active) => "active_crash",
+            (Kind::Node, Manner::Return) => "server_return",
+            (Kind::Node, _) => "server_crash",
+            (Kind::Maintenance, Manner::BadRelease) => "bad_release",
+            (Kind::Maintenance, _) => "maintenance",
+            (Kind::Component, _) => "component",
+            (Kind::Shock, _) => "shock",
+            (Kind::Partition, _) => "partition",
+            (Kind::Process, _) => "process_crash",
+            (Kind::HumanError, _) => "human_error",
+            (Kind::Transition, _) => "transition",
+            (Kind::Load, _) => "load",
+            (Kind::Protocol, _) => "protocol_fault",
+            (Kind::Start, _) => "start",
+            (Kind::Unknown, _) => UNKNOWN,
+        };
+        // A role passes from node to node: it is one cause, whichever node had it.
+        match source.is_single && kind != "server_crash" {
+            true => (kind, String::new()),
+            false => (kind, source.subject.clone()),
+        }
+    }
+}
+
+/// A root cause in words.
+pub(crate) fn words((kind, subject): &RootName) -> String {
+    let of_nodes = |text: &str| match subject.is_empty() {
+        true => text.to_owned(),
+        false => format!("{text} ({subject})"),
+    };
+    match *kind {
+        "overlapping_crashes" => of_nodes("two or more servers down at once"),
+        "primary_crash" => of_nodes("crash of the primary server"),
+        "active_crash" => of_nodes("crash of the active server"),
+        "server_crash" => of_nodes("crash of a server"),
+        "server_return" => of_nodes("return of a repaired server"),
+        "bad_release" => format!("bad release in {subject}"),
+        "maintenance" => format!("planned maintenance {subject}"),
+        "component" | "protocol_fault" => format!("failure of {subject}"),
+        "shock" => format!("shock {subject}"),
+        "partition" => format!("network partition {subject}"),
+        "process_crash" => format!("crash of the process {subject}"),
+        "human_error" => format!("human error {subject}"),
+        "transition" => format!("transition {subject}"),
+        "load" => "daily rise of the load".to_owned(),
+        "start" => "state at the start of the run".to_owned(),
+        _ => "unknown root cause".to_owned(),
+    }
+}
+
+impl Causes {
+    /// Downtime of which nothing is known.
+    pub(crate) fn unknown() -> Causes {
+        let mechanisms = BTreeMap::from([(None, 1.0)]);
+        Causes::of(Named::from([((UNKNOWN, String::new()), mechanisms)]))
+    }
+
+    fn of(named: Named) -> Causes {
+        let total: f64 = named.values().flat_map(BTreeMap::values).sum();
+        let mut all = BTreeMap::new();
+        let mut root_causes = Vec::new();
+        for (name, waits) in named.into_iter().filter(|_| total > 0.0) {
+            for (rule, time) in &waits {
+                *all.entry(rule.clone()).or_default() += time;
+            }
+            root_causes.push(RootCause {
+                cause: words(&name),
+                kind: name.0,
+                subject: name.1,
+                share: waits.values().sum::<f64>() / total,
+                mechanisms: shares(waits, total),
+            });
+        }
+        root_causes.order_by(|a, b| b.share.total_cmp(&a.share));
+        Causes {
+            root_causes,
+            mechanisms: shares(all, total),
+        }
+    }
+}
+
+fn shares(waits: BTreeMap<Option<Rule>, f64>, total: f64) -> Vec<MechanismShare> {
+    let share = |(rule, time): (Option<Rule>, f64)| {
+        let rule = rule.unwrap_or_else(|| Rule {
+            part: String::new(),
+            kind: UNKNOWN.to_owned(),
+            about: String::new(),
+            timer: String::new(),
+            words: "something that is not known".to_owned(),
+        });
+        MechanismShare {
+            mechanism: rule.words,
+            part: rule.part,
+            kind: rule.kind,
+            about: rule.about,
+            timer: rule.timer,
+            share: time / total,
+        }
+    };
+    let mut shares: Vec<_> = waits.into_iter().map(share).collect();
+    shares.order_by(|a, b| b.share.total_cmp(&a.share));
+    shares
+}
+
+/// The times of one service over replications, which may come from several models of a design.
+#[derive(Default)]
+pub(super) struct CauseSum {
+    /// Of earlier models, whose numbers meant something else.
+    earlier: Named,
+    pub times: CauseTimes,
+}
+
+impl CauseSum {
+    /// Later replications come from another model; `names` are those of the model so far.
+    pub fn leave_model(&mut self, names: &Names) {
+        names.add(&std::mem::take(&mut self.times), &mut self.earlier);
+    }
+
+    /// The shares; unknown where there was downtime that was not traced.
+    pub fn causes(&self, names: &Names, was_down: bool) -> Causes {
+        let mut named = self.earlier.clone();
+        names.add(&self.times, &mut named);
+        match was_down && named.is_empty() {
+            true => Causes::unknown(),
+            false => Causes::of(named),
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! The root causes of the services of a chain.
+
+use crate::engine::causes::Sources;
+use crate::engine::solve::causes::{MAX_STATES, Occupancy, Trace};
+use crate::engine::solve::generate::generate_traced;
+use crate::engine::solve::stationary::{self, LongRun};
+use crate::engine::solve::transient::{self, Span};
+use crate::engine::solve::{Chain, Limits};
+use crate::model::Model;
+use crate::runner::causes::{Causes, Names};
+use crate::runner::{Effort, RunError};
+use crate::scenario::Scenario;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+/// A chain as it was generated, from which root causes are computed.
+pub(super) struct Traced<const W: usize> {
+    pub trace: Trace<W>,
+    pub chain: Chain,
+}
+
+/// The note of a service whose chain is too large for root causes.
+pub(super) fn unknown_note(service: &str) -> String {
+    format!(
+        "the root causes of {service} are not known: they are computed for chains of up to \
+         {MAX_STATES} states that can be followed to the horizon; --engine simulate and splitting \
+         (--engine rare) find them"
+    )
+}
+
+impl<const W: usize> Traced<W> {
+    /// The causes of those `services` for which they can be computed; each says whether its mean is
+    /// that over the horizon. `known` is how the chain spends its time, if that is solved already.
+    pub fn causes(
+        &self,
+        (model, scenario, effort): (&Model<W>, &Scenario, &Effort),
+        known: Option<(&LongRun, Option<&Span>)>,
+        services: &[(usize, bool)],
+        stop: &AtomicBool,
+    ) -> Result<BTreeMap<usize, Causes>, RunError> {
+        let mut found = BTreeMap::new();
+        if services.is_empty() {
+            return Ok(found);
+        }
+        let (warm_up_s, horizon_s) = (effort.warm_up.seconds(), effort.horizon.seconds());
+        let (own_run, own_span);
+        let (run, span) = match known {
+            Some(known) => known,
+            None => {
+                own_run = stationary::long_run_heeding(&self.chain, stop)?;
+                own_span = match services.iter().any(|(_, over_horizon)| *over_horizon) {
+                    true => {
+                        transient::span_heeding(&self.chain, &own_run, warm_up_s, horizon_s, stop)?
+                    }
+                    false => None,
+                };
+                (&own_run, own_span.as_ref())
+            }
+        };
+        let names = Names::new(model, scenario, &self.trace.sources);
+        for &(service, over_horizon) in services {
+            let occupancy = match (over_horizon, span) {
+                (false, _) => in_the_long_run(run),
+                (true, None) => continue,
+                (true, Some(span)) => Occupancy {
+                    share: &span.share,
+                    visits_per_s: &span.visits_per_s,
+                    starts_per_s: 1.0 / horizon_s,
+                },
+            };
+            let times = self
+                .trace
+                .causes((model, &self.chain), service, occupancy, stop)?;
+            found.insert(service, names.causes(&times));
+        }
+        Ok(found)
+    }
+}
+
+fn in_the_long_run(run: &LongRun) -> Occupancy<'_> {
+    Occupancy {
+        share: &run.share,
+        visits_per_s: &run.visits_per_s,
+        starts_per_s: 0.0,
+    }
+}
+
+/// The causes of one service in the long run, for an engine that only samples the chain of a
+/// model; none where that chain is too large.
+pub(super) fn long_run_causes<const W: usize>(
+    model: &Model<W>,
+    scenario: &Scenario,
+    service: usize,
+    stop: &AtomicBool,
+) -> Option<Causes> {
+    let limits = Limits {
+        states: MAX_STATES,
+        exact: true,
+        ..Limits::default()
+    };
+    let sources = Arc::new(Sources::for_chain(model, scenario));
+    let generated = generate_traced(model, Some(sources.clone()), &limits, stop);
+    let (chain, trace) = generated.ok()?;
+    let run = stationary::long_run_heeding(&chain, stop).ok()?;
+    let times = trace?.causes((model, &chain), service, in_the_long_run(&run), stop);
+    Some(Names::new(model, scenario, &sources).causes(&times.ok()?))
+}
