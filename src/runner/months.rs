@@ -11,7 +11,7 @@ const MAX_MONTHS: usize = 4_000_000;
 #[derive(Clone, Debug, Default)]
 pub struct Months {
     /// How long an outage is that nobody has seen, in seconds: as long as a repair.
-    pub(super) unseen_s: f64,
+    pub(crate) unseen_s: f64,
     /// Months in one replication.
     pub(super) in_replication: usize,
     /// Seconds not up in each month, replication by replication.

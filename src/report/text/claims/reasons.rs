@@ -151,6 +151,17 @@ fn of_values(comparison: &Comparison, truth: Truth) -> String {
         let number = |estimate: &Estimate| amount(estimate.estimate, comparison.seconds);
         parts.push(format!("{} against {}", number(left), number(right)));
     }
+    if let Some(difference) = &comparison.difference {
+        let signed = |x: f64| numbers::significant(x, 3);
+        let (value, interval) = match comparison.seconds {
+            true => numbers::signed_duration(difference),
+            false => (
+                signed(difference.estimate),
+                format!("{}..{}", signed(difference.low), signed(difference.high)),
+            ),
+        };
+        parts.push(format!("paired difference {value} ({interval})"));
+    }
     let mut text = parts.join(", ");
     if truth == Truth::No && !comparison.causes.is_empty() {
         let causes = comparison.causes.iter().take(CAUSES);
@@ -164,19 +175,31 @@ fn of_values(comparison: &Comparison, truth: Truth) -> String {
 
 /// E.g. `availability(login) in four is 99.98% (99.97%..99.99%, simulate)`.
 fn value(measured: &Measured) -> String {
+    let text = bare_value(measured);
+    match &measured.note {
+        Some(note) => format!("{text} ({note})"),
+        None => text,
+    }
+}
+
+fn bare_value(measured: &Measured) -> String {
     let Measured {
         what,
         design,
         engine,
         value,
         seconds,
+        ..
     } = measured;
     let of = if what.contains(" in ") {
         String::new()
     } else {
         format!(" in {design}")
     };
-    if what.starts_with("availability(") {
+    if value.estimate.is_nan() {
+        return format!("{what}{of} is unknown");
+    }
+    if what.starts_with("availability(") || what.starts_with("request_availability(") {
         let (text, interval) = numbers::availability(&value.complement());
         let exact = interval.split("..").all(|end| text.starts_with(end));
         let interval = if exact {
@@ -201,6 +224,7 @@ fn value(measured: &Measured) -> String {
 fn amount(value: f64, seconds: bool) -> String {
     match (seconds, value.is_finite()) {
         (true, true) => numbers::length(value),
+        (true, false) if value.is_nan() => "unknown".to_owned(),
         (true, false) => "for ever".to_owned(),
         (false, _) => numbers::significant(value, 4),
     }
@@ -278,6 +302,14 @@ pub fn decided_by(facts: &[Fact]) -> String {
         let About::Values(comparison) = &fact.about else {
             continue;
         };
+        let mut measured = comparison.measured.iter();
+        if let Some(unknown) = measured.find(|one| one.value.estimate.is_nan()) {
+            let reason = unknown.note.as_deref().unwrap_or("it is undefined");
+            return format!(
+                "a scenario in which {} can be evaluated: {reason}",
+                unknown.what
+            );
+        }
         let played = |measured: &Measured| measured.engine == "replay";
         let played = comparison.measured.iter().any(played);
         let most = &mut wanted[usize::from(played)];

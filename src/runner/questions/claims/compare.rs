@@ -26,7 +26,12 @@ impl Judge<'_> {
             return Ok(fact);
         }
         let fact = self.values(case, compared)?;
-        if fact.truth != Truth::Unknown {
+        // No number of replications gives a value that does not exist.
+        let is_undefined =
+            |found: &Comparison| found.measured.iter().any(|m| m.value.estimate.is_nan());
+        if fact.truth != Truth::Unknown
+            || matches!(&fact.about, About::Values(found) if is_undefined(found))
+        {
             return Ok(fact);
         }
         // What a change does need not be known to the last digit.
@@ -155,13 +160,28 @@ impl Judge<'_> {
             (left, right, compared.relation)
         };
         let right = self.widened(case, right, compared.tolerance.as_ref())?;
-        let truth = decide(&left, relation, &right);
+        let mut truth = decide(&left, relation, &right);
+        let difference = self.paired_difference(case, compared)?;
+        let paired = match difference {
+            Some(difference) => Some(difference),
+            None => self.paired_ratio(case, compared)?,
+        };
+        if let Some(paired) = paired.filter(|_| truth == Truth::Unknown) {
+            let zero = Estimate::exact(0.0, paired.confidence);
+            let zero = self.widened(case, zero, compared.tolerance.as_ref())?;
+            truth = decide(&paired, compared.relation, &zero);
+        }
         let example = match truth {
             Truth::No | Truth::Unknown => self.example(case, compared)?,
             _ => None,
         };
-        let apart = (left.estimate - right.estimate).abs();
-        let open = left.half_width() + right.half_width();
+        let (apart, open) = match paired {
+            Some(paired) => (paired.estimate, paired.half_width()),
+            None => (
+                left.estimate - right.estimate,
+                left.half_width() + right.half_width(),
+            ),
+        };
         let more = (open / apart).powi(2);
         Ok(Fact {
             case: String::new(),
@@ -171,6 +191,7 @@ impl Judge<'_> {
                 text: written(case, compared),
                 left,
                 right,
+                difference,
                 seconds: compared.left.dimension() == Dimension::Seconds,
                 availability: lacks,
                 measured,

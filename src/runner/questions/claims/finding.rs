@@ -181,6 +181,8 @@ pub struct Comparison {
     pub left: Estimate,
     /// The value on the right, with the tolerance in it.
     pub right: Estimate,
+    /// The left side as written minus the right side, where paired runs of several designs tell it.
+    pub difference: Option<Estimate>,
     /// Are they times?
     pub seconds: bool,
     /// Are they shares of time up, better told by what they lack?
@@ -204,6 +206,8 @@ pub struct Measured {
     pub engine: &'static str,
     /// The value: a share, a number, or seconds.
     pub value: Estimate,
+    /// Why the value is unknown, or what it leaves out.
+    pub note: Option<String>,
     /// Is it a time?
     pub seconds: bool,
 }

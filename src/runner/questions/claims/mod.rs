@@ -12,6 +12,7 @@ mod courses;
 mod evidence;
 mod finding;
 mod losses;
+mod pairing;
 mod surroundings;
 mod values;
 

@@ -7,7 +7,7 @@ use super::evidence::service;
 use super::finding::Measured;
 use crate::estimate::{Estimate, Moments, mean, sample_quantile};
 use crate::runner::RunError;
-use crate::runner::load::Row;
+use crate::runner::load::{Row, Survey};
 use crate::runner::outcome::{RunOutcome, ServiceOutcome};
 use crate::scenario::claims::Case;
 use crate::scenario::claims::language::{
@@ -86,9 +86,11 @@ impl Judge<'_> {
         let index = self.design_of(case, measure.design.as_ref());
         let what = case.text.get(measure.span.clone()).unwrap_or_default();
         let confidence = self.designs[index].scenario.run.confidence;
+        let mut note = None;
         let (engine, value) = match &measure.what {
             Quantity::OfService(quantity, name) => {
                 let run = self.evidence.run(index, &self.designs[index])?;
+                note = service(run, &name.text).and_then(|found| overlooked(found, *quantity));
                 (run.engine, of_service(run, *quantity, name)?)
             }
             Quantity::Lengths(lengths, name, part) => {
@@ -107,14 +109,15 @@ impl Judge<'_> {
                 let lost = lost + self.more_lost();
                 let survey = self.evidence.survey(index, &self.designs[index])?;
                 let row = survey.rows.iter().find(|row| row.lost == lost);
-                let value = row.map(|row| of_load(row, *quantity));
-                let value = value.ok_or_else(|| {
+                let row = row.ok_or_else(|| {
                     let most = survey.rows.len().saturating_sub(1);
                     RunError::Effort(format!(
                         "nobody is left to do the work after the loss of {lost}: at most {most} \
                          are possible in {what}"
                     ))
                 })?;
+                note = why_unknown(survey, row, *quantity);
+                let value = note.as_ref().map_or(of_load(row, *quantity), |_| f64::NAN);
                 ("load", Estimate::exact(value, confidence))
             }
             Quantity::Course(which, script, subject, part) => {
@@ -129,11 +132,12 @@ impl Judge<'_> {
             design: self.designs[index].name.clone(),
             engine,
             value,
+            note,
             seconds: Value::Measure(measure.clone()).dimension() == Dimension::Seconds,
         })
     }
 
-    fn confidence(&self, case: &Case) -> f64 {
+    pub(super) fn confidence(&self, case: &Case) -> f64 {
         self.designs[case.design].scenario.run.confidence
     }
 }
@@ -152,7 +156,7 @@ pub(super) fn lacks(value: &Value) -> bool {
         Value::Measure(measure) => {
             matches!(
                 measure.what,
-                Quantity::OfService(OfService::Availability, _)
+                Quantity::OfService(OfService::Availability | OfService::RequestAvailability, _)
             )
         }
         _ => false,
@@ -225,10 +229,47 @@ fn of_lengths(
     })
 }
 
+/// Failed requests that a measure of time does not show.
+fn overlooked(found: &ServiceOutcome, quantity: OfService) -> Option<String> {
+    use OfService::{Availability, Downtime, Unavailability};
+    let failed = found.failures_beyond_downtime()?.estimate;
+    let decimals = (2.0 - (100.0 * failed).log10().floor()) as usize;
+    matches!(quantity, Availability | Unavailability | Downtime).then(|| {
+        format!(
+            "this counts time: {:.decimals$}% of requests fail, see request_availability",
+            100.0 * failed
+        )
+    })
+}
+
+/// Why a utilisation or a capacity cannot be compared with a limit.
+fn why_unknown(survey: &Survey, row: &Row, quantity: LoadQuantity) -> Option<String> {
+    let (is_idle, key): (fn(&Row) -> bool, _) = match quantity {
+        LoadQuantity::Capacity => {
+            let reason = "no demand has `busy`, `time` or `memory`, so nothing limits it";
+            return row.capacity.factor.is_infinite().then(|| reason.to_owned());
+        }
+        LoadQuantity::Cpu | LoadQuantity::MeanCpu => {
+            (|row| row.cpu.worst == 0.0, "`busy` or `time`")
+        }
+        LoadQuantity::Memory | LoadQuantity::MeanMemory => {
+            (|row| row.memory.worst == 0.0, "`memory`")
+        }
+    };
+    // A choice without a server only lowers the figure, so the work is not all accounted for.
+    if !row.unserved.is_empty() {
+        return Some(format!(
+            "after some choice of lost nodes no node serves {}",
+            row.unserved.join(", ")
+        ));
+    }
+    (survey.rows.iter().all(is_idle)).then(|| format!("no demand or base load has {key}"))
+}
+
 fn of_load(row: &Row, quantity: LoadQuantity) -> f64 {
     match quantity {
-        LoadQuantity::Cpu => row.cpu.worst,
-        LoadQuantity::Memory => row.memory.worst,
+        LoadQuantity::Cpu => row.cpu.peak_worst,
+        LoadQuantity::Memory => row.memory.peak_worst,
         LoadQuantity::MeanCpu => row.cpu.mean,
         LoadQuantity::MeanMemory => row.memory.mean,
         LoadQuantity::Capacity => row.capacity.factor,
@@ -258,6 +299,11 @@ fn of_courses(courses: &[Course], which: CourseTime, part: Part, confidence: f64
 }
 
 fn combined(a: &Estimate, b: &Estimate, estimate: f64, ends: [f64; 4]) -> Estimate {
+    // `min` and `max` skip NaN, which would turn an undefined value into an interval.
+    let ends = match ends.iter().any(|end| end.is_nan()) {
+        true => [f64::NEG_INFINITY, f64::INFINITY, 0.0, 0.0],
+        false => ends,
+    };
     Estimate {
         estimate,
         low: ends.iter().copied().fold(f64::INFINITY, f64::min),
