@@ -52,12 +52,10 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     // One effort for all: paired differences need the same replications.
     let effort = arguments.effort.effort(&first.scenario);
     let mut outcomes = Vec::new();
-    // The table says nothing of requests.
-    let reads_load = output.is_some() || !matches!(arguments.output.format, Format::Human);
     let began = Instant::now();
     for design in &designs {
         let progress = Progress::new(&design.scenario.name, arguments.output.no_progress);
-        let progress = progress.since(began).reading_load(reads_load);
+        let progress = progress.since(began);
         let Loaded { scenario, files } = design;
         let run = arguments.effort.run(scenario, files, &effort, &progress);
         let is_last = outcomes.len() + 1 == designs.len();

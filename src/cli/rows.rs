@@ -4,7 +4,7 @@ use super::progress::Progress;
 use super::sweep_json::Points;
 use super::{Ending, Failure, Outcome, output, say};
 use crate::report::sweep::{Row, remembered};
-use crate::report::text::sweep as text;
+use crate::report::text::{load, sweep as text};
 use crate::study::batch::{Batch, Point, Show};
 use crate::study::publish;
 use crate::study::store::Store;
@@ -119,8 +119,9 @@ impl RowOptions {
             (Format::Human | Format::Md, _) => usize::MAX,
         };
         let done: Vec<usize> = chosen.iter().copied().filter(|i| store.has(*i)).collect();
-        let rows = store.rows_of(&done[..most.min(done.len())])?;
-        let mut text = table(batch, &rows, done.len(), self.format == Format::Md);
+        let shown = &done[..most.min(done.len())];
+        let rows = store.rows_of(shown)?;
+        let mut text = table(batch, shown, &rows, done.len(), self.format == Format::Md);
         if done.len() > most {
             text += &format!("(the first {most} points; sweep.csv has all)\n");
         }
@@ -135,17 +136,24 @@ impl RowOptions {
     }
 }
 
-/// Rows for people, when so many points are done.
-pub fn table(batch: &Batch<'_>, rows: &[Row], done: usize, markdown: bool) -> String {
+/// The rows of some points for people, when so many points are done.
+pub fn table(
+    batch: &Batch<'_>,
+    points: &[usize],
+    rows: &[Row],
+    done: usize,
+    markdown: bool,
+) -> String {
     let (rows, all): (Vec<&Row>, _) = (rows.iter().collect(), batch.points.count());
+    let requests = load::sweep::table(&batch.columns, &batch.with_demand(points, &rows), markdown);
     if markdown {
-        return text::markdown(&batch.columns, &rows);
+        return text::markdown(&batch.columns, &rows) + &requests;
     }
     let title = match rows.first() {
         Some(row) => text::title(row, done, all),
         None => format!("no point of {all} is finished"),
     };
-    text::human(&title, &batch.columns, &rows)
+    text::human(&title, &batch.columns, &rows) + &requests
 }
 
 /// A point for programs.

@@ -41,9 +41,15 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
         return Err(Failure::Other(message.to_owned()));
     }
     arguments.effort.start_threads()?;
-    let loaded = options::load(&arguments.scenario, &arguments.change)?;
+    let loaded = options::load_for_run(&arguments.scenario, &arguments.change)?;
     let scenario = &loaded.scenario;
     arguments.services.check(std::iter::once(scenario))?;
+    super::ineffective::warn(
+        &arguments.scenario,
+        &loaded,
+        &arguments.change,
+        &arguments.effort,
+    );
     let effort = arguments.effort.effort(scenario);
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;

@@ -179,7 +179,7 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
     output::print(&match arguments.format {
         Format::Json => json::pretty(&rows::json(&batch, index, &point)),
         Format::Csv => batch.columns.csv(point.rows.iter()),
-        format => rows::table(&batch, &point.rows, 1, format == Format::Md),
+        format => rows::table(&batch, &[index], &point.rows, 1, format == Format::Md),
     })?;
     if !store.has(index) {
         say::note("this point is not in the folder yet");

@@ -2,7 +2,7 @@
 
 use super::downtime::{self, Budget};
 use super::rare::{self, Method};
-use super::{Effort, RunError, RunOutcome, Watcher, auto, run, solve};
+use super::{Effort, RunError, RunOutcome, Watcher, auto, requests, run, solve};
 use crate::engine::solve::Limits;
 use crate::scenario::{Files, Scenario};
 
@@ -87,7 +87,7 @@ impl Asked {
                     outcome.warnings.insert(0, format!("simulated: {why}"));
                     Ok(outcome)
                 }
-                answer => answer,
+                answer => requests::simulated(answer?, scenario, files, effort, watcher),
             },
             Engine::Solve { states } => {
                 let limits = Limits {
@@ -95,7 +95,8 @@ impl Asked {
                     years,
                     ..Limits::default()
                 };
-                solve::run(scenario, files, effort, &limits, watcher)
+                let solved = solve::run(scenario, files, effort, &limits, watcher)?;
+                requests::simulated(solved, scenario, files, effort, watcher)
             }
         }
     }

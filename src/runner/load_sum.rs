@@ -168,6 +168,10 @@ impl DemandSum {
         self.failed.push(record.failed);
         self.delayed.push(record.delayed);
         self.waited.push(record.waited_s);
+        if self.months.has_room() {
+            self.months
+                .add_failed(&record.failed_by_month, self.rate_per_s);
+        }
         let mut counts = Vec::with_capacity(record.troubles.len());
         for (kind, all) in self.troubles.iter_mut().enumerate() {
             counts.clear();

@@ -67,10 +67,17 @@ pub(super) fn simulated(
 }
 
 impl ServiceOutcome {
+    /// Is a share of failed requests significantly above the unavailability, and twice that at least?
+    pub(crate) fn exceeds_downtime(failed: &Estimate, down: &Estimate) -> bool {
+        // A share that was stored as its complement has lost what lies below this.
+        const ROUNDING: f64 = 1e-15;
+        failed.low > down.high + ROUNDING && failed.estimate > 2.0 * down.estimate
+    }
+
     /// The share of failed requests, where it is clearly more than downtime explains: the time
     /// availability alone would then mislead.
     pub(crate) fn failures_beyond_downtime(&self) -> Option<Estimate> {
-        let (failed, down) = (self.load.as_ref()?.failed_share, self.unavailability);
-        (failed.low > down.high && failed.estimate > 2.0 * down.estimate).then_some(failed)
+        let failed = self.load.as_ref()?.failed_share;
+        ServiceOutcome::exceeds_downtime(&failed, &self.unavailability).then_some(failed)
     }
 }

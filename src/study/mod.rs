@@ -6,6 +6,7 @@
 //! [`manifest`] of all that was read, by which [`shard`]s of it are put together.
 
 pub mod batch;
+mod demands;
 mod fingerprints;
 pub mod manifest;
 pub mod opened;

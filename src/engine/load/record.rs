@@ -33,6 +33,8 @@ pub struct DemandRecord {
     pub waited_s: f64,
     /// Every stretch of trouble that came to its end.
     pub troubles: Vec<Disruption>,
+    /// Requests that failed, by the month in which they arrived.
+    pub failed_by_month: Vec<f64>,
 }
 
 /// One node in one replication.

@@ -138,6 +138,7 @@ impl<const W: usize> LoadRecorder<W> {
                     delayed: sums[2],
                     waited_s: sums[3],
                     troubles: troubles.clone(),
+                    failed_by_month: months.counts(),
                 })
                 .collect(),
             nodes: nodes[..last]

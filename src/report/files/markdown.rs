@@ -3,6 +3,7 @@
 use crate::report::escape::markdown_cell;
 use crate::report::numbers;
 use crate::report::text::data_loss;
+use crate::report::text::load::requests;
 use crate::runner::RunOutcome;
 use std::fmt::Write;
 
@@ -38,6 +39,7 @@ pub fn designs(designs: &[RunOutcome]) -> String {
             row(&mut text, design, name, &cells);
         }
     }
+    let requests = requests::markdown(designs);
     let mut losses = String::new();
     for design in designs {
         for (name, found) in design
@@ -52,7 +54,7 @@ pub fn designs(designs: &[RunOutcome]) -> String {
         text += "\n| design | system | losses of writes per year | lost per year | RPO p50, p99 | RTO p50, p99 |\n\
                  | --- | --- | --- | --- | --- | --- |\n";
     }
-    text + &losses
+    text + &requests + &losses
 }
 
 fn row(text: &mut String, design: &RunOutcome, name: &str, cells: &[numbers::TwoLines]) {

@@ -50,6 +50,8 @@ pub fn page(
         "scenarios": study.scenarios,
         "paths": study.paths().collect::<Vec<_>>(),
         "measure": words,
+        "failed": (samples.worst_failed > 0.0 && measure != "request_availability")
+            .then(|| numbers::percent(samples.worst_failed)),
         "figures": figures?,
         "services": samples.best(BEST).map(service).collect::<Vec<_>>(),
     });

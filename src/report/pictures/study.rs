@@ -31,6 +31,8 @@ pub struct Samples<'a> {
     measures: Vec<&'static str>,
     /// The first row of each service, and its samples of each measure.
     services: Vec<(Row, Vec<Vec<Sample>>)>,
+    /// The largest share of failed requests that time availability hides; 0 if it hides none.
+    pub(crate) worst_failed: f64,
 }
 
 /// Shares of time and of requests are shown as nines.
@@ -127,10 +129,14 @@ impl<'a> Samples<'a> {
             values: study.values(),
             measures,
             services: Vec::new(),
+            worst_failed: 0.0,
         }
     }
 
     pub fn add(&mut self, point: usize, row: Row) {
+        if let Some(failed) = row.failures_beyond_downtime() {
+            self.worst_failed = self.worst_failed.max(failed.estimate);
+        }
         let known = self
             .services
             .iter()

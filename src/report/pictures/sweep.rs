@@ -81,6 +81,13 @@ fn by_service(axes: &[&Swept], values: &[&[String]], rows: &[&Row]) -> Vec<Servi
                 .collect()
         })
         .collect();
+    // Where time availability hides failed requests, these get a line of their own.
+    let mut overloaded: Vec<&str> = Vec::new();
+    for row in rows {
+        if row.failures_beyond_downtime().is_some() && !overloaded.contains(&row.service()) {
+            overloaded.push(row.service());
+        }
+    }
     let mut lines: Vec<ServiceLine> = Vec::new();
     for row in rows {
         let index =
@@ -93,19 +100,24 @@ fn by_service(axes: &[&Swept], values: &[&[String]], rows: &[&Row]) -> Vec<Servi
         let Some(value) = index else {
             continue;
         };
-        let unavailability = row.unavailability();
-        let found = LinePoint {
-            value,
-            unavailability: unavailability.estimate,
-            low: unavailability.low,
-            high: unavailability.high,
-        };
-        match lines.iter_mut().find(|line| line.service == row.service()) {
-            Some(line) => line.points.push(found),
-            None => lines.push(ServiceLine {
-                service: row.service().to_owned(),
-                points: vec![found],
-            }),
+        let failed = row.found("request_availability").complement();
+        let by_requests = (overloaded.contains(&row.service()))
+            .then(|| (format!("{}-requests", row.service()), failed));
+        let by_time = (row.service().to_owned(), row.unavailability());
+        for (service, share) in std::iter::once(by_time).chain(by_requests) {
+            let found = LinePoint {
+                value,
+                unavailability: share.estimate,
+                low: share.low,
+                high: share.high,
+            };
+            match lines.iter_mut().find(|line| line.service == service) {
+                Some(line) => line.points.push(found),
+                None => lines.push(ServiceLine {
+                    service,
+                    points: vec![found],
+                }),
+            }
         }
     }
     lines

@@ -4,7 +4,7 @@
 
 use crate::estimate::Estimate;
 use crate::runner::RunOutcome;
-use crate::runner::paired::unavailability;
+use crate::runner::paired::{failed_share, unavailability};
 use serde::Serialize;
 
 /// A comparison under the names of DESIGN 6.
@@ -29,6 +29,9 @@ pub struct Difference {
     pub service: String,
     /// Unavailability of `a` minus unavailability of `b`.
     pub unavailability: Estimate,
+    /// The same for the share of failed requests, where both have a demand.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failed_share: Option<Estimate>,
 }
 
 impl Comparison {
@@ -64,6 +67,7 @@ fn compare(a: &RunOutcome, b: &RunOutcome) -> Vec<Difference> {
                 b: b.scenario.clone(),
                 service: service.clone(),
                 unavailability,
+                failed_share: failed_share(a, b, service),
             });
         }
     }

@@ -1,18 +1,23 @@
 //! What `quorate load` found, as text.
 
-use crate::estimate::Estimate;
+pub(crate) mod requests;
+pub(crate) mod sweep;
+
 use crate::report::csv::Rows;
 use crate::report::escape::csv_cell;
 use crate::report::escape::markdown_cell;
-use crate::report::numbers::{length, percent, significant};
+use crate::report::numbers::{availability, length, percent, significant};
 use crate::report::table::{folded, plain_table};
 use crate::runner::RunOutcome;
 use crate::runner::load::{Busy, Row, ServiceRow, Survey};
 use crate::runner::outcome::{NodeLoad, Utilisation};
+use requests::failed as share;
 use std::fmt::Write;
 
 /// More than this between the busiest node and the mean is worth a sentence.
 const UNEVEN: f64 = 1.5;
+/// A smaller share of failed requests is the tail of a queue formula.
+const NOTABLE: f64 = 1e-9;
 
 /// Tables for people.
 pub fn human(survey: &Survey) -> String {
@@ -121,7 +126,7 @@ fn capacity(row: &Row) -> String {
         (Some(node), Some(resource)) => {
             format!("x {} ({node}, {resource})", significant(capacity.factor, 3))
         }
-        _ => "no bound".to_owned(),
+        _ => "unknown".to_owned(),
     }
 }
 
@@ -177,12 +182,28 @@ fn remarks(survey: &Survey) -> String {
             percent(row.cpu.mean),
         );
     }
+    if survey
+        .rows
+        .iter()
+        .any(|row| row.capacity.factor.is_infinite())
+    {
+        text += "The largest demand is unknown: no demand has `busy`, `time` or `memory`, so \
+                 requests cause no work.\n";
+    }
     for row in &survey.rows {
         let lost = match row.lost {
             0 => "With every node up".to_owned(),
             1 => "After the loss of 1 node".to_owned(),
             n => format!("After the loss of {n} nodes"),
         };
+        if !row.unserved.is_empty() {
+            let _ = writeln!(
+                text,
+                "{lost} no node takes the requests of {} after some choice, so the utilisation \
+                 leaves out their work.",
+                row.unserved.join(", ")
+            );
+        }
         overfull(&lost, "the memory no longer fits", &row.memory, &mut text);
         overfull(
             &lost,
@@ -190,6 +211,16 @@ fn remarks(survey: &Survey) -> String {
             &row.cpu,
             &mut text,
         );
+        let failing = row
+            .services
+            .iter()
+            .filter(|one| one.up > 0 && one.failed_share >= NOTABLE);
+        let failing: Vec<String> = failing
+            .map(|one| format!("{} {}", one.service, percent(one.failed_share)))
+            .collect();
+        if row.cpu.worst > 1.0 + 1e-9 && !failing.is_empty() {
+            let _ = writeln!(text, "{lost} requests fail: {}.", failing.join(", "));
+        }
         if !row.capacity.not_up.is_empty() {
             let _ = writeln!(
                 text,
@@ -235,6 +266,7 @@ pub fn of_run(outcome: &RunOutcome) -> String {
     table.set_header([
         "requests",
         "per second",
+        "request\navailability",
         "failed",
         "delayed",
         "mean wait",
@@ -245,17 +277,12 @@ pub fn of_run(outcome: &RunOutcome) -> String {
         let Some(load) = &service.load else {
             continue;
         };
-        let share = |estimate: &Estimate| match estimate.estimate {
-            0.0 => format!("< {}", percent(estimate.high)),
-            // The tail of a formula, not something that was seen.
-            share if share < 1e-9 => "< 1e-7%".to_owned(),
-            share => percent(share),
-        };
         let count = |requests: f64| significant(requests, 3);
         let per_outage = load.failed_per_outage.as_ref();
         table.add_row([
             name.clone(),
             significant(load.requests_per_s, 3),
+            availability(&load.failed_share).0,
             share(&load.failed_share),
             share(&load.delayed_share),
             one_wait(load.mean_wait_s.map(|wait| wait.estimate)),

@@ -40,6 +40,7 @@ pub fn human(report: &SloReport) -> String {
          months or years have no more downtime)\n",
     );
     let mut remarks = String::new();
+    remarks.push_str(&measures(report));
     for (name, objective) in &report.services {
         remarks.push_str(&sentence(name, objective));
     }
@@ -76,6 +77,7 @@ fn rows(report: &SloReport) -> Vec<Vec<String>> {
 
 fn cells(period: &Period) -> [String; 5] {
     let share = |estimate: &Estimate| match estimate.estimate {
+        value if !value.is_finite() => "unknown".to_owned(),
         0.0 => format!("< {}", percent(estimate.high)),
         value => format!(
             "{} ({}..{})",
@@ -84,13 +86,41 @@ fn cells(period: &Period) -> [String; 5] {
             percent(estimate.high)
         ),
     };
+    let length = |estimate: &Estimate| match estimate.estimate.is_nan() {
+        true => "unknown".to_owned(),
+        false => numbers::length(estimate.estimate),
+    };
     [
         numbers::length(period.budget_s),
         share(&period.breach_probability),
         share(&period.budget_used),
-        numbers::length(period.p95_s.estimate),
-        numbers::length(period.p99_s.estimate),
+        length(&period.p95_s),
+        length(&period.p99_s),
     ]
+}
+
+/// What the targets are shares of, and both availabilities where that is requests.
+fn measures(report: &SloReport) -> String {
+    let (by_requests, by_time): (Vec<_>, Vec<_>) =
+        (report.services.iter()).partition(|(_, objective)| objective.counts_requests());
+    let mut text = String::new();
+    for (name, objective) in &by_requests {
+        let _ = writeln!(
+            text,
+            "{name}: the target is a share of requests. Request availability is {}, time \
+             availability {}.",
+            numbers::availability(&objective.request_availability.complement()).0,
+            numbers::availability(&objective.availability.complement()).0,
+        );
+    }
+    if !by_requests.is_empty() {
+        text += "Failed requests are shown as the time of full outage that fails as many.\n";
+    }
+    match (by_time.is_empty(), by_requests.is_empty()) {
+        (true, _) => text,
+        (false, true) => "Targets are shares of time: no demand is given.\n".to_owned(),
+        (false, false) => text + "The other targets are shares of time.\n",
+    }
 }
 
 fn sentence(name: &str, objective: &Objective) -> String {
@@ -137,6 +167,9 @@ pub fn markdown(report: &SloReport) -> String {
     for row in rows(report) {
         text += &table_row(row);
     }
+    for line in measures(report).lines() {
+        let _ = writeln!(text, "\n{}", crate::report::escape::markdown_cell(line));
+    }
     text
 }
 
@@ -144,7 +177,7 @@ pub fn markdown(report: &SloReport) -> String {
 pub fn csv(report: &SloReport) -> String {
     let mut text = String::from(
         "service,target,period,budget_s,breach_probability,breach_low,breach_high,budget_used,\
-         p50_s,p95_s,p99_s\n",
+         p50_s,p95_s,p99_s,measure\n",
     );
     for (name, objective) in &report.services {
         let month = std::iter::once(("month", &objective.month));
@@ -153,7 +186,7 @@ pub fn csv(report: &SloReport) -> String {
             let breach = &period.breach_probability;
             let _ = writeln!(
                 text,
-                "{name},{},{word},{},{},{},{},{},{},{},{}",
+                "{name},{},{word},{},{},{},{},{},{},{},{},{}",
                 objective.target,
                 period.budget_s,
                 breach.estimate,
@@ -162,7 +195,8 @@ pub fn csv(report: &SloReport) -> String {
                 period.budget_used.estimate,
                 period.p50_s.estimate,
                 period.p95_s.estimate,
-                period.p99_s.estimate
+                period.p99_s.estimate,
+                objective.measure
             );
         }
     }

@@ -1,5 +1,6 @@
 //! Tables for people, at most 100 columns wide.
 
+use super::load::requests;
 use super::{data_loss, layout};
 use crate::estimate::Estimate;
 use crate::report::comparison::{Comparison, is_claim};
@@ -35,6 +36,7 @@ pub fn run(outcome: &RunOutcome) -> String {
         let mut table = new_table("service");
         for (name, service) in &outcome.services {
             table.add_row(row(name, service));
+            table.add_rows(requests_row(service));
         }
         layout::fit(&mut table, WIDTH);
         let _ = writeln!(text, "{table}");
@@ -61,6 +63,7 @@ pub fn comparison(comparison: &Comparison) -> String {
         for design in &comparison.designs {
             if let Some((_, found)) = design.services.iter().find(|(name, _)| name == service) {
                 table.add_row(row(&format!(" {}", design.scenario), found));
+                table.add_rows(requests_row(found));
             }
         }
     }
@@ -69,6 +72,7 @@ pub fn comparison(comparison: &Comparison) -> String {
     text.push_str(&planned::tables(&comparison.designs));
     text.push_str(&data_loss::table(&comparison.designs));
     text.push_str(&differences(comparison));
+    text.push_str(&requests::comparison(comparison));
     text.push_str(&folded(&remarks(&comparison.designs)));
     for sentence in sentence::more_is_worse(comparison) {
         text.push_str(&folded(&sentence));
@@ -79,6 +83,9 @@ pub fn comparison(comparison: &Comparison) -> String {
 /// What follows every table: claims, what costs most, and what to be careful about.
 fn remarks(designs: &[RunOutcome]) -> String {
     let mut text = String::new();
+    for sentence in designs.iter().flat_map(requests::headlines) {
+        let _ = writeln!(text, "{sentence}");
+    }
     for design in designs {
         claims(design, &mut text);
     }
@@ -290,6 +297,18 @@ fn row(first: &str, service: &ServiceOutcome) -> Vec<Cell> {
         .collect()
 }
 
+/// The availability by requests, where it is clearly below that by time.
+fn requests_row(service: &ServiceOutcome) -> Option<Vec<String>> {
+    let failed = service.failures_beyond_downtime()?;
+    let numbers = [numbers::availability(&failed), numbers::nines(&failed)];
+    let cells = numbers.map(|(value, interval)| format!("{value}\n{interval}"));
+    Some(
+        std::iter::once("  by requests".to_owned())
+            .chain(cells)
+            .collect(),
+    )
+}
+
 /// A tally with more levels than this shows only those that were seen.
 const MANY_LEVELS: usize = 50;
 
@@ -361,7 +380,16 @@ fn claims(design: &RunOutcome, text: &mut String) {
             .services
             .iter()
             .filter(|(_, other)| claimed(other) == claimed(service))
-            .map(|(name, other)| format!("{name} {}", verdict(&other.unavailability, 1.0 - claim)))
+            .map(|(name, other)| {
+                let by_time = verdict(&other.unavailability, 1.0 - claim);
+                match other.failures_beyond_downtime() {
+                    Some(failed) => format!(
+                        "{name} {by_time} by time and {} by requests",
+                        verdict(&failed, 1.0 - claim)
+                    ),
+                    None => format!("{name} {by_time}"),
+                }
+            })
             .collect();
         let _ = writeln!(
             text,

@@ -4,6 +4,9 @@
 //! Months and years are calendar pieces of the simulated time, one after the other. Those
 //! of one replication are not independent, so intervals come from the differences between
 //! replications.
+//!
+//! The objective of a service with a demand is a share of requests, and every failed request
+//! spends its error budget. Any other objective is a share of time.
 
 use crate::automaton::Nanos;
 use crate::engine::record::MONTHS;
@@ -12,6 +15,10 @@ pub use crate::runner::months::Months;
 use crate::runner::outcome::SCHEMA;
 use crate::runner::{RunOutcome, outcome::in_order};
 use serde::Serialize;
+
+const REQUESTS: &str = "requests";
+const TOO_SHORT: &str = "the probability of a breach is unknown, because the horizon is shorter \
+                         than a month (730.5 h): use a longer --horizon";
 
 /// What a run says of an objective.
 #[derive(Clone, Debug, Serialize)]
@@ -46,10 +53,19 @@ pub struct SloReport {
 pub struct Objective {
     /// The availability that is to be reached, in each month or year.
     pub target: f64,
+    /// What the target is a share of: `requests` where the service has a demand, else `time`.
+    /// Failed requests are given as the seconds of full outage that fail as many.
+    pub measure: &'static str,
+    /// Share of time in which the service is up.
+    pub availability: Estimate,
+    /// Share of requests that succeed.
+    pub request_availability: Estimate,
     /// Months of 730.5 h.
     pub month: Period,
     /// Years of 8766 h; none where the horizon is shorter.
     pub year: Option<Period>,
+    /// Mean downtime over the budget: what a target for time would have used.
+    pub time_budget_used: Estimate,
     /// Outages in a year.
     pub outages_in_year: Option<Counts>,
     /// Lengths of outages; none if there were none.
@@ -89,35 +105,39 @@ pub struct Counts {
 /// Holds the simulated months and years against objectives: `target` of each service by
 /// its name, between 0 and 1; services without one are left out.
 pub fn report(outcome: &RunOutcome, target: impl Fn(&str) -> Option<f64>) -> SloReport {
+    // A part of a month must not be compared with the budget of a whole one.
+    let whole_months = (outcome.horizon_years * MONTHS as f64 + 1e-9) as usize;
+    let whole_year = whole_months >= MONTHS;
     let services = outcome.services.iter().filter_map(|(name, service)| {
         let target = target(name)?;
-        let months = &service.months;
-        let whole_year = months.in_replication >= MONTHS;
-        let years: Vec<Vec<f64>> = months
-            .replications()
-            .map(|months| {
-                let whole = months.chunks_exact(MONTHS);
-                whole.map(|year| year.iter().sum()).collect()
-            })
-            .collect();
-        let month_s = Nanos::SECONDS_PER_YEAR / MONTHS as f64;
-        let of_months = months
-            .replications()
-            .map(<[f64]>::to_vec)
-            .collect::<Vec<_>>();
+        let (measure, months, bad) = match &service.load {
+            Some(load) => (REQUESTS, &load.months, load.failed_share),
+            None => ("time", &service.months, service.unavailability),
+        };
         let confidence = outcome.confidence;
         let allowed = 1.0 - target;
-        let used = service.unavailability.scaled(1.0 / allowed);
-        let period = |all: &[Vec<f64>], length_s: f64| Period {
-            // The mean over all time, as every command has it.
-            budget_used: used,
-            ..Period::of(all, allowed * length_s, confidence)
+        let period = |length: usize| {
+            let sums = |months: &[f64]| {
+                let whole = months[..whole_months.min(months.len())].chunks_exact(length);
+                whole.map(|period| period.iter().sum()).collect()
+            };
+            let all: Vec<Vec<f64>> = months.replications().map(sums).collect();
+            let length_s = Nanos::SECONDS_PER_YEAR / (MONTHS / length) as f64;
+            Period {
+                // The mean over all time, as every command has it.
+                budget_used: bad.scaled(1.0 / allowed),
+                ..Period::of(&all, allowed * length_s, confidence)
+            }
         };
         let objective = Objective {
             target,
-            month: period(&of_months, month_s),
-            year: whole_year.then(|| period(&years, Nanos::SECONDS_PER_YEAR)),
-            outages_in_year: whole_year.then(|| Counts::of(months, confidence)),
+            measure,
+            availability: service.availability,
+            request_availability: service.request_availability,
+            month: period(1),
+            year: whole_year.then(|| period(MONTHS)),
+            time_budget_used: service.unavailability.scaled(1.0 / allowed),
+            outages_in_year: whole_year.then(|| Counts::of(&service.months, confidence)),
             outage_s: service.outage_s,
         };
         Some((name.clone(), objective))
@@ -134,8 +154,16 @@ pub fn report(outcome: &RunOutcome, target: impl Fn(&str) -> Option<f64>) -> Slo
         interrupted: outcome.interrupted,
         notes: (outcome.warnings.iter().chain(&outcome.notes))
             .cloned()
+            .chain((whole_months == 0).then(|| TOO_SHORT.to_owned()))
             .collect(),
         services: services.collect(),
+    }
+}
+
+impl Objective {
+    /// Is the target a share of requests?
+    pub(crate) fn counts_requests(&self) -> bool {
+        self.measure == REQUESTS
     }
 }
 

@@ -39,10 +39,11 @@ pub fn run(
              write failure = {{ dist = \"exponential\", mean = ... }}, or use --engine simulate"
         )));
     }
-    match build::set_width(scenario) {
+    let outcome = match build::set_width(scenario) {
         1 => run_words::<1>(scenario, files, effort, method, watcher),
         _ => run_words::<16>(scenario, files, effort, method, watcher),
-    }
+    };
+    Ok(super::requests::withdrawn(outcome?, scenario))
 }
 
 fn run_words<const W: usize>(
