@@ -127,22 +127,32 @@
   const asked = new Set(designs.flatMap((design) => design.settings?.service ?? []));
   const shownServices = services.filter((service) => asked.size === 0 || asked.has(service));
   const lack = (design, service) => design.services[service]?.unavailability;
+  // The share of failed requests, where the service has a demand.
+  const failed = (design, service) => design.services[service]?.load?.failed_share;
+  const hidesFailures = (design, service) => {
+    const [f, u] = [failed(design, service), lack(design, service)];
+    return Boolean(f) && f.low > u.high && f.estimate > 2 * u.estimate;
+  };
+  // Where time availability hides failed requests in any design, designs are ranked by requests.
+  const byRequests = (service) => designs.some((design) => hidesFailures(design, service));
+  const rank = (design, service) => (byRequests(service) && failed(design, service)) || lack(design, service);
   const worst = () => {
     // The service that tells designs apart most, and of equal ones the last: what needs all of it.
-    const spread = (service) => Math.max(...designs.filter((d) => !d.claim).map((design) => lack(design, service)?.estimate ?? 0));
+    const spread = (service) => Math.max(...designs.filter((d) => !d.claim).map((design) => rank(design, service)?.estimate ?? 0));
     return shownServices.reduce((best, service) => (best === null || spread(service) >= 0.999 * spread(best) ? service : best), null);
   };
   state.service = data.service ?? worst();
   const marked = (u) => (u.estimate > 0 ? u.estimate : u.high);
-  const all = () => designs.filter((d) => lack(d, state.service)).sort((a, b) => marked(lack(a, state.service)) - marked(lack(b, state.service)));
+  const all = () => designs.filter((d) => lack(d, state.service)).sort((a, b) => marked(rank(a, state.service)) - marked(rank(b, state.service)));
   const ranked = () => all().filter((d) => !d.claim);
   // Is a design better than another beyond chance? On the same random numbers their difference
   // tells more than two intervals.
   const isBetter = (a, b) => {
     const paired = a.comparison !== null && a.comparison === b.comparison
       && a.comparison.find((d) => d.service === state.service && [d.a, d.b].includes(a.own) && [d.a, d.b].includes(b.own));
-    if (!paired) return lack(a, state.service).high < lack(b, state.service).low;
-    const { low, high } = paired.unavailability;
+    const difference = paired && (byRequests(state.service) ? paired.failed_share : paired.unavailability);
+    if (!difference) return rank(a, state.service).high < rank(b, state.service).low;
+    const { low, high } = difference;
     return paired.a === a.own ? Math.max(low, high) < 0 : Math.min(low, high) > 0;
   };
 
@@ -162,6 +172,11 @@
     const text = [competing.length > 1
       ? word("best_of", competing.length, state.service, best.scenario, upTime(down), downtime(down))
       : word("one_design", best.scenario, state.service, upTime(down), downtime(down))];
+    if (competing.length > 1 && byRequests(state.service)) text.push(word("ranked_by_requests"));
+    for (const design of all().filter((d) => hidesFailures(d, state.service))) {
+      const share = failed(design, state.service);
+      text.push(word("requests_fail", design.scenario, percent(share.estimate), upTime(share)));
+    }
     const equals = competing.slice(1).filter((other) => !isBetter(best, other)).map((other) => other.scenario);
     if (equals.length) text.push(word("not_apart", equals.join(", ")));
     const causes = causesOf(best.services[state.service]).filter(({ share }, place) => share >= 0.1 || place === 0).slice(0, 3);
@@ -192,7 +207,10 @@
   const card = (design, isBest) => {
     const service = design.services[state.service];
     const u = service.unavailability;
+    const ofRequests = byRequests(state.service) && failed(design, state.service);
+    const main = rank(design, state.service);
     const rows = [
+      ofRequests ? [word("time_availability"), upTime(u)] : service.load ? [word("request_availability"), upTime(service.load.failed_share)] : null,
       [word("down_a_year"), downtime(u)],
       [word("interval"), range(u.low * YEAR_S, u.high * YEAR_S)],
       [word("outages_a_year"), digits(service.outages_per_year.estimate, 2)],
@@ -201,8 +219,8 @@
     return make("div", { class: design.claim ? "card claim" : isBest ? "card best" : "card" },
       make("div", { class: "name" }, called(design)),
       design.claim ? make("div", { class: "soft" }, word("arithmetic")) : null,
-      make("div", { class: "nines" }, u.estimate > 0 ? nines(u.estimate) : `> ${nines(u.high)}`, " ", make("span", { class: "unit" }, word("nines"))),
-      make("div", {}, upTime(u)),
+      make("div", { class: "nines" }, main.estimate > 0 ? nines(main.estimate) : `> ${nines(main.high)}`, " ", make("span", { class: "unit" }, word("nines"))),
+      make("div", {}, ofRequests ? word("of_requests", upTime(main)) : upTime(main)),
       make("dl", {}, rows.flatMap(([name, value]) => [make("dt", {}, name), make("dd", {}, value)])));
   };
   const verdict = () => {
@@ -406,13 +424,15 @@
   };
 
   // --- tables ---------------------------------------------------------------------------
+  const requests = (design, service) => (failed(design, service)
+    ? [make("br"), make("span", { class: hidesFailures(design, service) ? "down" : "soft" }, word("of_requests", upTime(failed(design, service))))] : []);
   const comparison = () => {
     if (!designs.length) return null;
     const rows = services.map((service) => [service, ...designs.map((design) => {
       const u = lack(design, service);
       if (!u) return ["\u2013", Infinity];
       return [make("span", {}, u.estimate > 0 ? time(u.estimate * YEAR_S) : `< ${time(u.high * YEAR_S)}`, make("br"),
-        make("span", { class: "soft" }, range(u.low * YEAR_S, u.high * YEAR_S))), u.estimate];
+        make("span", { class: "soft" }, range(u.low * YEAR_S, u.high * YEAR_S)), ...requests(design, service)), u.estimate];
     })]);
     const drawn = data.figure ? `data:image/svg+xml;charset=utf-8,${encodeURIComponent(data.figure)}` : null;
     return section("comparison", make("p", {}, word("comparison_text", percent(designs[0].confidence))),
@@ -442,7 +462,7 @@
           claimed ? make("span", { class: "promise", style: `left:${at(1 - claimed)}%` }) : null,
           make("span", { class: "range", style: `left:${from}%;width:${Math.max(to - from, 0)}%;background:${colour}` }),
           make("span", { class: "point", style: `left:${here}%` }, marker(design))),
-        make("div", { class: "value" }, upTime(u)));
+        make("div", { class: "value" }, upTime(u), ...(hidesFailures(design, service) ? requests(design, service) : [])));
     };
     return make("div", { class: "figure" }, scale(), shownServices.map((service) => make("div", { class: "group" }, make("h3", {}, service),
       designs.filter((design) => lack(design, service)).map((design) => row(design, service)))), scale());
@@ -454,7 +474,8 @@
   const objectivesOf = (slo) => {
     const rows = Object.entries(slo.services).flatMap(([name, o]) => [["month", o.month], ["year", o.year]].filter(([, p]) => p).map(([key, p]) => {
       const breach = p.breach_probability;
-      return [name, [`${Number((100 * o.target).toPrecision(12))}%`, o.target], word(key), [breach.estimate > 0 ? percent(breach.estimate) : `< ${percent(breach.high)}`, breach.estimate],
+      const target = o.measure === "requests" ? word("of_requests", share(o.target)) : word("of_time", share(o.target));
+      return [name, [target, o.target], word(key), [breach.estimate === null ? "\u2013" : breach.estimate > 0 ? percent(breach.estimate) : `< ${percent(breach.high)}`, breach.estimate],
         [percent(p.budget_used.estimate), p.budget_used.estimate], [time(p.p95_s.estimate), p.p95_s.estimate], [time(p.p99_s.estimate), p.p99_s.estimate]];
     }));
     return [make("p", { class: "soft" }, slo.scenario), table(["service", "target", "period", "broken", "used", "bad_one", "worst_one"].map((key) => word(key)), rows)];

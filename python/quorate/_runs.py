@@ -96,8 +96,14 @@ class Service:
 
     @property
     def request_availability(self) -> Estimate:
-        """Share of requests that succeed, where they come evenly."""
+        """Share of requests that succeed; with a demand, overload counts too."""
         return self._estimate("request_availability", "share")
+
+    @property
+    def failed_share(self) -> Estimate | None:
+        """Share of requests that fail, where the service has a demand."""
+        load = self.raw.get("load")
+        return None if load is None else Estimate.read(load["failed_share"], "share")
 
     @property
     def read_only(self) -> Estimate | None:
@@ -183,6 +189,8 @@ class Service:
         times = f"{failover.p50.estimate:.3g} s, {failover.p99.estimate:.3g} s" if failover else ""
         found = self.availability, self.nines, self.downtime, self.outages
         cells = [str(one).replace("/year", "") for one in found]
+        if self.failed_share is not None:
+            cells[0] += f" of the time, {self.request_availability} of requests"
         return [self.name, *cells, times]
 
     def __repr__(self) -> str:
@@ -270,6 +278,8 @@ class Difference:
     service: str
     unavailability: Estimate
     """Share of time: that of `a` minus that of `b`."""
+    failed_share: Estimate | None = None
+    """The same for the share of failed requests, where both have a demand."""
 
 
 class Comparison(Named[Run], Table):
@@ -295,7 +305,8 @@ class Comparison(Named[Run], Table):
 
         def read(raw: dict[str, Any]) -> Difference:
             more = Estimate.read(raw["unavailability"])
-            return Difference(raw["a"], raw["b"], raw["service"], more)
+            failed = Estimate.read(raw["failed_share"]) if "failed_share" in raw else None
+            return Difference(raw["a"], raw["b"], raw["service"], more, failed)
 
         return [read(raw) for raw in self.raw["differences"]]
 

@@ -104,16 +104,27 @@ fn availability(
             label: format!("claimed {}%", trimmed_percent(claimed)),
             unavailability: 1.0 - claimed,
         });
+    let hides_failures = |name: &str| {
+        let mut services = designs.iter().filter_map(|design| design.service(name));
+        services.any(|service| service.failures_beyond_downtime().is_some())
+    };
     Availability {
         caption,
         interval: format!("{:.0}% confidence interval", 100.0 * confidence),
         rows: rows(designs)
-            .map(|(design, name, service)| AvailabilityRow {
-                design: design.scenario.clone(),
-                service: name.clone(),
-                unavailability: service.unavailability.estimate,
-                low: service.unavailability.low,
-                high: service.unavailability.high,
+            .flat_map(|(design, name, service)| {
+                let load = service.load.as_ref().filter(|_| hides_failures(name));
+                let by_requests =
+                    load.map(|load| (format!("{name}, by requests"), load.failed_share));
+                let shares =
+                    std::iter::once((name.clone(), service.unavailability)).chain(by_requests);
+                shares.map(|(service, share)| AvailabilityRow {
+                    design: design.scenario.clone(),
+                    service,
+                    unavailability: share.estimate,
+                    low: share.low,
+                    high: share.high,
+                })
             })
             .collect(),
         claim,
