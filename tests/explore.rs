@@ -1,6 +1,9 @@
 //! `quorate explore`: small clusters whose answers are known, and its agreement with
 //! `replay`.
 
+#[path = "explore/budget.rs"]
+mod budget;
+
 use quorate::engine::explore::Limits;
 use quorate::model::measure::Condition;
 use quorate::protocol::CATALOGUE;

@@ -281,3 +281,17 @@ fn the_first_replication_with_too_many_events_ends_the_run() {
     );
     assert_eq!(told("2"), one, "the same message on any number of threads");
 }
+
+#[test]
+fn a_command_without_a_simulation_is_marked_too() {
+    // The output is more than a pipe holds, so the command cannot end before the signal.
+    let folder = folder("late-signal");
+    let busy = file(&folder, "busy.toml", BUSY);
+    let paths = vec![busy.as_str(); 3000];
+    let ran = stopped("-INT", Duration::ZERO, &[&["check"], &paths[..]].concat());
+    let said = format!("{}{}", ran.stdout, ran.stderr).to_lowercase();
+    assert!(
+        said.contains("interrupted") || said.contains("stopped"),
+        "{said}"
+    );
+}

@@ -51,12 +51,16 @@ pub fn reasons(
     let asked = |name: &str| name == service;
     let outcome = downtime::run(part, files, &effort, &asked, &Budget::ALONE, watch)?;
     watch.about("2 of 3, who was down with it");
-    let sequences = match explore::cut_sequences(scenario, files, service, effort.seed, watch) {
+    let sequences = match explore::short_cuts(scenario, files, service, effort.seed, watch) {
         Err(RunError::Explore(reason)) => {
             told.push(format!("no cut sequences: {reason}"));
             Vec::new()
         }
-        found => found?,
+        found => {
+            let found = found?;
+            told.extend(found.left_out);
+            found.sequences
+        }
     };
     let importance = importance::run(part, files, service, &sequences, &effort, watch)?;
     watch.about("3 of 3, times and settings");

@@ -6,9 +6,9 @@ use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output};
 use crate::automaton::{Distribution, Timer};
 use crate::model::{Model, build};
-use crate::report::json;
 use crate::report::numbers::counted;
 use crate::report::table::ADD_A_SERVICE;
+use crate::report::{json, markdown};
 use crate::runner::explore::{self, DeadEnd};
 use crate::scenario::ages::Ages;
 use crate::scenario::refused::{self, Refused};
@@ -36,7 +36,7 @@ pub struct CheckArguments {
     /// Refuse what the real software refuses, instead of warning
     #[arg(long)]
     strict: bool,
-    /// What is printed on stdout; csv and md are as human
+    /// What is printed on stdout; csv is as human, md the same in a code block
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
     #[command(flatten)]
@@ -92,6 +92,7 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
         }?;
         match arguments.format {
             Format::Json => contents.push(found.0),
+            Format::Md => output::print(&markdown::code_block(&found.1))?,
             _ => output::print(&found.1)?,
         }
     }
@@ -120,13 +121,22 @@ const SMALL: usize = 250;
 /// A line for each state that a small cluster can come to and nobody leads it out of.
 fn dead_ends(loaded: &Loaded, timers: usize) -> String {
     let Loaded { scenario, files } = loaded;
+    if timers > SMALL && !scenario.protocols.is_empty() {
+        return "  dead ends were not searched in a model of this size; \
+                `quorate explore` does that\n"
+            .to_owned();
+    }
     if timers > SMALL {
         return String::new();
     }
     let progress = Progress::new(&scenario.name, true);
     // What cannot be explored says so where that is asked for.
-    let found = explore::dead_ends(scenario, files, &progress).unwrap_or_default();
-    let lines = DeadEnd::sentences(&found).into_iter();
+    let Ok(found) = explore::search_dead_ends(scenario, files, &progress) else {
+        return String::new();
+    };
+    let lines = DeadEnd::sentences(&found.list)
+        .into_iter()
+        .chain(found.left_out);
     lines.map(|line| format!("  {line}\n")).collect()
 }
 

@@ -27,6 +27,9 @@ pub struct ExploreArguments {
     /// Combinations of phases that are drawn where all of them are too many
     #[arg(long, value_name = "N", default_value_t = Limits::default().draws as u16, value_parser = clap::value_parser!(u16).range(1..=10_000))]
     draws: u16,
+    /// Allow so many times the usual work; what exceeds it is left out, with a note
+    #[arg(long, value_name = "FACTOR", default_value_t = 1.0, value_parser = factor)]
+    budget: f64,
     /// Seed of the phases that are drawn [default: the scenario's, or 1]
     #[arg(long)]
     seed: Option<u64>,
@@ -61,7 +64,7 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
         },
     };
     let progress = Progress::new(&scenario.name, arguments.output.no_progress);
-    let found = explore::run_further(scenario, files, &question, &progress)?;
+    let found = explore::run_within(scenario, files, &question, &progress, arguments.budget)?;
     progress.clear();
     output::print(&match arguments.output.format {
         Format::Human => report::human(&found),
@@ -99,4 +102,11 @@ fn scripts(
         ));
     }
     Ok(())
+}
+
+fn factor(text: &str) -> Result<f64, String> {
+    match text.parse::<f64>() {
+        Ok(factor) if factor > 0.0 && factor <= 1e6 => Ok(factor),
+        _ => Err("write a factor above 0 and up to 1000000, e.g. 10".to_owned()),
+    }
 }

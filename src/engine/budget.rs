@@ -5,9 +5,32 @@
 //! transition of a large cluster costs more than one of a small cluster.
 
 use crate::automaton::State;
+use crate::model::Model;
 
-/// The work that one search may do.
-pub(crate) const SEARCH: u64 = 2_000_000_000;
+/// The work that one search may do: a few seconds of one core.
+const SEARCH: u64 = 500_000_000;
+/// Clusters of up to so many nodes have so few combinations of failures that a complete answer
+/// is worth waiting for: they get so many times the budget.
+const SMALL: usize = 8;
+const FOR_SMALL: u64 = 32;
+
+/// The work that one search may do in a cluster of so many nodes.
+pub(crate) fn of_search(nodes: usize) -> u64 {
+    match is_small(nodes) {
+        true => FOR_SMALL * SEARCH,
+        false => SEARCH,
+    }
+}
+
+/// The same for a model.
+pub(crate) fn of_model<const W: usize>(model: &Model<W>) -> u64 {
+    of_search(model.blueprint().all_nodes().len())
+}
+
+/// Whether a cluster gets the larger budget.
+pub(crate) fn is_small(nodes: usize) -> bool {
+    nodes <= SMALL
+}
 
 /// The fixed cost of a transition, in words.
 const OVERHEAD: u64 = 32;

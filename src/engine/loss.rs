@@ -3,6 +3,7 @@
 
 use super::play::{PlayError, Player};
 use crate::automaton::{Command, Nanos, NodeCommand, NodeSet, State};
+use crate::engine::budget;
 use crate::model::Model;
 use std::sync::atomic::AtomicBool;
 
@@ -42,9 +43,21 @@ pub fn after_unless<const W: usize>(
     seed: u64,
     stop: &AtomicBool,
 ) -> Result<State<W>, PlayError> {
+    after_with_work(model, lost, how, seed, stop).map(|(state, _)| state)
+}
+
+/// The same, and the work that it took in units of the [budget].
+pub(crate) fn after_with_work<const W: usize>(
+    model: &Model<W>,
+    lost: NodeSet<W>,
+    how: Loss,
+    seed: u64,
+    stop: &AtomicBool,
+) -> Result<(State<W>, u64), PlayError> {
     let mut player = Player::new(model, false, MAX_EVENTS).heeding(stop);
     lose(&mut player, lost, how, seed)?;
-    Ok(player.state().clone())
+    let work = (1 + player.events()) * budget::of_transition(player.state(), 0);
+    Ok((player.state().clone(), work))
 }
 
 /// The state after these nodes were lost one after the other and are all back, if nobody does

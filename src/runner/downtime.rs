@@ -94,7 +94,7 @@ pub fn run(
 
 /// Puts the best estimate that the budget allows in place of what a simulation says of the
 /// means of some services. Lengths of outages, months, load and the rows of replications stay
-/// those of the simulation. Stopped meanwhile, it leaves what there is.
+/// those of the simulation. Stopped meanwhile, it leaves what there is and marks the outcome.
 pub fn settle(
     outcome: &mut RunOutcome,
     scenario: &Scenario,
@@ -123,7 +123,13 @@ pub fn settle(
     let vague = |name: &str, found: &ServiceOutcome| asked(name, found) && !is_settled(found);
     let split = desk.split(&desk.names(&vague))?;
     let vague = desk.names(&|name, found| vague(name, found) && !split.contains(&name.to_owned()));
-    desk.play_on(&vague)
+    desk.play_on(&vague)?;
+    if watcher.stop().load(Ordering::Relaxed) {
+        outcome.interrupted = true;
+        let warning = "the run was interrupted before its estimates were refined";
+        outcome.warnings.insert(0, warning.to_owned());
+    }
+    Ok(())
 }
 
 /// What a reader should know about the estimate of one service: warnings about it or about the
@@ -141,7 +147,8 @@ pub fn remarks(outcome: &RunOutcome, service: &str) -> Vec<String> {
 
 fn is_settled(found: &ServiceOutcome) -> bool {
     let down = &found.unavailability;
-    (down.high - down.estimate).max(down.estimate - down.low) <= SETTLED * down.estimate
+    let reach = (down.high - down.estimate).max(down.estimate - down.low);
+    reach <= SETTLED * down.estimate || down.high <= solve::SMALLEST
 }
 
 struct Desk<'a> {
@@ -216,6 +223,15 @@ impl Desk<'_> {
             1 => outlooks::<1>(&alone, self.files, &self.effort, self.watcher),
             _ => outlooks::<16>(&alone, self.files, &self.effort, self.watcher),
         }?;
+        for (spec, outlook) in alone.services.iter().zip(&outlooks) {
+            if outlook.over_budget {
+                self.outcome.notes.push(format!(
+                    "the search for the cut sets of {} stopped at the work budget, so its \
+                     interval may be wider",
+                    spec.name
+                ));
+            }
+        }
         let dead_ends: Vec<(String, f64)> = (alone.services.iter().zip(&outlooks))
             .filter(|(_, outlook)| outlook.steered)
             .map(|(spec, outlook)| (spec.name.clone(), outlook.dead_end))
@@ -305,7 +321,13 @@ impl Desk<'_> {
         };
         let names: Vec<&str> = found.services.iter().map(|(name, _)| &name[..]).collect();
         forget_warnings(&mut self.outcome.warnings, &names);
+        let underflows = |(_, service): &(String, ServiceOutcome)| {
+            service.unavailability.estimate == 0.0 && service.unavailability.high > 0.0
+        };
         let how = match engine {
+            "solve" if found.services.iter().all(underflows) => {
+                "is too small to compute; the figures are upper bounds".to_owned()
+            }
             "solve" => "is exact".to_owned(),
             "rare" => format!(
                 "comes from {} replications in which rare outages are made frequent",
@@ -377,6 +399,8 @@ struct Outlook {
     steered: bool,
     /// See [`dead_end::share`].
     dead_end: f64,
+    /// Whether the work budget ended the search for cut sets.
+    over_budget: bool,
 }
 
 fn outlooks<const W: usize>(
@@ -399,11 +423,15 @@ fn outlooks<const W: usize>(
             };
             let found = cuts(&mut brancher, &down, limits, watcher.stop()).ok();
             let found = found.filter(|found| !found.down_at_start);
-            let shortest = found.map(|found| found.cuts.first().map_or(ORDER + 1, Vec::len));
+            let over_budget = found.as_ref().is_some_and(|found| found.over_budget);
+            // Where none was found, a cut is longer than the sets that were all tried.
+            let shortest =
+                found.map(|found| found.cuts.first().map_or(found.complete_to + 1, Vec::len));
             let order = shortest.unwrap_or(1);
             Ok(Outlook {
                 steered: order > 1,
                 dead_end: dead_end::share(scenario, &whole, service, order, effort),
+                over_budget,
             })
         })
         .collect()

@@ -5,6 +5,8 @@ mod numbers;
 
 use super::causes::Causes;
 use super::chain_causes::Traced;
+pub(super) use numbers::SMALLEST;
+
 use super::outcome::{RunOutcome, SCHEMA, YearOutcome};
 use super::{Effort, RunError, Watcher, doubt, year};
 use crate::engine::causes::Sources;

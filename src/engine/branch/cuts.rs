@@ -98,7 +98,7 @@ pub fn searcher<const W: usize>(model: &Model<W>) -> Brancher<'_, W> {
     let mut brancher = Brancher::new(model, waiting, 0);
     brancher.set_phases(Phases::Drawn(0), MAX_LISTED);
     brancher.set_samples(SAMPLES);
-    brancher.meter.allow(budget::SEARCH / 4);
+    brancher.meter.allow(budget::of_model(model));
     brancher
 }
 

@@ -6,7 +6,7 @@
 //! lengths, so that the right one runs out first; of a phase that may have any value
 //! a few points are tried in all combinations, and where that is too much, many
 //! combinations are drawn. What chance decides at once (a take-over that fails, the
-//! victim of a shock) is always tried in full.
+//! victim of a shock) is tried in full, or sampled where it has hundreds of outcomes.
 //!
 //! On that rest three questions: what is left of each service after the loss of a set of nodes
 //! ([`survive`]), whether it comes back with the nodes or needs a person

@@ -13,6 +13,10 @@ use crate::sort::OrderBy;
 use std::collections::HashMap;
 use std::sync::atomic::AtomicBool;
 
+/// With drawn phases, an event with more outcomes than this is sampled, so many times a draw.
+const MAX_LISTED: usize = 256;
+const SAMPLES: usize = 24;
+
 /// How much is tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
@@ -177,6 +181,28 @@ impl<'m, const W: usize> Explorer<'m, W> {
     /// Ends with [`ExploreError::Interrupted`] soon after this has been set.
     pub fn heed(&mut self, stop: &'m AtomicBool) {
         self.pulse = Pulse(Some(stop));
+        self.brancher.heed(stop, usize::MAX);
+    }
+
+    /// Ends with [`ExploreError::Interrupted`] after so much more work of the
+    /// [budget](crate::engine::budget).
+    pub(crate) fn allow(&mut self, work: u64) {
+        self.brancher.meter.allow(work);
+    }
+
+    /// The work done so far, in units of the budget.
+    pub(crate) fn spent(&self) -> u64 {
+        self.brancher.meter.spent()
+    }
+
+    pub(crate) fn is_exhausted(&self) -> bool {
+        self.brancher.meter.is_exhausted()
+    }
+
+    /// The names of the events whose outcomes were sampled.
+    pub(crate) fn sampled(&self) -> Vec<String> {
+        let name = |timer: &Timer| self.model().blueprint().timer_info(*timer).name.clone();
+        self.brancher.sampled().1.iter().map(name).collect()
     }
 
     /// What was worked out so far: what a search costs, on any machine alike.
@@ -240,6 +266,7 @@ impl<'m, const W: usize> Explorer<'m, W> {
         let limit = self.limits.situations;
         self.pulse.beat()?;
         self.brancher.set_phases(Phases::Every, limit);
+        self.brancher.set_samples(0);
         if let Some(graph) = self.list_every(&begin)? {
             gathered.marks.join(graph.marks);
             for end in graph.ends() {
@@ -248,6 +275,7 @@ impl<'m, const W: usize> Explorer<'m, W> {
             graph.recycle(&mut self.brancher);
             return Ok(gathered.finish(depth, every, self.limits.rests));
         }
+        self.brancher.set_samples(SAMPLES);
         // The fewer starts, the more often each.
         let draws = (2 * self.limits.draws)
             .div_ceil(starts)
@@ -256,9 +284,15 @@ impl<'m, const W: usize> Explorer<'m, W> {
             for start in 0..starts {
                 let place = (depth << 32) + ((start as u64) << 16) + draw as u64;
                 let seed = split_mix(self.limits.seed ^ split_mix(place));
-                self.brancher.set_phases(Phases::Drawn(seed), usize::MAX);
+                self.brancher.set_phases(Phases::Drawn(seed), MAX_LISTED);
+                let (sampled, _) = self.brancher.sampled();
                 let begun = begin(&mut self.brancher, Some(start))?;
-                let limit = self.limits.restless;
+                // Each sampled outcome needs its own way to rest.
+                let ways = match self.brancher.sampled().0 > sampled {
+                    true => SAMPLES,
+                    false => 1,
+                };
+                let limit = ways * self.limits.restless;
                 let graph = Graph::list(&mut self.brancher, begun, limit, self.pulse)?;
                 gathered.marks.join(graph.marks);
                 let share = 1.0 / draws as f64;

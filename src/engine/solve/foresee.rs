@@ -79,7 +79,7 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
         let distributions = model.blueprint().distributions();
         let waiting = Waiting::timed(distributions, Nanos::NEVER, 1, limits.stages);
         let mut brancher = Brancher::new(model, waiting, 1);
-        brancher.meter.allow(budget::SEARCH / 4);
+        brancher.meter.allow(budget::of_model(model));
         Walker {
             exchange: Exchange::of(model),
             brancher,

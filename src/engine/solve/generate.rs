@@ -20,7 +20,7 @@ const PILOT_STATES: usize = 500;
 /// Who asks for more states than usual also grants them memory: what an ordinary one takes.
 const BYTES_PER_STATE: usize = 2048;
 /// A chain that is compared with other engines gets one work budget for so many states allowed.
-const STATES_PER_BUDGET: usize = 50_000;
+const STATES_PER_BUDGET: usize = 25_000;
 /// What a listed state takes besides its situation and its steps.
 const BYTES_BESIDES: usize = 160;
 
@@ -92,12 +92,10 @@ impl Limits {
     }
 
     /// The work that the list may take. Only an explicit request for a chain has no budget.
-    fn work(&self) -> u64 {
+    fn work(&self, budget: u64) -> u64 {
         match (self.exact, self.compared) {
-            (true, _) => budget::SEARCH / 4,
-            (false, true) => {
-                budget::SEARCH.saturating_mul(self.states.div_ceil(STATES_PER_BUDGET) as u64)
-            }
+            (true, _) => budget,
+            (false, true) => budget.saturating_mul(self.states.div_ceil(STATES_PER_BUDGET) as u64),
             (false, false) => u64::MAX,
         }
     }
@@ -268,7 +266,8 @@ impl<'m, const W: usize> Generator<'m, W> {
     fn new(mut brancher: Brancher<'m, W>, limits: &Limits, stop: &'m AtomicBool) -> Self {
         let max_bytes = limits.most_bytes();
         brancher.heed(stop, max_bytes);
-        brancher.meter.allow(limits.work());
+        let budget = budget::of_model(brancher.model());
+        brancher.meter.allow(limits.work(budget));
         Generator {
             exchange: Exchange::of(brancher.model()),
             brancher,

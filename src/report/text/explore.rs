@@ -8,6 +8,7 @@ use crate::report::text::layout;
 use crate::runner::explore::{
     AfterReturn, CutSequence, DeadEnd, Exploration, FurtherCut, Return, Survival,
 };
+use crate::runner::questions::choices::binomial;
 use crate::sort::OrderBy;
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -70,13 +71,12 @@ fn narrow(table: &mut comfy_table::Table) {
 
 /// The ways of losing nodes that were tried, in their order.
 fn ways(found: &Exploration) -> Vec<&'static str> {
-    let mut ways: Vec<&'static str> = Vec::new();
-    for row in &found.survivability {
-        if !ways.contains(&row.how) {
-            ways.push(row.how);
-        }
-    }
-    ways
+    let tried = |how: &&str| found.survivability.iter().any(|row| row.how == *how);
+    LossOrder::ALL
+        .into_iter()
+        .map(LossOrder::words)
+        .filter(tried)
+        .collect()
 }
 
 fn services(found: &Exploration) -> impl Iterator<Item = &str> {
@@ -90,10 +90,13 @@ fn lines(found: &Exploration, ways: &[&'static str]) -> Vec<Vec<String>> {
         for lost in 1..=found.lost {
             let name = if lost == 1 { service } else { "" };
             let mut line = vec![name.to_owned(), lost.to_string()];
-            line.extend(
-                ways.iter()
-                    .map(|how| cell(&select(found, how, lost), service)),
-            );
+            line.extend(ways.iter().map(|how| {
+                let rows = select(found, how, lost);
+                match (rows.len(), sets(found, how, lost)) {
+                    (tried, all) if tried == 0 || tried == all => cell(&rows, service),
+                    (tried, all) => format!("{}\n({tried} of {all})", cell(&rows, service)),
+                }
+            }));
             lines.push(line);
             lines.extend(line_after_return(found, ways, service, lost));
         }
@@ -133,6 +136,21 @@ fn select<'f>(found: &'f Exploration, how: &str, lost: usize) -> Vec<&'f Surviva
         .iter()
         .filter(|row| row.how == how && row.lost.len() == lost)
         .collect()
+}
+
+/// How many sets of so many nodes can be lost in this way.
+fn sets(found: &Exploration, how: &str, lost: usize) -> usize {
+    let is_cut = [LossOrder::CutOff, LossOrder::WithUsers].map(LossOrder::words);
+    match lost == found.nodes.len() && is_cut.contains(&how) {
+        true => 0,
+        false => binomial(found.nodes.len(), lost).round() as usize,
+    }
+}
+
+/// Whether every loss of up to so many nodes was tried, in every way.
+fn is_complete_to(found: &Exploration, most: usize) -> bool {
+    let mut ways = LossOrder::ALL.into_iter().map(LossOrder::words);
+    ways.all(|how| (1..=most).all(|lost| select(found, how, lost).len() == sets(found, how, lost)))
 }
 
 /// `up`, or `up 5, down 1`.
@@ -214,6 +232,9 @@ fn survives(found: &Exploration, service: &str) -> String {
     let ways: Vec<&str> = (ways(found).into_iter())
         .filter(|how| *how != LossOrder::WithUsers.words())
         .collect();
+    if found.survivability.is_empty() {
+        return format!("{service}: no loss was tried");
+    }
     let every = (1..=found.lost)
         .take_while(|lost| {
             let mut rows = ways.iter().flat_map(|how| select(found, how, *lost));
@@ -222,7 +243,11 @@ fn survives(found: &Exploration, service: &str) -> String {
         .count();
     let mut text = match every {
         0 => format!("{service} does not survive every loss of 1 node"),
-        n => format!("{service} survives every loss of {}", up_to(n)),
+        n if is_complete_to(found, n) => format!("{service} survives every loss of {}", up_to(n)),
+        n => format!(
+            "{service} survives the losses of {} that were tried",
+            up_to(n)
+        ),
     };
     if every == found.lost {
         return text;
@@ -233,7 +258,10 @@ fn survives(found: &Exploration, service: &str) -> String {
         if rows.is_empty() {
             continue;
         }
-        let survived = survived(&rows, service);
+        let mut survived = survived(&rows, service);
+        if rows.len() < sets(found, how, every + 1) {
+            survived += " of those tried";
+        }
         match parts.iter_mut().find(|(known, _)| *known == survived) {
             Some((_, ways)) => ways.push(how),
             None => parts.push((survived, vec![how])),

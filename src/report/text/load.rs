@@ -171,6 +171,18 @@ fn one_wait(seconds: Option<f64>) -> String {
 
 fn remarks(survey: &Survey) -> String {
     let mut text = String::new();
+    if let Some(row) = survey
+        .rows
+        .iter()
+        .find(|row| (row.choices as f64) < row.of_choices.round())
+    {
+        let _ = writeln!(
+            text,
+            "From {} lost on, the choices of nodes exceed the work budget and only a sample was \
+             tried: another choice may be worse.",
+            row.lost
+        );
+    }
     if let Some(row) = survey.rows.first()
         && row.cpu.worst > UNEVEN * row.cpu.mean
     {

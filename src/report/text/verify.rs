@@ -63,7 +63,8 @@ fn is_exact(report: &EngineReport) -> bool {
 fn number(finding: &Finding, is_exact: bool) -> String {
     let value = &finding.value;
     if value.estimate == 0.0 {
-        return format!("none seen\nbelow {}", significant(value.high, 2));
+        let zero = if is_exact { "0" } else { "none seen" };
+        return format!("{zero}\nbelow {}", significant(value.high, 2));
     }
     let width = value.relative_half_width();
     let width = match width {

@@ -2,12 +2,14 @@
 //! survives that: the cluster is played for every choice of nodes.
 
 use crate::automaton::{Node, NodeSet};
+use crate::engine::budget;
 use crate::engine::load::flow;
 use crate::engine::loss::{self, Loss};
 use crate::model::measure::Condition;
 use crate::model::{Model, build};
 use crate::runner::RunError;
 use crate::runner::parallel;
+use crate::runner::questions::choices::{self, binomial};
 use crate::scenario::{Files, Scenario};
 use crate::sort::OrderBy;
 use crate::world::load::{Burden, Load, Resource};
@@ -204,14 +206,11 @@ struct LossLoad {
 
 impl<const W: usize> Context<'_, W> {
     fn row(&self, scenario: &Scenario, bearers: &[Node], lost: usize) -> Result<Row, RunError> {
-        let choices = choices(bearers, lost);
-        let found: Vec<LossLoad> = parallel::try_map(&choices, |nodes| {
-            self.after(nodes.iter().copied().collect())
-        })?;
+        let found = self.sample(bearers, lost)?;
         let documented = &scenario.load.documented;
         Ok(Row {
             lost,
-            choices: choices.len(),
+            choices: found.len(),
             of_choices: binomial(bearers.len(), lost),
             cpu: busy(&found, 0, documented.cpu.get(lost).copied()),
             memory: busy(&found, 1, documented.memory.get(lost).copied()),
@@ -221,13 +220,29 @@ impl<const W: usize> Context<'_, W> {
         })
     }
 
-    fn after(&self, lost: NodeSet<W>) -> Result<LossLoad, RunError> {
+    /// The load after as many choices of `lost` nodes as one work budget covers.
+    fn sample(&self, bearers: &[Node], lost: usize) -> Result<Vec<LossLoad>, RunError> {
+        let choices = choices::of(bearers.len(), lost, MAX_CHOICES);
+        // In bit-reversed order every prefix is spread over the whole list.
+        let mut order: Vec<usize> = (0..choices.len()).collect();
+        order.order_by_key(|number| number.reverse_bits());
+        let mut found = parallel::try_within(budget::of_model(self.model), order.len(), &|at| {
+            let nodes = choices[order[at]].iter().map(|node| bearers[*node]);
+            let (load, work) = self.after(nodes.collect())?;
+            Ok::<_, RunError>(((order[at], load), work))
+        })?;
+        found.order_by_key(|(number, _)| *number);
+        Ok(found.into_iter().map(|(_, load)| load).collect())
+    }
+
+    /// The load after one choice, and the work that it took.
+    fn after(&self, lost: NodeSet<W>) -> Result<(LossLoad, u64), RunError> {
         // A choice is played in milliseconds, in fewer events than the player's own look takes.
         if self.stop.load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
         }
         let (how, seed) = (self.question.how, self.question.seed);
-        let state = loss::after_unless(self.model, lost, how, seed, self.stop)
+        let (state, work) = loss::after_with_work(self.model, lost, how, seed, self.stop)
             .map_err(|error| RunError::of_replication(0, error))?;
         let mut places = Vec::new();
         self.load.places(&state, &mut places);
@@ -248,13 +263,14 @@ impl<const W: usize> Context<'_, W> {
             .served_on(&places)
             .map(|(demand, on)| demand.rate_per_s == 0.0 || !on.is_empty())
             .collect();
-        Ok(LossLoad {
+        let load = LossLoad {
             busy: [Resource::Cpu, Resource::Memory]
                 .map(|resource| self.utilisations(&burden, running, resource)),
             services,
             room: burden.room(self.limit),
             is_served,
-        })
+        };
+        Ok((load, work))
     }
 
     fn utilisations(&self, burden: &Burden, running: NodeSet<W>, resource: Resource) -> [f64; 4] {
@@ -337,82 +353,5 @@ fn busy(found: &[LossLoad], resource: usize, documented: Option<f64>) -> Busy {
         peak_mean: mean(2),
         peak_worst: worst(3),
         documented,
-    }
-}
-
-/// The number of ways to choose `k` of `n`.
-fn binomial(n: usize, k: usize) -> f64 {
-    (0..k).fold(1.0, |product, i| product * (n - i) as f64 / (i + 1) as f64)
-}
-
-/// The choices of `lost` nodes that are played: all of them if they are few, else the first
-/// ones, those of neighbours, and others spread over the whole.
-fn choices(nodes: &[Node], lost: usize) -> Vec<Vec<Node>> {
-    let n = nodes.len();
-    if binomial(n, lost) <= MAX_CHOICES as f64 {
-        return combinations(n, lost)
-            .into_iter()
-            .map(|picked| picked.into_iter().map(|i| nodes[i]).collect())
-            .collect();
-    }
-    let strides = (1..=n).filter(|stride| stride * lost <= n);
-    let mut picked: Vec<Vec<usize>> = strides
-        .flat_map(|stride| (0..n).map(move |first| (first, stride)))
-        .map(|(first, stride)| {
-            let mut choice: Vec<usize> = (0..lost).map(|i| (first + i * stride) % n).collect();
-            choice.order_by(Ord::cmp);
-            choice
-        })
-        .take(MAX_CHOICES)
-        .collect();
-    picked.order_by(Ord::cmp);
-    picked.dedup();
-    picked
-        .into_iter()
-        .map(|choice| choice.into_iter().map(|i| nodes[i]).collect())
-        .collect()
-}
-
-/// All choices of `k` numbers below `n`, in order.
-fn combinations(n: usize, k: usize) -> Vec<Vec<usize>> {
-    let mut all = Vec::new();
-    let mut picked: Vec<usize> = (0..k).collect();
-    loop {
-        all.push(picked.clone());
-        let Some(at) = (0..k).rev().find(|i| picked[*i] < n - k + i) else {
-            return all;
-        };
-        picked[at] += 1;
-        for i in at + 1..k {
-            picked[i] = picked[i - 1] + 1;
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn choices_are_all_where_they_are_few() {
-        assert_eq!(combinations(4, 0), [Vec::<usize>::new()]);
-        assert_eq!(combinations(4, 2).len(), 6);
-        assert_eq!(combinations(4, 4), [vec![0, 1, 2, 3]]);
-        for (n, k) in [(4, 2), (10, 5), (8, 0)] {
-            assert_eq!(combinations(n, k).len() as f64, binomial(n, k));
-        }
-    }
-
-    #[test]
-    fn many_choices_are_sampled_without_repetition() {
-        let nodes: Vec<Node> = (0..100).map(Node).collect();
-        for lost in [3, 50, 99] {
-            let picked = choices(&nodes, lost);
-            assert!(!picked.is_empty() && picked.len() <= MAX_CHOICES);
-            for choice in &picked {
-                let set: NodeSet<16> = choice.iter().copied().collect();
-                assert_eq!(set.len(), lost);
-            }
-        }
     }
 }

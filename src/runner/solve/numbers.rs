@@ -14,7 +14,7 @@ use crate::sort::OrderBy;
 /// matters, and the mean over the horizon is what is asked for.
 pub(super) const START_MATTERS: f64 = 0.01;
 /// Smaller probabilities and yearly rates lose their digits in a float, and become an upper bound.
-const SMALLEST: f64 = 1e-300;
+pub(in crate::runner) const SMALLEST: f64 = 1e-300;
 
 impl<const W: usize> Solver<'_, W> {
     /// A share of time with the interval that approximations and bounds leave.

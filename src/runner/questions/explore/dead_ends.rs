@@ -6,6 +6,7 @@
 use super::sequences::{self, End, Step, listed};
 use super::{Group, refused};
 use crate::automaton::{Command, KillTarget, Nanos, Node, NodeSet, ProcessCommand};
+use crate::engine::budget;
 use crate::engine::explore::rescue::{self, Remedy};
 use crate::engine::explore::survive::LossOrder;
 use crate::engine::explore::{Act, ExploreError, Explorer, Limits, Rests};
@@ -103,40 +104,96 @@ pub fn dead_ends(
     files: &dyn Files,
     watcher: &dyn Watcher,
 ) -> Result<Vec<DeadEnd>, RunError> {
+    Ok(search_dead_ends(scenario, files, watcher)?.list)
+}
+
+/// Dead ends, and what the search for them has left out.
+pub(crate) struct DeadEnds {
+    pub(crate) list: Vec<DeadEnd>,
+    pub(crate) left_out: Vec<String>,
+}
+
+/// [`dead_ends`], and what the search for them has left out.
+pub(crate) fn search_dead_ends(
+    scenario: &Scenario,
+    files: &dyn Files,
+    watcher: &dyn Watcher,
+) -> Result<DeadEnds, RunError> {
+    let budget = budget::of_search(scenario.nodes.len());
     match build::set_width(scenario) {
         1 => of_groups(
             &super::groups::<1>(scenario, files, &[])?,
             scenario,
             watcher,
+            budget,
         ),
         _ => of_groups(
             &super::groups::<16>(scenario, files, &[])?,
             scenario,
             watcher,
+            budget,
         ),
     }
 }
 
-/// The same for parts of the model that are there already.
+/// The same for parts of the model that are there already. Each gets a part of the `budget`.
 pub(super) fn of_groups<const W: usize>(
     groups: &[Group<W>],
     scenario: &Scenario,
     watcher: &dyn Watcher,
-) -> Result<Vec<DeadEnd>, RunError> {
+    budget: u64,
+) -> Result<DeadEnds, RunError> {
+    let mut over_budget = false;
     let mut found: Vec<(usize, DeadEnd)> = Vec::new();
     for group in groups {
         let [mut explorer, mut drawn] =
             [QUICK, DRAWN].map(|limits| Explorer::new(&group.model, &group.services, limits));
-        explorer.heed(watcher.stop());
-        drawn.heed(watcher.stop());
+        for explorer in [&mut explorer, &mut drawn] {
+            explorer.heed(watcher.stop());
+            explorer.allow(budget / 4);
+        }
         match of_group(&mut explorer, &mut drawn, scenario, &mut found) {
             Ok(()) => {}
-            Err(ExploreError::Interrupted) => break,
+            Err(ExploreError::Interrupted) => {
+                over_budget |= explorer.is_exhausted() || drawn.is_exhausted()
+            }
             Err(error) => return Err(refused(error)),
         }
     }
     found.order_by_key(|(service, _)| *service);
-    Ok(found.into_iter().map(|(_, dead_end)| dead_end).collect())
+    let mut left_out = Vec::new();
+    if over_budget {
+        left_out.push("the search for dead ends stopped at the work budget".to_owned());
+    }
+    left_out.extend(skipped_trials(scenario));
+    Ok(DeadEnds {
+        list: found.into_iter().map(|(_, dead_end)| dead_end).collect(),
+        left_out,
+    })
+}
+
+/// Which of the [`trials`] a cluster is too large for. Only protocols can have such dead ends.
+fn skipped_trials(scenario: &Scenario) -> Option<String> {
+    let largest = scenario
+        .protocols
+        .iter()
+        .map(|protocol| protocol.nodes.len())
+        .max()?;
+    let mut skipped = Vec::new();
+    if scenario.nodes.len() > MAX_ALONE {
+        skipped.push(format!("the loss of one of more than {MAX_ALONE} nodes"));
+    }
+    if largest > MAX_NODES {
+        skipped.push(format!(
+            "the loss of all members of a protocol with more than {MAX_NODES}"
+        ));
+    }
+    (!skipped.is_empty()).then(|| {
+        format!(
+            "dead ends were not searched after {}",
+            skipped.join(", or ")
+        )
+    })
 }
 
 /// What happens to a cluster, in steps with time to rest between them.

@@ -23,7 +23,7 @@ use std::collections::HashMap;
 /// Work for losses and for sequences, as shares of what the fresh cluster has cost.
 const SHARE_OF_LOSSES: f64 = 0.12;
 const SHARE_OF_CUTS: f64 = 0.16;
-/// So much work is always allowed: a second or so.
+/// So many transitions are allowed however little the fresh cluster took, if the budget has room.
 const LEAST_WORK: u64 = 150_000;
 /// Signals of a state that are named as its differences.
 const MAX_DIFFERENCES: usize = 8;
@@ -67,6 +67,7 @@ impl<'a, const W: usize> Search<'a, W> {
         &self,
         starts: &[(Explorer<'_, W>, Rests<W>)],
         found: Vec<GroupLosses<'_, W>>,
+        most: (usize, usize),
         cuts: &[CutsOf],
         notes: &mut Vec<String>,
     ) -> Result<Further, RunError> {
@@ -77,11 +78,14 @@ impl<'a, const W: usize> Search<'a, W> {
                 search: self,
                 start,
                 found: &found,
+                most,
                 cuts: &cuts.cuts,
                 naming: Naming::new(&cuts.cuts, start.0.model(), self.scenario, start.1.after),
             };
             let spent = (found.work + cuts.work) as f64;
-            let share = |share: f64| ((spent * share) as u64).max(LEAST_WORK);
+            let each = start.0.spent() / start.0.work().max(1);
+            let least = LEAST_WORK.min(self.budget / 8 / each.max(1));
+            let share = |share: f64| ((spent * share) as u64).max(least);
             part.go_on(
                 returned,
                 (share(SHARE_OF_LOSSES), share(SHARE_OF_CUTS)),
@@ -106,6 +110,8 @@ struct Part<'p, 'a, 'm, const W: usize> {
     search: &'p Search<'a, W>,
     start: &'p (Explorer<'m, W>, Rests<W>),
     found: &'p GroupLosses<'m, W>,
+    /// Lost nodes at most in the fresh cluster: in sets, and in orders.
+    most: (usize, usize),
     cuts: &'p Cuts,
     naming: Naming<'p>,
 }
@@ -329,7 +335,7 @@ impl<'m, const W: usize> Part<'_, '_, 'm, W> {
         work: u64,
         further: &mut Further,
     ) -> Result<bool, RunError> {
-        let (nodes, most) = (self.search.scenario.nodes.len(), self.search.most);
+        let (nodes, most) = (self.search.scenario.nodes.len(), self.most);
         let cost = |lost: usize| {
             let orders = losses::orders(nodes, lost.min(most.1));
             let in_order = if lost == 1 { orders } else { 2 * orders };

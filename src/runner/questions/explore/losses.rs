@@ -6,6 +6,8 @@ use crate::engine::explore::survive::{self, Loss, LossOrder, Outcomes};
 use crate::engine::explore::{ExploreError, Explorer, RestConditions, Rests};
 use crate::model::measure::Condition;
 use crate::sort::OrderBy;
+use std::cmp::Reverse;
+use std::collections::HashMap;
 
 /// Sets of lost nodes at most, for each way of losing them.
 pub const MAX_SETS: usize = 6_000;
@@ -39,6 +41,8 @@ impl<const W: usize> Task<W> {
                 (how, found.0, found.1)
             }
         };
+        // What goes on from here has a budget of its own.
+        explorer.allow(u64::MAX);
         // One node after the other is one node at once; and large clusters are large.
         let keep = losses[0].order.len() == 1 && how != LossOrder::InSequence && W == 1;
         let returned = keep.then(|| Returned {
@@ -125,6 +129,49 @@ pub struct GroupLosses<'m, const W: usize> {
     pub work: u64,
 }
 
+impl<'m, const W: usize> GroupLosses<'m, W> {
+    /// Collects finished tasks, in an order that does not depend on when they ran.
+    pub fn of(services: &[usize], mut done: Vec<Done<'m, W>>) -> Self {
+        done.order_by_key(|done| {
+            let first = &done.losses[0].order;
+            (
+                done.how,
+                first.len(),
+                first.clone(),
+                Reverse(done.losses.len()),
+            )
+        });
+        // The orders that begin with a node include its loss alone.
+        done.dedup_by(|a, b| a.how == b.how && a.losses[0].order == b.losses[0].order);
+        let mut found = GroupLosses {
+            services: services.to_vec(),
+            losses: Vec::new(),
+            returned: Vec::new(),
+            work: 0,
+        };
+        for done in done {
+            found.losses.push((done.how, done.losses));
+            found.returned.extend(done.returned);
+            found.work += done.work;
+        }
+        found
+    }
+
+    fn by_set(&self) -> BySet<'_, W> {
+        let mut by_set = BySet::new();
+        for (how, losses) in &self.losses {
+            for loss in losses {
+                let set = loss.order.iter().copied().collect();
+                by_set.entry((*how, set)).or_default().push(loss);
+            }
+        }
+        by_set
+    }
+}
+
+/// The losses of a group by way and set: one, or one for each order.
+type BySet<'l, const W: usize> = HashMap<(LossOrder, NodeSet<W>), Vec<&'l Loss>>;
+
 /// Puts groups, orders and sets together: one row for each set and way.
 pub fn rows<const W: usize>(
     found: &[GroupLosses<'_, W>],
@@ -132,10 +179,13 @@ pub fn rows<const W: usize>(
     names: &dyn Fn(Node) -> String,
     service_names: &[String],
 ) -> Vec<Survival> {
+    let found: Vec<_> = (found.iter())
+        .map(|group| (&group.services[..], group.by_set()))
+        .collect();
     let mut rows = Vec::new();
     for set in sets {
         for how in LossOrder::ALL {
-            if let Some(row) = row(found, *set, how, names, service_names) {
+            if let Some(row) = row(&found, *set, how, names, service_names) {
                 rows.push(row);
             }
         }
@@ -144,7 +194,7 @@ pub fn rows<const W: usize>(
 }
 
 fn row<const W: usize>(
-    found: &[GroupLosses<'_, W>],
+    found: &[(&[usize], BySet<'_, W>)],
     set: NodeSet<W>,
     how: LossOrder,
     names: &dyn Fn(Node) -> String,
@@ -160,16 +210,9 @@ fn row<const W: usize>(
         exhaustive: true,
     };
     let mut numbers = Vec::new();
-    for group in found {
-        let is_set = |loss: &&Loss| loss.order.iter().copied().collect::<NodeSet<W>>() == set;
-        let losses: Vec<&Loss> = group
-            .losses
-            .iter()
-            .filter(|(known, _)| *known == how)
-            .flat_map(|(_, losses)| losses)
-            .filter(is_set)
-            .collect();
-        // All orders, or none: somebody may have stopped the search.
+    for (services, by_set) in found {
+        let losses = by_set.get(&(how, set))?;
+        // All orders, or none: the search may have ended early.
         let orders = if how.in_order() {
             (1..=set.len()).product()
         } else {
@@ -178,13 +221,13 @@ fn row<const W: usize>(
         if losses.len() < orders {
             return None;
         }
-        for loss in &losses {
+        for loss in losses {
             row.rests_within_s = row.rests_within_s.max(loss.after.seconds());
             row.exhaustive &= loss.every;
         }
-        for (place, service) in group.services.iter().enumerate() {
+        for (place, service) in services.iter().enumerate() {
             let name = service_names[*service].clone();
-            let ends = ends(&losses, place, names);
+            let ends = ends(losses, place, names);
             numbers.push((*service, worst(&ends), name.clone()));
             if ends.len() > 1 || ends[0].states.len() > 1 {
                 row.alternatives.push((name.clone(), ends));

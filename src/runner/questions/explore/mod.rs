@@ -3,27 +3,30 @@
 
 mod dead_ends;
 mod further;
+mod left_out;
 mod losses;
 pub mod outcome;
+mod schedule;
 mod sequences;
 mod windows;
 
-use crate::automaton::{Node, NodeSet};
+use crate::automaton::Node;
+use crate::engine::budget;
 use crate::engine::explore::cuts;
-use crate::engine::explore::survive::LossOrder;
 use crate::engine::explore::{ExploreError, Explorer, Limits, Rests};
 use crate::model::{Model, build};
 use crate::runner::parallel;
 use crate::runner::{RunError, Watcher};
 use crate::scenario::{Files, Scenario};
 use crate::sort::OrderBy;
+#[cfg(feature = "terminal")]
+pub(crate) use dead_ends::search_dead_ends;
 pub use dead_ends::{DeadEnd, dead_ends};
-use losses::{Done, GroupLosses, Task};
 pub use outcome::{
     AfterReturn, CutSequence, Exploration, FurtherCut, Possible, Return, ReturnedState, Survival,
     Window,
 };
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::Ordering;
 
 /// Lost nodes at most, unless more are asked for.
 const USUAL_LOST: usize = 3;
@@ -67,7 +70,14 @@ pub fn run(
     question: &Question,
     watcher: &dyn Watcher,
 ) -> Result<Exploration, RunError> {
-    search(scenario, files, question, watcher, false)
+    search(
+        scenario,
+        files,
+        question,
+        watcher,
+        false,
+        budget::of_search(scenario.nodes.len()),
+    )
 }
 
 /// The same, then also the clusters to which one loss and return leads, processes that are
@@ -78,7 +88,19 @@ pub fn run_further(
     question: &Question,
     watcher: &dyn Watcher,
 ) -> Result<Exploration, RunError> {
-    search(scenario, files, question, watcher, true)
+    run_within(scenario, files, question, watcher, 1.0)
+}
+
+/// [`run_further`] with so many times the usual work budget.
+pub fn run_within(
+    scenario: &Scenario,
+    files: &dyn Files,
+    question: &Question,
+    watcher: &dyn Watcher,
+    factor: f64,
+) -> Result<Exploration, RunError> {
+    let budget = (factor * budget::of_search(scenario.nodes.len()) as f64) as u64;
+    search(scenario, files, question, watcher, true, budget)
 }
 
 fn search(
@@ -87,10 +109,11 @@ fn search(
     question: &Question,
     watcher: &dyn Watcher,
     further: bool,
+    budget: u64,
 ) -> Result<Exploration, RunError> {
     match build::set_width(scenario) {
-        1 => Search::<1>::new(scenario, files, question, watcher)?.run(further),
-        _ => Search::<16>::new(scenario, files, question, watcher)?.run(further),
+        1 => Search::<1>::new(scenario, files, question, watcher, budget)?.run(further),
+        _ => Search::<16>::new(scenario, files, question, watcher, budget)?.run(further),
     }
 }
 
@@ -105,6 +128,26 @@ pub fn cut_sequences(
     seed: u64,
     watcher: &dyn Watcher,
 ) -> Result<Vec<Vec<Vec<String>>>, RunError> {
+    Ok(short_cuts(scenario, files, service, seed, watcher)?.sequences)
+}
+
+/// The result of [`short_cuts`].
+#[derive(Clone, Debug, Default)]
+pub struct ShortCuts {
+    /// The sequences, each as its stages.
+    pub sequences: Vec<Vec<Vec<String>>>,
+    /// What the search has left out, in sentences.
+    pub left_out: Vec<String>,
+}
+
+/// [`cut_sequences`], and what the search for them has left out.
+pub fn short_cuts(
+    scenario: &Scenario,
+    files: &dyn Files,
+    service: &str,
+    seed: u64,
+    watcher: &dyn Watcher,
+) -> Result<ShortCuts, RunError> {
     let question = Question {
         lost: Some(1),
         order: SHORT_ORDER,
@@ -114,17 +157,21 @@ pub fn cut_sequences(
             ..Limits::default()
         },
     };
-    let cuts = match build::set_width(scenario) {
-        1 => Search::<1>::new(scenario, files, &question, watcher)?.cut_sequences(),
-        _ => Search::<16>::new(scenario, files, &question, watcher)?.cut_sequences(),
-    }?;
-    Ok(cuts.into_iter().map(|cut| cut.stages).collect())
+    // The list only supports an answer, so it gets a part of the budget.
+    let budget = budget::of_search(scenario.nodes.len()) / 2;
+    match build::set_width(scenario) {
+        1 => Search::<1>::new(scenario, files, &question, watcher, budget)?.short_cuts(),
+        _ => Search::<16>::new(scenario, files, &question, watcher, budget)?.short_cuts(),
+    }
 }
 
 /// Cut sequences, and what it cost to find them.
 struct CutsOf {
     cuts: cuts::Cuts,
     work: u64,
+    over_budget: bool,
+    /// Names of the events whose outcomes were sampled.
+    sampled: Vec<String>,
 }
 
 /// Services that depend on the same parts, and the model of those parts.
@@ -168,7 +215,9 @@ struct Search<'a, const W: usize> {
     groups: Vec<Group<W>>,
     /// Lost nodes at most: in sets, and in orders.
     most: (usize, usize),
-    notes: Vec<String>,
+    /// Work for the losses of each group, and as much again for its cut sequences.
+    budget: u64,
+    left_out: Vec<String>,
 }
 
 impl<'a, const W: usize> Search<'a, W> {
@@ -177,6 +226,7 @@ impl<'a, const W: usize> Search<'a, W> {
         files: &'a dyn Files,
         question: &'a Question,
         watcher: &'a dyn Watcher,
+        budget: u64,
     ) -> Result<Self, RunError> {
         let groups = groups(scenario, files, &question.services)?;
         if groups.is_empty() {
@@ -186,15 +236,16 @@ impl<'a, const W: usize> Search<'a, W> {
                 scenario.name
             )));
         }
-        let mut notes = Vec::new();
-        let most = most(scenario.nodes.len(), question.lost, &mut notes)?;
+        let mut left_out = Vec::new();
+        let most = most(scenario.nodes.len(), question.lost, &mut left_out)?;
         Ok(Search {
             scenario,
             question,
             watcher,
             groups,
             most,
-            notes,
+            budget,
+            left_out,
         })
     }
 
@@ -203,30 +254,48 @@ impl<'a, const W: usize> Search<'a, W> {
         parallel::try_map(&self.groups, |group| {
             let mut explorer = Explorer::new(&group.model, &group.services, self.question.limits);
             explorer.heed(self.watcher.stop());
-            let rests = explorer.start().map_err(refused)?;
+            explorer.allow(self.budget);
+            let rests = explorer
+                .start()
+                .map_err(|error| match explorer.is_exhausted() {
+                    true => RunError::Explore(left_out::no_start(self.scenario)),
+                    false => refused(error),
+                })?;
+            explorer.allow(u64::MAX);
             Ok::<_, RunError>((explorer, rests))
         })
     }
 
-    fn cut_sequences(&self) -> Result<Vec<CutSequence>, RunError> {
+    fn short_cuts(&self) -> Result<ShortCuts, RunError> {
         let starts = self.starts()?;
-        Ok(self
-            .name_cuts(&starts, &self.cuts(&starts)?, &mut Vec::new())
-            .1)
+        let mut left_out = Vec::new();
+        let (_, cuts) = self.name_cuts(&starts, &self.cuts(&starts)?, &mut left_out);
+        Ok(ShortCuts {
+            sequences: cuts.into_iter().map(|cut| cut.stages).collect(),
+            left_out,
+        })
     }
 
     fn run(&self, further: bool) -> Result<Exploration, RunError> {
-        let mut notes = self.notes.clone();
+        let mut left_out = self.left_out.clone();
         let starts = self.starts()?;
-        let (found, cuts) = parallel::join(|| self.losses(&starts), || self.cuts(&starts));
-        let (found, cuts) = (found?, cuts?);
-        let (distance, minimal_cut_sequences) = self.name_cuts(&starts, &cuts, &mut notes);
+        let (lost, cuts) = parallel::join(|| self.losses(&starts), || self.cuts(&starts));
+        let (lost, cuts) = (lost?, cuts?);
+        let is_stopped = || self.watcher.stop().load(Ordering::Relaxed);
+        let cut_short = lost.cut_short && !is_stopped();
+        let nodes = self.scenario.nodes.len();
+        if lost.most.0 < self.most.0 {
+            // What the fixed limits would have allowed no longer matters.
+            left_out.clear();
+        }
+        left_out.extend(left_out::of_losses(nodes, self.most, lost.most, cut_short));
+        let (distance, minimal_cut_sequences) = self.name_cuts(&starts, &cuts, &mut left_out);
         let names = |node: Node| self.scenario.nodes[node.index()].name.clone();
         let services: Vec<String> = (self.scenario.services.iter())
             .map(|service| service.name.clone())
             .collect();
-        let sets = losses::all_sets::<W>(self.scenario.nodes.len(), self.most.0);
-        let survivability = losses::rows(&found, &sets, &names, &services);
+        let sets = losses::all_sets::<W>(nodes, lost.most.0);
+        let survivability = losses::rows(&lost.groups, &sets, &names, &services);
         let mut windows = Vec::new();
         for Group { services, model } in &self.groups {
             let (seed, stop) = (self.question.limits.seed, self.watcher.stop());
@@ -242,14 +311,22 @@ impl<'a, const W: usize> Search<'a, W> {
         let mut more = further::Further::default();
         let mut dead_ends = Vec::new();
         if further {
-            dead_ends = dead_ends::of_groups(&self.groups, self.scenario, self.watcher)?;
-            more = self.further(&starts, found, &cuts, &mut notes)?;
+            let found =
+                dead_ends::of_groups(&self.groups, self.scenario, self.watcher, self.budget)?;
+            dead_ends = found.list;
+            left_out.extend(found.left_out);
+            if cut_short {
+                left_out.push(left_out::NO_HISTORIES.to_owned());
+            } else {
+                more = self.further(&starts, lost.groups, lost.most, &cuts, &mut left_out)?;
+            }
         }
-        let interrupted = self.watcher.stop().load(Ordering::Relaxed);
+        let interrupted = is_stopped();
         if interrupted && survivability.is_empty() && minimal_cut_sequences.is_empty() {
             return Err(RunError::Interrupted);
         }
         let start = self.start(&starts);
+        let mut notes = left_out.clone();
         note_draws(&survivability, self.question.limits.draws, &mut notes);
         Ok(Exploration {
             schema: crate::runner::outcome::SCHEMA,
@@ -258,7 +335,7 @@ impl<'a, const W: usize> Search<'a, W> {
             nodes: self.scenario.nodes.iter().map(|n| n.name.clone()).collect(),
             engine: "explore",
             seed: self.question.limits.seed,
-            lost: self.most.0,
+            lost: lost.most.0,
             start,
             survivability,
             windows,
@@ -269,6 +346,8 @@ impl<'a, const W: usize> Search<'a, W> {
             after_return: more.losses,
             further_cut_sequences: more.cuts,
             interrupted,
+            complete: left_out.is_empty() && !interrupted,
+            left_out,
             notes,
         })
     }
@@ -297,6 +376,7 @@ impl<'a, const W: usize> Search<'a, W> {
             explorer.keep_rests(RESTS_OF_CUTS);
             let (order, stop) = (self.question.order, self.watcher.stop());
             let begin = explorer.work();
+            explorer.allow(self.budget);
             let cuts = cuts::search(&mut explorer, rests, order, MAX_TRIES, stop);
             let mut cuts = unless_stopped(cuts)?.unwrap_or_default();
             if cuts.sequences.is_empty() {
@@ -305,6 +385,8 @@ impl<'a, const W: usize> Search<'a, W> {
             Ok(CutsOf {
                 cuts,
                 work: explorer.work() - begin,
+                over_budget: explorer.is_exhausted(),
+                sampled: explorer.sampled(),
             })
         })
     }
@@ -318,7 +400,8 @@ impl<'a, const W: usize> Search<'a, W> {
         notes: &mut Vec<String>,
     ) -> (Vec<(String, Option<usize>)>, Vec<CutSequence>) {
         let mut all = Vec::new();
-        for ((explorer, rests), CutsOf { cuts, .. }) in starts.iter().zip(found) {
+        for ((explorer, rests), of_group) in starts.iter().zip(found) {
+            let cuts = &of_group.cuts;
             let mut names = Vec::new();
             for (place, service) in explorer.services().iter().enumerate() {
                 let name = &self.scenario.services[*service].name;
@@ -329,15 +412,11 @@ impl<'a, const W: usize> Search<'a, W> {
                 let named = named.all(found, name);
                 all.push((*service, named));
             }
-            if cuts.complete_to < self.question.order {
-                notes.push(format!(
-                    "{}: {} sequences of {} faults were tried; all of up to {} faults",
-                    names.join(", "),
-                    cuts.tries,
-                    cuts.faults.len(),
-                    cuts.complete_to
-                ));
-            }
+            notes.extend(left_out::of_cuts(
+                &names.join(", "),
+                of_group,
+                self.question.order,
+            ));
         }
         all.order_by_key(|(service, _)| *service);
         let distance = all
@@ -352,58 +431,9 @@ impl<'a, const W: usize> Search<'a, W> {
             all.into_iter().flat_map(|(_, cuts)| cuts).collect(),
         )
     }
-
-    fn tasks(&self) -> Vec<Task<W>> {
-        let nodes = self.scenario.nodes.len();
-        let mut tasks = Vec::new();
-        for how in LossOrder::ALL {
-            if how.in_order() {
-                tasks.extend((0..nodes).map(|n| Task::InOrder(how, Node(n as u16), self.most.1)));
-            } else {
-                // Cutting off everybody cuts off nobody.
-                let apart = |set: &NodeSet<W>| how == LossOrder::AtOnce || set.len() < nodes;
-                let sets = losses::all_sets(nodes, self.most.0)
-                    .into_iter()
-                    .filter(apart);
-                tasks.extend(sets.map(|set| Task::Together(how, set)));
-            }
-        }
-        tasks
-    }
-
-    fn losses<'m>(
-        &self,
-        starts: &[(Explorer<'m, W>, Rests<W>)],
-    ) -> Result<Vec<GroupLosses<'m, W>>, RunError> {
-        let tasks = self.tasks();
-        let all = (starts.len() * tasks.len()) as u64;
-        let done = AtomicU64::new(0);
-        let lose = |(explorer, rests): &(Explorer<'m, W>, Rests<W>), task: &Task<W>| {
-            let lost = unless_stopped(task.run(&mut explorer.clone(), rests))?;
-            let done = done.fetch_add(1, Ordering::Relaxed) + 1;
-            self.watcher.progress(done, all);
-            Ok(lost)
-        };
-        parallel::try_map(starts, |start| {
-            let done: Vec<Option<Done<'m, W>>> =
-                parallel::try_map::<_, _, RunError>(&tasks, |task| lose(start, task))?;
-            let mut found = GroupLosses {
-                services: start.0.services().to_vec(),
-                losses: Vec::new(),
-                returned: Vec::new(),
-                work: 0,
-            };
-            for done in done.into_iter().flatten() {
-                found.losses.push((done.how, done.losses));
-                found.returned.extend(done.returned);
-                found.work += done.work;
-            }
-            Ok(found)
-        })
-    }
 }
 
-/// What was found, or nothing where somebody stopped it.
+/// What was found, or nothing where the search was stopped or ran out of budget.
 fn unless_stopped<T>(found: Result<T, ExploreError>) -> Result<Option<T>, RunError> {
     match found {
         Ok(found) => Ok(Some(found)),

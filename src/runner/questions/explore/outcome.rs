@@ -50,7 +50,11 @@ pub struct Exploration {
     pub further_cut_sequences: Vec<FurtherCut>,
     /// Was it stopped before it was complete? Then everything above is a part.
     pub interrupted: bool,
-    /// What is to be kept in mind.
+    /// Whether everything that was asked for was tried.
+    pub complete: bool,
+    /// What the work budget and other limits have left out, in sentences.
+    pub left_out: Vec<String>,
+    /// What is to be kept in mind, including all of `left_out`.
     pub notes: Vec<String>,
 }
 
