@@ -9,6 +9,8 @@
 
 #[path = "support/cases.rs"]
 mod cases;
+#[path = "intervals/templates.rs"]
+mod templates;
 
 use cases::alone;
 use quorate::estimate::Estimate;
