@@ -3,6 +3,8 @@
 
 #[path = "support/program.rs"]
 mod program;
+#[path = "claims/unknown_and_paired.rs"]
+mod unknown_and_paired;
 
 use program::{folder, run};
 use serde_json::Value;

@@ -50,6 +50,33 @@ fn a_primary_loses_its_lag_as_often_as_it_fails() {
     support::within(&lost, 5.8, 6.2);
 }
 
+/// The share of the elapsed time whose writes each system loses.
+fn lost_shares(path: &str, more: &[&str]) -> Vec<f64> {
+    let run = [
+        "run",
+        path,
+        "--format",
+        "json",
+        "--replications",
+        "2",
+        "--threads",
+        "1",
+    ];
+    let told: Value = serde_json::from_str(&program::succeeds(&[&run, more].concat())).unwrap();
+    let horizon_s = told["horizon_years"].as_f64().unwrap() * YEAR_S;
+    let systems = told["data_loss"].as_object().expect("a replicated system");
+    let of_system = |system: &Value| {
+        // Sums are capped at the horizon; single events show a ledger that counts twice.
+        let events = system["rpo_s"]["count"].as_f64().unwrap_or(0.0);
+        let lost_s = events * system["rpo_s"]["mean"].as_f64().unwrap_or(0.0);
+        assert!(system["lost_seconds"]["high"].as_f64().unwrap() <= YEAR_S);
+        lost_s / 2.0 / horizon_s
+    };
+    systems.values().map(of_system).collect()
+}
+
+const YEAR_S: f64 = 8766.0 * 3600.0;
+
 /// Faults seconds or minutes apart; then everything is mended.
 fn storm(seed: u64, group: &str, count: usize, processes: &[&str], mending: &str) -> String {
     let mut dice = Xoshiro256PlusPlus::seed_from_u64(seed);
@@ -266,4 +293,91 @@ fn a_person_mends_what_a_manager_leaves() {
     for kind in ["orchestrator", "maxscale", "cloudnativepg"] {
         cluster.loses_often(&[("sql.kind", kind)]);
     }
+}
+
+#[test]
+fn lost_seconds_never_exceed_the_elapsed_time() {
+    // Clusters of `replicated.toml`, their nodes, and settings that risk several primaries.
+    let clusters = [
+        ("patroni", "db", "pg.use_pg_rewind=false"),
+        ("failover_manager", "db", "sql.kind=orchestrator"),
+        ("failover_manager", "db", "sql.kind=maxscale"),
+        ("group_replication", "db", ""),
+        ("kafka", "broker", ""),
+        ("mongodb", "db", "set.w=1"),
+        ("rabbitmq", "mq", "rabbit.cluster_partition_handling=ignore"),
+        ("router", "db", ""),
+        ("repmgr", "db", ""),
+        ("store", "n", ""),
+        ("galera", "db", ""),
+        ("sentinel", "n", ""),
+        ("shards", "n", ""),
+        ("mirror", "n", "disk.protocol=A"),
+        ("two-way", "db", ""),
+        ("bricks", "n", ""),
+    ];
+    let table: toml::Table = toml::from_str(include_str!("data/replicated.toml")).unwrap();
+    let path = program::folder("lost-seconds").join("design.toml");
+    let mut dice = Xoshiro256PlusPlus::seed_from_u64(5);
+    let mut worst: f64 = 0.0;
+    for (cluster, group, setting) in clusters {
+        for _ in 0..3 {
+            let mut time = |least: u32, most: u32| {
+                format!(
+                    "{{ dist = 'exponential', mean = '{}min' }}",
+                    dice.random_range(least..most)
+                )
+            };
+            let mut design = table["cluster"][cluster].as_str().unwrap().to_owned();
+            design += "[service.power]\nup = 'any(node.up)'\n";
+            let splits = [
+                format!("groups = [['{group}1']]"),
+                "split = 'one_node'".to_owned(),
+            ];
+            for (number, how) in splits.iter().enumerate() {
+                design += &format!(
+                    "[[partition]]\nname = 'split{number}'\n{how}\nevery = {}\nlasts = {}\n",
+                    time(10, 60),
+                    time(1, 10)
+                );
+            }
+            std::fs::write(&path, &design).unwrap();
+            let mut sets = vec![
+                format!("node.{group}.failure={}", time(30, 300)),
+                format!("node.{group}.repair={}", time(1, 8)),
+                format!("run.warm_up={}h", [0, 2][dice.random_range(0..2)]),
+                format!("run.seed={}", dice.random_range(0..1000)),
+                "run.horizon=6h".to_owned(),
+            ];
+            if !["shards", "mirror", "two-way"].contains(&cluster) {
+                sets.push(format!("node.{group}.count={}", dice.random_range(3..6)));
+            }
+            sets.extend((!setting.is_empty()).then(|| setting.to_owned()));
+            let sets: Vec<&str> = sets.iter().flat_map(|set| ["--set", set]).collect();
+            for share in lost_shares(path.to_str().unwrap(), &sets) {
+                assert!(share <= 1.0 + 1e-9, "{share} with {sets:?} of\n{design}");
+                worst = worst.max(share);
+            }
+        }
+    }
+    assert!(worst > 0.8, "no design came near the limit: {worst}");
+}
+
+#[test]
+fn two_stale_primaries_lose_each_second_once() {
+    let table: toml::Table = toml::from_str(include_str!("data/replicated.toml")).unwrap();
+    let lab = Lab::with(
+        table["cluster"]["sentinel"].as_str().unwrap(),
+        &[("node.n.count", "5")],
+    );
+    // Whichever replica is promoted after n1 is cut off, it is cut off in one of these scripts.
+    let lost = |second: u32| {
+        let script = format!(
+            "until = '1000s'\nfault = [{{ at = '100s', do = 'partition', groups = [['n1']] }}, \
+             {{ at = '300s', do = 'partition', groups = [['n1'], ['n{second}']] }}]"
+        );
+        lab.replay(&script, 1)[0].losses.iter().sum::<f64>()
+    };
+    // n1 acknowledges writes from 100 s to the end.
+    support::within(&[2, 3, 4, 5].map(lost), 900.0, 900.1);
 }

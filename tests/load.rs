@@ -3,6 +3,10 @@
 
 #[path = "support/cases.rs"]
 mod cases;
+#[path = "load/overload.rs"]
+mod overload;
+#[path = "support/program.rs"]
+mod program;
 
 use quorate::engine::loss::Loss;
 use quorate::protocol::CATALOGUE;
