@@ -173,15 +173,14 @@
       ? word("best_of", competing.length, state.service, best.scenario, upTime(down), downtime(down))
       : word("one_design", best.scenario, state.service, upTime(down), downtime(down))];
     if (competing.length > 1 && byRequests(state.service)) text.push(word("ranked_by_requests"));
-    for (const design of all().filter((d) => hidesFailures(d, state.service))) {
-      const share = failed(design, state.service);
-      text.push(word("requests_fail", design.scenario, percent(share.estimate), upTime(share)));
-    }
+    const failures = (design) => word("requests_fail", design.scenario, percent(failed(design, state.service).estimate), upTime(failed(design, state.service)));
+    if (hidesFailures(best, state.service)) text.push(failures(best));
     const equals = competing.slice(1).filter((other) => !isBetter(best, other)).map((other) => other.scenario);
     if (equals.length) text.push(word("not_apart", equals.join(", ")));
     const causes = causesOf(best.services[state.service]).filter(({ share }, place) => share >= 0.1 || place === 0).slice(0, 3);
     const told = ({ name, mechanism, share }) => [`${percent(share)} ${name}`, mechanism].filter(Boolean).join(", ");
     if (causes.length) text.push(word("held_back", causes.map(told).join("; ")));
+    text.push(...all().filter((other) => other !== best && hidesFailures(other, state.service)).map(failures));
     // The boldest claim, beside what was found for the design that it is about.
     const claimed = (design) => design.services[state.service].claimed ?? 0;
     const bold = competing.reduce((a, b) => (claimed(b) > claimed(a) ? b : a), best);
