@@ -2,6 +2,8 @@
 
 #[path = "support/program.rs"]
 mod program;
+#[path = "advise/variants.rs"]
+mod variants;
 
 use program::{folder, run, succeeds};
 use quorate::model::build;
@@ -491,9 +493,6 @@ fn shipped() -> Vec<Below> {
     found
 }
 
-/// What a change cannot be laid over is for the reader of scenarios to say: these only.
-const MAY_NOT_FIT: [&str; 2] = ["one-more-node", "one-node-fewer"];
-
 #[test]
 fn every_change_suits_some_design_and_can_be_laid_over_it() {
     let catalogue = Catalogue::built_in().expect("sound");
@@ -520,9 +519,7 @@ fn every_change_suits_some_design_and_can_be_laid_over_it() {
             };
             let built = read::scenario("changed.toml", &changed, &surroundings)
                 .and_then(|scenario| build::model::<1>(&scenario, &around).map(|_| ()));
-            if let Err(error) = built
-                && !MAY_NOT_FIT.contains(&proposal.id.as_str())
-            {
+            if let Err(error) = built {
                 wrong.push(format!("{}: {error}\n{}", proposal.id, proposal.over));
             }
             assert!(costs.per_year(&proposal.cost).is_ok(), "{}", proposal.id);

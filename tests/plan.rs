@@ -2,6 +2,8 @@
 
 #[path = "support/program.rs"]
 mod program;
+#[path = "plan/targets.rs"]
+mod targets;
 
 use program::{folder, run, succeeds};
 use serde_json::Value;
@@ -79,7 +81,7 @@ fn targets_on_failover_and_load_are_looked_at() {
     let plain = &found["designs"][0];
     assert_eq!(plain["changes"], serde_json::json!([]));
     assert_eq!(
-        plain["why_not"], "failover",
+        plain["why_not"], "failover, utilisation is unknown (no service has a demand)",
         "Galera gives up a member after more than 6 s"
     );
     let out = folder("plan");

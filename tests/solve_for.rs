@@ -84,3 +84,54 @@ fn what_cannot_be_turned_is_refused_with_what_can() {
     assert_eq!(slip.code, Some(2));
     assert!(slip.stderr.contains("suspect_timeout"), "{}", slip.stderr);
 }
+
+fn ask(what: &str, file: &str, target: &str) -> Value {
+    let asked = ["solve-for", what, file, "--target", target, "--format=json"];
+    serde_json::from_str(&succeeds(&asked)).expect("JSON")
+}
+
+#[test]
+fn values_are_rounded_to_the_side_that_meets_the_target() {
+    let path = folder("solve-for-rounding").join("one.toml");
+    let text = "schema = 1\nname = 'one'\n[[node]]\nname = 'n'\n\
+        failure = { dist = 'exponential', mean = '4380h' }\nrepair = { dist = 'exponential', mean = '2h' }\n\
+        [service.s]\nup = 'any(node.up)'\n";
+    std::fs::write(&path, text).expect("written");
+    let path = path.to_str().expect("UTF-8");
+    // 2 h x 9999 = 2.2813 y; 4380 h / 9999 = 26.283 min; 4380 h x 0.00124 / 0.99876 = 5.4379 h.
+    for (what, target, value) in [
+        ("failure", 0.9999, "2.29y"),
+        ("repair", 0.9999, "26.2min"),
+        ("repair", 0.99876, "5.43h"),
+    ] {
+        let found = ask(what, path, &target.to_string());
+        let then = found["turned"][0]["then"].as_str().expect("a value");
+        assert!(then.contains(value), "{then}");
+        assert!(number(&found["unavailability"]["estimate"]) <= 1.0 - target);
+        let text = succeeds(&["solve-for", what, path, "--target", &target.to_string()]);
+        let gives = text
+            .split("That gives ")
+            .nth(1)
+            .and_then(|rest| rest.split('%').next());
+        let gives: f64 = gives.expect("a result").parse().expect("a number");
+        assert!(gives >= 100.0 * target - 1e-9, "{text}");
+    }
+}
+
+#[test]
+fn nodes_are_added_to_the_tier_that_needs_them() {
+    let found = ask("nodes", "tests/data/plan/tiers.toml", "99.99%");
+    let sizes = serde_json::json!([
+        { "path": "node.web.count", "now": "2", "then": "2" },
+        { "path": "node.db.count", "now": "1", "then": "2" },
+    ]);
+    assert_eq!(found["turned"], sizes);
+}
+
+#[test]
+fn a_demand_needs_servers_for_its_requests() {
+    // Three servers fail 0.068% of the requests; two would do for the time.
+    let found = ask("nodes", "tests/data/plan/capacity.toml", "99.99%");
+    assert_eq!(found["target_means"], "requests");
+    assert_eq!(found["turned"][0]["then"], "4");
+}

@@ -1,18 +1,22 @@
 //! `quorate advise`: what single changes of a design are worth.
 
-use super::files::{DiskFiles, read_text};
+use super::files::read_text;
 use super::options::{
     self, EffortOptions, Engine, Format, Loaded, OutputOptions, ScenarioOptions, ServiceOptions,
 };
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::{Ending, Failure, Outcome};
+use super::{Ending, Failure, Outcome, ineffective};
 use crate::protocol::CATALOGUE;
 use crate::report::advise as report;
 use crate::report::json;
-use crate::runner::advise::{Candidate, search};
-use crate::scenario::advice::{Catalogue, Costs, Proposal};
-use crate::scenario::{Scenario, document, extend, overrides, read};
+use crate::runner::advise::requests::{self, Changed};
+use crate::runner::advise::{Candidate, default_service, search};
+use crate::runner::questions::modification::{self, Modification, Rejection, TUNE};
+use crate::runner::questions::objective;
+use crate::runner::{Effort, RunError};
+use crate::scenario::Scenario;
+use crate::scenario::advice::{Catalogue, Costs, Overrides, Proposal, Variant};
 use clap::Args;
 use std::path::{Path, PathBuf};
 
@@ -53,24 +57,69 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
         .services
         .check(std::iter::once(&design.loaded.scenario))?;
     let costs = costs(arguments.cost.as_deref())?;
-    let mut candidates = design.candidates(&arguments.changes, &costs)?;
-    for path in &arguments.designs {
-        candidates.push(whole(path, &arguments.change));
-    }
+    let others = arguments
+        .designs
+        .iter()
+        .map(|path| Offer::whole(path, &arguments.change));
+    let others = others.collect::<Result<Vec<_>, Failure>>()?;
+    ineffective::warn(
+        &arguments.scenario,
+        &design.loaded,
+        &arguments.change,
+        &arguments.effort,
+    );
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     let Loaded { scenario, files } = &design.loaded;
     let effort = arguments.effort.effort(scenario);
     let progress = Progress::new(&scenario.name, arguments.output.no_progress);
-    let service = arguments.services.only.first().map(String::as_str);
     // Who asks for a number of replications gets it.
     let level = arguments.effort.level_in_force();
     let soon = level.is_some();
-    let advice = search(
-        service, scenario, candidates, files, &effort, soon, &progress,
+    let named = arguments.services.only.first();
+    let service = match named {
+        Some(service) => service.clone(),
+        None => default_service(scenario, files, &effort, soon, &progress)?,
+    };
+    let changes = design.changes(&arguments.changes, &costs, &service, &effort, &progress)?;
+    let offers = changes
+        .iter()
+        .map(|change| Offer::of(change, &design, &costs));
+    let mut offers = offers.collect::<Result<Vec<_>, Failure>>()?;
+    offers.extend(others);
+    let candidates = offers.iter().map(Offer::candidate).collect();
+    let mut advice = search(
+        Some(&service),
+        scenario,
+        candidates,
+        files,
+        &effort,
+        soon,
+        &progress,
     )?;
+    if !advice.interrupted && objective::has_demand(scenario, &service) {
+        let changed: Vec<Changed<'_>> = offers.iter().map(Offer::changed).collect();
+        let designs = (scenario, &changed[..]);
+        match requests::add(
+            &mut advice,
+            &service,
+            designs,
+            files,
+            (&effort, soon),
+            &progress,
+        ) {
+            Err(RunError::Interrupted) => advice.interrupted = true,
+            other => other?,
+        }
+    }
     progress.finish(level);
-    let found = report::AdviceReport::new(advice, service, &costs.currency);
+    let mut found = report::AdviceReport::new(advice, Some(&service), &costs.currency);
+    if named.is_none() {
+        found.note_default_service();
+    }
+    for offer in &offers {
+        found.describe(&offer.id, &offer.set, &offer.placement);
+    }
     output::print(&match arguments.output.format {
         Format::Human => report::human(&found),
         Format::Json => json::pretty(&found),
@@ -80,10 +129,89 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     if let Some(output) = output {
         output.text("advise.json", &json::pretty(&found))?;
     }
-    Ok(match found.interrupted {
-        true => Ending::Interrupted,
-        false => Ending::Ok,
-    })
+    if found.interrupted {
+        return Ok(Ending::Interrupted);
+    }
+    let is_needed = !arguments.changes.is_empty() || !found.has_advice();
+    for offer in offers.iter().filter(|offer| offer.has_to_run(is_needed)) {
+        if let Some(reason) = found.why_not_tried(&offer.id) {
+            let message = format!("the change `{}` could not be evaluated: {reason}", offer.id);
+            return Err(Failure::Other(message));
+        }
+    }
+    Ok(Ending::Ok)
+}
+
+/// A changed design, or another one, that is compared with the scenario.
+struct Offer {
+    id: String,
+    text: String,
+    cost_per_year: Option<f64>,
+    /// Whether it may have another number of nodes.
+    resizes: bool,
+    set: Overrides,
+    placement: Vec<String>,
+    scenario: Result<Scenario, modification::Rejected>,
+}
+
+impl Offer {
+    fn of(change: &Modification, design: &Design<'_>, costs: &Costs) -> Result<Offer, Failure> {
+        let before = &design.loaded.scenario;
+        let variant = change.apply(&design.variant());
+        let set = variant.iter().flat_map(|one| one.set.clone()).collect();
+        let scenario = variant.and_then(|variant| modification::accepted(&variant, before));
+        let placement = |after| modification::placement(before, after);
+        Ok(Offer {
+            id: change.id.clone(),
+            text: change.text.clone(),
+            cost_per_year: Some(costs.per_year(&change.cost)?),
+            resizes: change.resizes,
+            set,
+            placement: scenario.iter().flat_map(placement).collect(),
+            scenario,
+        })
+    }
+
+    /// Another design as a whole.
+    fn whole(path: &Path, change: &ScenarioOptions) -> Result<Offer, Failure> {
+        let scenario = options::load(path, change)?.scenario;
+        Ok(Offer {
+            id: scenario.name.clone(),
+            text: scenario.description.clone(),
+            cost_per_year: None,
+            resizes: true,
+            set: Vec::new(),
+            placement: Vec::new(),
+            scenario: Ok(scenario),
+        })
+    }
+
+    fn candidate(&self) -> Candidate {
+        Candidate {
+            id: self.id.clone(),
+            text: self.text.clone(),
+            cost_per_year: self.cost_per_year,
+            scenario: self.scenario.clone().map_err(|rejected| rejected.reason),
+        }
+    }
+
+    fn changed(&self) -> Changed<'_> {
+        Changed {
+            scenario: self.scenario.as_ref().ok(),
+            resizes: self.resizes,
+        }
+    }
+
+    /// Whether it is an error if this has no result. An impossible size or a setting that the
+    /// software refuses is an answer; an ambiguous resize is an error where the advice depends on it.
+    fn has_to_run(&self, is_needed: bool) -> bool {
+        match self.scenario.as_ref().map_err(|rejected| rejected.kind) {
+            Ok(_) => true,
+            Err(Rejection::Ambiguous) => is_needed,
+            Err(Rejection::Invalid) => !self.resizes,
+            Err(Rejection::Refused) => false,
+        }
+    }
 }
 
 /// A price list.
@@ -98,7 +226,8 @@ pub fn costs(path: Option<&Path>) -> Result<Costs, Failure> {
 pub struct Design<'a> {
     /// As it is.
     pub loaded: Loaded,
-    path: &'a Path,
+    name: String,
+    text: String,
     change: &'a ScenarioOptions,
 }
 
@@ -107,87 +236,65 @@ impl<'a> Design<'a> {
     pub fn load(path: &'a Path, change: &'a ScenarioOptions) -> Result<Design<'a>, Failure> {
         Ok(Design {
             loaded: options::load(path, change)?,
-            path,
+            name: path.display().to_string(),
+            text: read_text(path)?,
             change,
         })
     }
 
-    /// Every change that suits it, or those that are asked for.
-    fn candidates(&self, only: &[String], costs: &Costs) -> Result<Vec<Candidate>, Failure> {
-        let mut proposals = self.proposals()?;
-        for id in only {
-            if !proposals.iter().any(|proposal| proposal.id == *id) {
-                let known = proposals.iter().map(|proposal| proposal.id.as_str());
-                let known: Vec<&str> = known.collect();
-                return Err(Failure::Other(format!(
-                    "there is no change `{id}` for this design; there are: {}",
-                    known.join(", ")
-                )));
-            }
-        }
-        proposals.retain(|proposal| only.is_empty() || only.contains(&proposal.id));
-        proposals
-            .into_iter()
-            .map(|proposal| {
-                let cost = costs.per_year(&proposal.cost).map_err(Failure::Other)?;
-                Ok(Candidate {
-                    scenario: self
-                        .changed(&[&proposal])
-                        .map_err(|failure| failure.to_string()),
-                    id: proposal.id,
-                    text: proposal.text,
-                    cost_per_year: Some(cost),
-                })
-            })
-            .collect()
-    }
-
-    /// The changes that suit it.
-    pub fn proposals(&self) -> Result<Vec<Proposal>, Failure> {
-        let text = read_text(self.path)?;
-        let item = document::parse(&self.path.display().to_string(), &text)?;
-        let mut item = extend::whole(item, &self.loaded.files)?;
-        for (path, value) in &self.change.set {
-            overrides::apply(&mut item, path, value)?;
-        }
-        Ok(Catalogue::built_in()?.proposals_among(&item, &self.loaded.files)?)
-    }
-
-    /// The scenario with these changes laid over it.
-    pub fn changed(&self, proposals: &[&Proposal]) -> Result<Scenario, Failure> {
-        let ids: Vec<&str> = proposals
-            .iter()
-            .map(|proposal| proposal.id.as_str())
-            .collect();
-        let below = DiskFiles::around(self.path);
-        let file = self.path.file_name().unwrap_or_default().to_string_lossy();
-        let stack =
-            super::overlay::Overlay::new(below, &file, &self.loaded.scenario.name, proposals);
-        let around = read::Surroundings {
-            files: &stack,
+    /// The design as the start of its variants.
+    pub(super) fn variant(&self) -> Variant<'_> {
+        Variant {
+            name: &self.name,
+            text: &self.text,
+            files: &self.loaded.files,
             catalogue: CATALOGUE,
             profile: self.change.profile.as_deref(),
-            overrides: &self.change.set,
-        };
-        let name = format!("change {}", ids.join(", "));
-        Ok(read::scenario(&name, stack.top(), &around)?)
+            set: self.change.set.clone(),
+        }
     }
-}
 
-/// Another design as a whole.
-fn whole(path: &Path, change: &ScenarioOptions) -> Candidate {
-    let loaded = options::load(path, change);
-    let scenario = loaded
-        .map(|loaded| loaded.scenario)
-        .map_err(|failure| failure.to_string());
-    let (id, text) = match &scenario {
-        Ok(scenario) => (scenario.name.clone(), scenario.description.clone()),
-        Err(_) => (path.display().to_string(), String::new()),
-    };
-    Candidate {
-        id,
-        text,
-        cost_per_year: None,
-        scenario,
+    /// Every change that suits it, or `only` those with these ids.
+    fn changes(
+        &self,
+        only: &[String],
+        costs: &Costs,
+        service: &str,
+        effort: &Effort,
+        progress: &Progress,
+    ) -> Result<Vec<Modification>, Failure> {
+        let (design, scenario) = (&self.variant(), &self.loaded.scenario);
+        let mut changes = modification::from_catalogue(design)?;
+        let set = |change: &Modification| change.apply(design).ok().map(|variant| variant.set);
+        // The catalogue has its own words and price for some groups.
+        let known: Vec<_> = changes.iter().filter(|one| one.resizes).map(set).collect();
+        let resizes = modification::resizes(scenario, costs).into_iter();
+        changes.extend(resizes.filter(|one| only.contains(&one.id) || !known.contains(&set(one))));
+        let wants_diagnosis = only.is_empty() || only.iter().any(|id| id.starts_with(TUNE));
+        if wants_diagnosis && !scenario.services.is_empty() {
+            changes.extend(modification::from_diagnosis(
+                design, scenario, service, effort, progress,
+            )?);
+        }
+        let known: Vec<&str> = changes.iter().map(|change| change.id.as_str()).collect();
+        if let Some(id) = only.iter().find(|id| !known.contains(&id.as_str())) {
+            return Err(Failure::Other(format!(
+                "there is no change `{id}` for this design; there are: {}",
+                known.join(", ")
+            )));
+        }
+        changes.retain(|change| only.is_empty() || only.contains(&change.id));
+        Ok(changes)
+    }
+
+    /// The changes of the catalogue that suit it.
+    pub fn proposals(&self) -> Result<Vec<Proposal>, Failure> {
+        let document = self.variant().document()?;
+        Ok(Catalogue::built_in()?.proposals_among(&document, &self.loaded.files)?)
+    }
+
+    /// The scenario with these changes merged into it.
+    pub fn changed(&self, proposals: &[&Proposal]) -> Result<Scenario, Failure> {
+        Ok(self.variant().merge_all(proposals)?.scenario()?)
     }
 }

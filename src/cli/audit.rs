@@ -4,7 +4,6 @@ use super::advise::Design;
 use super::files::DiskFiles;
 use super::import::{IMPORTED, Read, SourceOptions, missing, playable};
 use super::options::{EffortOptions, Loaded, ScenarioOptions};
-use super::overlay::Overlay;
 use super::progress::Progress;
 use super::{Ending, Failure, Outcome, output};
 use crate::configuration::audit::{self, Finding, Mended, Rules, Severity};
@@ -14,8 +13,8 @@ use crate::report::audit::{AuditReport, Cost, FindingReport};
 use crate::report::{audit as report, json};
 use crate::runner::advise::{Candidate, Tried, search};
 use crate::runner::outcome::SCHEMA;
-use crate::scenario::advice::{Catalogue, Proposal};
-use crate::scenario::{Scenario, document, read};
+use crate::scenario::advice::{Catalogue, Proposal, Variant};
+use crate::scenario::{Scenario, document};
 use clap::{Args, ValueEnum};
 use std::path::Path;
 
@@ -123,9 +122,7 @@ fn explain(rules: &Rules, code: &str) -> Outcome {
 /// The findings in configuration files, with what each costs where the files make a scenario.
 fn of_files(arguments: &AuditArguments, rules: &Rules) -> Result<AuditReport, Failure> {
     let Read {
-        gathered,
-        imported,
-        title,
+        gathered, imported, ..
     } = arguments.source.read(None)?;
     let findings = audit::findings(&gathered.site, rules).map_err(Failure::Other)?;
     let mut notes = Vec::new();
@@ -139,11 +136,7 @@ fn of_files(arguments: &AuditArguments, rules: &Rules) -> Result<AuditReport, Fa
         Some(text) => match playable(text) {
             Err(failure) => notes.push(format!("What this costs is not known: {failure}")),
             Ok(scenario) => {
-                let bench = Bench {
-                    text,
-                    title: &title,
-                    scenario,
-                };
+                let bench = Bench { text, scenario };
                 tried = bench.play(&findings, arguments)?;
                 notes.push(format!(
                     "Costs are those of the scenario that `quorate import` writes; what was assumed is listed there ({}).",
@@ -152,6 +145,7 @@ fn of_files(arguments: &AuditArguments, rules: &Rules) -> Result<AuditReport, Fa
             }
         },
     }
+    notes.extend(unknown_costs(&tried));
     let cost = |finding: &Finding| {
         let id = id_of(finding.mended_by.as_ref()?);
         tried.iter().find(|one| one.id == id).and_then(cost)
@@ -188,6 +182,14 @@ fn cost(tried: &Tried) -> Option<Cost> {
     })
 }
 
+/// A note for each fix that could not be simulated: its findings have no cost, which is not zero.
+fn unknown_costs(tried: &[Tried]) -> impl Iterator<Item = String> {
+    tried.iter().filter_map(|one| {
+        let (reason, fix) = (one.found.as_ref().err()?, one.id.trim().replace('\n', " "));
+        Some(format!("What the fix `{fix}` saves is unknown: {reason}"))
+    })
+}
+
 /// The proposals that a change of the catalogue stands for: one for each instance of a protocol.
 fn of_change<'a>(proposals: &'a [Proposal], id: &'a str) -> impl Iterator<Item = &'a Proposal> {
     let is_it = move |one: &&Proposal| match one.id.strip_prefix(id) {
@@ -216,22 +218,20 @@ fn weigh(
 /// The scenario that was made from files, on which changes are played.
 struct Bench<'a> {
     text: &'a str,
-    title: &'a str,
     scenario: Scenario,
 }
 
 impl Bench<'_> {
     fn changed(&self, changes: &[&Proposal]) -> Result<Scenario, Failure> {
-        let below = DiskFiles::around(Path::new(IMPORTED));
-        let files = Overlay::new(below, IMPORTED, &self.title.replace('\'', ""), changes);
-        let files = files.with(IMPORTED, self.text);
-        let around = read::Surroundings {
-            files: &files,
+        let imported = Variant {
+            name: IMPORTED,
+            text: self.text,
+            files: &DiskFiles::around(Path::new(IMPORTED)),
             catalogue: CATALOGUE,
             profile: None,
-            overrides: &[],
+            set: Vec::new(),
         };
-        Ok(read::scenario(IMPORTED, files.top(), &around)?)
+        Ok(imported.merge_all(changes)?.scenario()?)
     }
 
     /// Plays every change that would do away with a finding, each alone.
@@ -339,7 +339,7 @@ fn of_scenario(
     Ok(AuditReport {
         schema: SCHEMA,
         findings: all.iter().map(report).collect(),
-        notes: Vec::new(),
+        notes: unknown_costs(&tried).collect(),
     })
 }
 

@@ -223,6 +223,9 @@ fn tell<const W: usize>(
         &timeline,
         &signals,
     );
+    if let Some(why) = default_service(arguments, scenario) {
+        say::note(&format!("note: {why}"));
+    }
     output::print(&match arguments.output.format {
         Format::Human => report::human(&story, &timeline, &signals),
         Format::Md => code_block(&report::human(&story, &timeline, &signals)),

@@ -23,7 +23,6 @@ pub mod load;
 pub mod new;
 pub mod options;
 pub mod output;
-mod overlay;
 pub mod plan;
 pub mod progress;
 pub mod protocols;
@@ -41,6 +40,7 @@ mod study_plan;
 mod submit;
 pub mod sweep;
 mod sweep_json;
+mod target;
 mod threads;
 pub mod verify;
 

@@ -4,32 +4,30 @@ use super::advise::{Design, costs};
 use super::options::{EffortOptions, Engine, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::{Ending, Failure, Outcome};
+use super::{Ending, Failure, Outcome, ineffective, target};
 use crate::automaton::Nanos;
 use crate::report::json;
 use crate::report::plan as report;
-use crate::runner::plan::{Change, Size, Targets, search};
+use crate::runner::plan::Targets;
+use crate::runner::plan::tiers::{Space, search};
+use crate::runner::questions::modification::{MOST_NODES, group_sizes};
 use crate::scenario::Scenario;
-use crate::scenario::advice::{Costs, Proposal};
 use crate::scenario::nearest::suggestion;
 use clap::Args;
 use std::path::PathBuf;
 
-/// The item of a price list that nodes are.
-const NODE: &str = "node";
 /// Replications of each design, unless the user says how many.
 const REPLICATIONS: u64 = 200;
 /// Numbers of nodes that are tried unless others are asked for: around the scenario's.
 const AROUND: u64 = 1;
-/// Nodes at most.
-const MOST_NODES: u64 = 64;
 
 /// Arguments of `quorate plan`.
 #[derive(Clone, Debug, Args)]
 pub struct PlanArguments {
     /// The scenario (TOML)
     scenario: PathBuf,
-    /// The availability that is to be reached, e.g. 99.99%
+    /// The availability that is to be reached, e.g. 99.99%: of requests if the service has a
+    /// demand, else of time
     #[arg(long, value_name = "SHARE", value_parser = super::options::share)]
     target: f64,
     /// The service that is to reach it [default: the last of the scenario]
@@ -38,18 +36,19 @@ pub struct PlanArguments {
     /// Failovers are to be over within this time, 99 of 100, e.g. 5s
     #[arg(long, value_name = "TIME", value_parser = super::options::duration)]
     failover: Option<Nanos>,
-    /// No node is to be busier than this after the loss of some, e.g. 80%
+    /// Highest utilisation of any node at the daily peak after losing --lost nodes, e.g. 80%
     #[arg(long, value_name = "SHARE", value_parser = super::options::share)]
     utilisation: Option<f64>,
-    /// ... of so many
+    /// With --utilisation: the number of nodes that are lost at once
     #[arg(long, value_name = "K", default_value_t = 1, requires = "utilisation")]
     lost: usize,
     /// Demands so many times those of the scenario, e.g. 150% or 1.5 (the same as --set load.scale=...)
     #[arg(long, value_name = "TIMES")]
     load: Option<String>,
-    /// Numbers of nodes of the first group, e.g. 2..5 or 3,5 [default: one fewer to one more]
-    #[arg(long, value_name = "LIST", value_parser = nodes)]
-    nodes: Option<NodeCounts>,
+    /// Sizes of the first node group, e.g. 2..5 or 3,5, or of a named one, e.g. db=1..3
+    /// (repeatable) [default: one fewer to one more in every group]
+    #[arg(long, value_name = "[GROUP=]LIST", value_parser = nodes)]
+    nodes: Vec<NodeCounts>,
     /// A price list instead of models/cost.toml, whose prices are assumptions
     #[arg(long, value_name = "FILE")]
     cost: Option<PathBuf>,
@@ -61,9 +60,12 @@ pub struct PlanArguments {
     output: OutputOptions,
 }
 
-/// Numbers of nodes.
+/// The sizes to try for a node group; for the first one where none is named.
 #[derive(Clone, Debug)]
-struct NodeCounts(Vec<u64>);
+struct NodeCounts {
+    group: Option<String>,
+    counts: Vec<u64>,
+}
 
 /// Searches and prints what meets the targets.
 pub fn plan(arguments: &PlanArguments) -> Outcome {
@@ -77,44 +79,37 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     let base = Design::load(&arguments.scenario, &change)?;
     let scenario = &base.loaded.scenario;
     let targets = Targets {
-        service: service(arguments, scenario)?,
+        service: target::named_or_last(arguments.service.as_deref(), scenario)?,
         availability: arguments.target,
         failover_s: arguments.failover.map(Nanos::seconds),
         utilisation: arguments.utilisation.map(|limit| (limit, arguments.lost)),
     };
     let costs = costs(arguments.cost.as_deref())?;
-    let resized = sizes(arguments, &change, scenario)?;
-    let mut designs = Vec::new();
-    for (count, change) in &resized {
-        match Design::load(&arguments.scenario, change) {
-            Ok(design) => designs.push((*count, design)),
-            // A number of nodes that cannot be is no reason to try no other one.
-            Err(failure) => eprintln!("warning: {count} nodes cannot be tried: {failure}"),
-        }
+    // Where `--set nodes=N` does not say which group is meant, neither does `--nodes N`.
+    let unnamed = arguments.nodes.iter().filter(|one| one.group.is_none());
+    for count in unnamed.flat_map(|one| &one.counts) {
+        let set = [("nodes".to_owned(), count.to_string())];
+        base.variant().with(&set).document()?;
     }
-    let proposals: Vec<Vec<Proposal>> = designs
-        .iter()
-        .map(|(_, design)| {
-            Ok(design
-                .proposals()?
-                .into_iter()
-                .filter(|p| !p.resizes)
-                .collect())
-        })
-        .collect::<Result<_, Failure>>()?;
-    let sizes = designs
-        .iter()
-        .zip(&proposals)
-        .map(|((count, design), proposals)| size(*count, design, proposals, &costs))
-        .collect::<Result<Vec<_>, Failure>>()?;
+    let space = Space {
+        design: base.variant(),
+        scenario,
+        allowed: sizes(&arguments.nodes, scenario)?,
+        costs: &costs,
+    };
+    ineffective::warn(
+        &arguments.scenario,
+        &base.loaded,
+        &change,
+        &arguments.effort,
+    );
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     let effort = arguments.effort.effort_within(scenario, REPLICATIONS);
     let progress = Progress::new(&scenario.name, arguments.output.no_progress);
     // Who asks for a number of replications gets it.
     let level = arguments.effort.level_in_force();
-    let files = &base.loaded.files;
-    let planned = search(&sizes, files, &targets, &effort, level.is_some(), &progress)?;
+    let planned = search(&space, &targets, &effort, level.is_some(), &progress)?;
     progress.finish(level);
     let making = report::Making {
         scenario: &scenario.name,
@@ -136,87 +131,39 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
             output.chart("pareto", &chart)?;
         }
     }
-    Ok(match planned.interrupted {
-        true => Ending::Interrupted,
-        false => Ending::Ok,
-    })
-}
-
-/// The changes of a design of so many nodes, with their prices.
-fn size<'a>(
-    count: u64,
-    design: &'a Design<'a>,
-    proposals: &'a [Proposal],
-    costs: &Costs,
-) -> Result<Size<'a>, Failure> {
-    let change = |proposal: &Proposal| {
-        Ok(Change {
-            id: proposal.id.clone(),
-            text: proposal.text.clone(),
-            cost_per_year: costs.per_year(&proposal.cost).map_err(Failure::Other)?,
-        })
-    };
-    let nodes = [(NODE.to_owned(), count as f64)];
-    Ok(Size {
-        nodes: count,
-        cost_per_year: costs.per_year(&nodes).map_err(Failure::Other)?,
-        changes: proposals
-            .iter()
-            .map(change)
-            .collect::<Result<_, Failure>>()?,
-        scenario: Box::new(move |chosen| {
-            let chosen: Vec<&Proposal> = chosen.iter().map(|index| &proposals[*index]).collect();
-            design
-                .changed(&chosen)
-                .map_err(|failure| failure.to_string())
-        }),
-    })
-}
-
-/// The numbers of nodes that are tried, each with what makes the scenario so large.
-fn sizes(
-    arguments: &PlanArguments,
-    change: &ScenarioOptions,
-    scenario: &Scenario,
-) -> Result<Vec<(u64, ScenarioOptions)>, Failure> {
-    let Some(group) = scenario.groups.first() else {
-        let message = "the first [[node]] has no count, so there is no number of nodes to try";
-        return Err(Failure::Other(message.to_owned()));
-    };
-    let now = group.members.len() as u64;
-    let counts = match &arguments.nodes {
-        Some(NodeCounts(counts)) => counts.clone(),
-        None => (now.saturating_sub(AROUND).max(1)..=now + AROUND).collect(),
-    };
-    let resized = |count: u64| {
-        let mut change = change.clone();
-        if count != now {
-            change.set.push(("nodes".to_owned(), count.to_string()));
-        }
-        (count, change)
-    };
-    Ok(counts.into_iter().map(resized).collect())
-}
-
-fn service(arguments: &PlanArguments, scenario: &Scenario) -> Result<String, Failure> {
-    let names: Vec<&String> = scenario
-        .services
-        .iter()
-        .map(|service| &service.name)
-        .collect();
-    match (&arguments.service, names.last()) {
-        (Some(wanted), _) if names.contains(&wanted) => Ok(wanted.clone()),
-        (Some(wanted), _) => {
-            let help = suggestion(wanted, names.iter().copied()).unwrap_or_default();
-            Err(Failure::Other(format!(
-                "there is no service `{wanted}` here; {help}"
-            )))
-        }
-        (None, Some(last)) => Ok((*last).clone()),
-        (None, None) => Err("the scenario has no service: there is nothing to plan for"
-            .to_owned()
-            .into()),
+    match (planned.interrupted, found.failure()) {
+        (true, _) => Ok(Ending::Interrupted),
+        (false, Some(message)) => Err(Failure::Other(message)),
+        (false, None) => Ok(Ending::Ok),
     }
+}
+
+/// The sizes to try for each node group, in ascending order.
+fn sizes(asked: &[NodeCounts], scenario: &Scenario) -> Result<Vec<Vec<u64>>, Failure> {
+    let groups = group_sizes(scenario);
+    let mut sizes = vec![Vec::new(); groups.len()];
+    for NodeCounts { group, counts } in asked {
+        let mut names = groups.iter().map(|(name, _)| name);
+        let index = match group {
+            None => 0,
+            Some(group) => names.position(|name| name == group).ok_or_else(|| {
+                let help = suggestion(group, groups.iter().map(|(name, _)| name));
+                format!(
+                    "there is no node group `{group}`; {}",
+                    help.unwrap_or_default()
+                )
+            })?,
+        };
+        sizes[index].extend(counts);
+    }
+    for (sizes, (_, now)) in sizes.iter_mut().zip(&groups) {
+        if sizes.is_empty() {
+            sizes.extend(now.saturating_sub(AROUND).max(1)..=now + AROUND);
+        }
+        sizes.sort_unstable();
+        sizes.dedup();
+    }
+    Ok(sizes)
 }
 
 /// Which service it is about, where nobody said so and there is a choice.
@@ -243,22 +190,23 @@ fn change(arguments: &PlanArguments) -> ScenarioOptions {
 }
 
 fn nodes(text: &str) -> Result<NodeCounts, String> {
-    let wrong = || format!("write numbers of nodes from 1 to {MOST_NODES}, e.g. 2..5 or 3,5");
+    let wrong =
+        || format!("write numbers of nodes from 1 to {MOST_NODES}, e.g. 2..5, 3,5 or db=1..3");
     let number = |text: &str| match text.trim().parse() {
         Ok(count) if (1..=MOST_NODES).contains(&count) => Ok(count),
         _ => Err(wrong()),
     };
-    match text.split_once("..") {
-        Some((from, to)) => {
-            let counts: Vec<u64> = (number(from)?..=number(to.trim_start_matches('='))?).collect();
-            if counts.is_empty() {
-                Err(wrong())
-            } else {
-                Ok(NodeCounts(counts))
-            }
-        }
-        None => Ok(NodeCounts(
-            text.split(',').map(number).collect::<Result<_, _>>()?,
-        )),
+    let (group, list) = match text.split_once('=') {
+        // `2..=5` is a range.
+        Some((group, list)) if !group.contains('.') => (Some(group.trim().to_owned()), list),
+        _ => (None, text),
+    };
+    let counts: Vec<u64> = match list.split_once("..") {
+        Some((from, to)) => (number(from)?..=number(to.trim_start_matches('='))?).collect(),
+        None => list.split(',').map(number).collect::<Result<_, _>>()?,
+    };
+    match counts.is_empty() {
+        true => Err(wrong()),
+        false => Ok(NodeCounts { group, counts }),
     }
 }

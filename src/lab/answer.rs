@@ -180,7 +180,8 @@ impl<'a, const W: usize> Stage<'a, W> {
         let end = self.script.until.seconds();
         let until = end + SETTLED;
         let text = format!(
-            "until = \"{until}s\"\n[[fault]]\nat = \"{end}s\"\ndo = \"power_off\"\nnodes = [\"{node}\"]\n"
+            "until = \"{until}s\"\n[[fault]]\nat = \"{end}s\"\ndo = \"power_off\"\nnodes = [{}]\n",
+            toml::Value::from(node)
         );
         let mut script = faults::script("one more loss", &text)?;
         script

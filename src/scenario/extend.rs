@@ -17,6 +17,15 @@ pub fn whole(own: Item, files: &dyn Files) -> Result<Item> {
     laid_over(own, files, 0)
 }
 
+/// Merges a fragment into a scenario, as if the fragment extended it.
+pub(crate) fn merge(scenario: &mut Item, mut fragment: Item, files: &dyn Files) -> Result<()> {
+    shorthand::scenario(&mut fragment, files)?;
+    if let (Value::Table(below), Value::Table(over)) = (&mut scenario.value, &fragment.value) {
+        lay(below, over, files);
+    }
+    Ok(())
+}
+
 fn laid_over(mut own: Item, files: &dyn Files, depth: usize) -> Result<Item> {
     shorthand::scenario(&mut own, files)?;
     let Value::Table(table) = &mut own.value else {

@@ -136,6 +136,10 @@ fn place(at: &mut Item, segments: &[String], value: Item, argument: &Origin) -> 
         return Ok(());
     };
     match &mut at.value {
+        Value::Array(items) if rest.is_empty() && is_new_element(items, first, &value) => {
+            items.push(value);
+            Ok(())
+        }
         Value::Array(items) => place(element(items, first, argument)?, rest, value, argument),
         Value::Table(table) => {
             shorthand::displace(table, first);
@@ -150,6 +154,11 @@ fn place(at: &mut Item, segments: &[String], value: Item, argument: &Origin) -> 
             "this path is too long",
         )),
     }
+}
+
+/// A table that states the name at the end of its path is added where the list has none of that name.
+fn is_new_element(items: &[Item], name: &str, value: &Item) -> bool {
+    value.name() == Some(name) && items.iter().all(|item| item.name() != Some(name))
 }
 
 fn in_table(

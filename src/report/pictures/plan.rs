@@ -1,6 +1,6 @@
 //! The figure of `quorate plan`: the best availability for the money.
 
-use crate::report::numbers::{counted, percent};
+use crate::report::numbers::percent;
 use crate::report::plan::{DesignReport, PlanReport};
 use crate::report::plot::{Caption, Chart, Front, FrontPoint};
 
@@ -13,8 +13,10 @@ pub fn chart(report: &PlanReport, confidence: f64) -> Option<Chart> {
     }
     let (engine, seed) = (report.engine, Some(report.seed));
     let title = format!(
-        "{}: the best availability of {} for the money",
-        report.scenario, report.target.service
+        "{}: the best {} of {} for the money",
+        report.scenario,
+        report.target.means.name(),
+        report.target.service
     );
     Front {
         caption: Caption::new(&title, engine, seed, report.replications),
@@ -27,15 +29,9 @@ pub fn chart(report: &PlanReport, confidence: f64) -> Option<Chart> {
 }
 
 fn point(design: &DesignReport) -> Option<FrontPoint> {
-    let found = design.unavailability?;
-    let nodes = counted(design.nodes as usize, "node");
-    let changes = design.changes.iter().map(String::as_str);
+    let found = design.judged()?;
     Some(FrontPoint {
-        name: [nodes.as_str()]
-            .into_iter()
-            .chain(changes)
-            .collect::<Vec<_>>()
-            .join(" + "),
+        name: design.name(),
         cost: design.cost_per_year,
         unavailability: found.estimate,
         low: found.low,

@@ -2,10 +2,13 @@
 
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
+use crate::report::escape::{csv_cell, markdown_cell};
+use crate::report::files::csv::Rows;
 use crate::report::files::markdown::table_row;
 use crate::report::numbers;
 use crate::report::table::{folded, plain_table};
 use crate::report::text::layout;
+use crate::report::text::target::{self, Meaning};
 use crate::runner::advise::{Advice, Tried, Worth, worst};
 use crate::runner::downtime;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
@@ -42,6 +45,10 @@ pub struct AdviceReport {
     pub currency: String,
     /// The service by which changes are ranked.
     pub service: String,
+    /// Whether they are ranked by the downtime or by the failed requests that they save.
+    pub ranked_by: Meaning,
+    /// The share of its requests that fail, where it has a demand.
+    pub failed_share: Option<Estimate>,
     /// How the downtime of that service was found, what is doubtful about it, and why it is the
     /// one.
     pub notes: Vec<String>,
@@ -68,6 +75,10 @@ pub struct ChangeReport {
     pub id: String,
     /// What is different.
     pub text: String,
+    /// The `--set` arguments that make this design of the scenario file.
+    pub set: Vec<String>,
+    /// Where nodes were added or removed.
+    pub placement: Vec<String>,
     /// Could it be tried?
     pub applies: bool,
     /// Replications that were played of it: fewer where they showed what it is worth.
@@ -81,6 +92,10 @@ pub struct ChangeReport {
     pub downtime_minutes_per_year: Option<Estimate>,
     /// Minutes in a year that it saves.
     pub saved_minutes_per_year: Option<Estimate>,
+    /// The share of requests that fail with the change, where they were simulated.
+    pub failed_share: Option<Estimate>,
+    /// The share of requests that it saves from failing.
+    pub saved_failed_share: Option<Estimate>,
     /// What it costs in a year more than the design as it is.
     pub cost_per_year: Option<f64>,
     /// That over the minutes that it saves.
@@ -88,6 +103,9 @@ pub struct ChangeReport {
     /// What it saves of each service.
     #[serde(serialize_with = "in_order")]
     pub services: Vec<(String, ServiceChange)>,
+    /// What it is ranked by: minutes of downtime, or of requests, that it saves in a year.
+    #[serde(skip)]
+    gain: Option<Estimate>,
 }
 
 /// What a change does to one service.
@@ -104,22 +122,17 @@ impl AdviceReport {
     /// none is asked for.
     pub fn new(advice: Advice, service: Option<&str>, currency: &str) -> AdviceReport {
         let run = &advice.baseline;
-        let is_chosen = service.is_none() && run.services.len() > 1;
+        let is_chosen = service.is_none();
+        let ranked_by = Meaning::of(advice.ranks_by_requests);
         let service = service.map_or_else(|| worst(run), str::to_owned);
-        let mut notes = downtime::remarks(run, &service);
-        if is_chosen {
-            notes.push(format!(
-                "changes are ranked by {service}, the service that is down longest; --service NAME \
-                 takes another"
-            ));
-        }
+        let notes = downtime::remarks(run, &service);
         let mut changes: Vec<ChangeReport> = advice
             .tried
             .iter()
-            .map(|tried| ChangeReport::of(tried, &service))
+            .map(|tried| ChangeReport::of(tried, &service, ranked_by))
             .collect();
         changes.order_by(|a, b| b.saved().total_cmp(&a.saved()));
-        AdviceReport {
+        let mut report = AdviceReport {
             schema: SCHEMA,
             version: run.version,
             scenario: run.scenario.clone(),
@@ -131,6 +144,8 @@ impl AdviceReport {
             interrupted: advice.interrupted,
             currency: currency.to_owned(),
             service,
+            ranked_by,
+            failed_share: advice.failed_share,
             notes,
             baseline: run
                 .services
@@ -144,21 +159,62 @@ impl AdviceReport {
                 })
                 .collect(),
             changes,
+        };
+        if is_chosen {
+            report.note_default_service();
         }
+        report
+    }
+
+    /// Says why this service, where none was named and there is a choice.
+    pub(crate) fn note_default_service(&mut self) {
+        if self.baseline.len() > 1 {
+            self.notes.push(format!(
+                "changes are ranked by {}, the service that is down longest; --service NAME takes \
+                 another",
+                self.service
+            ));
+        }
+    }
+
+    /// Adds how a change is reproduced, and where it puts nodes.
+    pub(crate) fn describe(&mut self, id: &str, set: &[(String, String)], placement: &[String]) {
+        for change in self.changes.iter_mut().filter(|change| change.id == id) {
+            (change.set, change.placement) = (target::assignments(set), placement.to_vec());
+        }
+    }
+
+    pub(crate) fn has_advice(&self) -> bool {
+        self.changes.iter().any(ChangeReport::helps)
+    }
+
+    pub(crate) fn why_not_tried(&self, id: &str) -> Option<&str> {
+        let mut changes = self.changes.iter().filter(|change| change.id == id);
+        changes.find_map(|change| change.because.as_deref())
     }
 }
 
 impl ChangeReport {
-    fn of(tried: &Tried, service: &str) -> ChangeReport {
+    fn of(tried: &Tried, service: &str, ranked_by: Meaning) -> ChangeReport {
         let worth: &[Worth] = tried.found.as_deref().unwrap_or_default();
         let asked = worth.iter().find(|worth| worth.service == service);
         let saved = asked.map(|worth| worth.saved_minutes);
-        let per_minute = saved
+        let saved_failed_share = tried.requests.map(|requests| requests.saved_share);
+        let gain = match ranked_by {
+            Meaning::Time => saved,
+            Meaning::Requests => saved_failed_share.map(|share| share.scaled(MINUTES)),
+        };
+        let per_minute = gain
             .filter(|saved| saved.low > 0.0)
             .zip(tried.cost_per_year);
         ChangeReport {
             id: tried.id.clone(),
             text: tried.text.clone(),
+            set: Vec::new(),
+            placement: Vec::new(),
+            failed_share: tried.requests.map(|requests| requests.failed_share),
+            saved_failed_share,
+            gain,
             applies: tried.found.is_ok(),
             replications: tried.replications,
             because: tried.found.as_ref().err().cloned(),
@@ -182,18 +238,15 @@ impl ChangeReport {
 
     /// Where it stands: by what it saves; what could not be tried comes last.
     fn saved(&self) -> f64 {
-        self.saved_minutes_per_year
-            .map_or(f64::NEG_INFINITY, |saved| saved.estimate)
+        self.gain.map_or(f64::NEG_INFINITY, |saved| saved.estimate)
     }
 
     fn helps(&self) -> bool {
-        self.saved_minutes_per_year
-            .is_some_and(|saved| saved.low > 0.0)
+        self.gain.is_some_and(|saved| saved.low > 0.0)
     }
 
     fn hurts(&self) -> bool {
-        self.saved_minutes_per_year
-            .is_some_and(|saved| saved.high < 0.0)
+        self.gain.is_some_and(|saved| saved.high < 0.0)
     }
 
     fn names<'c>(&'c self, what: impl Fn(&Estimate) -> bool + 'c) -> Vec<&'c str> {
@@ -214,10 +267,10 @@ pub fn human(report: &AdviceReport) -> String {
     let mut table = plain_table();
     let money = format!("cost in\n{} a year", report.currency);
     let per = format!("{} for\na minute", report.currency);
-    table.set_header(["change", "down", "saves in a year", &money, &per]);
+    table.set_header(["change", left(report), "saves in a year", &money, &per]);
     let told = |change: &&ChangeReport| change.helps() || change.hurts();
     for change in report.changes.iter().filter(told) {
-        table.add_row(row(change));
+        table.add_row(row(change, report.ranked_by));
     }
     for column in table.column_iter_mut() {
         column.set_padding((0, 1));
@@ -244,11 +297,28 @@ fn lead(report: &AdviceReport) -> String {
             causes.join(", ")
         );
     }
+    if let Some(failed) = &report.failed_share {
+        let _ = write!(
+            text,
+            " Its request availability is {}",
+            numbers::availability(failed).0
+        );
+        text.push_str(match report.ranked_by {
+            Meaning::Time => "; changes are ranked by downtime.",
+            Meaning::Requests => {
+                ", less than its downtime explains, so changes are ranked by failed requests, \
+                 counted as the outage in which as many would fail."
+            }
+        });
+    }
+    let untried = report
+        .changes
+        .iter()
+        .filter(|change| !change.applies)
+        .count();
     match report.changes.iter().find(|change| change.helps()) {
         Some(best) => {
-            let saved = best
-                .saved_minutes_per_year
-                .map_or(0.0, |saved| saved.estimate);
+            let saved = best.gain.map_or(0.0, |saved| saved.estimate);
             let _ = writeln!(
                 text,
                 " Change first: {} ({} saved).",
@@ -256,25 +326,44 @@ fn lead(report: &AdviceReport) -> String {
                 minutes(saved)
             );
         }
+        None if untried > 0 => {
+            let _ = writeln!(
+                text,
+                " None of the changes that were evaluated makes it better; {} could not be.",
+                numbers::counted(untried, "change")
+            );
+        }
         None => text.push_str(" No single change that was tried makes it better.\n"),
     }
     text
 }
 
-fn row(change: &ChangeReport) -> Vec<String> {
-    let saved = change
-        .saved_minutes_per_year
-        .map_or(String::new(), |saved| {
-            let (value, interval) = numbers::signed_duration(&saved.scaled(60.0));
-            format!("{value}\n({interval})")
-        });
+/// The heading of what is left with a change.
+fn left(report: &AdviceReport) -> &'static str {
+    match report.ranked_by {
+        Meaning::Time => "down",
+        Meaning::Requests => "requests served",
+    }
+}
+
+fn row(change: &ChangeReport, ranked_by: Meaning) -> Vec<String> {
+    let left = match ranked_by {
+        Meaning::Time => change
+            .downtime_minutes_per_year
+            .map(|down| minutes(down.estimate)),
+        Meaning::Requests => change
+            .failed_share
+            .map(|failed| numbers::availability(&failed).0),
+    };
+    let saved = change.gain.map_or(String::new(), |saved| {
+        let (value, interval) = numbers::signed_duration(&saved.scaled(60.0));
+        format!("{value}\n({interval})")
+    });
     let money =
         |value: Option<f64>| value.map_or("?".to_owned(), |value| numbers::significant(value, 3));
     vec![
         format!("{}: {}", change.id, change.text),
-        change
-            .downtime_minutes_per_year
-            .map_or(String::new(), |down| minutes(down.estimate)),
+        left.unwrap_or_default(),
         saved,
         money(change.cost_per_year),
         change
@@ -298,7 +387,7 @@ fn remarks(report: &AdviceReport) -> String {
     if !none.is_empty() {
         let _ = writeln!(
             text,
-            "no effect on {} that could be told from chance: {}",
+            "no statistically significant effect on {}: {}",
             report.service,
             none.join(", ")
         );
@@ -307,6 +396,18 @@ fn remarks(report: &AdviceReport) -> String {
         if let Some(reason) = &change.because {
             let _ = writeln!(text, "{} was not tried: {reason}", change.id);
             continue;
+        }
+        for sentence in &change.placement {
+            let _ = writeln!(text, "{}: {sentence}", change.id);
+        }
+        let fails_more = change
+            .saved_failed_share
+            .is_some_and(|saved| saved.high < 0.0);
+        if let (Some(failed), true, Meaning::Time) =
+            (&change.failed_share, fails_more, report.ranked_by)
+        {
+            let left = numbers::availability(failed).0;
+            let _ = writeln!(text, "{} lowers request availability to {left}", change.id);
         }
         let worse = change.names(|saved| saved.high < 0.0);
         if !worse.is_empty() {
@@ -341,36 +442,48 @@ fn remarks(report: &AdviceReport) -> String {
 
 /// The table for documents.
 pub fn markdown(report: &AdviceReport) -> String {
-    let mut text = String::from(
-        "| change | down | saves in a year | cost a year | cost of a minute |\n| --- | --- | --- | --- | --- |\n",
+    let mut text = format!(
+        "| change | {} | saves in a year | cost a year | cost of a minute |\n| --- | --- | --- | --- | --- |\n",
+        left(report)
     );
     for change in report.changes.iter().filter(|change| change.applies) {
-        text += &table_row(row(change));
+        text += &table_row(row(change, report.ranked_by));
+    }
+    for line in lead(report).lines().chain(remarks(report).lines()) {
+        let _ = writeln!(text, "\n{}", markdown_cell(line));
     }
     text
 }
 
 /// A row for each change and service, in minutes a year.
 pub fn csv(report: &AdviceReport) -> String {
-    let mut text = String::from(
-        "change,service,downtime_minutes,saved_minutes,saved_low,saved_high,cost_per_year\n",
-    );
+    let mut rows = Rows::new([
+        "change",
+        "service",
+        "downtime_minutes",
+        "saved_minutes",
+        "saved_low",
+        "saved_high",
+        "cost_per_year",
+        "failed_share",
+        "failed_low",
+        "failed_high",
+    ]);
     for change in &report.changes {
         for (service, worth) in &change.services {
-            let saved = &worth.saved_minutes_per_year;
-            let cost = change
-                .cost_per_year
-                .map_or(String::new(), |cost| cost.to_string());
-            let _ = writeln!(
-                text,
-                "{},{service},{},{},{},{},{cost}",
-                change.id,
-                worth.downtime_minutes_per_year.estimate,
-                saved.estimate,
-                saved.low,
-                saved.high
+            let mut row = Vec::from([&change.id, service].map(|text| csv_cell(text).into_owned()));
+            row.push(worth.downtime_minutes_per_year.estimate.to_string());
+            row.extend(target::cells(Some(worth.saved_minutes_per_year)));
+            row.push(
+                change
+                    .cost_per_year
+                    .map_or(String::new(), |cost| cost.to_string()),
             );
+            row.extend(target::cells(
+                change.failed_share.filter(|_| *service == change.service),
+            ));
+            rows.add(row);
         }
     }
-    text
+    rows.text()
 }

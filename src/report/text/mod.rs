@@ -19,4 +19,5 @@ pub mod slo;
 pub mod solve_for;
 pub mod sweep;
 pub mod table;
+mod target;
 pub mod verify;

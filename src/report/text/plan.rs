@@ -1,21 +1,21 @@
 //! Which design meets the targets for the least money: for people, as JSON, and as a figure.
 
+mod table;
+
+pub use super::target::Meaning;
+pub use table::{human, markdown};
+
+use super::target;
 use crate::estimate::Estimate;
-use crate::report::escape::markdown_cell;
-use crate::report::files::markdown::table_row;
+use crate::report::escape::csv_cell;
+use crate::report::files::csv::Rows;
 use crate::report::numbers;
 #[cfg(feature = "pictures")]
 use crate::report::plot::Chart;
-use crate::report::table::{folded, plain_table};
-use crate::report::text::layout;
-use crate::runner::outcome::SCHEMA;
-use crate::runner::plan::{Assessed, Planned, Targets};
+use crate::runner::outcome::{SCHEMA, in_order};
+use crate::runner::plan::{Assessed, NEGLIGIBLE, Planned, Targets, Unknown};
 use crate::sort::OrderBy;
 use serde::Serialize;
-use std::fmt::Write;
-
-/// Designs that are shown to people.
-const SHOWN: usize = 12;
 
 /// A plan under the names that scripts rely on.
 #[derive(Clone, Debug, Serialize)]
@@ -45,6 +45,8 @@ pub struct PlanReport {
     pub designs: Vec<DesignReport>,
     /// The place of the cheapest one that meets the targets.
     pub best: Option<usize>,
+    /// What the search left out.
+    pub notes: Vec<String>,
 }
 
 /// What was asked for.
@@ -54,9 +56,11 @@ pub struct TargetReport {
     pub service: String,
     /// Its availability.
     pub availability: f64,
+    /// Whether that is a share of requests or of time.
+    pub means: Meaning,
     /// The 99th percentile of failovers, in seconds.
     pub failover_p99_s: Option<f64>,
-    /// The busiest node ...
+    /// The busiest node at the daily peak ...
     pub utilisation: Option<f64>,
     /// ... after the loss of so many.
     pub lost: Option<usize>,
@@ -65,26 +69,81 @@ pub struct TargetReport {
 /// One design.
 #[derive(Clone, Debug, Serialize)]
 pub struct DesignReport {
-    /// Nodes of the group that is resized.
+    /// Nodes of the first group.
     pub nodes: u64,
+    /// The size of every group.
+    #[serde(serialize_with = "in_order")]
+    pub groups: Vec<(String, u64)>,
+    /// The `--set` arguments that make this design of the scenario file.
+    pub set: Vec<String>,
+    /// Where nodes were added or removed.
+    pub placement: Vec<String>,
     /// The changes that it has, by their names in the catalogue of advice.
     pub changes: Vec<String>,
+    /// The same in words.
+    pub change_texts: Vec<String>,
+    /// False where its changes neither lower the unavailability nor meet another target.
+    pub has_effect: bool,
     /// What it costs in a year.
     pub cost_per_year: f64,
     /// Share of time in which the service is not up.
     pub unavailability: Option<Estimate>,
+    /// Share of requests that fail, where the service has a demand.
+    pub failed_share: Option<Estimate>,
     /// The 99th percentile of failovers, in seconds.
     pub failover_p99_s: Option<f64>,
-    /// The busiest node after the losses.
+    /// The busiest node at the daily peak after the losses.
     pub utilisation: Option<f64>,
     /// Does it meet every target, with the safe ends of the intervals?
     pub meets: bool,
+    /// The same in a word that tells a miss from an unknown.
+    pub verdict: Verdict,
+    /// The targets that could not be evaluated, and why.
+    pub unknown: Vec<Unknown>,
     /// The targets that it misses, or why it could not be run.
     pub why_not: Option<String>,
     /// How the availability was found, and what is doubtful about it.
     pub remarks: Vec<String>,
     /// Is no cheaper one as good?
     pub pareto: bool,
+}
+
+/// What became of a design.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Verdict {
+    /// It meets every target.
+    Met,
+    /// It misses at least one.
+    Missed,
+    /// It misses none, but at least one could not be evaluated.
+    Unknown,
+    /// There is no such design, or the real software would refuse it.
+    Impossible,
+    /// It failed to build or to run.
+    Error,
+}
+
+impl Verdict {
+    fn of(assessed: &Assessed) -> Verdict {
+        match &assessed.found {
+            Err(_) if assessed.is_error => Verdict::Error,
+            Err(_) => Verdict::Impossible,
+            Ok(found) if found.misses.is_empty() => Verdict::Met,
+            Ok(found) if found.misses.len() == found.unknown.len() => Verdict::Unknown,
+            Ok(_) => Verdict::Missed,
+        }
+    }
+
+    fn word(self) -> &'static str {
+        match self {
+            Verdict::Met => "met",
+            Verdict::Missed => "missed",
+            Verdict::Unknown => "unknown",
+            Verdict::Impossible => "impossible",
+            Verdict::Error => "error",
+        }
+    }
 }
 
 /// How the numbers were made.
@@ -110,10 +169,13 @@ impl PlanReport {
             by_cost.then(a.down().total_cmp(&b.down()))
         });
         let mut least = f64::INFINITY;
-        for design in &mut designs {
-            design.pareto = design.down() < least;
-            least = least.min(design.down());
+        for design in designs.iter_mut().filter(|design| design.has_effect) {
+            design.pareto = design.down() < least * (1.0 - NEGLIGIBLE);
+            if design.pareto {
+                least = design.down();
+            }
         }
+        let by_requests = designs.iter().any(|design| design.failed_share.is_some());
         PlanReport {
             schema: SCHEMA,
             version: env!("CARGO_PKG_VERSION"),
@@ -126,6 +188,7 @@ impl PlanReport {
             target: TargetReport {
                 service: targets.service.clone(),
                 availability: targets.availability,
+                means: Meaning::of(by_requests),
                 failover_p99_s: targets.failover_s,
                 utilisation: targets.utilisation.map(|(limit, _)| limit),
                 lost: targets.utilisation.map(|(_, lost)| lost),
@@ -133,7 +196,20 @@ impl PlanReport {
             why_service: making.why_service.clone(),
             best: designs.iter().position(|design| design.meets),
             designs,
+            notes: planned.notes.clone(),
         }
+    }
+
+    /// Why this is no answer: a design that should have run did not, or none could be run.
+    pub(crate) fn failure(&self) -> Option<String> {
+        let mut designs = self.designs.iter();
+        let none_ran = self.designs.iter().all(|one| one.unavailability.is_none());
+        let failed = designs.find(|design| none_ran || design.verdict == Verdict::Error)?;
+        let reason = failed.why_not.as_deref().unwrap_or_default();
+        Some(format!(
+            "the design `{}` could not be evaluated: {reason}",
+            failed.name()
+        ))
     }
 }
 
@@ -145,6 +221,18 @@ impl DesignReport {
             .filter(|m| !m.is_empty());
         DesignReport {
             nodes: assessed.nodes,
+            groups: assessed.groups.clone(),
+            set: target::assignments(&assessed.set),
+            placement: assessed.placement.clone(),
+            change_texts: assessed
+                .changes
+                .iter()
+                .map(|one| one.text.clone())
+                .collect(),
+            has_effect: assessed.has_effect,
+            failed_share: found.and_then(|found| found.failed_share),
+            verdict: Verdict::of(assessed),
+            unknown: found.map_or(Vec::new(), |found| found.unknown.clone()),
             changes: assessed
                 .changes
                 .iter()
@@ -161,180 +249,73 @@ impl DesignReport {
         }
     }
 
+    /// The unavailability that the target is about.
+    pub(crate) fn judged(&self) -> Option<Estimate> {
+        self.failed_share.or(self.unavailability)
+    }
+
     fn down(&self) -> f64 {
-        self.unavailability.map_or(f64::INFINITY, |u| u.estimate)
+        self.judged().map_or(f64::INFINITY, |down| down.estimate)
     }
 
-    fn name(&self) -> String {
-        let mut name = format!("{} nodes", self.nodes);
-        for change in &self.changes {
-            let _ = write!(name, " + {change}");
-        }
-        name
+    /// E.g. `3 nodes + on-call`, or `2 web, 2 db`.
+    pub(crate) fn name(&self) -> String {
+        let size = match self.groups.len() {
+            0 | 1 => numbers::counted(self.nodes as usize, "node"),
+            _ => self.sizes(", "),
+        };
+        [&[size], &self.changes[..]].concat().join(" + ")
     }
-}
 
-/// The winner, and a table, for people.
-pub fn human(report: &PlanReport) -> String {
-    let mut text = folded(&lead(report));
-    let mut table = plain_table();
-    let money = format!("{} a year", report.currency);
-    table.set_header([
-        "design",
-        &money,
-        "availability",
-        "failover\np99",
-        "busiest",
-        "misses",
-    ]);
-    for design in shown(report) {
-        table.add_row(row(design));
+    fn sizes(&self, separator: &str) -> String {
+        let sizes = self.groups.iter().map(|(group, n)| format!("{n} {group}"));
+        sizes.collect::<Vec<_>>().join(separator)
     }
-    for column in table.column_iter_mut() {
-        column.set_padding((0, 1));
-    }
-    layout::fit(&mut table, 100);
-    let _ = writeln!(text, "{table}");
-    text.push_str(&folded(&remarks(report)));
-    text
-}
-
-/// Those that no cheaper one beats, and the cheapest that meet the targets.
-fn shown(report: &PlanReport) -> Vec<&DesignReport> {
-    let runs = report
-        .designs
-        .iter()
-        .filter(|design| design.unavailability.is_some());
-    runs.filter(|design| design.pareto || design.meets)
-        .take(SHOWN)
-        .collect()
-}
-
-fn row(design: &DesignReport) -> [String; 6] {
-    let availability = design.unavailability.map_or(String::new(), |u| {
-        numbers::one_line(numbers::availability(&u)).replace(" (", "\n(")
-    });
-    [
-        design.name(),
-        numbers::significant(design.cost_per_year, 4),
-        availability,
-        design
-            .failover_p99_s
-            .map_or("-".to_owned(), numbers::length),
-        design.utilisation.map_or("-".to_owned(), numbers::percent),
-        design.why_not.clone().unwrap_or_default(),
-    ]
-}
-
-fn lead(report: &PlanReport) -> String {
-    let target = &report.target;
-    let mut asked = format!(
-        "{}: {} of {}%",
-        report.scenario,
-        target.service,
-        numbers::trimmed_percent(target.availability)
-    );
-    if let Some(limit) = target.failover_p99_s {
-        let _ = write!(asked, ", failover within {}", numbers::length(limit));
-    }
-    if let (Some(limit), Some(lost)) = (target.utilisation, target.lost) {
-        let _ = write!(
-            asked,
-            ", no node above {} with {lost} lost",
-            numbers::percent(limit)
-        );
-    }
-    match report.best.map(|best| &report.designs[best]) {
-        Some(best) => format!(
-            "{asked}. The cheapest design that meets it: {}, {} {} a year.\n",
-            best.name(),
-            numbers::significant(best.cost_per_year, 4),
-            report.currency
-        ),
-        None => format!("{asked}. No design that was tried meets it.\n"),
-    }
-}
-
-fn remarks(report: &PlanReport) -> String {
-    let mut text = String::new();
-    let refused = report
-        .designs
-        .iter()
-        .filter(|design| design.unavailability.is_none());
-    let reasons: Vec<String> = refused
-        .map(|design| {
-            format!(
-                "{} ({})",
-                design.name(),
-                design.why_not.as_deref().unwrap_or("?")
-            )
-        })
-        .collect();
-    if !reasons.is_empty() {
-        let _ = writeln!(text, "could not be run: {}", reasons.join("; "));
-    }
-    if report.target.utilisation.is_some() && report.designs.iter().all(|d| d.utilisation.is_none())
-    {
-        text.push_str("no service has a demand, so the use of nodes was not looked at\n");
-    }
-    if let Some(best) = report.best {
-        for remark in &report.designs[best].remarks {
-            let _ = writeln!(text, "note, {}: {remark}", report.designs[best].name());
-        }
-    }
-    if let Some(why) = &report.why_service {
-        let _ = writeln!(text, "note: {why}");
-    }
-    let _ = writeln!(
-        text,
-        "({} designs: each number of nodes, each change by itself, and those that help put \
-         together by what they save for their price; other combinations were not tried. At most {} \
-         replications each, the safe end of each interval counts; costs are assumptions, see --cost)",
-        report.designs.len(),
-        numbers::grouped(report.replications)
-    );
-    if report.interrupted {
-        text.push_str("stopped: not everything was tried\n");
-    }
-    text
 }
 
 /// A row for each design.
 pub fn csv(report: &PlanReport) -> String {
-    let mut text = String::from(
-        "nodes,changes,cost_per_year,unavailability,low,high,failover_p99_s,utilisation,meets,pareto\n",
-    );
+    let mut rows = Rows::new([
+        "nodes",
+        "changes",
+        "cost_per_year",
+        "unavailability",
+        "low",
+        "high",
+        "failover_p99_s",
+        "utilisation",
+        "meets",
+        "pareto",
+        "failed_share",
+        "failed_low",
+        "failed_high",
+        "service",
+        "groups",
+        "verdict",
+        "why_not",
+    ]);
     let number = |value: Option<f64>| value.map_or(String::new(), |value| value.to_string());
     for design in &report.designs {
-        let u = design.unavailability;
-        let _ = writeln!(
-            text,
-            "{},{},{},{},{},{},{},{},{},{}",
-            design.nodes,
+        let mut row = vec![
+            design.nodes.to_string(),
             design.changes.join(" "),
-            design.cost_per_year,
-            number(u.map(|u| u.estimate)),
-            number(u.map(|u| u.low)),
-            number(u.map(|u| u.high)),
-            number(design.failover_p99_s),
-            number(design.utilisation),
-            design.meets,
-            design.pareto
-        );
+            design.cost_per_year.to_string(),
+        ];
+        row.extend(target::cells(design.unavailability));
+        row.extend([design.failover_p99_s, design.utilisation].map(number));
+        row.extend([design.meets, design.pareto].map(|flag| flag.to_string()));
+        row.extend(target::cells(design.failed_share));
+        let why_not = design.why_not.as_deref().unwrap_or_default();
+        let texts = [
+            &report.target.service,
+            &design.sizes("; "),
+            design.verdict.word(),
+            why_not,
+        ];
+        row.extend(texts.map(|text| csv_cell(text).into_owned()));
+        rows.add(row);
     }
-    text
-}
-
-/// The table for documents.
-pub fn markdown(report: &PlanReport) -> String {
-    let mut text = format!(
-        "| design | {} a year | availability | failover p99 | busiest | misses |\n| --- | --- | --- | --- | --- | --- |\n",
-        markdown_cell(&report.currency)
-    );
-    for design in shown(report) {
-        text += &table_row(row(design));
-    }
-    text
+    rows.text()
 }
 
 /// The Pareto front as a figure: what each cost buys at best. None where there are fewer than two

@@ -2,11 +2,14 @@
 
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
-use crate::report::escape::markdown_cell;
+use crate::report::escape::{csv_cell, markdown_cell};
+use crate::report::files::csv::Rows;
 use crate::report::numbers;
 use crate::report::table::{folded, plain_table};
+use crate::report::text::target::{self, Meaning};
 use crate::runner::outcome::SCHEMA;
-use crate::runner::solve_for::{Solved, Tried};
+use crate::runner::solve_for::answer::{Answer, Trial};
+use crate::runner::solve_for::{Solved, Tried, meets};
 use crate::sort::OrderBy;
 use serde::Serialize;
 use std::fmt::Write;
@@ -50,6 +53,8 @@ pub struct SolveForReport {
     pub service: String,
     /// Its availability.
     pub target: f64,
+    /// Whether the target is about requests or time.
+    pub target_means: Meaning,
     /// What was sought.
     pub what: String,
     /// Does any value reach the target?
@@ -60,6 +65,8 @@ pub struct SolveForReport {
     pub turned: Vec<Turned>,
     /// The unavailability with these settings as they are written here.
     pub unavailability: Option<Estimate>,
+    /// The share of requests that fail with them, where the service has a demand.
+    pub failed_share: Option<Estimate>,
     /// Everything that was tried.
     pub tried: Vec<TriedReport>,
     /// The seed of all streams.
@@ -90,6 +97,10 @@ pub struct TriedReport {
     pub at: f64,
     /// Share of time in which the service is not up.
     pub unavailability: Estimate,
+    /// Share of requests that fail, where the service has a demand.
+    pub failed_share: Option<Estimate>,
+    /// The values, as `--set` takes them.
+    pub set: Vec<String>,
 }
 
 impl SolveForReport {
@@ -123,6 +134,8 @@ impl SolveForReport {
             scenario: about.scenario.to_owned(),
             service: about.service.to_owned(),
             target: about.target,
+            target_means: Meaning::Time,
+            failed_share: None,
             what: about.what.to_owned(),
             reached: solved.at.is_some(),
             at: solved.at,
@@ -136,6 +149,44 @@ impl SolveForReport {
         }
     }
 
+    /// A report of a search, with the time and request figures of every trial.
+    pub(crate) fn of(answer: Answer, mut about: About<'_>) -> SolveForReport {
+        let Answer {
+            mut solved,
+            chosen,
+            mut trials,
+            notes,
+            ..
+        } = answer;
+        let judged = |trial: &Trial| Tried {
+            at: trial.at,
+            unavailability: trial.judged(),
+        };
+        solved.tried = trials.iter().map(judged).collect();
+        solved.at = solved.at.filter(|_| chosen.is_some());
+        if let Some(chosen) = &chosen {
+            // A node group that keeps its size is not among the overrides.
+            about.set = [&chosen.set[..], &about.settings].concat();
+            about.check = Some(chosen.unavailability);
+        }
+        let mut report = SolveForReport::new(&solved, about);
+        report.target_means = Meaning::of(trials.iter().any(|trial| trial.failed_share.is_some()));
+        trials.order_by(|a, b| a.at.total_cmp(&b.at));
+        let tried = |trial: &Trial| TriedReport {
+            at: trial.at,
+            unavailability: trial.unavailability,
+            failed_share: trial.failed_share,
+            set: target::assignments(&trial.set),
+        };
+        report.tried = trials.iter().map(tried).collect();
+        if let Some(chosen) = chosen {
+            report.failed_share = chosen.failed_share;
+            report.notes.splice(0..0, chosen.remarks);
+        }
+        report.notes.extend(notes);
+        report
+    }
+
     fn is_count(&self) -> bool {
         self.turned.iter().all(|one| one.now.parse::<u64>().is_ok())
     }
@@ -146,6 +197,8 @@ impl TriedReport {
         TriedReport {
             at: tried.at,
             unavailability: tried.unavailability,
+            failed_share: None,
+            set: Vec::new(),
         }
     }
 }
@@ -168,16 +221,26 @@ fn why_not(solved: &Solved, about: &About<'_>) -> String {
         return "the scenario could not be run".to_owned();
     };
     let what = about.what;
+    if solved
+        .tried
+        .iter()
+        .all(|one| meets(&one.unavailability, allowed))
+    {
+        return format!(
+            "{} meets the target with every {what} that was tried",
+            about.service
+        );
+    }
     if down(best) <= allowed {
         return format!(
-            "{} is better than the target with every {what} that was tried",
-            about.service
+            "the {what} that meets the target is unknown: the confidence intervals are too wide to \
+             show it; more --replications narrow them"
         );
     }
     let percent = numbers::availability(&best.unavailability).0;
     format!(
         "{what} alone does not reach the target: {percent} is the best that was seen; `quorate \
-         explain` tells what the rest of the downtime is made of"
+         explain` shows what causes the rest of the downtime"
     )
 }
 
@@ -189,21 +252,34 @@ pub fn human(report: &SolveForReport) -> String {
         true => report.what.clone(),
         false => format!("{} times", report.what),
     };
-    table.set_header([first.as_str(), "availability", "downtime/year"]);
+    table.set_header(match report.target_means {
+        Meaning::Time => [first.as_str(), "availability", "downtime/year"],
+        Meaning::Requests => [first.as_str(), "request availability", "time availability"],
+    });
     for tried in &report.tried {
+        let time = numbers::one_line(numbers::availability(&tried.unavailability));
         let seconds = tried.unavailability.scaled(Nanos::SECONDS_PER_YEAR);
-        table.add_row([
-            numbers::significant(tried.at, 3),
-            numbers::one_line(numbers::availability(&tried.unavailability)),
-            numbers::one_line(numbers::duration(&seconds)),
-        ]);
+        let value = match (report.is_count(), report.turned.len()) {
+            (true, 1) => tried.at.to_string(),
+            (true, _) if tried.set.is_empty() => "as written".to_owned(),
+            (true, _) => tried.set.join("\n"),
+            (false, _) => numbers::significant(tried.at, 3),
+        };
+        table.add_row(match &tried.failed_share {
+            Some(failed) => [
+                value,
+                numbers::one_line(numbers::availability(failed)),
+                time,
+            ],
+            None => [value, time, numbers::one_line(numbers::duration(&seconds))],
+        });
     }
     for column in table.column_iter_mut() {
         column.set_padding((0, 2));
     }
     let _ = writeln!(text, "{table}");
     for note in &report.notes {
-        text.push_str(&folded(&format!("Note: {note}.")));
+        text.push_str(&folded(&format!("Note: {}.", note.trim_end_matches('.'))));
     }
     if report.interrupted {
         text.push_str("stopped: the search was not complete\n");
@@ -211,49 +287,65 @@ pub fn human(report: &SolveForReport) -> String {
     text
 }
 
+fn asked(report: &SolveForReport) -> String {
+    let target = target::sentence(&report.service, report.target, report.target_means);
+    format!("{}: {target}.", report.scenario)
+}
+
 fn lead(report: &SolveForReport) -> String {
-    let asked = format!(
-        "{}: {} of {}%",
-        report.scenario,
-        report.service,
-        numbers::trimmed_percent(report.target)
-    );
+    let (asked, what) = (asked(report), &report.what);
     let Some(at) = report.at else {
-        return format!(
-            "{asked}. No {} that was tried just reaches it.\n",
-            report.what
-        );
+        return format!("{asked} No value of {what} was found that just reaches it.\n");
     };
-    if report.is_count() {
-        return format!("{asked} needs {} = {:.0}.\n", report.what, at.estimate);
-    }
-    let mut text = format!(
-        "{asked} needs {} {} times what it is now ({} to {}):\n",
-        report.what,
-        numbers::significant(at.estimate, 3),
-        numbers::significant(at.low, 3),
-        numbers::significant(at.high, 3),
-    );
+    let mut text = format!("{asked} It is met with:\n");
     for one in &report.turned {
         if let Some(then) = &one.then {
             let _ = writeln!(text, "  {} = {then}, now {}", one.path, one.now);
         }
     }
-    if let Some(down) = &report.unavailability {
-        let availability = numbers::one_line(numbers::availability(down));
-        let _ = writeln!(text, "That gives {availability}.");
+    let reached = |down: &Estimate| target::availability(down, report.target);
+    let _ = match (&report.failed_share, &report.unavailability) {
+        (Some(failed), Some(down)) => writeln!(
+            text,
+            "That gives {} of requests, and {} of the time.",
+            reached(failed),
+            numbers::availability(down).0
+        ),
+        (_, Some(down)) => writeln!(text, "That gives {}.", reached(down)),
+        (_, None) => Ok(()),
+    };
+    if !report.is_count() {
+        let [at, low, high] = [at.estimate, at.low, at.high].map(|x| numbers::significant(x, 3));
+        let _ = writeln!(
+            text,
+            "This is on the safe side of the break-even point, {at} times the present value ({low} \
+             to {high})."
+        );
     }
     text
 }
 
 /// A row for each value that was tried.
 pub fn csv(report: &SolveForReport) -> String {
-    let mut text = String::from("at,unavailability,low,high\n");
+    let mut rows = Rows::new([
+        "at",
+        "unavailability",
+        "low",
+        "high",
+        "failed_share",
+        "failed_low",
+        "failed_high",
+        "service",
+        "set",
+    ]);
     for tried in &report.tried {
-        let u = &tried.unavailability;
-        let _ = writeln!(text, "{},{},{},{}", tried.at, u.estimate, u.low, u.high);
+        let mut row = vec![tried.at.to_string()];
+        row.extend(target::cells(Some(tried.unavailability)));
+        row.extend(target::cells(tried.failed_share));
+        row.extend([&report.service, &tried.set.join(" ")].map(|text| csv_cell(text).into_owned()));
+        rows.add(row);
     }
-    text
+    rows.text()
 }
 
 /// The settings that reach the target, for documents.
@@ -263,6 +355,9 @@ pub fn markdown(report: &SolveForReport) -> String {
         let then = one.then.as_deref().unwrap_or("not reached");
         let cells = [&one.path, &one.now, then].map(markdown_cell);
         let _ = writeln!(text, "| {} |", cells.join(" | "));
+    }
+    for line in std::iter::once(&asked(report)).chain(&report.notes) {
+        let _ = writeln!(text, "\n{}", markdown_cell(line));
     }
     text
 }

@@ -1,6 +1,9 @@
 //! What single changes of a design are worth: each is run on the random numbers of the
 //! design itself.
 
+pub(crate) mod requests;
+
+use super::modification::new_refusal;
 use super::part::{Read, told};
 use super::weigh::Scales;
 use crate::automaton::Nanos;
@@ -13,7 +16,7 @@ use crate::runner::{
     Begun, Effort, Looks, RunError, RunOutcome, Watcher, paired, parallel, run_until,
 };
 use crate::scenario::snapshot::Snapshot;
-use crate::scenario::{Files, Scenario, refused};
+use crate::scenario::{Files, Scenario};
 use std::sync::atomic::Ordering;
 
 /// The first look at a change has this part of the replications.
@@ -42,6 +45,19 @@ pub struct Advice {
     pub tried: Vec<Tried>,
     /// Was it stopped before it was complete?
     pub interrupted: bool,
+    /// The share of requests of the ranked service that fail, where it has a demand.
+    pub failed_share: Option<Estimate>,
+    /// Whether downtime leaves so many failed requests unexplained that changes are ranked by these.
+    pub ranks_by_requests: bool,
+}
+
+/// What a change does to the requests of the ranked service.
+#[derive(Clone, Copy, Debug)]
+pub struct Requests {
+    /// The share that fails with the change.
+    pub failed_share: Estimate,
+    /// The share that it saves from failing: paired, replication by replication.
+    pub saved_share: Estimate,
 }
 
 /// One candidate.
@@ -56,6 +72,8 @@ pub struct Tried {
     pub replications: u64,
     /// What it is worth, or why it could not be tried.
     pub found: Result<Vec<Worth>, String>,
+    /// What it does to requests, where they were simulated.
+    pub requests: Option<Requests>,
 }
 
 /// What a change is worth for one service.
@@ -127,7 +145,52 @@ pub fn search(
         baseline: bench.baseline(),
         interrupted: is_cut_short || tried.iter().any(Option::is_none),
         tried: tried.into_iter().flatten().collect(),
+        failed_share: None,
+        ranks_by_requests: false,
     })
+}
+
+/// The effort of the first look at a design.
+fn first_look(effort: &Effort, soon: bool) -> Effort {
+    let mut few = *effort;
+    if soon && effort.replications / PART >= paired::FEWEST {
+        few.replications /= PART;
+    }
+    few
+}
+
+/// The first look at all services; with `to_choose` it shows which one is down longest.
+fn overview(
+    baseline: &Scenario,
+    files: &dyn Files,
+    effort: &Effort,
+    soon: bool,
+    to_choose: bool,
+    watcher: &dyn Watcher,
+) -> Result<RunOutcome, RunError> {
+    let mut all = crate::runner::run(baseline, files, &first_look(effort, soon), watcher)?;
+    let is_down = |(_, found): &(_, ServiceOutcome)| found.unavailability.estimate > 0.0;
+    if to_choose && !all.services.iter().any(is_down) {
+        let (budget, every) = (&Budget::AMONG_MANY, &|_: &str| true);
+        downtime::settle(&mut all, baseline, files, effort, every, budget, watcher)?;
+    }
+    Ok(all)
+}
+
+/// The service by which changes are ranked where none is named: the one that is down longest.
+pub(crate) fn default_service(
+    baseline: &Scenario,
+    files: &dyn Files,
+    effort: &Effort,
+    soon: bool,
+    watcher: &dyn Watcher,
+) -> Result<String, RunError> {
+    match &baseline.services[..] {
+        [only] => Ok(only.name.clone()),
+        _ => Ok(worst(&overview(
+            baseline, files, effort, soon, true, watcher,
+        )?)),
+    }
 }
 
 /// The files that the models of these designs read.
@@ -156,41 +219,31 @@ struct Bench<'a> {
     name: String,
     /// What each service depends on, in words.
     parts: Vec<(String, String)>,
-    /// What the real software refuses of the design as it is.
-    refusals: Vec<String>,
+    /// The design as it is.
+    scenario: &'a Scenario,
 }
 
 impl<'a> Bench<'a> {
     fn new(
         service: Option<&str>,
-        baseline: &Scenario,
+        baseline: &'a Scenario,
         files: &'a Snapshot,
         effort: &'a Effort,
         soon: bool,
         watcher: &dyn Watcher,
     ) -> Result<Bench<'a>, RunError> {
-        let mut few = *effort;
-        if soon && effort.replications / PART >= paired::FEWEST {
-            few.replications /= PART;
-        }
-        let mut all = crate::runner::run(baseline, files, &few, watcher)?;
-        let is_down = |(_, found): &(_, ServiceOutcome)| found.unavailability.estimate > 0.0;
-        if service.is_none() && !all.services.iter().any(is_down) {
-            // Which one is down longest is not to be seen.
-            let (budget, every) = (&Budget::AMONG_MANY, &|_: &str| true);
-            downtime::settle(&mut all, baseline, files, effort, every, budget, watcher)?;
-        }
+        let all = overview(baseline, files, effort, soon, service.is_none(), watcher)?;
         let in_words = |name: &str| told(&Read::downtime_of(name).of(baseline, files));
         let services = baseline.services.iter();
         let mut bench = Bench {
             files,
             effort,
-            few,
+            few: first_look(effort, soon),
             name: service.map_or_else(|| worst(&all), str::to_owned),
             parts: services
                 .map(|one| (one.name.clone(), in_words(&one.name)))
                 .collect(),
-            refusals: refusals(baseline),
+            scenario: baseline,
             ranked: all.clone(),
             all,
         };
@@ -226,8 +279,7 @@ impl<'a> Bench<'a> {
         let mut replications = 0;
         let scenario = candidate.scenario.as_ref().map_err(String::clone);
         let found = scenario.and_then(|scenario| {
-            let mut refused = refusals(scenario).into_iter();
-            match refused.find(|one| !self.refusals.contains(one)) {
+            match new_refusal(self.scenario, scenario) {
                 Some(refusal) => Err(refusal),
                 // A change that does not fit this design is no error of the design.
                 None => self
@@ -241,6 +293,7 @@ impl<'a> Bench<'a> {
             cost_per_year: candidate.cost_per_year,
             replications,
             found,
+            requests: None,
         }
     }
 
@@ -378,13 +431,6 @@ impl Worth {
             saved_minutes: saved.scaled(MINUTES),
         }
     }
-}
-
-/// What the real software would refuse of a design: nobody is advised to do that.
-fn refusals(scenario: &Scenario) -> Vec<String> {
-    (refused::all(scenario).iter())
-        .map(|one| format!("{}: {}", one.message, one.says))
-        .collect()
 }
 
 /// The service that is down longest.

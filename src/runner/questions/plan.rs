@@ -1,37 +1,44 @@
-//! Searches the cheapest design that meets targets: numbers of nodes, and changes laid over
-//! each.
+//! Searches the cheapest design that meets targets: numbers of nodes, and changes of each.
 //!
-//! For each number of nodes the design itself is run, then each change by itself. Changes
-//! that certainly help are put together, the cheapest minute first, until the targets are
-//! met or nothing is left. All run on the same random numbers. What is not tried is said.
+//! Each size is run as it is, then with each change by itself. Changes that help significantly
+//! are combined, the cheapest per minute saved first, until the targets are met or none is left.
+//! All designs run on the same random numbers.
 
+pub(crate) mod tiers;
+mod verdict;
+
+use super::objective::{self, Objective};
 use super::part::{Read, told};
 use super::weigh::{Scales, Weighed};
-use crate::engine::loss::Loss;
-use crate::estimate::{Estimate, Quantiles};
+use crate::estimate::Estimate;
 use crate::runner::downtime::{self, Budget};
-use crate::runner::load::{self, Question};
 use crate::runner::share::Shares;
 use crate::runner::{Effort, Looks, RunError, RunOutcome, Watcher, paired, run_until};
 use crate::scenario::{Files, Scenario};
 use crate::sort::OrderBy;
+use serde::Serialize;
 use std::sync::atomic::Ordering;
 
 /// The first look at a design has this part of the replications.
 const PART: u64 = 4;
 /// Changes that are put together at most.
 const MOST_CHANGES: usize = 4;
+/// Designs at most that get more replications because their interval includes the target.
+const MOST_EXTENDED: usize = 4;
+/// Less than this fraction of the unavailability is no improvement worth showing.
+pub(crate) const NEGLIGIBLE: f64 = 0.01;
 
 /// What a design has to reach.
 #[derive(Clone, Debug)]
 pub struct Targets {
     /// The service.
     pub service: String,
-    /// Its availability, by the low end of the interval.
+    /// Its availability, by the low end of the interval: of requests where the service has a
+    /// demand, else of time.
     pub availability: f64,
     /// The 99th percentile of failovers in seconds, by the high end of its interval.
     pub failover_s: Option<f64>,
-    /// The busiest node after the loss of so many, 1 is all that it has.
+    /// The busiest node at the daily peak after the loss of so many; 1 is all that it has.
     pub utilisation: Option<(f64, usize)>,
 }
 
@@ -64,8 +71,19 @@ pub struct Size<'a> {
 /// What was found about one design.
 #[derive(Clone, Debug)]
 pub struct Assessed {
-    /// Nodes of the group that is resized.
+    /// Nodes of the first group.
     pub nodes: u64,
+    /// The size of every group.
+    pub groups: Vec<(String, u64)>,
+    /// The `--set` arguments that make this design of the scenario file.
+    pub set: Vec<(String, String)>,
+    /// Where nodes were added or removed, in sentences.
+    pub placement: Vec<String>,
+    /// False where its changes neither lower the unavailability nor meet another target.
+    pub has_effect: bool,
+    /// Whether it failed to build or run although it should have. An impossible size, or a setting
+    /// that the real software refuses, is no error.
+    pub is_error: bool,
     /// The changes that it has.
     pub changes: Vec<Change>,
     /// What it costs in a year.
@@ -79,15 +97,41 @@ pub struct Assessed {
 pub struct Measured {
     /// Share of time in which the service is not up.
     pub unavailability: Estimate,
+    /// Share of requests that fail, where the service has a demand.
+    pub failed_share: Option<Estimate>,
     /// The 99th percentile of failovers in seconds with its high end, where there were any.
     pub failover_s: Option<(f64, f64)>,
     /// What a reader should know about these numbers.
     pub remarks: Vec<String>,
-    /// The busiest node after the losses; none where no service has a demand, or nobody
-    /// is left.
+    /// The busiest node at the daily peak after the losses; none where that is unknown.
     pub utilisation: Option<f64>,
-    /// The targets that it misses, in words.
+    /// The targets that it does not meet, in words, including the unknown ones.
     pub misses: Vec<String>,
+    /// The targets that could not be evaluated.
+    pub unknown: Vec<Unknown>,
+}
+
+impl Measured {
+    /// The unavailability that the target is about.
+    fn judged(&self) -> Estimate {
+        self.failed_share.unwrap_or(self.unavailability)
+    }
+
+    /// Whether only sampling error keeps it from meeting the targets.
+    fn needs_more_runs(&self) -> bool {
+        let is_open = |one: &Unknown| one.target.ends_with("availability");
+        let is_exact = self.judged().relative_half_width() < NEGLIGIBLE;
+        self.misses.len() == 1 && self.unknown.iter().any(is_open) && !is_exact
+    }
+}
+
+/// A target that could not be evaluated.
+#[derive(Clone, Debug, Serialize)]
+pub struct Unknown {
+    /// `availability`, `request availability`, `failover` or `utilisation`.
+    pub target: &'static str,
+    /// Why not.
+    pub reason: String,
 }
 
 /// Everything that was tried.
@@ -96,6 +140,8 @@ pub struct Planned {
     pub tried: Vec<Assessed>,
     /// Was it stopped before it was complete?
     pub interrupted: bool,
+    /// What the search left out.
+    pub notes: Vec<String>,
 }
 
 /// Searches.
@@ -118,35 +164,43 @@ pub fn search(
     soon: bool,
     watcher: &dyn Watcher,
 ) -> Result<Planned, RunError> {
-    let mut search = Search {
-        files,
-        targets,
-        effort,
-        soon,
-        watcher,
-        most: sizes.iter().map(|s| s.changes.len() + MOST_CHANGES).sum(),
-        tried: Vec::new(),
-    };
+    let most = sizes.iter().map(|s| s.changes.len() + MOST_CHANGES).sum();
+    let mut search = Search::new(files, targets, effort, soon, watcher, most);
     for size in sizes {
-        search.size(size)?;
+        if let Some(base) = search.assess(size, &[], None) {
+            search.refine(size, &base);
+        }
     }
-    let interrupted = watcher.stop().load(Ordering::Relaxed);
-    if interrupted && search.tried.is_empty() {
-        return Err(RunError::Interrupted);
-    }
-    Ok(Planned {
-        tried: search.tried,
-        interrupted,
-    })
+    search.finish(Vec::new())
 }
 
-/// What was played of a design.
+/// The simulation of a design.
 struct Played {
     /// The part that the service depends on, in words.
     part: String,
     run: RunOutcome,
-    /// What the change saves.
+    /// The unavailability that the target is about.
+    judged: Estimate,
+    /// How much of it the changes save.
     saved: Option<Estimate>,
+    /// The number of targets that it does not meet.
+    misses: usize,
+}
+
+impl Played {
+    fn has_effect(&self, base: Option<&Played>) -> bool {
+        base.is_none_or(|base| self.gain(base).is_some())
+    }
+
+    /// The unavailability that the changes of `base` save, if they have an effect; infinite where
+    /// they meet a target that it does not.
+    fn gain(&self, base: &Played) -> Option<f64> {
+        if self.misses < base.misses {
+            return Some(f64::INFINITY);
+        }
+        let saved = self.saved.filter(|saved| saved.low > 0.0)?.estimate;
+        (saved >= NEGLIGIBLE * base.judged.estimate).then_some(saved)
+    }
 }
 
 struct Search<'a> {
@@ -155,104 +209,218 @@ struct Search<'a> {
     effort: &'a Effort,
     soon: bool,
     watcher: &'a dyn Watcher,
-    /// Designs that are tried at most.
+    /// The expected number of designs, for the progress bar.
     most: usize,
+    /// Designs that may still get more replications.
+    extensions: usize,
     tried: Vec<Assessed>,
 }
 
-impl Search<'_> {
-    fn size(&mut self, size: &Size<'_>) -> Result<(), RunError> {
-        let Some(base) = self.assess(size, &[], None)? else {
-            return Ok(());
-        };
+impl<'a> Search<'a> {
+    fn new(
+        files: &'a dyn Files,
+        targets: &'a Targets,
+        effort: &'a Effort,
+        soon: bool,
+        watcher: &'a dyn Watcher,
+        most: usize,
+    ) -> Search<'a> {
+        Search {
+            files,
+            targets,
+            effort,
+            soon,
+            watcher,
+            most,
+            extensions: MOST_EXTENDED,
+            tried: Vec::new(),
+        }
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.watcher.stop().load(Ordering::Relaxed)
+    }
+
+    fn shares(&self) -> Shares<'a> {
+        let done = self.tried.len();
+        Shares::new(self.watcher, done, self.most.max(done + 1))
+    }
+
+    /// The cost of the cheapest design so far that meets the targets.
+    fn best_cost(&self) -> f64 {
+        let meets = |one: &&Assessed| one.found.as_ref().is_ok_and(|f| f.misses.is_empty());
+        let costs = self.tried.iter().filter(meets).map(|one| one.cost_per_year);
+        costs.fold(f64::INFINITY, f64::min)
+    }
+
+    fn finish(self, notes: Vec<String>) -> Result<Planned, RunError> {
+        let interrupted = self.is_stopped();
+        if interrupted && self.tried.is_empty() {
+            return Err(RunError::Interrupted);
+        }
+        Ok(Planned {
+            tried: self.tried,
+            interrupted,
+            notes,
+        })
+    }
+
+    /// Tries each change of a size by itself, then those with an effect together.
+    fn refine(&mut self, size: &Size<'_>, base: &Played) {
         let mut helpful: Vec<(usize, f64)> = Vec::new();
         for index in 0..size.changes.len() {
-            let Some(one) = self.assess(size, &[index], Some(&base))? else {
-                continue;
-            };
-            if let Some(saved) = one.saved.filter(|saved| saved.low > 0.0) {
-                let cost = size.changes[index].cost_per_year.max(1.0);
-                helpful.push((index, saved.estimate / cost));
-            }
+            let played = self.assess(size, &[index], Some(base));
+            helpful.extend(
+                played
+                    .and_then(|one| one.gain(base))
+                    .map(|gain| (index, gain)),
+            );
         }
-        helpful.order_by(|(_, a), (_, b)| b.total_cmp(a));
-        // Changes that are worth most for their price together, one more each time.
-        for count in 2..=helpful.len().min(MOST_CHANGES) {
-            let mut chosen: Vec<usize> = helpful[..count].iter().map(|(index, _)| *index).collect();
+        let first = |helpful: &[(usize, f64)], count: usize| {
+            let mut chosen: Vec<usize> = helpful.iter().take(count).map(|one| one.0).collect();
             chosen.sort_unstable();
-            self.assess(size, &chosen, Some(&base))?;
-            let is_met = self.tried.last().is_some_and(|tried| {
-                tried
-                    .found
-                    .as_ref()
-                    .is_ok_and(|found| found.misses.is_empty())
-            });
-            if is_met {
+            chosen
+        };
+        helpful.order_by(|(_, a), (_, b)| b.total_cmp(a));
+        let strongest = first(&helpful, MOST_CHANGES);
+        let for_price =
+            |(index, gain): &(usize, f64)| gain / size.changes[*index].cost_per_year.max(1.0);
+        helpful.order_by(|a, b| for_price(b).total_cmp(&for_price(a)));
+        let counts = 2..=helpful.len().min(MOST_CHANGES);
+        let mut combinations: Vec<Vec<usize>> = counts.map(|n| first(&helpful, n)).collect();
+        // Many cheap changes must not crowd out an expensive one that is needed.
+        if strongest.len() > 1 && !combinations.contains(&strongest) {
+            combinations.push(strongest);
+        }
+        for chosen in combinations {
+            let played = self.assess(size, &chosen, Some(base));
+            if played.is_some_and(|played| played.misses == 0) {
                 break;
             }
         }
-        Ok(())
     }
 
-    /// Runs one design; none where it could not be, or somebody stopped.
+    /// Runs one design and records it; none where it could not be run, or the search was stopped.
     fn assess(
         &mut self,
         size: &Size<'_>,
         chosen: &[usize],
         base: Option<&Played>,
-    ) -> Result<Option<Played>, RunError> {
-        if self.watcher.stop().load(Ordering::Relaxed) {
-            return Ok(None);
+    ) -> Option<Played> {
+        if self.is_stopped() {
+            return None;
         }
         let changes: Vec<Change> = chosen.iter().map(|i| size.changes[*i].clone()).collect();
         let ids: Vec<&str> = changes.iter().map(|change| change.id.as_str()).collect();
         let what = format!("{} nodes {}", size.nodes, ids.join(" "));
-        let shares = Shares::new(self.watcher, self.tried.len(), self.most);
+        let shares = self.shares();
         let watcher = shares.begin(what.trim_end());
-        let mut assessed = Assessed {
-            nodes: size.nodes,
-            cost_per_year: size.cost_per_year
-                + changes
-                    .iter()
-                    .map(|change| change.cost_per_year)
-                    .sum::<f64>(),
-            changes,
-            found: Err(String::new()),
-        };
-        let tried = (size.scenario)(chosen).and_then(|scenario| {
-            let part = Read::downtime_of(&self.targets.service).of(&scenario, self.files);
-            let part_in_words = told(&part);
-            // What the service does not depend on changes nothing.
-            let run = match base.filter(|base| base.part == part_in_words) {
-                Some(base) => Ok(Weighed {
-                    run: base.run.clone(),
-                    saved: None,
-                }),
-                None => self.play(&part, base.map(|base| &base.run), &watcher),
-            };
-            let played = |Weighed { run, saved }| {
-                let part = part_in_words;
-                (scenario, Played { part, run, saved })
-            };
-            run.map(played).map_err(|error| error.to_string())
+        let extra: f64 = changes.iter().map(|change| change.cost_per_year).sum();
+        let cost_per_year = size.cost_per_year + extra;
+        let evaluated = (size.scenario)(chosen).and_then(|scenario| {
+            let (found, played) = self.evaluate(&scenario, base, false, &watcher)?;
+            let could_win = cost_per_year < self.best_cost() && played.has_effect(base);
+            if !(self.soon && self.extensions > 0 && could_win && found.needs_more_runs()) {
+                return Ok((found, played));
+            }
+            self.extensions -= 1;
+            let (found, extended) = self.evaluate(&scenario, base, true, &watcher)?;
+            let saved = played.saved;
+            Ok((found, Played { saved, ..extended }))
         });
-        let run = match tried {
-            // What was stopped half-way is no design that cannot be run.
-            _ if self.watcher.stop().load(Ordering::Relaxed) => return Ok(None),
-            Err(reason) => {
-                assessed.found = Err(reason);
-                None
-            }
-            Ok((scenario, played)) => {
-                assessed.found = self.measure(&scenario, &played.run);
-                if self.watcher.stop().load(Ordering::Relaxed) {
-                    return Ok(None);
-                }
-                Some(played)
-            }
+        // A run that was stopped half-way says nothing about its design.
+        if self.is_stopped() {
+            return None;
+        }
+        let (found, played) = match evaluated {
+            Ok((found, played)) => (Ok(found), Some(played)),
+            Err(reason) => (Err(reason), None),
         };
-        self.tried.push(assessed);
-        Ok(run)
+        self.tried.push(Assessed {
+            nodes: size.nodes,
+            groups: Vec::new(),
+            set: Vec::new(),
+            placement: Vec::new(),
+            has_effect: played.as_ref().is_some_and(|one| one.has_effect(base)),
+            is_error: found.is_err(),
+            cost_per_year,
+            changes,
+            found,
+        });
+        played
+    }
+
+    /// Simulates and judges a design; with `extended` until its availability is decided.
+    fn evaluate(
+        &self,
+        scenario: &Scenario,
+        base: Option<&Played>,
+        extended: bool,
+        watcher: &dyn Watcher,
+    ) -> Result<(Measured, Played), String> {
+        let service = &self.targets.service;
+        let by_requests = objective::has_demand(scenario, service);
+        let part = match by_requests {
+            true => objective::with_demands_only(scenario),
+            false => Read::downtime_of(service).of(scenario, self.files),
+        };
+        let in_words = told(&part);
+        let before = base.map(|base| &base.run);
+        let weighed = match base.filter(|base| base.part == in_words) {
+            _ if extended => self.play_on(&part, watcher),
+            // What the service does not depend on changes nothing.
+            Some(base) => Ok(Weighed {
+                run: base.run.clone(),
+                saved: None,
+            }),
+            None if by_requests => self.play_requests(&part, before, watcher),
+            None => self.play(&part, before, watcher),
+        };
+        let Weighed { run, saved } = weighed.map_err(|error| error.to_string())?;
+        let (design, stop) = ((scenario, self.files), self.watcher.stop());
+        let found = verdict::measure(self.targets, design, &run, self.effort.seed, stop)?;
+        let played = Played {
+            part: in_words,
+            run,
+            judged: found.judged(),
+            saved,
+            misses: found.misses.len(),
+        };
+        Ok((found, played))
+    }
+
+    /// Simulates a design with the budget of a single run.
+    fn play_on(&self, part: &Scenario, watcher: &dyn Watcher) -> Result<Weighed, RunError> {
+        let target = Objective {
+            service: &self.targets.service,
+            allowed: 1.0 - self.targets.availability,
+            first: Some(2 * self.effort.replications),
+            budget: &Budget::ALONE,
+        };
+        let run = target.run(part, self.files, self.effort, watcher)?;
+        Ok(Weighed { run, saved: None })
+    }
+
+    /// Simulates a design whose target is about requests.
+    fn play_requests(
+        &self,
+        part: &Scenario,
+        base: Option<&RunOutcome>,
+        watcher: &dyn Watcher,
+    ) -> Result<Weighed, RunError> {
+        let (service, all) = (&self.targets.service, self.effort.replications);
+        let may_stop_early = self.targets.failover_s.is_none() && all / PART >= paired::FEWEST;
+        let target = Objective {
+            service,
+            allowed: 1.0 - self.targets.availability,
+            first: self
+                .soon
+                .then_some(if may_stop_early { all / PART } else { all }),
+            budget: &Budget::AMONG_MANY,
+        };
+        let run = target.run(part, self.files, self.effort, watcher)?;
+        let saved = base.and_then(|base| paired::failed_share(base, &run, service));
+        Ok(Weighed { run, saved })
     }
 
     /// Plays a design, at first with few replications: they mostly show that the target is missed or met, and
@@ -296,122 +464,5 @@ impl Search<'_> {
             effort,
         };
         scales.weigh(part, None, first, &decides, watcher)
-    }
-
-    fn measure(&self, scenario: &Scenario, run: &RunOutcome) -> Result<Measured, String> {
-        let targets = self.targets;
-        let mut services = run.services.iter();
-        let Some((_, service)) = services.find(|(name, _)| *name == targets.service) else {
-            return Err(format!("it has no service `{}`", targets.service));
-        };
-        let failover = service.failover_s.as_ref();
-        let mut found = Measured {
-            unavailability: service.unavailability,
-            failover_s: failover.map(|q| (q.p99, q.intervals.p99[1])),
-            remarks: downtime::remarks(run, &targets.service),
-            utilisation: None,
-            misses: Vec::new(),
-        };
-        let allowed = 1.0 - targets.availability;
-        found
-            .misses
-            .extend(availability(&service.unavailability, allowed));
-        if let Some(limit_s) = targets.failover_s {
-            let outages = service.outage_s.as_ref();
-            let is_ever_down = service.outages_per_year.estimate > 0.0;
-            let missed = match (service.failover_s.as_ref(), outages) {
-                (Some(failovers), _) => late(failovers, limit_s, run.confidence),
-                (None, Some(outages)) => not_among(outages, limit_s, run.confidence),
-                (None, None) => is_ever_down.then_some(UNKNOWN),
-            };
-            found.misses.extend(missed.map(str::to_owned));
-        }
-        if let Some((limit, lost)) = targets.utilisation {
-            found.utilisation = self.busiest(scenario, lost);
-            if found.utilisation.is_some_and(|busiest| busiest > limit) {
-                found.misses.push(format!("utilisation with {lost} lost"));
-            }
-        }
-        Ok(found)
-    }
-
-    /// The busiest node after the loss of so many, of processors and memory.
-    fn busiest(&self, scenario: &Scenario, lost: usize) -> Option<f64> {
-        let question = Question {
-            most: lost,
-            how: Loss::InSequence,
-            limit: None,
-            seed: self.effort.seed,
-        };
-        let stop = self.watcher.stop();
-        let survey = load::survey_unless(scenario, self.files, &question, stop).ok()?;
-        let row = survey.rows.iter().find(|row| row.lost == lost)?;
-        Some(row.cpu.worst.max(row.memory.worst))
-    }
-}
-
-/// Nobody knows how long failovers take.
-const UNKNOWN: &str = "failover is not known (none seen, but there are outages)";
-
-/// Why an availability is not reached, if it is not. It is where the interval ends within what
-/// is allowed: an estimate alone certifies nothing.
-fn availability(down: &Estimate, allowed: f64) -> Option<String> {
-    let missed = match () {
-        () if down.high <= allowed => return None,
-        () if down.estimate <= allowed => "availability is not certain (too little was seen)",
-        () => "availability",
-    };
-    Some(missed.to_owned())
-}
-
-/// Why failovers are not over in time, if they are not.
-fn late(failovers: &Quantiles, limit_s: f64, confidence: f64) -> Option<&'static str> {
-    match () {
-        () if failovers.intervals.p99[1] > limit_s => Some("failover"),
-        () if failovers.encloses_p99(confidence) => None,
-        () => Some("failover is not certain (too few were seen)"),
-    }
-}
-
-/// The same where there are outages and no failover was among them. That proves nothing; but if
-/// 99 of 100 outages are over in time, so are the failovers that may come.
-fn not_among(outages: &Quantiles, limit_s: f64, confidence: f64) -> Option<&'static str> {
-    late(outages, limit_s, confidence).map(|_| UNKNOWN)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::estimate::Durations;
-
-    fn lengths(count: u64, longest_s: u64) -> Quantiles {
-        let mut durations = Durations::new();
-        (0..count).for_each(|i| durations.record((1 + i % longest_s) * 1_000_000_000));
-        durations.quantiles(0.95).expect("some")
-    }
-
-    #[test]
-    fn only_an_interval_within_the_target_meets_it() {
-        let down = |estimate, high| Estimate {
-            estimate,
-            low: 0.0,
-            high,
-            confidence: 0.95,
-        };
-        assert_eq!(availability(&down(1e-5, 9e-5), 1e-4), None);
-        let uncertain = availability(&down(1e-5, 2e-4), 1e-4).expect("missed");
-        assert!(uncertain.contains("not certain"));
-        let missed = availability(&down(2e-4, 3e-4), 1e-4);
-        assert_eq!(missed.as_deref(), Some("availability"));
-    }
-
-    #[test]
-    fn failovers_are_in_time_where_enough_of_them_were() {
-        assert_eq!(late(&lengths(1000, 7), 5.0, 0.95), Some("failover"));
-        assert_eq!(late(&lengths(1000, 4), 5.0, 0.95), None);
-        let few = late(&lengths(20, 4), 5.0, 0.95).expect("missed");
-        assert!(few.contains("not certain"));
-        assert_eq!(not_among(&lengths(1000, 17), 5.0, 0.95), Some(UNKNOWN));
-        assert_eq!(not_among(&lengths(1000, 4), 5.0, 0.95), None);
     }
 }

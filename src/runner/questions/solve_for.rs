@@ -5,8 +5,11 @@
 //! along a line in logarithms until the target lies between two values, and then goes on between
 //! them. All values meet the same random numbers.
 
+pub(crate) mod answer;
+
 use crate::estimate::Estimate;
 use crate::runner::RunError;
+use crate::sort::OrderBy;
 
 /// The search ends where the downtime is so near to the target, in logarithms.
 const NEAR: f64 = 0.01;
@@ -25,6 +28,8 @@ const MOST_RUNS: usize = 24;
 const NONE: f64 = 1e-18;
 /// What arithmetic may lose: 99.9999% is met by whoever is down for a millionth of the time.
 const ROUNDING: f64 = 1e-9;
+/// The interval of an exact result allows for the start of the horizon, by less than this fraction.
+const EXACT: f64 = 1e-3;
 /// Counts that are tried beyond the last one that was better than those before it.
 const IN_VAIN: u64 = 4;
 
@@ -53,6 +58,29 @@ pub struct Solved {
     pub tried: Vec<Tried>,
 }
 
+impl Solved {
+    /// d ln(unavailability) / d ln(value) between the values next to the solution that differ in
+    /// their results; 1 where there are none.
+    fn slope(&self) -> f64 {
+        let at = self.at.map_or(1.0, |at| at.estimate);
+        let mut tried = self.tried.clone();
+        tried.order_by(|a, b| (a.at / at).ln().abs().total_cmp(&(b.at / at).ln().abs()));
+        let y = |one: &Tried| one.unavailability.estimate.max(NONE).ln();
+        let Some(near) = tried.first() else {
+            return 1.0;
+        };
+        let far = tried
+            .iter()
+            .find(|one| !one.unavailability.overlaps(&near.unavailability));
+        far.map_or(1.0, |far| (y(far) - y(near)) / (far.at / near.at).ln())
+    }
+}
+
+/// Whether the whole interval of an unavailability lies within what is allowed.
+pub(crate) fn meets(down: &Estimate, allowed: f64) -> bool {
+    down.estimate <= allowed * (1.0 + ROUNDING) && down.high <= allowed * (1.0 + EXACT)
+}
+
 /// Searches the factor for times and quantities with which a service is down for the share
 /// `allowed` of all time.
 pub fn factor(allowed: f64, measure: &mut Measure<'_>) -> Result<Solved, RunError> {
@@ -74,8 +102,8 @@ pub fn factor(allowed: f64, measure: &mut Measure<'_>) -> Result<Solved, RunErro
     Ok(solved)
 }
 
-/// Searches the least count with which a service is down for no more than the share `allowed`,
-/// from the count as it is.
+/// Searches the least count with which a service is down for no more than the share `allowed`, by
+/// the upper end of its interval, from the count as it is.
 pub fn count(
     allowed: f64,
     from: u64,
@@ -92,19 +120,23 @@ pub fn count(
         solved.tried.extend(tried);
         Result::<_, RunError>::Ok(found)
     };
-    let enough = allowed * (1.0 + ROUNDING);
-    let is_met = |found: Option<Estimate>| found.is_some_and(|down| down.estimate <= enough);
+    let is_met = |found: Option<Estimate>| found.is_some_and(|down| meets(&down, allowed));
+    let estimate = |found: Option<Estimate>| found.map_or(f64::INFINITY, |down| down.estimate);
     let first = try_one(from)?;
     let mut least = is_met(first).then_some(from);
-    if least.is_some() {
-        for count in (1..from).rev() {
-            if !is_met(try_one(count)?) {
-                break;
-            }
+    let mut above = first;
+    for count in (1..from).rev() {
+        let found = try_one(count)?;
+        if is_met(found) {
             least = Some(count);
+        } else if !is_met(above) && estimate(found) >= estimate(above) {
+            // One miss is passed over: an even number may be worse than the odd one below it.
+            break;
         }
-    } else {
-        let mut best = first.map_or(f64::INFINITY, |down| down.estimate);
+        above = found;
+    }
+    if least.is_none() {
+        let mut best = estimate(first);
         let mut last_better = from;
         for count in from + 1..=most {
             let found = try_one(count)?;
@@ -325,11 +357,26 @@ mod tests {
             let solved = count(allowed, from, 64, &mut |at| Ok(Some(about(down(at)))));
             solved.expect("an answer").at.map(|at| at.estimate)
         };
-        assert_eq!(least(1e-6, 1), Some(5.0));
-        assert_eq!(least(1e-6, 9), Some(5.0));
+        assert_eq!(least(2e-6, 1), Some(5.0));
+        assert_eq!(least(2e-6, 9), Some(5.0));
+        assert_eq!(least(1.05e-6, 1), Some(7.0), "not by the estimate alone");
         assert_eq!(least(1.0, 3), Some(1.0));
         let stuck = count(1e-6, 2, 64, &mut |_| Ok(Some(about(1e-3)))).expect("an answer");
         assert_eq!(stuck.at, None);
-        assert_eq!(stuck.tried.len(), 5);
+        assert_eq!(stuck.tried.len(), 6);
+    }
+
+    #[test]
+    fn an_even_count_that_is_worse_hides_no_smaller_one() {
+        let down = [1e-2, 2e-2, 3e-4, 6e-4, 1e-5];
+        for from in [4, 5] {
+            let solved = count(4e-4, from, 5, &mut |at| {
+                Ok(Some(about(down[at as usize - 1])))
+            });
+            assert_eq!(
+                solved.expect("an answer").at.map(|at| at.estimate),
+                Some(3.0)
+            );
+        }
     }
 }

@@ -60,6 +60,15 @@ impl Costs {
         })
     }
 
+    /// The item that prices a node of this group: `node_GROUP` if the list has it, else `node`.
+    pub(crate) fn node_item(&self, group: &str) -> String {
+        let own = format!("node_{group}");
+        match self.prices.iter().any(|(name, _)| *name == own) {
+            true => own,
+            false => "node".to_owned(),
+        }
+    }
+
     /// What items cost in a year, what is paid once spread over the years; an item that
     /// the list does not have is an error in words.
     pub fn per_year(&self, items: &[(String, f64)]) -> std::result::Result<f64, String> {
@@ -91,7 +100,7 @@ fn price(item: &Item) -> Result<Price> {
     Ok(price)
 }
 
-fn number(item: &Item) -> Result<f64> {
+pub(super) fn number(item: &Item) -> Result<f64> {
     match item.value {
         Value::Integer(number) => Ok(number as f64),
         Value::Float(number) if number.is_finite() => Ok(number),

@@ -5,8 +5,12 @@
 
 mod cost;
 mod surroundings;
+mod tuning;
+mod variant;
 
 pub use cost::{Costs, Price};
+pub(crate) use tuning::{Timer, Tuning};
+pub(crate) use variant::{Overrides, Variant};
 
 use super::document::{self, Item, Value};
 use super::error::{Origin, Result, ScenarioError};
@@ -16,6 +20,7 @@ use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, context};
 use serde_json::Value as Json;
 use surroundings::{Instance, Surroundings};
+use tuning::Tunings;
 
 const CATALOGUE: &str = include_str!("../../../models/advice.toml");
 const NAME: &str = "models/advice.toml";
@@ -27,6 +32,7 @@ pub struct Catalogue {
     changes: Vec<Change>,
     /// Templates that every change may use.
     macros: String,
+    pub(crate) tunings: Tunings,
 }
 
 struct Change {
@@ -76,8 +82,13 @@ impl Catalogue {
         let list = reader::list_up_to(r.required("change")?, MAX_CHANGES)?;
         let changes = list.iter().map(change).collect::<Result<_>>()?;
         let macros = r.text_if_any("macros")?.unwrap_or_default().to_owned();
+        let tunings = r.item("tuning").map(Tunings::read).transpose()?;
         r.finish()?;
-        Ok(Catalogue { changes, macros })
+        Ok(Catalogue {
+            changes,
+            macros,
+            tunings: tunings.unwrap_or_default(),
+        })
     }
 
     /// The short names of all changes.

@@ -1,0 +1,232 @@
+//! A plan for people: the recommendation, the designs worth comparing, and notes.
+
+use super::{DesignReport, Meaning, PlanReport, Verdict};
+use crate::report::escape::{markdown_cell, shell_word};
+use crate::report::files::markdown::table_row;
+use crate::report::numbers;
+use crate::report::table::{folded, plain_table};
+use crate::report::text::{layout, target};
+use std::fmt::Write;
+
+/// Designs of the Pareto front that are shown at most.
+const FRONT: usize = 12;
+
+/// The recommendation and a table, for people.
+pub fn human(report: &PlanReport) -> String {
+    let mut text = folded(&lead(report));
+    let mut table = plain_table();
+    table.set_header(header(report));
+    for design in shown(report) {
+        table.add_row(row(report, design));
+    }
+    for column in table.column_iter_mut() {
+        column.set_padding((0, 1));
+    }
+    layout::fit(&mut table, 100);
+    let _ = writeln!(text, "{table}");
+    for note in notes(report) {
+        text.push_str(&folded(&format!("{note}\n")));
+    }
+    // A command is not folded, so that it can be copied.
+    text.extend(reproduction(report).map(|set| format!("To run the recommended design: {set}\n")));
+    text
+}
+
+/// The same for documents.
+pub fn markdown(report: &PlanReport) -> String {
+    let header = header(report);
+    let rule = format!("|{}\n", " --- |".repeat(header.len()));
+    let mut text = table_row(header) + &rule;
+    for design in shown(report) {
+        text += &table_row(row(report, design));
+    }
+    for line in std::iter::once(lead(report)).chain(notes(report)) {
+        let _ = writeln!(text, "\n{}", markdown_cell(line.trim_end()));
+    }
+    text
+}
+
+fn best(report: &PlanReport) -> Option<&DesignReport> {
+    report.designs.get(report.best?)
+}
+
+/// The recommendation, the Pareto front, and each size of each group without changes.
+fn shown(report: &PlanReport) -> Vec<&DesignReport> {
+    let designs = &report.designs;
+    let places = || 0..designs.len();
+    let front = places().filter(|place| designs[*place].pareto).take(FRONT);
+    let mut shown: Vec<usize> = front.chain(report.best).collect();
+    for size in designs.iter().flat_map(|design| &design.groups) {
+        let has_it = |place: &usize| {
+            designs[*place].changes.is_empty() && designs[*place].groups.contains(size)
+        };
+        if !shown.iter().any(has_it) {
+            let by_downtime =
+                |a: &usize, b: &usize| designs[*a].down().total_cmp(&designs[*b].down());
+            let cheapest = places().filter(has_it).find(|place| designs[*place].meets);
+            shown.extend(cheapest.or_else(|| places().filter(has_it).min_by(by_downtime)));
+        }
+    }
+    let is_plain = |design: &DesignReport| design.groups.is_empty() && design.changes.is_empty();
+    let shown = places().filter(|place| shown.contains(place) || is_plain(&designs[*place]));
+    shown.map(|place| &designs[place]).collect()
+}
+
+fn header(report: &PlanReport) -> Vec<String> {
+    let mut header = vec!["design".to_owned(), format!("{}\na year", report.currency)];
+    let availabilities: &[&str] = match report.target.means {
+        Meaning::Time => &["availability"],
+        Meaning::Requests => &["request\navailability", "time\navailability"],
+    };
+    let rest = availabilities
+        .iter()
+        .chain(&["failover\np99", "busiest\nat peak", "misses"]);
+    header.extend(rest.map(|name| (*name).to_owned()));
+    header
+}
+
+fn row(report: &PlanReport, design: &DesignReport) -> Vec<String> {
+    let mut row = vec![design.name(), numbers::significant(design.cost_per_year, 4)];
+    match (report.target.means, design.unavailability) {
+        (Meaning::Requests, Some(down)) => {
+            row.extend([
+                target::two_lines(design.failed_share),
+                numbers::availability(&down).0,
+            ]);
+        }
+        (Meaning::Requests, None) => row.extend(["-", "-"].map(str::to_owned)),
+        (Meaning::Time, down) => row.push(target::two_lines(down)),
+    }
+    let mut misses = design.why_not.clone().unwrap_or_default();
+    for unknown in &design.unknown {
+        misses = misses.replace(&format!(" ({})", unknown.reason), "");
+    }
+    row.extend([
+        design
+            .failover_p99_s
+            .map_or("-".to_owned(), numbers::length),
+        design.utilisation.map_or("-".to_owned(), numbers::percent),
+        match design.verdict {
+            Verdict::Impossible | Verdict::Error => design.verdict.word().to_owned(),
+            _ => misses,
+        },
+    ]);
+    row
+}
+
+fn lead(report: &PlanReport) -> String {
+    let asked = &report.target;
+    let sentence = target::sentence(&asked.service, asked.availability, asked.means);
+    let mut text = format!("{}: {sentence}", report.scenario);
+    if let Some(limit) = asked.failover_p99_s {
+        let _ = write!(text, ", failover within {}", numbers::length(limit));
+    }
+    if let (Some(limit), Some(lost)) = (asked.utilisation, asked.lost) {
+        let limit = numbers::percent(limit);
+        let _ = write!(
+            text,
+            ", no node above {limit} at the daily peak with {lost} lost"
+        );
+    }
+    let count = |verdict| {
+        report
+            .designs
+            .iter()
+            .filter(|one| one.verdict == verdict)
+            .count()
+    };
+    let designs = |count| numbers::counted(count, "design");
+    let answer = match (best(report), count(Verdict::Error), count(Verdict::Unknown)) {
+        (Some(best), ..) => format!(
+            "The cheapest design that meets it: {}, {} {} a year",
+            best.name(),
+            numbers::significant(best.cost_per_year, 4),
+            report.currency
+        ),
+        (None, 0, 0) => "No design that was tried meets it".to_owned(),
+        (None, 0, unknown) => {
+            format!(
+                "No design is known to meet it: for {} it is unknown",
+                designs(unknown)
+            )
+        }
+        (None, errors, _) => format!(
+            "The answer is unknown: {} could not be evaluated",
+            designs(errors)
+        ),
+    };
+    format!("{text}. {answer}.\n")
+}
+
+/// The options that make the recommended design of the scenario file.
+fn reproduction(report: &PlanReport) -> Option<String> {
+    let set = best(report)?.set.iter();
+    let options: Vec<String> = set
+        .map(|one| format!("--set {}", shell_word(one)))
+        .collect();
+    (!options.is_empty()).then(|| options.join(" "))
+}
+
+fn notes(report: &PlanReport) -> Vec<String> {
+    let mut notes: Vec<String> = Vec::new();
+    let mut add = |note: String| {
+        if !notes.contains(&note) {
+            notes.push(note);
+        }
+    };
+    let shown = shown(report);
+    let undecided = report
+        .designs
+        .iter()
+        .filter(|one| one.verdict == Verdict::Unknown);
+    for unknown in shown
+        .iter()
+        .copied()
+        .chain(undecided)
+        .flat_map(|one| &one.unknown)
+    {
+        add(format!(
+            "{} is unknown, which does not count as met: {}",
+            unknown.target, unknown.reason
+        ));
+    }
+    for design in report
+        .designs
+        .iter()
+        .filter(|one| one.unavailability.is_none())
+    {
+        let (name, reason) = (design.name(), design.why_not.as_deref().unwrap_or_default());
+        add(format!("{}, {name}: {reason}", design.verdict.word()));
+    }
+    for design in shown.iter().filter(|one| one.changes.is_empty()) {
+        for sentence in &design.placement {
+            add(format!("placement: {sentence}"));
+        }
+    }
+    if let Some(best) = best(report) {
+        best.placement
+            .iter()
+            .for_each(|one| add(format!("placement: {one}")));
+        for (id, text) in best.changes.iter().zip(&best.change_texts) {
+            add(format!("{id}: {text}"));
+        }
+        for remark in &best.remarks {
+            add(format!("note, {}: {remark}", best.name()));
+        }
+    }
+    for note in report.notes.iter().chain(&report.why_service) {
+        add(format!("note: {note}"));
+    }
+    let is_idle = |one: &&DesignReport| one.unavailability.is_some() && !one.has_effect;
+    add(format!(
+        "({} tried, {} of them with changes that do not help: each size, each change on the sizes \
+         that could be cheapest, and some combinations of changes. A target is met where the whole \
+         confidence interval meets it. Costs are assumptions, see --cost)",
+        numbers::counted(report.designs.len(), "design"),
+        report.designs.iter().filter(is_idle).count(),
+    ));
+    if report.interrupted {
+        add("stopped: not everything was tried".to_owned());
+    }
+    notes
+}

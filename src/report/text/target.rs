@@ -1,0 +1,70 @@
+//! Availability targets in the reports of `plan`, `solve-for` and `advise`.
+
+use crate::estimate::Estimate;
+use crate::report::numbers;
+use serde::Serialize;
+
+/// What an availability is a share of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Meaning {
+    /// The time in which the service is up.
+    Time,
+    /// The requests that succeed.
+    Requests,
+}
+
+impl Meaning {
+    pub(crate) fn of(by_requests: bool) -> Meaning {
+        match by_requests {
+            true => Meaning::Requests,
+            false => Meaning::Time,
+        }
+    }
+
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Meaning::Time => "time availability",
+            Meaning::Requests => "request availability",
+        }
+    }
+}
+
+/// E.g. `target for api: 99.99% request availability`.
+pub(crate) fn sentence(service: &str, target: f64, means: Meaning) -> String {
+    let percent = numbers::trimmed_percent(target);
+    format!("target for {service}: {percent}% {}", means.name())
+}
+
+/// An availability that meets a target, with enough digits to show that.
+pub(crate) fn availability(down: &Estimate, target: f64) -> String {
+    let (mut value, interval) = numbers::availability(down);
+    let target = numbers::trimmed_percent(target);
+    let number = |text: &str| text.trim_matches(['>', ' ', '%']).parse::<f64>().ok();
+    if number(&value) < number(&target) {
+        let decimals = target.split_once('.').map_or(0, |(_, digits)| digits.len());
+        value = format!("{}%", numbers::percent_up(down.estimate, decimals));
+    }
+    numbers::one_line((value, interval))
+}
+
+/// An availability with its interval below it, for a table.
+pub(crate) fn two_lines(down: Option<Estimate>) -> String {
+    down.map_or("-".to_owned(), |down| {
+        numbers::one_line(numbers::availability(&down)).replace(" (", "\n(")
+    })
+}
+
+/// Overrides as `PATH=VALUE`.
+pub(crate) fn assignments(set: &[(String, String)]) -> Vec<String> {
+    set.iter()
+        .map(|(path, to)| format!("{path}={to}"))
+        .collect()
+}
+
+/// The estimate and the ends of its interval, for CSV.
+pub(crate) fn cells(estimate: Option<Estimate>) -> [String; 3] {
+    estimate.map_or(Default::default(), |one| {
+        [one.estimate, one.low, one.high].map(|number| number.to_string())
+    })
+}

@@ -1,0 +1,275 @@
+//! The search of `quorate plan`: sizes of all node groups first, then changes of the sizes that
+//! can still give the cheapest design.
+
+use super::{Assessed, Change, Planned, Played, Search, Size, Targets};
+use crate::runner::questions::modification::{self, Modification, Rejected, Rejection};
+use crate::runner::questions::sizing::{self, Score};
+use crate::runner::{Effort, RunError, Watcher};
+use crate::scenario::Scenario;
+use crate::scenario::advice::{Costs, Variant};
+use crate::sort::OrderBy;
+
+/// Up to this many combinations of sizes are all evaluated.
+const EXHAUSTIVE: usize = 64;
+/// Changes are tried on at most this many combinations.
+const MOST_REFINED: usize = 6;
+/// Designs for each refined combination, for the progress bar.
+const USUAL_CHANGES: usize = 16;
+
+/// The designs to choose from.
+pub(crate) struct Space<'a> {
+    pub design: Variant<'a>,
+    /// The design as it is written.
+    pub scenario: &'a Scenario,
+    /// The sizes to try for each of its node groups, in ascending order.
+    pub allowed: Vec<Vec<u64>>,
+    pub costs: &'a Costs,
+}
+
+/// A combination of sizes that was evaluated without changes.
+struct Sized {
+    counts: Vec<u64>,
+    score: Score,
+    played: Played,
+}
+
+/// Searches the cheapest design of a space; `soon` as in [`super::search`].
+pub(crate) fn search(
+    space: &Space<'_>,
+    targets: &Targets,
+    effort: &Effort,
+    soon: bool,
+    watcher: &dyn Watcher,
+) -> Result<Planned, RunError> {
+    space.refuse_ambiguity()?;
+    let (starts, is_exhaustive) = space.starts();
+    let most = starts.len() + USUAL_CHANGES * starts.len().min(MOST_REFINED);
+    let mut search = Search::new(space.design.files, targets, effort, soon, watcher, most);
+    let mut sized: Vec<Sized> = Vec::new();
+    let found = sizing::search(&space.allowed, starts, &mut |counts| {
+        let one = space.evaluate(&mut search, counts)?;
+        let score = one.as_ref().map(|one| one.score);
+        sized.extend(one);
+        Ok(score)
+    })?;
+    let mut notes = Vec::new();
+    if !is_exhaustive {
+        notes.push(format!(
+            "too many combinations of group sizes to try all: a local search tried {}{}, so a \
+             cheaper design may exist; narrow it with --nodes GROUP=LIST",
+            search.tried.len(),
+            if found.is_cut_short {
+                " and ran out of budget"
+            } else {
+                ""
+            }
+        ));
+    }
+    let is_affordable = |one: &Sized, search: &Search<'_>| one.score.cost <= search.best_cost();
+    sized.retain(|one| is_affordable(one, &search));
+    if sized.len() > MOST_REFINED {
+        notes.push(format!(
+            "changes were tried on only {MOST_REFINED} of {} sizes: the one of the scenario, and the \
+             most available for their cost",
+            sized.len()
+        ));
+        space.keep_promising(&mut sized);
+    }
+    sized.order_by(|a, b| a.score.cost.total_cmp(&b.score.cost));
+    for one in &sized {
+        if is_affordable(one, &search) && !search.is_stopped() {
+            match space.refine(&mut search, one) {
+                Err(RunError::Interrupted) => break,
+                other => other?,
+            }
+        }
+    }
+    search.finish(notes)
+}
+
+impl<'a> Space<'a> {
+    fn resized(&self, counts: &[u64]) -> Variant<'a> {
+        let set = modification::resize_all(self.scenario, counts);
+        self.design.with(&set)
+    }
+
+    fn groups(&self, counts: &[u64]) -> Vec<(String, u64)> {
+        let names = self.scenario.groups.iter().map(|group| group.name.clone());
+        names.zip(counts.iter().copied()).collect()
+    }
+
+    /// The allowed sizes that are nearest to those of the scenario.
+    fn nearest(&self) -> Vec<u64> {
+        let groups = modification::group_sizes(self.scenario).into_iter();
+        let nearest = |((_, now), sizes): ((String, u64), &Vec<u64>)| {
+            let nearest = sizes.iter().min_by_key(|size| size.abs_diff(now));
+            *nearest.unwrap_or(&now)
+        };
+        groups.zip(&self.allowed).map(nearest).collect()
+    }
+
+    /// Each size of each group, with the other groups as they are.
+    fn single_steps(&self) -> Vec<Vec<u64>> {
+        let nearest = self.nearest();
+        let mut steps = Vec::new();
+        for (group, sizes) in self.allowed.iter().enumerate() {
+            for size in sizes {
+                let mut counts = nearest.clone();
+                counts[group] = *size;
+                steps.push(counts);
+            }
+        }
+        steps
+    }
+
+    /// A plan without the sizes whose meaning is open could miss the cheapest design.
+    fn refuse_ambiguity(&self) -> Result<(), RunError> {
+        let groups = modification::group_sizes(self.scenario);
+        for ((group, now), sizes) in groups.iter().zip(&self.allowed) {
+            for size in sizes.iter().filter(|size| *size != now) {
+                let resized = self.design.with(&[modification::resize(group, *size)]);
+                if let Err(Rejected { kind, reason }) = modification::built(&resized)
+                    && kind == Rejection::Ambiguous
+                {
+                    return Err(RunError::Effort(format!(
+                        "cannot plan with {size} nodes in `{group}`: {reason}. To keep this group \
+                         as it is, add --nodes {group}={now}"
+                    )));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The combinations that the search starts with, and whether they are all that there are.
+    fn starts(&self) -> (Vec<Vec<u64>>, bool) {
+        let lengths = self.allowed.iter().map(Vec::len);
+        if lengths.fold(1, usize::saturating_mul) > EXHAUSTIVE {
+            let largest = self.allowed.iter().filter_map(|sizes| sizes.last());
+            let mut starts = self.single_steps();
+            starts.push(largest.copied().collect());
+            return (starts, false);
+        }
+        let mut all = vec![Vec::new()];
+        for sizes in &self.allowed {
+            let longer =
+                |counts: Vec<u64>| sizes.iter().map(move |n| [&counts[..], &[*n]].concat());
+            all = all.into_iter().flat_map(longer).collect();
+        }
+        (all, true)
+    }
+
+    /// Keeps the size of the scenario, then the Pareto front, then the others; the most available
+    /// first.
+    fn keep_promising(&self, sized: &mut Vec<Sized>) {
+        let nearest = self.nearest();
+        let scores: Vec<Score> = sized.iter().map(|one| one.score).collect();
+        let rank = |one: &Sized| {
+            let Score {
+                cost,
+                unavailability,
+                ..
+            } = one.score;
+            let beats = |other: &Score| other.cost <= cost && other.unavailability < unavailability;
+            (one.counts != nearest, scores.iter().any(beats))
+        };
+        sized.order_by(|a, b| {
+            let by_downtime = a.score.unavailability.total_cmp(&b.score.unavailability);
+            rank(a).cmp(&rank(b)).then(by_downtime)
+        });
+        sized.truncate(MOST_REFINED);
+    }
+
+    /// The resized design with some of the changes.
+    fn changed(&self, counts: &[u64], changes: &[&Modification]) -> Result<Variant<'a>, Rejected> {
+        let mut changes = changes.iter();
+        changes.try_fold(self.resized(counts), |design, change| change.apply(&design))
+    }
+
+    fn size<'s>(
+        &'s self,
+        counts: &'s [u64],
+        all: &'s [Modification],
+    ) -> Result<Size<'s>, RunError> {
+        let price = |items: &[(String, f64)]| self.costs.per_year(items).map_err(RunError::Effort);
+        let change = |one: &Modification| {
+            Ok(Change {
+                id: one.id.clone(),
+                text: one.text.clone(),
+                cost_per_year: price(&one.cost)?,
+            })
+        };
+        let groups = self.groups(counts).into_iter();
+        let machines = groups.map(|(group, count)| (self.costs.node_item(&group), count as f64));
+        Ok(Size {
+            nodes: counts[0],
+            cost_per_year: price(&machines.collect::<Vec<_>>())?,
+            changes: all.iter().map(change).collect::<Result<_, RunError>>()?,
+            scenario: Box::new(move |chosen| {
+                let chosen: Vec<&Modification> = chosen.iter().map(|index| &all[*index]).collect();
+                self.changed(counts, &chosen)
+                    .and_then(|variant| modification::accepted(&variant, self.scenario))
+                    .map_err(|rejected| rejected.reason)
+            }),
+        })
+    }
+
+    /// Adds what the search does not know of a design: its sizes, and how to reproduce it.
+    fn describe(&self, assessed: &mut Assessed, counts: &[u64], all: &[Modification]) {
+        let is_chosen = |one: &&Modification| assessed.changes.iter().any(|c| c.id == one.id);
+        let chosen: Vec<&Modification> = all.iter().filter(is_chosen).collect();
+        let variant = self.changed(counts, &chosen);
+        assessed.groups = self.groups(counts);
+        assessed.set = variant.iter().flat_map(|one| one.set.clone()).collect();
+        match variant.and_then(|variant| modification::accepted(&variant, self.scenario)) {
+            Ok(scenario) => assessed.placement = modification::placement(self.scenario, &scenario),
+            // A size can be impossible and changes can exclude each other, but a change that was
+            // proposed for this design has to build.
+            Err(rejected) => {
+                assessed.is_error = match rejected.kind {
+                    Rejection::Ambiguous => true,
+                    Rejection::Invalid => chosen.len() == 1,
+                    Rejection::Refused => false,
+                }
+            }
+        }
+    }
+
+    fn evaluate(&self, search: &mut Search<'_>, counts: &[u64]) -> Result<Option<Sized>, RunError> {
+        let before = search.tried.len();
+        let played = search.assess(&self.size(counts, &[])?, &[], None);
+        let Some(assessed) = search.tried.get_mut(before) else {
+            return Ok(None);
+        };
+        self.describe(assessed, counts, &[]);
+        let sized = |played: Played| Sized {
+            counts: counts.to_vec(),
+            score: Score {
+                misses: played.misses,
+                unavailability: played.judged.estimate,
+                cost: assessed.cost_per_year,
+            },
+            played,
+        };
+        Ok(played.map(sized))
+    }
+
+    /// Tries the changes of the catalogue and of the diagnosis on one combination of sizes.
+    fn refine(&self, search: &mut Search<'_>, sized: &Sized) -> Result<(), RunError> {
+        let design = self.resized(&sized.counts);
+        let scenario = design.scenario().map_err(RunError::Scenario)?;
+        let mut all = modification::from_catalogue(&design)?;
+        all.retain(|one| !one.resizes);
+        let (service, shares) = (&search.targets.service, search.shares());
+        let watcher = shares.begin("diagnosis");
+        let tuned =
+            modification::from_diagnosis(&design, &scenario, service, search.effort, &watcher);
+        all.extend(tuned?);
+        let before = search.tried.len();
+        search.refine(&self.size(&sized.counts, &all)?, &sized.played);
+        for assessed in &mut search.tried[before..] {
+            self.describe(assessed, &sized.counts, &all);
+        }
+        Ok(())
+    }
+}
