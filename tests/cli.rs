@@ -275,7 +275,6 @@ fn a_second_decides_nothing() {
     assert!(!text.contains("about that"), "{text}");
 }
 
-/// Nobody reads the load of the first.
 #[test]
 fn the_table_of_compare_is_the_same_whether_or_not_results_are_kept() {
     let kept = folder("compare-kept");

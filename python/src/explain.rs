@@ -49,7 +49,8 @@ pub fn reasons(
     watch.about("1 of 3, the downtime");
     let part = &Read::downtime_of(service).of(scenario, files);
     let asked = |name: &str| name == service;
-    let outcome = downtime::run(part, files, &effort, &asked, &Budget::ALONE, watch)?;
+    let mut outcome = downtime::run(part, files, &effort, &asked, &Budget::ALONE, watch)?;
+    outcome.warn_of_failed_requests(scenario, files, service, &effort, watch)?;
     watch.about("2 of 3, who was down with it");
     let sequences = match explore::short_cuts(scenario, files, service, effort.seed, watch) {
         Err(RunError::Explore(reason)) => {

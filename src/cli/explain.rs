@@ -103,7 +103,8 @@ fn reasons(arguments: &ExplainArguments, loaded: &Loaded, output: Option<&Output
     let budget = Budget::ALONE;
     progress.about("1 of 3, the downtime");
     let part = &Read::downtime_of(service).of(scenario, files);
-    let outcome = downtime::run(part, files, &effort, &asked, &budget, &progress)?;
+    let mut outcome = downtime::run(part, files, &effort, &asked, &budget, &progress)?;
+    outcome.warn_of_failed_requests(scenario, files, service, &effort, &progress)?;
     progress.about("2 of 3, who was down with it");
     let sequences = cut_sequences(loaded, service, effort.seed, &progress)?;
     let importance = runner::importance::run(part, files, service, &sequences, &effort, &progress)?;

@@ -66,12 +66,57 @@ pub(super) fn simulated(
     Ok(outcome)
 }
 
+impl RunOutcome {
+    /// For a result that was computed without load: adds a warning if a short simulation with
+    /// load shows that many more requests of `service` fail than its downtime explains.
+    pub fn warn_of_failed_requests(
+        &mut self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        service: &str,
+        effort: &Effort,
+        watcher: &dyn Watcher,
+    ) -> Result<(), RunError> {
+        /// Enough for an overload that matters, and little beside the command's own work.
+        const REPLICATIONS: u64 = 16;
+        let mut specs = scenario.services.iter();
+        if self.interrupted || !specs.any(|spec| spec.name == service && spec.demand.is_some()) {
+            return Ok(());
+        }
+        let effort = Effort {
+            replications: effort.replications.min(REPLICATIONS),
+            relative_error: None,
+            ..*effort
+        };
+        let found = match super::run(scenario, files, &effort, watcher) {
+            // The caller keeps what it has.
+            Err(RunError::Interrupted) => return Ok(()),
+            found => found?,
+        };
+        let note = found
+            .service(service)
+            .and_then(ServiceOutcome::failed_requests_note);
+        self.warnings
+            .extend(note.map(|note| format!("{service}: {note}; see `quorate run`")));
+        Ok(())
+    }
+}
+
 impl ServiceOutcome {
     /// Is a share of failed requests significantly above the unavailability, and twice that at least?
     pub(crate) fn exceeds_downtime(failed: &Estimate, down: &Estimate) -> bool {
         // A share that was stored as its complement has lost what lies below this.
         const ROUNDING: f64 = 1e-15;
         failed.low > down.high + ROUNDING && failed.estimate > 2.0 * down.estimate
+    }
+
+    /// What a measure of time leaves out, where many more requests fail than downtime explains.
+    pub(crate) fn failed_requests_note(&self) -> Option<String> {
+        let percent = 100.0 * self.failures_beyond_downtime()?.estimate;
+        let decimals = (2.0 - percent.log10().floor()) as usize;
+        Some(format!(
+            "this counts time only, and {percent:.decimals$}% of requests fail"
+        ))
     }
 
     /// The share of failed requests, where it is clearly more than downtime explains: the time

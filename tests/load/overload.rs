@@ -176,6 +176,8 @@ fn tables_show_request_availability_beside_time() {
         run.contains("by requests 74.9%") && run.contains("25% of its requests fail"),
         "{run}"
     );
+    let explained = text(&["explain", OVERLOADED]);
+    assert!(explained.contains("25.0% of requests fail"), "{explained}");
     let compared = text(&["compare", CAPACITY, OVERLOADED]);
     assert!(
         compared.contains("overloaded 74.9% 25%") && compared.contains("+25.0%"),

@@ -232,14 +232,9 @@ fn of_lengths(
 /// Failed requests that a measure of time does not show.
 fn overlooked(found: &ServiceOutcome, quantity: OfService) -> Option<String> {
     use OfService::{Availability, Downtime, Unavailability};
-    let failed = found.failures_beyond_downtime()?.estimate;
-    let decimals = (2.0 - (100.0 * failed).log10().floor()) as usize;
-    matches!(quantity, Availability | Unavailability | Downtime).then(|| {
-        format!(
-            "this counts time: {:.decimals$}% of requests fail, see request_availability",
-            100.0 * failed
-        )
-    })
+    let note = found.failed_requests_note()?;
+    matches!(quantity, Availability | Unavailability | Downtime)
+        .then(|| format!("{note}; see request_availability"))
 }
 
 /// Why a utilisation or a capacity cannot be compared with a limit.
