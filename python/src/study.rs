@@ -7,8 +7,7 @@ use crate::source::Written;
 use crate::watch::Watch;
 use quorate::study::manifest::Manifest;
 use quorate::study::opened::Opened;
-use quorate::study::store::Store;
-use quorate::study::{publish, shard};
+use quorate::study::{history, publish, shard};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -91,7 +90,7 @@ fn fill(
 ) -> Result<Answer, Failed> {
     let batch = opened.batch();
     let plans = batch.check(watch)?;
-    let mut store = Store::open(Some(out), &batch.columns, &plans, watch)?;
+    let mut store = history::open_store(Some(out), &batch.columns, &plans, watch)?;
     opened.manifest(&plans, command).put(out)?;
     let part = match rows {
         Rows::All => None,

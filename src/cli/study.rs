@@ -12,8 +12,7 @@ use crate::report::json;
 use crate::report::numbers::counted;
 use crate::study::manifest::Manifest;
 use crate::study::opened::Opened;
-use crate::study::store::Store;
-use crate::study::{self, publish};
+use crate::study::{self, history, publish};
 use clap::{Args, Parser, Subcommand};
 use std::path::{Path, PathBuf};
 
@@ -98,7 +97,7 @@ fn compute(path: &Path, arguments: &StudyArguments) -> Outcome {
     let batch = opened.batch();
     let plans = batch.check(host)?;
     let chosen = study::shard::points(&batch, arguments.shard, host)?;
-    let mut store = Store::open(output.out.as_deref(), &batch.columns, &plans, host)?;
+    let mut store = history::open_store(output.out.as_deref(), &batch.columns, &plans, host)?;
     if let Some(folder) = &output.out {
         let words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
         opened.manifest(&plans, words.collect()).put(folder)?;
@@ -119,7 +118,7 @@ pub fn merge(arguments: &MergeArguments) -> Outcome {
     let opened = reopen(&manifest)?;
     let batch = opened.batch();
     let plans = batch.check(host)?;
-    let mut store = Store::open(output.out.as_deref(), &batch.columns, &plans, host)?;
+    let mut store = history::open_store(output.out.as_deref(), &batch.columns, &plans, host)?;
     store.add_from(&parts)?;
     if let Some(folder) = &output.out {
         opened.manifest(&plans, manifest.command).put(folder)?;
@@ -161,7 +160,7 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
     let opened = reopen(&manifest)?;
     let batch = opened.batch();
     let plans = batch.check(host)?;
-    let mut store = Store::open(None, &batch.columns, &plans, host)?;
+    let mut store = history::open_store(None, &batch.columns, &plans, host)?;
     match earlier {
         Some(file) => store.add_earlier_from(&Path::new(".").join(file).with_file_name("")),
         None => store.add_from(std::slice::from_ref(&arguments.folder))?,

@@ -4,11 +4,9 @@
 //! a study, show the hash of the text. What such a hash meant is known from the folder: a sweep
 //! records it in a hidden file, and the manifest of a study has the texts themselves.
 
-use super::manifest::{self, Manifest};
-use super::opened::Opened;
+use super::manifest::Manifest;
 use crate::automaton::fnv::fnv1a;
 use crate::report::replace::replace;
-use crate::runner::parallel;
 use crate::scenario::meaning::Meaning;
 use std::collections::{HashMap, HashSet};
 use std::fmt::Write;
@@ -61,19 +59,24 @@ pub(super) fn key<'a>(hash: u64, values: impl Iterator<Item = &'a str>) -> u64 {
     meaning.hash() ^ hash
 }
 
+/// Finds the points of the studies in a folder.
+pub(super) type OfStudies = fn(&Path) -> Vec<Fingerprints>;
+
 /// What hashes of texts mean.
 pub(super) struct Meanings {
     known: HashMap<u64, u64>,
     /// Folders that are read only when a hash is unknown: a manifest costs a pass over its points.
     unread: Vec<PathBuf>,
+    of_studies: OfStudies,
 }
 
 impl Meanings {
     /// Those of the points that are computed now.
-    pub fn of(points: impl Iterator<Item = Fingerprints>) -> Meanings {
+    pub fn of(points: impl Iterator<Item = Fingerprints>, of_studies: OfStudies) -> Meanings {
         Meanings {
             known: points.map(|one| (one.text, one.meaning)).collect(),
             unread: Vec::new(),
+            of_studies,
         }
     }
 
@@ -86,25 +89,15 @@ impl Meanings {
     pub fn of_text(&mut self, text: u64) -> Option<u64> {
         while !self.known.contains_key(&text) {
             let folder = self.unread.pop()?;
-            let mut manifests = manifest::previous(&folder);
-            manifests.push(folder.join(manifest::NAME));
-            let of_studies = manifests.iter().filter_map(|path| of_manifest(path));
-            for one in recorded(&folder).into_iter().chain(of_studies.flatten()) {
+            for one in recorded(&folder)
+                .into_iter()
+                .chain((self.of_studies)(&folder))
+            {
                 self.known.entry(one.text).or_insert(one.meaning);
             }
         }
         self.known.get(&text).copied()
     }
-}
-
-/// The points of a study whose rows show hashes of texts.
-fn of_manifest(path: &Path) -> Option<Vec<Fingerprints>> {
-    let manifest = Manifest::read_file(path).ok().filter(|m| !m.by_meaning)?;
-    let opened = Opened::again(&manifest).ok()?;
-    let batch = opened.batch();
-    let points: Vec<usize> = (0..batch.points.count()).collect();
-    let found = parallel::map(&points, |index| Some(batch.fingerprinted(*index).ok()?.1));
-    Some(found.into_iter().flatten().collect())
 }
 
 fn recorded(folder: &Path) -> Vec<Fingerprints> {

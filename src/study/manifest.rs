@@ -1,17 +1,12 @@
 //! Everything that a study was computed from, kept as `study.json` beside its rows. So parts can be put
 //! together, and any row computed again, on a machine that has none of its files.
 
-use super::opened::Opened;
-use crate::report::json;
-use crate::report::replace::replace;
 use crate::runner::Failure;
 use crate::runner::request::Request;
-use crate::scenario::meaning;
-use crate::sort::OrderBy;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 pub(super) const NAME: &str = "study.json";
 /// Version of the file. In version 1 only the command says how much was simulated.
@@ -81,17 +76,6 @@ impl Manifest {
         }
     }
 
-    /// Writes the file into a folder. That of another study is put aside, as its rows are.
-    pub fn put(&self, folder: &Path) -> Result<(), Failure> {
-        let path = folder.join(NAME);
-        let failed = |error| format!("cannot write {}: {error}", path.display());
-        let is_same = |old: &Manifest| old.schema == self.schema && old.difference(self).is_none();
-        if path.exists() && !Manifest::read(folder).is_ok_and(|old| is_same(&old)) {
-            put_aside(&path, folder).map_err(failed)?;
-        }
-        Ok(replace(&path, json::pretty(self).as_bytes()).map_err(failed)?)
-    }
-
     /// Rows of another version are never taken for ours: its model may differ.
     pub fn is_of_this_version(&self) -> Result<(), String> {
         match (self.version.as_str(), env!("CARGO_PKG_VERSION")) {
@@ -101,77 +85,4 @@ impl Manifest {
             )),
         }
     }
-
-    /// What keeps the other one from being a part of the same study. Where the files lay does not.
-    pub fn difference(&self, other: &Manifest) -> Option<String> {
-        let differ = |a: &String, b: &String| a != b && meaning::of_text(a) != meaning::of_text(b);
-        let mut faults = self.faults.iter().zip(&other.faults);
-        Some(if self.version != other.version {
-            format!(
-                "the version of the program differs ({} and {})",
-                self.version, other.version
-            )
-        } else if differ(&self.study, &other.study) {
-            "the studies differ".to_owned()
-        } else if let Some(name) = self.scenario_that_differs(other) {
-            format!("a scenario differs ({name})")
-        } else if faults.any(|(a, b)| differ(a, b)) {
-            "a fault script differs".to_owned()
-        } else if self.schema == other.schema && self.seed != other.seed {
-            format!("the seeds differ ({} and {})", self.seed, other.seed)
-        } else {
-            let seedless = |request: Request| Request {
-                seed: None,
-                ..request
-            };
-            if seedless(self.request?) == seedless(other.request?) {
-                return None;
-            }
-            "the engine, or how much was simulated, differs".to_owned()
-        })
-    }
-
-    /// The first scenario that means something else in another manifest of the same study.
-    fn scenario_that_differs(&self, other: &Manifest) -> Option<&str> {
-        let mut pairs = self.scenarios.iter().zip(&other.scenarios);
-        let (edited, _) = pairs.find(|(a, b)| a.text != b.text || a.files != b.files)?;
-        if self.by_meaning && other.by_meaning && self.hash == other.hash {
-            return None;
-        }
-        let (Ok(ours), Ok(theirs)) = (Opened::again(self), Opened::again(other)) else {
-            return Some(&edited.name);
-        };
-        let (ours, mut theirs) = (ours.batch(), theirs.batch());
-        // The effort and the fault scripts are compared separately.
-        (theirs.request, theirs.scripts) = (ours.request, ours.scripts);
-        let differs = |index: &usize| {
-            let [a, b] = [&ours, &theirs].map(|batch| batch.fingerprinted(*index).ok());
-            a.zip(b).is_none_or(|(a, b)| a.1.meaning != b.1.meaning)
-        };
-        let index = (0..ours.points.count().min(theirs.points.count())).find(differs)?;
-        Some(&self.scenarios[ours.points.scenario(index)].name)
-    }
-}
-
-/// The manifests of the studies that were computed in a folder before the last one.
-pub(super) fn previous(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-    let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
-    let names = names.filter(|name| name.starts_with("study.previous") && name.ends_with(".json"));
-    let mut paths: Vec<PathBuf> = names.map(|name| folder.join(name)).collect();
-    paths.order_by(Ord::cmp);
-    paths
-}
-
-/// Gives a manifest the first free name, unless it was put aside before.
-fn put_aside(path: &Path, folder: &Path) -> std::io::Result<()> {
-    let bytes = fs::read(path)?;
-    let is_copy = |other: &PathBuf| fs::read(other).is_ok_and(|other| other == bytes);
-    if previous(folder).iter().any(is_copy) {
-        return Ok(());
-    }
-    let numbered = (2..).map(|number| format!("study.previous-{number}.json"));
-    let names = std::iter::once("study.previous.json".to_owned()).chain(numbered);
-    let free = names.map(|name| folder.join(name)).find(|to| !to.exists());
-    fs::rename(path, free.expect("there is no last number"))
 }

@@ -8,6 +8,7 @@
 pub mod batch;
 mod demands;
 mod fingerprints;
+pub mod history;
 pub mod manifest;
 pub mod opened;
 pub mod points;

@@ -6,7 +6,7 @@
 //! where it was. The folder is locked meanwhile.
 
 use super::Host;
-use super::fingerprints::{self, Fingerprints, Meanings};
+use super::fingerprints::{self, Fingerprints, Meanings, OfStudies};
 use super::remarks::Remarks;
 use super::spool::Spool;
 use crate::automaton::fnv::fnv1a;
@@ -139,6 +139,17 @@ impl<'a> Store<'a> {
         plans: &'a [Plan],
         host: &dyn Host,
     ) -> Result<Self, Failure> {
+        Store::open_with(folder, columns, plans, host, |_| Vec::new())
+    }
+
+    /// The same, with a way to learn what the rows of earlier studies meant.
+    pub(super) fn open_with(
+        folder: Option<&Path>,
+        columns: &'a Columns,
+        plans: &'a [Plan],
+        host: &dyn Host,
+        of_studies: OfStudies,
+    ) -> Result<Self, Failure> {
         let mut store = Store {
             columns,
             plans,
@@ -146,7 +157,7 @@ impl<'a> Store<'a> {
             index_of_meaning: (plans.iter().zip(0..))
                 .filter_map(|(plan, index)| Some((plan.meaning_key?, index)))
                 .collect(),
-            meanings: Meanings::of(plans.iter().map(|plan| plan.fingerprints)),
+            meanings: Meanings::of(plans.iter().map(|plan| plan.fingerprints), of_studies),
             header: columns.csv(std::iter::empty()),
             folder: folder.map(Path::to_owned),
             spool: Spool::new(plans.len(), folder),

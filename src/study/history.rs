@@ -1,0 +1,130 @@
+//! The studies that were computed in a folder before: whether one is the same as another, where its
+//! manifest is kept, and which of its rows still hold.
+
+use super::Host;
+use super::fingerprints::Fingerprints;
+use super::manifest::{Manifest, NAME};
+use super::opened::Opened;
+use super::store::{Plan, Store};
+use crate::report::json;
+use crate::report::replace::replace;
+use crate::report::sweep::Columns;
+use crate::runner::request::Request;
+use crate::runner::{Failure, parallel};
+use crate::scenario::meaning;
+use crate::sort::OrderBy;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// [`Store::open`] for a study. It also keeps the rows of an earlier build whose files have been edited
+/// since without a change of meaning.
+pub fn open_store<'a>(
+    folder: Option<&Path>,
+    columns: &'a Columns,
+    plans: &'a [Plan],
+    host: &dyn Host,
+) -> Result<Store<'a>, Failure> {
+    Store::open_with(folder, columns, plans, host, |folder| {
+        let manifests = previous(folder).into_iter().chain([folder.join(NAME)]);
+        manifests
+            .filter_map(|path| of_manifest(&path))
+            .flatten()
+            .collect()
+    })
+}
+
+/// The points of a study whose rows show hashes of texts.
+fn of_manifest(path: &Path) -> Option<Vec<Fingerprints>> {
+    let manifest = Manifest::read_file(path).ok().filter(|m| !m.by_meaning)?;
+    let opened = Opened::again(&manifest).ok()?;
+    let batch = opened.batch();
+    let points: Vec<usize> = (0..batch.points.count()).collect();
+    let found = parallel::map(&points, |index| Some(batch.fingerprinted(*index).ok()?.1));
+    Some(found.into_iter().flatten().collect())
+}
+
+impl Manifest {
+    /// Writes the file into a folder. That of another study is put aside, as its rows are.
+    pub fn put(&self, folder: &Path) -> Result<(), Failure> {
+        let path = folder.join(NAME);
+        let failed = |error| format!("cannot write {}: {error}", path.display());
+        let is_same = |old: &Manifest| old.schema == self.schema && old.difference(self).is_none();
+        if path.exists() && !Manifest::read(folder).is_ok_and(|old| is_same(&old)) {
+            put_aside(&path, folder).map_err(failed)?;
+        }
+        Ok(replace(&path, json::pretty(self).as_bytes()).map_err(failed)?)
+    }
+
+    /// What keeps the other one from being a part of the same study. Where the files lay does not.
+    pub fn difference(&self, other: &Manifest) -> Option<String> {
+        let differ = |a: &String, b: &String| a != b && meaning::of_text(a) != meaning::of_text(b);
+        let mut faults = self.faults.iter().zip(&other.faults);
+        Some(if self.version != other.version {
+            format!(
+                "the version of the program differs ({} and {})",
+                self.version, other.version
+            )
+        } else if differ(&self.study, &other.study) {
+            "the studies differ".to_owned()
+        } else if let Some(name) = self.scenario_that_differs(other) {
+            format!("a scenario differs ({name})")
+        } else if faults.any(|(a, b)| differ(a, b)) {
+            "a fault script differs".to_owned()
+        } else if self.schema == other.schema && self.seed != other.seed {
+            format!("the seeds differ ({} and {})", self.seed, other.seed)
+        } else {
+            let seedless = |request: Request| Request {
+                seed: None,
+                ..request
+            };
+            if seedless(self.request?) == seedless(other.request?) {
+                return None;
+            }
+            "the engine, or how much was simulated, differs".to_owned()
+        })
+    }
+
+    /// The first scenario that means something else in another manifest of the same study.
+    fn scenario_that_differs(&self, other: &Manifest) -> Option<&str> {
+        let mut pairs = self.scenarios.iter().zip(&other.scenarios);
+        let (edited, _) = pairs.find(|(a, b)| a.text != b.text || a.files != b.files)?;
+        if self.by_meaning && other.by_meaning && self.hash == other.hash {
+            return None;
+        }
+        let (Ok(ours), Ok(theirs)) = (Opened::again(self), Opened::again(other)) else {
+            return Some(&edited.name);
+        };
+        let (ours, mut theirs) = (ours.batch(), theirs.batch());
+        // The effort and the fault scripts are compared separately.
+        (theirs.request, theirs.scripts) = (ours.request, ours.scripts);
+        let differs = |index: &usize| {
+            let [a, b] = [&ours, &theirs].map(|batch| batch.fingerprinted(*index).ok());
+            a.zip(b).is_none_or(|(a, b)| a.1.meaning != b.1.meaning)
+        };
+        let index = (0..ours.points.count().min(theirs.points.count())).find(differs)?;
+        Some(&self.scenarios[ours.points.scenario(index)].name)
+    }
+}
+
+/// The manifests of the studies that were computed in a folder before the last one.
+fn previous(folder: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
+    let names = names.filter(|name| name.starts_with("study.previous") && name.ends_with(".json"));
+    let mut paths: Vec<PathBuf> = names.map(|name| folder.join(name)).collect();
+    paths.order_by(Ord::cmp);
+    paths
+}
+
+/// Gives a manifest the first free name, unless it was put aside before.
+fn put_aside(path: &Path, folder: &Path) -> std::io::Result<()> {
+    let bytes = fs::read(path)?;
+    let is_copy = |other: &PathBuf| fs::read(other).is_ok_and(|other| other == bytes);
+    if previous(folder).iter().any(is_copy) {
+        return Ok(());
+    }
+    let numbered = (2..).map(|number| format!("study.previous-{number}.json"));
+    let names = std::iter::once("study.previous.json".to_owned()).chain(numbered);
+    let free = names.map(|name| folder.join(name)).find(|to| !to.exists());
+    fs::rename(path, free.expect("there is no last number"))
+}
