@@ -161,3 +161,62 @@ fn neighbours_have_other_numbers() {
         .collect();
     assert!(all.len() > 2, "{all:?}");
 }
+
+#[test]
+fn an_answer_is_never_booked_to_another_student() {
+    let file = folder("exercise-owner").join("a.json");
+    let say = |who: &[&str]| {
+        let words = ["exercise", "majority", "--answer", "up", "--save"];
+        run(&[&words[..], &[file.to_str().unwrap()], who].concat())
+    };
+    say(&["--student", "A"]);
+    let before = std::fs::read(&file).unwrap();
+    let other = say(&["--student", "B"]);
+    assert!(other.code == Some(2) && other.stderr.contains("the answers of A"));
+    assert_eq!(other.stdout, "", "the answer is not given away");
+    assert_eq!(std::fs::read(&file).unwrap(), before);
+    assert!(say(&[]).stderr.contains("booked to A"));
+}
+
+#[test]
+fn collect_skips_foreign_files_and_believes_no_grade() {
+    let folder = folder("exercise-collect");
+    let put = |file: &str, student: &str, exercise: &str, said: &str, correct: bool| {
+        let answer = serde_json::json!({ "exercise": exercise, "variation": 1, "said": said, "correct": correct });
+        let results = serde_json::json!({ "schema": 1, "student": student, "answers": [answer] });
+        std::fs::write(folder.join(file), results.to_string()).unwrap();
+    };
+    // In variation 1 the majority survives.
+    put("A.JSON", "A", "majority", "up", false);
+    put("b.json", "B", "majority", "down", true);
+    put("b (1).json", "B", "majority", "down", true);
+    put("c.json", "C", "elsewhere/majority.toml", "up", true);
+    std::fs::write(folder.join("._a.json"), b"\0\x05\x16\x07Mac OS X\xb0").unwrap();
+    std::fs::create_dir(folder.join("old.json")).unwrap();
+    let words = [
+        "exercise",
+        "collect",
+        folder.to_str().unwrap(),
+        "--format",
+        "md",
+    ];
+    let ran = run(&words);
+    let rows: Vec<&str> = ran.stdout.lines().skip(2).collect();
+    let expected = [
+        "| A |  | right | 1 |",
+        "| B |  | wrong | 0 |",
+        "| C | not graded |  | 0 |",
+    ];
+    assert_eq!(rows, expected, "{}", ran.stderr);
+    for words in [
+        "._a.json",
+        "old.json",
+        "count once",
+        "marked right",
+        "--exercise",
+    ] {
+        assert!(ran.stderr.contains(words), "{words}: {}", ran.stderr);
+    }
+    let own = succeeds(&[&words[..], &["--exercise", "exercises/majority.toml"]].concat());
+    assert!(own.contains("| C | right |  | 1 |"), "{own}");
+}

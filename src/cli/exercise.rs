@@ -1,5 +1,7 @@
 //! `quorate exercise`: say what will happen to a cluster, and see.
 
+mod collect;
+
 use super::files::{DiskFiles, read_text};
 use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
@@ -8,11 +10,12 @@ use crate::lab::answer::{self, Answer, Solution};
 use crate::lab::exercise::{self, Exercise, Task};
 use crate::lab::results::{Given, Results, SCHEMA, variation_of};
 use crate::lab::tell as report;
+use crate::report::escape::terminal;
 use crate::report::json;
 use crate::report::page::LANGUAGES;
 use crate::report::replace::replace;
-use crate::sort::OrderBy;
 use clap::{Args, Subcommand, ValueEnum};
+use collect::{CollectArguments, collect};
 use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -52,13 +55,7 @@ pub struct ExerciseArguments {
 #[derive(Clone, Debug, Subcommand)]
 enum Action {
     /// The table of a class, from the files of results in a folder
-    Collect {
-        /// The folder
-        folder: PathBuf,
-        /// What is printed
-        #[arg(long, value_enum, default_value = "human")]
-        format: TableFormat,
-    },
+    Collect(CollectArguments),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -67,19 +64,11 @@ enum AnswerFormat {
     Json,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum TableFormat {
-    Human,
-    Json,
-    Csv,
-    Md,
-}
-
 /// Lists exercises, asks one, or collects what was answered.
 pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     arguments.threads.start()?;
-    if let Some(Action::Collect { folder, format }) = &arguments.action {
-        return collect(folder, *format);
+    if let Some(Action::Collect(arguments)) = &arguments.action {
+        return collect(arguments);
     }
     let shipped = exercise::shipped().map_err(Failure::Other)?;
     let language = &arguments.lang;
@@ -110,7 +99,20 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
             return Err(Failure::Other(message));
         }
     };
-    let student = arguments.student.as_str();
+    // Checked before the answer is shown, so that a refusal does not cost the first attempt.
+    let mut student = arguments.student.trim().to_owned();
+    if let Some(file) = &arguments.save {
+        let owner = saved(file, &student)?.student.trim().to_owned();
+        if owner != student {
+            eprintln!(
+                "warning: no --student is given, so this answer is booked to {}, whose file {} is",
+                terminal(&owner),
+                file.display()
+            );
+            student = owner;
+        }
+    }
+    let student = student.as_str();
     let own = variation_of(student, exercise.variations());
     let variation = arguments.variation.map_or(own, |number| number as usize);
     let task = exercise.task(variation, language).map_err(Failure::Other)?;
@@ -183,49 +185,31 @@ fn ask(task: &Task, right: &Answer, language: &str) -> Result<String, Failure> {
     }
 }
 
-fn save(file: &Path, student: &str, given: Given) -> Result<(), Failure> {
-    let mut results = match file.exists() {
-        true => {
-            Results::read(&file.display().to_string(), &read_text(file)?).map_err(Failure::Other)?
-        }
-        false => Results::of(student),
+/// The results so far in a file, unless they are those of another student.
+fn saved(file: &Path, student: &str) -> Result<Results, Failure> {
+    if !file.exists() {
+        return Ok(Results::of(student));
+    }
+    let results = Results::read(&file.display().to_string(), &read_text(file)?)?;
+    let owner = results.student.trim();
+    if student.is_empty() || student == owner {
+        return Ok(results);
+    }
+    let whose = match owner {
+        "" => "answers without a name".to_owned(),
+        _ => format!("the answers of {}", terminal(owner)),
     };
+    Err(Failure::Other(format!(
+        "{} has {whose}, not those of {}: give --save another file",
+        file.display(),
+        terminal(student)
+    )))
+}
+
+fn save(file: &Path, student: &str, given: Given) -> Result<(), Failure> {
+    let mut results = saved(file, student)?;
     results.answers.push(given);
     let text = json::pretty(&results);
     replace(file, text.as_bytes())
         .map_err(|error| Failure::Other(format!("cannot write {}: {error}", file.display())))
-}
-
-/// The table of a class.
-fn collect(folder: &Path, format: TableFormat) -> Outcome {
-    let failed = |error: std::io::Error| {
-        Failure::Other(format!("cannot read {}: {error}", folder.display()))
-    };
-    let mut files: Vec<PathBuf> = Vec::new();
-    for entry in std::fs::read_dir(folder).map_err(failed)? {
-        let path = entry.map_err(failed)?.path();
-        if path.extension().is_some_and(|end| end == "json") {
-            files.push(path);
-        }
-    }
-    files.order_by(Ord::cmp);
-    let mut all = Vec::new();
-    for file in &files {
-        let results = Results::read(&file.display().to_string(), &read_text(file)?);
-        match results {
-            Ok(results) => all.push(results),
-            Err(message) => eprintln!("warning: {message}"),
-        }
-    }
-    if all.is_empty() {
-        let message = format!("there are no results in {}", folder.display());
-        return Err(Failure::Other(message));
-    }
-    output::print(&match format {
-        TableFormat::Human => report::class(&all),
-        TableFormat::Json => json::pretty(&json!({ "schema": SCHEMA, "class": all })),
-        TableFormat::Csv => report::class_as_csv(&all),
-        TableFormat::Md => report::class_as_markdown(&all),
-    })?;
-    Ok(Ending::Ok)
 }

@@ -35,7 +35,7 @@ impl Results {
 
     /// Reads a file.
     pub fn read(file: &str, text: &str) -> Result<Results, String> {
-        let results: Results = serde_json::from_str(text)
+        let results: Results = serde_json::from_str(text.trim_start_matches('\u{feff}'))
             .map_err(|error| format!("{file} has no results: {error}"))?;
         match results.schema {
             SCHEMA => Ok(results),

@@ -4,7 +4,8 @@ use super::answer::Answer;
 use super::exercise::Task;
 use super::results::Results;
 use crate::report::csv::Rows;
-use crate::report::escape::{csv_cell, markdown_cell, terminal};
+use crate::report::escape::{csv_cell, terminal};
+use crate::report::files::markdown::table_row;
 use crate::report::table::{folded, plain_table};
 use crate::sort::IntoTree;
 use std::collections::BTreeSet;
@@ -120,12 +121,13 @@ fn asked(class: &[Results]) -> BTreeSet<&str> {
 }
 
 /// The name, what the first answer to each exercise was, and how many were right.
-fn cells(one: &Results, asked: &BTreeSet<&str>) -> Vec<String> {
+fn cells(one: &Results, asked: &BTreeSet<&str>, ungraded: &[String]) -> Vec<String> {
     let mut cells = vec![one.student.clone()];
     let mut points = 0;
     for name in asked {
         cells.push(match one.of_exercise(name) {
             None => String::new(),
+            Some((first, _)) if ungraded.contains(&first.exercise) => "not graded".to_owned(),
             Some((first, _)) if first.correct => {
                 points += 1;
                 "right".to_owned()
@@ -148,12 +150,17 @@ fn header<'a>(asked: &BTreeSet<&'a str>) -> Vec<&'a str> {
 
 /// A row for each student, a column for each exercise; the first answer counts.
 pub fn class(class: &[Results]) -> String {
+    graded_table(class, &[])
+}
+
+/// The same where the exercises named in `ungraded` could not be graded.
+pub(crate) fn graded_table(class: &[Results], ungraded: &[String]) -> String {
     let asked = asked(class);
     let mut table = plain_table();
-    table.set_header(header(&asked));
+    table.set_header(header(&asked).into_iter().map(terminal));
     for one in class {
         table.add_row(
-            cells(one, &asked)
+            cells(one, &asked, ungraded)
                 .iter()
                 .map(|cell| terminal(cell).into_owned()),
         );
@@ -163,15 +170,30 @@ pub fn class(class: &[Results]) -> String {
 
 /// The same for a spreadsheet.
 pub fn class_as_csv(class: &[Results]) -> String {
+    graded_csv(class, &[])
+}
+
+/// The same where the exercises named in `ungraded` could not be graded.
+pub(crate) fn graded_csv(class: &[Results], ungraded: &[String]) -> String {
     let asked = asked(class);
     let mut rows = Rows::new(["student", "exercise", "variation", "said", "correct"]);
     for one in class {
         for name in &asked {
             if let Some((first, _)) = one.of_exercise(name) {
-                let correct = if first.correct { "1" } else { "0" };
+                let correct = match first.correct {
+                    _ if ungraded.contains(&first.exercise) => "",
+                    true => "1",
+                    false => "0",
+                };
                 let variation = first.variation.to_string();
                 let (student, said) = (csv_cell(&one.student), csv_cell(&first.said));
-                rows.add([student.as_ref(), *name, &variation, &said, correct]);
+                rows.add([
+                    student.as_ref(),
+                    &csv_cell(name),
+                    &variation,
+                    &said,
+                    correct,
+                ]);
             }
         }
     }
@@ -180,16 +202,17 @@ pub fn class_as_csv(class: &[Results]) -> String {
 
 /// The same for a page.
 pub fn class_as_markdown(class: &[Results]) -> String {
+    graded_markdown(class, &[])
+}
+
+/// The same where the exercises named in `ungraded` could not be graded.
+pub(crate) fn graded_markdown(class: &[Results], ungraded: &[String]) -> String {
     let asked = asked(class);
-    let row = |cells: Vec<String>| {
-        let cells: Vec<String> = cells.iter().map(|cell| markdown_cell(cell)).collect();
-        format!("| {} |\n", cells.join(" | "))
-    };
     let header = header(&asked);
-    let mut text = row(header.iter().map(|cell| (*cell).to_owned()).collect());
+    let mut text = table_row(&header);
     text += &format!("|{}\n", " --- |".repeat(header.len()));
     class
         .iter()
-        .for_each(|one| text += &row(cells(one, &asked)));
+        .for_each(|one| text += &table_row(cells(one, &asked, ungraded)));
     text
 }

@@ -1,0 +1,203 @@
+//! `quorate exercise collect`: the table of a class, with every answer graded again.
+
+use crate::cli::files::{DiskFiles, read_text};
+use crate::cli::progress::{self, Progress};
+use crate::cli::{Ending, Failure, Outcome, output};
+use crate::lab::answer::{self, Answer};
+use crate::lab::exercise::{self, Exercise};
+use crate::lab::results::{Given, Results, SCHEMA, variation_of};
+use crate::lab::tell;
+use crate::report::escape::terminal;
+use crate::report::json;
+use crate::sort::OrderBy;
+use clap::{Args, ValueEnum};
+use serde_json::json;
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+/// Arguments of `quorate exercise collect`.
+#[derive(Clone, Debug, Args)]
+pub(super) struct CollectArguments {
+    /// The folder
+    folder: PathBuf,
+    /// An exercise of your own, to grade the answers to files of that name (repeatable)
+    #[arg(long, value_name = "FILE")]
+    exercise: Vec<PathBuf>,
+    /// What is printed
+    #[arg(long, value_enum, default_value = "human")]
+    format: TableFormat,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum TableFormat {
+    Human,
+    Json,
+    Csv,
+    Md,
+}
+
+/// Prints the table of a class.
+pub(super) fn collect(arguments: &CollectArguments) -> Outcome {
+    let mut class = read_class(&arguments.folder)?;
+    let mut unused: Vec<&PathBuf> = arguments.exercise.iter().collect();
+    for given in class.iter_mut().flat_map(|one| &mut one.answers) {
+        // Students keep the file of an exercise in different folders.
+        let name = given
+            .exercise
+            .rsplit(['/', '\\'])
+            .next()
+            .unwrap_or_default();
+        let is_it = |file: &&PathBuf| file.file_name().is_some_and(|own| own == name);
+        if let Some(file) = arguments.exercise.iter().find(is_it) {
+            given.exercise = file.display().to_string();
+            unused.retain(|other| *other != file);
+        }
+    }
+    for file in unused {
+        warn(&format!(
+            "--exercise {} has no effect: no answer is to a file of that name",
+            file.display()
+        ));
+    }
+    let answers = class.iter().flat_map(|one| &one.answers);
+    let names: BTreeSet<String> = answers.map(|given| given.exercise.clone()).collect();
+    let mut ungraded = Vec::new();
+    for name in names {
+        let graded = grade(&name, &mut class);
+        if progress::is_stopped() {
+            return Err(Failure::Interrupted);
+        }
+        if let Err(why) = graded {
+            warn(&format!(
+                "the answers to {name} are not graded and give no points: {why}"
+            ));
+            let answers = class.iter_mut().flat_map(|one| &mut one.answers);
+            answers
+                .filter(|given| given.exercise == name)
+                .for_each(|given| given.correct = false);
+            ungraded.push(name);
+        }
+    }
+    output::print(&match arguments.format {
+        TableFormat::Human => tell::graded_table(&class, &ungraded),
+        TableFormat::Json => {
+            json::pretty(&json!({ "schema": SCHEMA, "class": class, "not_graded": ungraded }))
+        }
+        TableFormat::Csv => tell::graded_csv(&class, &ungraded),
+        TableFormat::Md => tell::graded_markdown(&class, &ungraded),
+    })?;
+    Ok(Ending::Ok)
+}
+
+fn warn(text: &str) {
+    eprintln!("warning: {}", terminal(text));
+}
+
+/// The results in a folder, one for each student. A file counts by its content, not by its name.
+fn read_class(folder: &Path) -> Result<Vec<Results>, Failure> {
+    let failed = |error| format!("cannot read {}: {error}", folder.display());
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(folder).map_err(failed)? {
+        files.push(entry.map_err(failed)?.path());
+    }
+    files.order_by(Ord::cmp);
+    let mut class: Vec<Results> = Vec::new();
+    for file in &files {
+        let name = file.display().to_string();
+        let results = match file.is_file() {
+            true => read_text(file)
+                .map_err(|_| format!("{name} cannot be read as text"))
+                .and_then(|text| Results::read(&name, &text)),
+            false => Err(format!("{name} is no file")),
+        };
+        match results {
+            Ok(results) => add(&mut class, results, &name),
+            Err(why) => warn(&format!("{why}; skipped")),
+        }
+    }
+    match class.is_empty() {
+        true => Err(format!("there are no results in {}", folder.display()).into()),
+        false => Ok(class),
+    }
+}
+
+/// Adds a file to the class. Of a student's second file only the answers that are new are taken.
+fn add(class: &mut Vec<Results>, results: Results, file: &str) {
+    let student = results.student.trim();
+    let is_same = |one: &&mut Results| !student.is_empty() && one.student.trim() == student;
+    let Some(known) = class.iter_mut().find(is_same) else {
+        if student.is_empty() {
+            warn(&format!("{file} does not name its student"));
+        }
+        return class.push(results);
+    };
+    let same = |(a, b): &(&Given, &Given)| {
+        (&a.exercise, a.variation, &a.said) == (&b.exercise, b.variation, &b.said)
+    };
+    let pairs = known.answers.iter().zip(&results.answers);
+    let shared = pairs.take_while(same).count();
+    warn(
+        &match shared == known.answers.len().min(results.answers.len()) {
+            true => format!("{file} repeats an earlier file of {student}; its answers count once"),
+            false => format!(
+                "{file} and an earlier file of {student} have different answers; those of the earlier \
+             file count first"
+            ),
+        },
+    );
+    known
+        .answers
+        .extend(results.answers.into_iter().skip(shared));
+}
+
+fn find(name: &str) -> Result<Exercise, String> {
+    exercise::named(name).or_else(|_| match Path::new(name).is_file() {
+        true => Exercise::read(name, &read_text(Path::new(name))?),
+        false => Err("there is no such exercise here; name its file with --exercise".to_owned()),
+    })
+}
+
+/// Grades all answers to one exercise by simulating it, whatever the files claim.
+fn grade(name: &str, class: &mut [Results]) -> Result<(), String> {
+    let exercise = find(name)?;
+    let files = DiskFiles::around(Path::new(name));
+    let mut solved: BTreeMap<usize, Answer> = BTreeMap::new();
+    for one in class {
+        let student = one.student.trim();
+        let own = variation_of(student, exercise.variations());
+        let answers = one
+            .answers
+            .iter_mut()
+            .filter(|given| given.exercise == name);
+        for (attempt, given) in answers.enumerate() {
+            let right = match solved.entry(given.variation) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(place) => {
+                    let task = exercise.task(given.variation, "en")?;
+                    let solution = answer::solve(&task, &files, &Progress::new(name, true));
+                    place.insert(solution.map_err(|error| error.to_string())?.answer)
+                }
+            };
+            let correct = right.is(&given.said) == Some(true);
+            if correct != std::mem::replace(&mut given.correct, correct) {
+                let (is, marked) = if correct {
+                    ("right", "wrong")
+                } else {
+                    ("wrong", "right")
+                };
+                let said = &given.said;
+                warn(&format!(
+                    "{student}, {name}: `{said}` is marked {marked} in the file, and is {is}"
+                ));
+            }
+            if attempt == 0 && given.variation != own {
+                let chosen = given.variation;
+                warn(&format!(
+                    "{student}, {name}: answered variation {chosen}, but the name gives {own}"
+                ));
+            }
+        }
+    }
+    Ok(())
+}
