@@ -2,6 +2,11 @@
 
 #[path = "support/program.rs"]
 mod program;
+#[path = "study/spelling.rs"]
+mod spelling;
+#[cfg(unix)]
+#[path = "study/submit.rs"]
+mod submit;
 
 use program::{folder, run, succeeds};
 use std::path::Path;
@@ -165,6 +170,7 @@ fn it_says_beforehand_what_it_takes_and_which_jobs_it_would_submit() {
         "4",
         "--dry-run",
         "--slurm",
+        "--max-array-size=1001",
         "--sbatch=--partition=long",
     ]);
     assert!(
@@ -200,6 +206,11 @@ fn a_study_that_is_wrong_is_refused_where_it_stands() {
             "it varies nodes, node.server.repair",
         ),
         ("steps = 3", "steps = 1", "steps"),
+        (
+            "nodes < 4",
+            &"nodes < 4 or ".repeat(800),
+            "the limit is 10000",
+        ),
         ("by = \"nodes\"", "by = \"node\"", "does not vary `node`"),
         ("two.toml", "three.toml", "three.toml"),
     ] {
@@ -486,4 +497,22 @@ fn the_example_studies_are_sound() {
                 .is_empty()
         );
     }
+}
+
+#[test]
+fn markup_in_values_and_names_stays_text_in_markdown() {
+    let (place, study) = study("study-markup");
+    let values = "[vary]\ndescription = [\"<b>a|b</b>\", \"two\\nlines\"]\n";
+    change(&study, "[vary]\n", values);
+    let table = succeeds(&["study", &study, "--format", "md"]);
+    assert_eq!(table.lines().count(), 2 + 14, "{table}");
+    assert!(table.contains(r"| \<b>a\|b\</b> |") && table.contains("| two lines |"));
+    let script = "name = '<b> ```'\n[[fault]]\nat = '1s'\ndo = 'crash'\nnodes = ['server1']\n";
+    std::fs::write(place.join("script.toml"), script).unwrap();
+    let files = ["two.toml", "script.toml"].map(|name| inside(&place, name));
+    let timeline = succeeds(&["replay", &files[0], &files[1], "--format", "md"]);
+    assert!(
+        timeline.starts_with("````text\n") && timeline.ends_with("\n````\n"),
+        "{timeline}"
+    );
 }

@@ -1,18 +1,21 @@
 //! `quorate study submit`: the parts of a study as a job array of Slurm.
 
+mod slurm;
+
+use super::options::{self, EffortOptions};
 use super::progress::Progress;
 use super::{Ending, Failure, Outcome, output, say};
+use crate::automaton::Nanos;
 use crate::report::escape::shell_word;
 use crate::report::numbers::counted;
 use crate::report::replace::prepare;
-use crate::runner::request::Request;
+use crate::runner::request::{EngineName, Level};
 use crate::study::opened::Opened;
 use crate::study::publish::NO_PARQUET;
-use clap::Args;
+use clap::{Args, ValueEnum};
+use slurm::{SbatchOption, sbatch};
 use std::fmt::Write;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 
 /// Arguments of `quorate study submit`.
 #[derive(Clone, Debug, Args)]
@@ -28,6 +31,17 @@ pub struct Jobs {
     /// Processors for each part
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=1024))]
     cpus: u16,
+    /// Run at most N parts at the same time
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    throttle: Option<u16>,
+    /// The cluster's MaxArraySize [default: what scontrol says, or 1001]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(2..))]
+    max_array_size: Option<u32>,
+    #[command(flatten)]
+    effort: EffortOptions,
+    /// Stop each part after so long, e.g. 8h; submitting again goes on from there
+    #[arg(long, value_name = "TIME", value_parser = options::duration)]
+    time_limit: Option<Nanos>,
     /// Submit to Slurm, which is the only scheduler and the default
     #[arg(long)]
     slurm: bool,
@@ -37,9 +51,13 @@ pub struct Jobs {
     /// Show the jobs, and submit nothing
     #[arg(long)]
     dry_run: bool,
-    /// One more option of sbatch, e.g. --sbatch=--partition=long (repeatable)
+    /// One more option of sbatch, e.g. --sbatch=--partition=long (repeatable); the merge job gets
+    /// all but those for the array, logs, processors and memory
     #[arg(long, value_name = "OPTION", allow_hyphen_values = true)]
     sbatch: Vec<String>,
+    /// An option of sbatch for the merge job only (repeatable)
+    #[arg(long, value_name = "OPTION", allow_hyphen_values = true)]
+    merge_sbatch: Vec<String>,
 }
 
 /// Gives an array of jobs to Slurm, and one that puts their parts together.
@@ -48,9 +66,10 @@ pub fn submit(jobs: &Jobs) -> Outcome {
     if let Some(why) = NO_PARQUET.filter(|_| jobs.format == "parquet") {
         return Err(why.to_owned().into());
     }
-    Opened::read(&jobs.study, Request::default())?
+    Opened::read(&jobs.study, jobs.effort.request())?
         .batch()
         .check(&Progress::new("", true))?;
+    slurm::check_array_size(jobs.tasks, jobs.max_array_size)?;
     let (array, last) = (jobs.array()?, jobs.last()?);
     if jobs.dry_run {
         output::print(&format!("{array}\n# when all parts are done:\n\n{last}"))?;
@@ -69,46 +88,43 @@ pub fn submit(jobs: &Jobs) -> Outcome {
     Ok(Ending::Ok)
 }
 
-/// Hands a script to sbatch; the number of the job.
-fn sbatch(script: &str, options: &[&str]) -> Result<String, Failure> {
-    let failed =
-        |error: std::io::Error| format!("sbatch cannot be run: {error}; --dry-run shows the jobs");
-    let mut child = std::process::Command::new("sbatch")
-        .arg("--parsable")
-        .args(options)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .map_err(failed)?;
-    if let Some(mut stdin) = child.stdin.take() {
-        stdin.write_all(script.as_bytes()).map_err(failed)?;
-    }
-    let done = child.wait_with_output().map_err(failed)?;
-    let said = String::from_utf8_lossy(&done.stdout);
-    match done.status.success() {
-        // `NUMBER;CLUSTER` where there are several.
-        true => Ok(said.trim().split(';').next().unwrap_or_default().to_owned()),
-        false => Err("sbatch has refused the job".to_owned().into()),
-    }
+/// An absolute path: jobs may begin in another folder.
+fn absolute(path: &Path) -> Result<String, Failure> {
+    let whole =
+        std::path::absolute(path).map_err(|error| format!("{}: {error}", path.display()))?;
+    Ok(whole.to_string_lossy().into_owned())
+}
+
+/// The path of this program, as a word of a script.
+fn program() -> Result<String, Failure> {
+    let program = std::env::current_exe();
+    let program = program.map_err(|error| format!("where is this program? {error}"))?;
+    Ok(shell_word(&program.to_string_lossy()).into_owned())
+}
+
+/// A value as the command line spells it.
+fn spelled(value: impl ValueEnum) -> Option<String> {
+    Some(value.to_possible_value()?.get_name().to_owned())
 }
 
 impl Jobs {
-    fn header(&self, name: &str, more: &[String]) -> String {
-        let mut text = "#!/bin/bash\n".to_owned();
+    /// The user's options come last, and so override ours.
+    fn header(&self, name: &str, own: &[String], given: &[SbatchOption]) -> String {
         let stem = self.study.file_stem().map(|stem| stem.to_string_lossy());
         let stem = stem
             .unwrap_or_default()
             .replace(|c: char| !c.is_ascii_alphanumeric(), "-");
-        let own = [format!("--job-name=quorate-{stem}-{name}")];
-        for option in own.iter().chain(more).chain(&self.sbatch) {
+        let mut text = format!("#!/bin/bash\n#SBATCH --job-name=quorate-{stem}-{name}\n");
+        let given = given.iter().map(SbatchOption::to_string);
+        for option in own.iter().cloned().chain(given) {
             let _ = writeln!(text, "#SBATCH {option}");
         }
         text
     }
 
-    /// Where a job writes what it says. sbatch reads quotes and `%`, and knows no escape for the rest.
+    /// Where a job writes what it says. A backslash in the name would turn off sbatch's `%a`.
     fn log(&self, name: &str) -> Result<String, Failure> {
-        let folder = self.out.to_string_lossy();
+        let folder = absolute(&self.out)?;
         if folder.contains(|sign: char| sign.is_control() || "\"\\".contains(sign)) {
             return Err(format!("Slurm cannot write into {folder:?}: choose another --out").into());
         }
@@ -118,52 +134,79 @@ impl Jobs {
         ))
     }
 
-    /// The command of this program, with whole paths: jobs begin elsewhere.
-    fn program(&self) -> Result<String, Failure> {
-        let program = std::env::current_exe();
-        let program = program.map_err(|error| format!("where is this program? {error}"))?;
-        Ok(shell_word(&program.to_string_lossy()).into_owned())
+    /// The options that each part passes to `quorate study`.
+    fn study_options(&self) -> String {
+        let request = self.effort.request();
+        let seconds = |time: Nanos| format!("{}s", time.seconds());
+        let level = Some(request.level).filter(|level| *level != Level::Normal);
+        let engine = Some(request.engine).filter(|engine| *engine != EngineName::Auto);
+        let threads = self.effort.threads.unwrap_or(self.cpus);
+        let options = [
+            ("threads", Some(threads.to_string())),
+            ("seed", request.seed.map(|n| n.to_string())),
+            ("replications", request.replications.map(|n| n.to_string())),
+            ("effort", level.and_then(spelled)),
+            ("years", request.years.map(|n| n.to_string())),
+            ("horizon", self.effort.horizon.map(seconds)),
+            ("rel-err", request.rel_err.map(|n| n.to_string())),
+            (
+                "max-replications",
+                request.max_replications.map(|n| n.to_string()),
+            ),
+            ("engine", engine.and_then(spelled)),
+            ("method", request.method.and_then(spelled)),
+            ("states", request.states.map(|n| n.to_string())),
+            ("time-limit", self.time_limit.map(seconds)),
+        ];
+        let given = options.map(|(name, value)| Some(format!("--{name} {}", value?)));
+        given.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 
     fn array(&self) -> Result<String, Failure> {
         let Jobs { tasks, cpus, .. } = self;
-        let whole = |path: &Path| -> Result<String, Failure> {
-            let path = std::path::absolute(path).map_err(|error| error.to_string())?;
-            Ok(shell_word(&path.to_string_lossy()).into_owned())
-        };
-        let (study, out) = (whole(&self.study)?, whole(&self.out)?);
+        let given = SbatchOption::all(&self.sbatch)?;
+        if self.throttle.is_some() && given.iter().any(SbatchOption::is_array) {
+            let why = "--sbatch=--array would override --throttle: leave one out";
+            return Err(why.to_owned().into());
+        }
+        let throttle = self.throttle.map(|most| format!("%{most}"));
+        let (study, out) = (absolute(&self.study)?, absolute(&self.out)?);
+        let (study, out) = (shell_word(&study), shell_word(&out));
         // A task that is stopped to make room comes again and goes on where it was.
-        let options = [
-            format!("--array=1-{tasks}"),
+        let own = [
+            format!("--array=1-{tasks}{}", throttle.unwrap_or_default()),
             format!("--cpus-per-task={cpus}"),
             "--requeue".to_owned(),
             "--open-mode=append".to_owned(),
             self.log("part-%a")?,
         ];
         Ok(format!(
-            "{}\nexec {} study {study} --shard \"$SLURM_ARRAY_TASK_ID/{tasks}\" --threads {cpus} \\\n  \
+            "{}\nexec {} study {study} --shard \"$SLURM_ARRAY_TASK_ID/{tasks}\" {} \\\n  \
              --format csv --out {out}/part-\"$SLURM_ARRAY_TASK_ID\" >/dev/null\n",
-            self.header("part", &options),
-            self.program()?,
+            self.header("part", &own, &given),
+            program()?,
+            self.study_options(),
         ))
     }
 
     fn last(&self) -> Result<String, Failure> {
-        let out = std::path::absolute(&self.out).map_err(|error| error.to_string())?;
-        let out = shell_word(&out.to_string_lossy()).into_owned();
-        let log = self.log("merge")?;
-        let (tasks, format) = (
-            self.tasks,
-            if self.format == "parquet" {
-                " --format parquet"
-            } else {
-                ""
-            },
-        );
+        let mut given = SbatchOption::all(&self.sbatch)?;
+        given.retain(|option| !option.is_for_parts());
+        given.extend(SbatchOption::all(&self.merge_sbatch)?);
+        if given.iter().any(SbatchOption::is_array) {
+            let why = "the merge runs once: leave --array out of --merge-sbatch";
+            return Err(why.to_owned().into());
+        }
+        let out = absolute(&self.out)?;
+        let (out, tasks) = (shell_word(&out), self.tasks);
+        let format = match self.format.as_str() {
+            "parquet" => " --format parquet",
+            _ => "",
+        };
         Ok(format!(
             "{}\nexec {} merge {out}/part-{{1..{tasks}}} --out {out}{format}\n",
-            self.header("merge", &[log]),
-            self.program()?,
+            self.header("merge", &[self.log("merge")?], &given),
+            program()?,
         ))
     }
 }
