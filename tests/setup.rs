@@ -5,6 +5,8 @@
 mod program;
 #[path = "support/cases.rs"]
 mod scenarios;
+#[path = "setup/types.rs"]
+mod types;
 
 use program::{folder, run, succeeds, with_input};
 use quorate::report::files::schema;

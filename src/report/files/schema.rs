@@ -1,7 +1,9 @@
 //! A JSON schema of scenario files, for editors that complete and check TOML: the names and kinds
 //! of all fields, with what docs/scenario.md says of them, and every protocol's parameters.
 
-use crate::report::protocols::{self, Protocol};
+mod distribution;
+mod protocol;
+
 use crate::scenario::error::Result;
 use crate::scenario::library;
 use serde_json::{Map, Value, json};
@@ -219,7 +221,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "transition",
         Form::Named,
-        "### `[counter.NAME]`",
+        "| field of a transition |",
         &[
             ("after", Distribution),
             ("changes", Any),
@@ -320,8 +322,10 @@ pub fn schema() -> Result<Value> {
         profile["examples"] = json!(known);
     }
     let mut definitions = Map::new();
-    definitions.insert("distribution".to_owned(), distribution());
+    definitions.insert("distribution".to_owned(), distribution::schema());
+    let mut complete = Map::new();
     for (name, form, place, fields) in TABLES {
+        complete.insert((*name).to_owned(), complete_table(*form, fields));
         let fields = table(fields, place);
         let one = json!({ "type": "object", "properties": fields, "additionalProperties": false });
         definitions.insert((*name).to_owned(), one);
@@ -337,28 +341,37 @@ pub fn schema() -> Result<Value> {
     }
     let signals = json!({ "type": "object", "additionalProperties": { "type": "string" } });
     properties.insert("signals".to_owned(), signals);
-    let mut kinds = Vec::new();
-    for kind in protocols::all()?.iter().flat_map(Protocol::kinds) {
-        kinds.extend(protocols::named(kind)?);
-    }
-    let named = json!({ "type": "object", "additionalProperties": reference("protocol") });
-    properties.insert("protocol".to_owned(), named);
-    definitions.insert("protocol".to_owned(), instance(&kinds));
-    for kind in &kinds {
-        definitions.insert(definition_of(kind.kind), parameters(kind));
-    }
+    let named = |each: Value| json!({ "type": "object", "additionalProperties": each });
+    properties.insert("protocol".to_owned(), named(reference("protocol")));
+    complete.insert(
+        "protocol".to_owned(),
+        named(protocol::define(&mut definitions)?),
+    );
     Ok(json!({
         "$schema": "http://json-schema.org/draft-07/schema#",
         "title": "A scenario of quorate",
         "type": "object",
-        "required": ["schema", "name"],
         "properties": properties,
         "additionalProperties": false,
-        // A scenario that extends another one need not repeat the kinds.
+        // A scenario that extends another one may leave out whatever it inherits.
         "if": { "not": { "required": ["extends"] } },
-        "then": { "properties": { "protocol": { "additionalProperties": { "required": ["kind"] } } } },
+        "then": { "required": ["schema", "name"], "properties": complete },
         "definitions": definitions,
     }))
+}
+
+/// What a table needs where nothing is inherited.
+fn complete_table(form: Form, fields: Fields) -> Value {
+    let distributions = fields
+        .iter()
+        .filter(|(_, kind)| matches!(kind, Distribution));
+    let needs = distributions.map(|(name, _)| ((*name).to_owned(), distribution::complete()));
+    let properties: Map<String, Value> = needs.collect();
+    match form {
+        Form::Once | Form::Within => json!({ "properties": properties }),
+        Form::List => json!({ "items": { "properties": properties }, "properties": properties }),
+        Form::Named => json!({ "additionalProperties": { "properties": properties } }),
+    }
 }
 
 fn reference(name: &str) -> Value {
@@ -416,86 +429,4 @@ fn rows(place: &str) -> Vec<(Vec<String>, String)> {
         )
     })
     .collect()
-}
-
-/// A time alone, or a table that says how it is distributed.
-fn distribution() -> Value {
-    let kinds = rows("### Distributions");
-    let words: Vec<&String> = kinds.iter().flat_map(|(names, _)| names).collect();
-    json!({
-        "anyOf": [
-            { "type": "string" },
-            {
-                "type": "object",
-                "required": ["dist"],
-                "properties": { "dist": { "enum": words } },
-            },
-        ]
-    })
-}
-
-/// `[protocol.NAME]`: its kind says which parameters there are.
-fn instance(kinds: &[Protocol]) -> Value {
-    let words: Vec<&str> = kinds.iter().map(|one| one.kind).collect();
-    let says: Vec<String> = kinds
-        .iter()
-        .map(|one| format!("{}: {}", one.kind, one.system))
-        .collect();
-    let rules = kinds.iter().map(|one| {
-        json!({
-            "if": { "properties": { "kind": { "const": one.kind } }, "required": ["kind"] },
-            "then": reference(&definition_of(one.kind)),
-        })
-    });
-    json!({
-        "type": "object",
-        "properties": { "kind": { "enum": words, "description": says.join("\n") } },
-        "allOf": rules.collect::<Vec<_>>(),
-    })
-}
-
-fn definition_of(kind: &str) -> String {
-    format!("protocol-{kind}")
-}
-
-/// The parameters of one kind, as the tables in which they stand.
-fn parameters(kind: &Protocol) -> Value {
-    let mut top = json!({
-        "type": "object",
-        "properties": { "kind": {}, "on": values(&Names) },
-        "additionalProperties": false,
-    });
-    let named = kind.parameters.iter().flat_map(|one| {
-        [&one.name]
-            .into_iter()
-            .chain(&one.also)
-            .map(move |name| (name, one))
-    });
-    for (name, parameter) in named {
-        let mut at = &mut top;
-        for part in name.split('.') {
-            if at.get("type").is_none() {
-                at["type"] = json!("object");
-                at["additionalProperties"] = json!(false);
-            }
-            // Names that the scenario gives.
-            at = match part {
-                "NAME" => {
-                    if !at["additionalProperties"].is_object() {
-                        at["additionalProperties"] = json!({});
-                    }
-                    &mut at["additionalProperties"]
-                }
-                _ => &mut at["properties"][part],
-            };
-            if at.is_null() {
-                *at = json!({});
-            }
-        }
-        let says = [parameter.says.as_str(), parameter.source.as_str()];
-        let says: Vec<&str> = says.into_iter().filter(|text| !text.is_empty()).collect();
-        let default = format!("default: {}", parameter.default);
-        at["description"] = json!(format!("{}\n{default}", says.join("\n")));
-    }
-    top
 }

@@ -1,0 +1,74 @@
+//! The schema of a distribution: its kinds and their fields.
+
+use super::{Kind, reference, rows, values};
+use serde_json::{Value, json};
+
+/// Each `dist` with the fields that it takes.
+const KINDS: [(&str, &[&str]); 10] = [
+    ("exponential", &["mean", "rate"]),
+    ("weibull", &["shape", "mean", "scale"]),
+    ("lognormal", &["sigma", "median", "mean"]),
+    ("gamma", &["shape", "mean"]),
+    ("deterministic", &["value"]),
+    ("uniform", &["low", "high"]),
+    ("empirical", &["file", "column", "unit", "decimal"]),
+    ("mixture", &["components"]),
+    ("scaled", &["factor", "of"]),
+    ("never", &[]),
+];
+
+/// A time alone, or a table. Any field may be missing, because `extends` can supply it.
+pub(super) fn schema() -> Value {
+    let only = KINDS.map(|(kind, fields)| {
+        let names = [&["dist"], fields].concat();
+        json!({
+            "if": { "properties": { "dist": { "const": kind } }, "required": ["dist"] },
+            "then": { "propertyNames": { "enum": names } },
+        })
+    });
+    json!({
+        "type": ["string", "object"],
+        "properties": fields(),
+        "additionalProperties": false,
+        "allOf": only,
+    })
+}
+
+/// What a distribution needs where nothing is inherited.
+pub(super) fn complete() -> Value {
+    json!({ "required": ["dist"] })
+}
+
+fn fields() -> Value {
+    let text = |says: &str| json!({ "type": "string", "description": says });
+    let number = |low: f64, high: f64, says: &str| json!({ "type": "number", "minimum": low, "maximum": high, "description": says });
+    let kinds = rows("### Distributions").into_iter();
+    let kinds: Vec<String> = kinds
+        .map(|(names, fields)| format!("{}: {fields}", names.join(", ")))
+        .collect();
+    let part = json!({
+        "type": "object",
+        "properties": { "weight": values(&Kind::Share), "of": reference("distribution") },
+        "required": ["weight", "of"],
+        "additionalProperties": false,
+    });
+    json!({
+        "dist": { "enum": KINDS.map(|(kind, _)| kind), "description": kinds.join("\n") },
+        "mean": text("the mean time, e.g. \"990h\""),
+        "rate": text("events per time, e.g. \"2/y\""),
+        "median": text("the median time"),
+        "scale": text("the scale of a Weibull distribution, a time"),
+        "shape": number(0.05, 1000.0, "the shape; 1 is exponential"),
+        "sigma": number(0.0, 10.0, "the standard deviation of the natural logarithm"),
+        "value": text("the constant time"),
+        "low": text("the shortest time"),
+        "high": text("the longest time"),
+        "file": text("a CSV file of recorded times"),
+        "column": text("the name of its column"),
+        "unit": text("the unit of that column, e.g. \"h\""),
+        "decimal": { "enum": [".", ","], "description": "the decimal sign of that column" },
+        "components": { "type": "array", "items": part, "description": "weights sum to 1" },
+        "factor": number(1e-6, 1e6, "by how much `of` is stretched"),
+        "of": { "allOf": [reference("distribution")], "description": "the distribution that is stretched" },
+    })
+}
