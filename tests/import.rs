@@ -1,8 +1,14 @@
 //! Configuration files of whole clusters (`tests/data/clusters`, written for these tests) become
 //! scenarios that are sound, and that react to a fault as fast as their files say.
 
+#[path = "import/disclosure.rs"]
+mod disclosure;
+#[path = "import/options.rs"]
+mod options;
 #[path = "support/program.rs"]
 mod program;
+#[path = "import/sarif.rs"]
+mod sarif;
 
 use program::{folder, run, succeeds};
 use serde_json::Value;

@@ -1,11 +1,14 @@
 //! `quorate import`: a scenario out of the configuration files of a cluster.
 
-use super::files::DiskFiles;
+pub(super) mod ineffective;
+
+use super::files::{DiskFiles, read_text};
 use super::gather::{Gathered, gather};
 use super::{Ending, Failure, Outcome, output, say};
 use crate::configuration::audit::{self, Rules};
+use crate::configuration::draft::UNUSED_REPAIR_HOURS;
 use crate::configuration::listing::settings;
-use crate::configuration::{Imported, import as write_scenario};
+use crate::configuration::{Imported, import_with};
 use crate::model::build;
 use crate::protocol::CATALOGUE;
 use crate::report::audit::{FindingReport, ImportReport};
@@ -14,7 +17,8 @@ use crate::report::json;
 use crate::report::numbers::counted;
 use crate::report::replace::replace;
 use crate::runner::outcome::SCHEMA;
-use crate::scenario::{Scenario, read};
+use crate::scenario::nearest::suggestion;
+use crate::scenario::{Scenario, document, library, read};
 use crate::sort::OrderBy;
 use clap::{Args, ValueEnum};
 use std::collections::BTreeMap;
@@ -90,6 +94,7 @@ impl SourceOptions {
             let message = "name a folder with configuration files, e.g. quorate import /etc";
             return Err(Failure::Other(message.to_owned()));
         }
+        let profile_text = self.profile_text()?;
         let gathered = gather(&self.paths, &self.hosts).map_err(Failure::Other)?;
         tell_skipped(&gathered);
         if gathered.site.hosts.is_empty() {
@@ -116,12 +121,49 @@ impl SourceOptions {
             _ => None,
         };
         let title = name.map_or_else(|| alone.unwrap_or_else(|| self.title()), str::to_owned);
-        let imported = write_scenario(&gathered.site, &title, &self.profile, CATALOGUE);
+        let profile = (self.profile.as_str(), profile_text.as_str());
+        let imported = import_with(&gathered.site, &title, profile, CATALOGUE);
+        if imported
+            .assumed
+            .iter()
+            .any(|one| one == UNUSED_REPAIR_HOURS)
+        {
+            eprintln!(
+                "warning: part of the profile has no effect; assumed is {UNUSED_REPAIR_HOURS}"
+            );
+        }
         Ok(Read {
             gathered,
             imported,
             title,
         })
+    }
+
+    /// The text of the failure profile, which must exist.
+    fn profile_text(&self) -> Result<String, Failure> {
+        let name = &self.profile;
+        if let Some(text) = library::profile(name) {
+            return Ok(text.to_owned());
+        }
+        let text = read_text(Path::new(name)).map_err(|why| {
+            let help = suggestion(name, library::profile_names()).unwrap_or_default();
+            format!("there is no failure profile `{name}`: it is not built in, and {why}; {help}")
+        })?;
+        document::parse(name, &text)?;
+        Ok(text)
+    }
+
+    /// The same options for a scenario that is written to `file`. Paths in a scenario start at its folder.
+    fn for_scenario_in(&self, file: Option<&Path>) -> SourceOptions {
+        let mut options = self.clone();
+        let folder = file.and_then(Path::parent);
+        if folder.is_some_and(|folder| !folder.as_os_str().is_empty())
+            && library::profile(&self.profile).is_none()
+            && let Ok(path) = Path::new(&self.profile).canonicalize()
+        {
+            options.profile = path.to_string_lossy().into_owned();
+        }
+        options
     }
 
     /// The name of the folder, or of its parent where it is an `etc`.
@@ -218,10 +260,20 @@ pub fn playable(scenario: &str) -> Result<Scenario, Failure> {
 
 /// Writes the scenario, or tells everything that was read.
 pub fn import(arguments: &ImportArguments) -> Outcome {
+    let source = arguments
+        .source
+        .for_scenario_in(arguments.output.as_deref());
     let Read {
         gathered, imported, ..
-    } = arguments.source.read(arguments.name.as_deref())?;
+    } = source.read(arguments.name.as_deref())?;
     if arguments.format == ImportFormat::Json {
+        ineffective::warn(
+            &["output"],
+            "--format json prints the scenario as a part of the JSON",
+        );
+        if imported.scenario.is_none() {
+            ineffective::warn(&["profile", "name"], &missing(&gathered));
+        }
         return tell_all(&gathered, imported);
     }
     let Some(scenario) = &imported.scenario else {

@@ -1,4 +1,4 @@
-//! Which keys and values may be printed. A text is printed only if `models/settings.toml` lists its
+//! Which keys and values may be printed. A text is printed only if `assets/printable-settings.toml` lists its
 //! setting, because a list of secret names always misses some.
 
 use super::amount::{self, Unit};
@@ -19,13 +19,13 @@ const CHECK_WORDS: usize = 4;
 const MAX_KEY: usize = 80;
 
 static LISTS: LazyLock<Lists> = LazyLock::new(|| {
-    let text = include_str!("../../models/settings.toml");
+    let text = include_str!("../../assets/printable-settings.toml");
     let mut lists: Lists = toml::from_str(text).expect("the built-in list of settings is valid");
     lists.flags.0.extend(Names::from(keywords::all_words()).0);
     lists
 });
 
-/// See `models/settings.toml`.
+/// See `assets/printable-settings.toml`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Lists {
@@ -88,7 +88,7 @@ fn walk_below<'a>(
         let parts: Vec<&str> = parts.filter(|part| !part.is_empty()).collect();
         let path = parts.join(".");
         let is_whole = key == item.key && name == item.name;
-        visit(&path, item, is_whole && is_public(item, context));
+        visit(&path, item, is_whole && is_public(section, item, context));
         walk_below(item, &path, context.max(inside(item)), visit);
     }
 }
@@ -108,7 +108,9 @@ fn inside(item: &Item) -> Context {
 
 /// A word alone in its line may be the rest of a value. So may one before the padding of Base64.
 fn stands_alone(item: &Item) -> bool {
-    let is_set_to_nothing = item.place.text().ends_with(['"', '\'']);
+    let (text, after) = (item.place.text(), &item.place.source.text[item.place.span.end..]);
+    let may_be_base64 = item.key.contains(char::is_uppercase) && !item.key.contains(['_', '-', '.']);
+    let is_set_to_nothing = text.ends_with(['"', '\'']) || after.starts_with(':') || text.ends_with('=') && !may_be_base64;
     item.items.is_empty() && item.value.trim_matches('=').is_empty() && !is_set_to_nothing
 }
 
@@ -144,12 +146,14 @@ fn name(item: &Item) -> &str {
     }
 }
 
-fn is_public(item: &Item, context: Context) -> bool {
+fn is_public(section: &Item, item: &Item, context: Context) -> bool {
     if context == Context::Secret || is_secret(&item.key, item) {
         return false;
     }
     let setting = match LISTS.prefixes.has(&item.key) && !item.name.is_empty() {
         true => normal(&item.name),
+        // The members of a list have no keys.
+        false if item.key.is_empty() => normal(&section.key),
         false => normal(&item.key),
     };
     let mut variables = LISTS.variables.0.iter();
@@ -166,7 +170,7 @@ fn is_public(item: &Item, context: Context) -> bool {
     } else if is_known {
         // A list of options is printed only if each of them is.
         let is_list = value.contains('=') && !item.items.is_empty();
-        is_plain(value) && (!is_list || item.items.iter().all(|one| is_public(one, context)))
+        is_plain(value) && (!is_list || item.items.iter().all(|one| is_public(item, one, context)))
     } else if LISTS.opaque.has(&setting) {
         false
     } else if is_quantity(value) {

@@ -59,6 +59,17 @@ pub fn settings(root: &Item) -> Vec<Setting> {
     found
 }
 
+/// The files and lines that have a redacted setting.
+#[cfg(feature = "terminal")]
+pub(crate) fn redacted_lines(
+    site: &super::site::Site,
+) -> std::collections::HashSet<(String, usize)> {
+    let all = site.files().flat_map(|file| settings(&file.root));
+    all.filter(|one| one.secret)
+        .map(|one| (one.file, one.line))
+        .collect()
+}
+
 /// What an item says, as a number where it is one. What only stands there says itself: `backup`.
 fn value(item: &Item) -> (Value, Option<String>) {
     // `save ""` and `uri=` set nothing on purpose.

@@ -87,6 +87,18 @@ impl FindingReport {
                 .map_or(1, |text| text.chars().count().max(1)),
         }
     }
+
+    /// The same without its line, if that is one of these files and lines.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn without_quoting(
+        mut self,
+        lines: &std::collections::HashSet<(String, usize)>,
+    ) -> Self {
+        if lines.contains(&(self.file.clone(), self.line)) {
+            self.written.clear();
+        }
+        self
+    }
 }
 
 /// The line of a place. Nothing of it is shown where it might have a secret.
