@@ -2,16 +2,18 @@
 //! manifest is kept, and which of its rows still hold.
 
 use super::Host;
+use super::batch::Source;
 use super::fingerprints::Fingerprints;
 use super::manifest::{Manifest, NAME};
 use super::opened::Opened;
 use super::store::{Plan, Store};
+use crate::protocol::CATALOGUE;
 use crate::report::json;
 use crate::report::replace::replace;
 use crate::report::sweep::Columns;
 use crate::runner::request::Request;
 use crate::runner::{Failure, parallel};
-use crate::scenario::meaning;
+use crate::scenario::{meaning, read};
 use crate::sort::OrderBy;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -88,13 +90,18 @@ impl Manifest {
     fn scenario_that_differs(&self, other: &Manifest) -> Option<&str> {
         let mut pairs = self.scenarios.iter().zip(&other.scenarios);
         let (edited, _) = pairs.find(|(a, b)| a.text != b.text || a.files != b.files)?;
-        if self.by_meaning && other.by_meaning && self.hash == other.hash {
-            return None;
-        }
         let (Ok(ours), Ok(theirs)) = (Opened::again(self), Opened::again(other)) else {
             return Some(&edited.name);
         };
         let (ours, mut theirs) = (ours.batch(), theirs.batch());
+        // Also a value that every point overrides makes it another scenario.
+        let mut sources = ours.sources.iter().zip(theirs.sources).zip(&self.scenarios);
+        if let Some((_, input)) = sources.find(|((a, b), _)| unchanged(a) != unchanged(b)) {
+            return Some(&input.name);
+        }
+        if self.by_meaning && other.by_meaning && self.hash == other.hash {
+            return None;
+        }
         // The effort and the fault scripts are compared separately.
         (theirs.request, theirs.scripts) = (ours.request, ours.scripts);
         let differs = |index: &usize| {
@@ -104,6 +111,18 @@ impl Manifest {
         let index = (0..ours.points.count().min(theirs.points.count())).find(differs)?;
         Some(&self.scenarios[ours.points.scenario(index)].name)
     }
+}
+
+/// What a scenario means before a study sets anything in it, if it is complete by itself.
+fn unchanged(source: &Source) -> Option<u64> {
+    let around = read::Surroundings {
+        files: source.files.as_ref(),
+        catalogue: CATALOGUE,
+        profile: None,
+        overrides: &[],
+    };
+    let found = read::scenario_and_meaning(&source.name, &source.text, &around);
+    found.ok().map(|(_, meaning)| meaning)
 }
 
 /// The manifests of the studies that were computed in a folder before the last one.
