@@ -7,8 +7,8 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
-/// Among words, stands for any whole number.
-const INTEGER: &str = "INTEGER";
+/// Among words, these stand for any value of a JSON type.
+const TYPES: [&str; 2] = ["INTEGER", "BOOLEAN"];
 
 /// The entries of `assets/parameter-types.toml` for one model, by parameter.
 type Types = BTreeMap<String, Type>;
@@ -138,10 +138,13 @@ fn of_type(listed: &Type) -> Value {
         Type::ByNode => integers(&["integer", "array", "object"]),
         Type::Priorities => integers(&["array", "object"]),
         Type::Words(all) => {
-            let words: Vec<&String> = all.iter().filter(|word| *word != INTEGER).collect();
-            match words.len() == all.len() {
-                true => json!({ "enum": words }),
-                false => json!({ "anyOf": [{ "enum": words }, integer] }),
+            let (types, words): (Vec<&String>, Vec<&String>) =
+                all.iter().partition(|word| TYPES.contains(&word.as_str()));
+            match types.first() {
+                None => json!({ "enum": words }),
+                Some(other) => {
+                    json!({ "anyOf": [{ "enum": words }, { "type": other.to_lowercase() }] })
+                }
             }
         }
     }
