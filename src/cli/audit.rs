@@ -2,11 +2,13 @@
 
 use super::advise::Design;
 use super::files::DiskFiles;
+use super::import::ineffective;
 use super::import::{IMPORTED, Read, SourceOptions, missing, playable};
 use super::options::{EffortOptions, Loaded, ScenarioOptions};
 use super::progress::Progress;
 use super::{Ending, Failure, Outcome, output};
 use crate::configuration::audit::{self, Finding, Mended, Rules, Severity};
+use crate::configuration::listing::redacted_lines;
 use crate::configuration::source::{Place, Source};
 use crate::protocol::CATALOGUE;
 use crate::report::audit::{AuditReport, Cost, FindingReport};
@@ -20,6 +22,19 @@ use std::path::Path;
 
 /// Replications of the cluster and of each change, unless somebody asks for more.
 const REPLICATIONS: u64 = 200;
+
+/// Options that only the simulation of costs reads.
+const FOR_COSTS: [&str; 7] = [
+    "seed",
+    "replications",
+    "effort",
+    "years",
+    "horizon",
+    "rel-err",
+    "max-replications",
+];
+/// Options that choose an engine.
+const ENGINES: [&str; 3] = ["engine", "method", "states"];
 
 /// How findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -82,8 +97,12 @@ pub struct AuditArguments {
 pub fn audit(arguments: &AuditArguments) -> Outcome {
     let rules = Rules::built_in().map_err(Failure::Other)?;
     if let Some(code) = &arguments.explain {
+        let others = ["profile", "fail-on", "no-cost", "format"];
+        let all = [&others[..], &FOR_COSTS, &ENGINES].concat();
+        ineffective::warn(&all, "--explain only prints a rule");
         return explain(&rules, code);
     }
+    ineffective::warn(&ENGINES, "costs always come from paired simulations");
     arguments.effort.start_threads()?;
     let found = match arguments.source.paths.as_slice() {
         [path] if is_scenario(path) => of_scenario(path, arguments, &rules)?,
@@ -92,7 +111,8 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
     output::print(&match arguments.format {
         AuditFormat::Human => report::human(&found),
         AuditFormat::Json => json::pretty(&found),
-        AuditFormat::Sarif => json::pretty(&report::sarif(&found, &rules)),
+        // Not as a result with its settings: SARIF allows no other key at the top.
+        AuditFormat::Sarif => format!("{:#}\n", report::sarif(&found, &rules)),
         AuditFormat::Csv => report::csv(&found),
         AuditFormat::Md => report::markdown(&found),
     })?;
@@ -146,6 +166,11 @@ fn of_files(arguments: &AuditArguments, rules: &Rules) -> Result<AuditReport, Fa
         },
     }
     notes.extend(unknown_costs(&tried));
+    if tried.is_empty() {
+        let all = [&["profile"][..], &FOR_COSTS].concat();
+        ineffective::warn(&all, "no cost is simulated");
+    }
+    let redacted = redacted_lines(&gathered.site);
     let cost = |finding: &Finding| {
         let id = id_of(finding.mended_by.as_ref()?);
         tried.iter().find(|one| one.id == id).and_then(cost)
@@ -154,7 +179,7 @@ fn of_files(arguments: &AuditArguments, rules: &Rules) -> Result<AuditReport, Fa
         schema: SCHEMA,
         findings: findings
             .iter()
-            .map(|one| FindingReport::new(one, cost(one)))
+            .map(|one| FindingReport::new(one, cost(one)).without_quoting(&redacted))
             .collect(),
         notes,
     })
@@ -286,8 +311,13 @@ fn of_scenario(
     arguments: &AuditArguments,
     rules: &Rules,
 ) -> Result<AuditReport, Failure> {
+    ineffective::warn(&["host"], "a scenario is audited, not configuration files");
+    if arguments.no_cost {
+        let all = [&["profile"][..], &FOR_COSTS].concat();
+        ineffective::warn(&all, "no cost is simulated");
+    }
     let change = ScenarioOptions {
-        profile: None,
+        profile: ineffective::is_typed("profile").then(|| arguments.source.profile.clone()),
         set: Vec::new(),
     };
     let design = Design::load(path, &change)?;
@@ -310,7 +340,7 @@ fn of_scenario(
                 code: rule.code.clone(),
                 severity: rule.severity,
                 place: table_of(&source, &rule.format),
-                message: format!("{} could do better here", rule.format),
+                message: format!("a change that may reduce downtime: {}", proposal.text),
                 write: proposal.text.clone(),
                 mended_by: Some(Mended::Change(proposal.id.clone())),
                 about_data: rule.about_data,

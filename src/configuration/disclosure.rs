@@ -108,9 +108,15 @@ fn inside(item: &Item) -> Context {
 
 /// A word alone in its line may be the rest of a value. So may one before the padding of Base64.
 fn stands_alone(item: &Item) -> bool {
-    let (text, after) = (item.place.text(), &item.place.source.text[item.place.span.end..]);
-    let may_be_base64 = item.key.contains(char::is_uppercase) && !item.key.contains(['_', '-', '.']);
-    let is_set_to_nothing = text.ends_with(['"', '\'']) || after.starts_with(':') || text.ends_with('=') && !may_be_base64;
+    let (text, after) = (
+        item.place.text(),
+        &item.place.source.text[item.place.span.end..],
+    );
+    let may_be_base64 =
+        item.key.contains(char::is_uppercase) && !item.key.contains(['_', '-', '.']);
+    let is_set_to_nothing = text.ends_with(['"', '\''])
+        || after.starts_with(':')
+        || text.ends_with('=') && !may_be_base64;
     item.items.is_empty() && item.value.trim_matches('=').is_empty() && !is_set_to_nothing
 }
 

@@ -75,11 +75,11 @@ fn aliases_count_in_bytes_and_services_have_a_limit() {
         format!("services:\n{}", each.collect::<String>())
     };
     // 170 copies of 100 kB are more than 16 MiB, and 160 are not.
-    let anchor = format!("x-note: &note {}\n", "x".repeat(100_000));
+    let anchor = format!("&note {}", "x".repeat(100_000));
     let aliased = |count| {
         import(
             "aliases.yaml",
-            &(anchor.clone() + &services(count, "*note")),
+            &services(count, "*note").replacen("*note", &anchor, 1),
         )
     };
     assert!(aliased(170).stderr.contains("more than 16 MiB"));

@@ -13,8 +13,9 @@ fn downloaded_schema() -> Option<Value> {
     let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo")))?;
     let file = format!("{}-{}/src/schema.json", CRATE.0, CRATE.1);
     let mut registries = std::fs::read_dir(home.join("registry/src")).ok()?.flatten();
-    let text = registries.find_map(|one| std::fs::read(one.path().join(&file)).ok())?;
-    serde_json::from_slice(&text).ok()
+    let text = registries.find_map(|one| std::fs::read_to_string(one.path().join(&file)).ok())?;
+    // The schema's pattern for `language`, which we do not write, has a stray bracket.
+    serde_json::from_str(&text.replace("{2}]?$", "{2}$")).ok()
 }
 
 fn schema() -> Option<Value> {
@@ -38,7 +39,7 @@ fn logs(name: &str) -> [Value; 3] {
     let odd = quorate(&audit("./서버 100% <a>#"))
         .current_dir(&place)
         .output();
-    let absolute = std::path::absolute(super::cluster("storage-pair")).unwrap();
+    let absolute = std::path::absolute(super::cluster("database")).unwrap();
     [
         succeeds(&audit("scenarios/full-copy/3-node.toml")),
         succeeds(&audit(absolute.to_str().unwrap())),
