@@ -191,6 +191,7 @@ pub(super) fn walk<const W: usize>(
 }
 
 /// The earlier event since which this one was waited for; none where that was before the outage.
+#[inline]
 fn cause<const W: usize>(earlier: &[Entry], event: &Entry, model: &Model<W>) -> Option<usize> {
     let info = model.blueprint().timer_info(event.timer);
     if event.restores
@@ -199,9 +200,13 @@ fn cause<const W: usize>(earlier: &[Entry], event: &Entry, model: &Model<W>) -> 
     {
         return Some(enabled);
     }
-    let armed = earlier
-        .partition_point(|other| other.first_arming <= event.arming)
-        .checked_sub(1);
+    let is_before = |other: &Entry| other.first_arming <= event.arming;
+    let armed = match earlier {
+        // The two commonest cases need no search.
+        [.., last] if is_before(last) => Some(earlier.len() - 1),
+        [first, ..] if is_before(first) => Some(earlier.partition_point(is_before) - 1),
+        _ => None,
+    };
     let asks_again = match armed {
         Some(armed) => !earlier[armed].changed,
         // A repair that began before the outage waits for nothing else.

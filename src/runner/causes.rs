@@ -16,6 +16,10 @@ use std::sync::OnceLock;
 /// The `kind` of a root cause or a mechanism that is not known.
 pub const UNKNOWN: &str = "unknown";
 
+/// Where crashes of servers without a role cost this part of what crashes of the primary or active
+/// one cost, the role is not what matters.
+const ANY_SERVER: f64 = 0.5;
+
 /// Why a service is down.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Causes {
@@ -82,13 +86,11 @@ impl Names {
             WORDS.get_or_init(|| WaitWords::built_in().expect("they are part of the program"));
         let blueprint = model.blueprint();
         let mut rules = BTreeMap::new();
-        for timer in (0..blueprint.timer_count() as u32).map(Timer) {
-            if sources.row(timer) == timer {
-                let rule = Rule::of(model, scenario, words, timer);
-                let is_repair = blueprint.timer_info(timer).class == TimerClass::Chance
-                    || rule.timer == SOMEBODY;
-                rules.insert(timer, (rule, is_repair));
-            }
+        for &timer in sources.rows() {
+            let rule = Rule::of(model, scenario, words, timer);
+            let is_repair =
+                blueprint.timer_info(timer).class == TimerClass::Chance || rule.timer == SOMEBODY;
+            rules.insert(timer, (rule, is_repair));
         }
         Names {
             sources: sources.list().to_vec(),
@@ -108,6 +110,7 @@ impl Names {
             Mechanism::Timer(timer) => self.rules.get(timer),
             Mechanism::Unknown => None,
         };
+        let mut merged = CauseTimes::default();
         for cells in times.0.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
             // A failover takes as long whether or not some other server is down: failures overlap in
             // a way that matters only where the outages mostly wait for something to come back.
@@ -119,9 +122,25 @@ impl Names {
             });
             let mut root = cells[0].0.0;
             root.overlaps &= balance.sum::<f64>() > 0.0;
-            let of_root = named.entry(self.root(root)).or_default();
             for ((_, mechanism), time) in cells {
-                let rule = rule(mechanism).map(|(rule, _)| rule.clone());
+                merged.add((root, *mechanism), *time);
+            }
+        }
+        for cells in merged.0.chunk_by(|(a, _), (b, _)| a.0.source == b.0.source) {
+            let time_of = |manners: &[Manner]| -> f64 {
+                let meant = cells
+                    .iter()
+                    .filter(|((root, _), _)| !root.overlaps && manners.contains(&root.manner));
+                meant.map(|(_, time)| time).sum()
+            };
+            let roles = [Manner::Primary, Manner::Active];
+            let is_any_server = time_of(&[Manner::Plain]) >= ANY_SERVER * time_of(&roles);
+            for &((mut root, mechanism), time) in cells {
+                if is_any_server && roles.contains(&root.manner) {
+                    root.manner = Manner::Plain;
+                }
+                let rule = rule(&mechanism).map(|(rule, _)| rule.clone());
+                let of_root = named.entry(self.root(root)).or_default();
                 *of_root.entry(rule).or_default() += time;
             }
         }

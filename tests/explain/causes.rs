@@ -197,6 +197,16 @@ fn patroni_is_down_after_a_crash_of_the_primary_until_the_leader_key_expires() {
 }
 
 #[test]
+fn the_role_of_a_server_is_no_cause_where_any_crash_stops_the_service() {
+    let tables = servers(3, "1000h", "10h")
+        + "[process.keepalived]\n[protocol.keepalived]\nkind = \"keepalived\"\n\
+           [service.web]\nup = \"any(vip) and all(node.up)\"\n";
+    let file = written(&folder("causes-roles"), "roles", &tables);
+    let found = service(&file, &["--replications", "10"]);
+    near(of_kind(&found, "server_crash"), 1.0, 0.001, "any server");
+}
+
+#[test]
 fn the_switch_leads_the_causes_of_a_stack_and_its_story() {
     // It fails once in 20 years for 4 h e^0.5 on average.
     let found = service(STACK, &["--engine", "simulate"]);

@@ -99,13 +99,16 @@ struct TimerNature {
     source: u32,
     kind: Kind,
     node: Option<Node>,
-    row: Timer,
+    /// The index of its row.
+    row: u32,
 }
 
 /// The external events of one model.
 pub(crate) struct Sources<const W: usize> {
     list: Vec<Source>,
     timers: Vec<TimerNature>,
+    /// The first timer of each row; a row has the same timer of all nodes, or a single one.
+    rows: Vec<Timer>,
     /// For each node the others of its group; for a single node the other single ones.
     peers: Vec<NodeSet<W>>,
     up: SetId,
@@ -122,6 +125,7 @@ impl<const W: usize> Sources<W> {
         let mut sources = Sources {
             list: Vec::new(),
             timers: Vec::new(),
+            rows: Vec::new(),
             peers: peers(scenario),
             up: model.node_up(),
             roles: Vec::new(),
@@ -217,11 +221,14 @@ impl<const W: usize> Sources<W> {
                 Kind::Unknown => 0,
                 _ => self.source(kind, subject, is_node && is_single(scenario, place)),
             };
+            if place == 0 {
+                self.rows.push(timer);
+            }
             self.timers.push(TimerNature {
                 source,
                 kind,
                 node: is_node.then_some(Node(place as u16)),
-                row: Timer((index - place) as u32),
+                row: self.rows.len() as u32 - 1,
             });
         }
     }
@@ -278,7 +285,18 @@ impl<const W: usize> Sources<W> {
     /// The timer that stands for the same timer of all nodes.
     #[inline]
     pub fn row(&self, timer: Timer) -> Timer {
-        self.timers[timer.0 as usize].row
+        self.rows[self.row_index(timer)]
+    }
+
+    /// The place of that timer in [`Sources::rows`].
+    #[inline]
+    pub fn row_index(&self, timer: Timer) -> usize {
+        self.timers[timer.0 as usize].row as usize
+    }
+
+    /// The timers that stand for rows, in ascending order.
+    pub fn rows(&self) -> &[Timer] {
+        &self.rows
     }
 
     /// Is this step an external event? A shock that hits nobody is none.
@@ -336,9 +354,10 @@ impl<const W: usize> Sources<W> {
 
     /// An origin as the root cause of an outage of one service.
     pub fn root(&self, origin: Origin, service: usize) -> Root {
-        let manner = match self.service_roles[service].map(|mask| mask & origin.roles != 0) {
-            [true, _] => Manner::Primary,
-            [_, true] => Manner::Active,
+        let [primary, active] = self.service_roles[service];
+        let manner = match origin.roles {
+            roles if roles & primary != 0 => Manner::Primary,
+            roles if roles & active != 0 => Manner::Active,
             _ => origin.root.manner,
         };
         Root {

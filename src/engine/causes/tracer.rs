@@ -6,9 +6,10 @@
 use super::{CauseTimes, Kind, Mechanism, Origin, Root, Sources};
 use crate::automaton::{Disturbance, Nanos, State, Timer};
 use crate::engine::agenda::Agenda;
-use crate::engine::critical_path::{Entry, walk};
+use crate::engine::critical_path::{Entry, Wait, walk};
 use crate::engine::why::RuleFinder;
 use crate::model::Model;
+use crate::sort::OrderBy;
 use std::sync::Arc;
 
 /// Events in the log at most. The older half of a longer outage goes to the first wait that is left.
@@ -26,6 +27,41 @@ struct Open {
     first: usize,
     /// Failures since then, each with what the service was waiting for in vain.
     accidents: Vec<(Nanos, Option<Timer>)>,
+}
+
+/// The weighted nanoseconds of one service: for each root cause so far a table by row of timers,
+/// whose last place is for the unknown.
+#[derive(Clone, Default)]
+struct Sums(Vec<(Root, Vec<f64>)>);
+
+impl Sums {
+    #[inline]
+    fn of(&mut self, root: Root, rows: usize) -> &mut [f64] {
+        let place = self.0.iter().position(|(known, _)| *known == root);
+        let place = place.unwrap_or_else(|| {
+            self.0.push((root, vec![0.0; rows + 1]));
+            self.0.len() - 1
+        });
+        &mut self.0[place].1
+    }
+
+    /// Hands the sums over and keeps their memory.
+    fn take(&mut self, rows: &[Timer]) -> CauseTimes {
+        if !self.0.is_sorted_by_key(|(root, _)| *root) {
+            self.0.order_by_key(|(root, _)| *root);
+        }
+        let mut times = CauseTimes::default();
+        for (root, table) in &mut self.0 {
+            for (row, sum) in table.iter_mut().enumerate().filter(|(_, sum)| **sum > 0.0) {
+                let mechanism =
+                    (rows.get(row)).map_or(Mechanism::Unknown, |timer| Mechanism::Timer(*timer));
+                times
+                    .0
+                    .push(((*root, mechanism), std::mem::take(sum) * 1e-9));
+            }
+        }
+        times
+    }
 }
 
 /// Splits the downtime of services by root cause and mechanism.
@@ -48,7 +84,9 @@ pub(crate) struct Tracer<'m, const W: usize> {
     /// the number of armings before it, and whether it may stop nodes.
     event: (Origin, u64, u64, bool),
     rules: Option<(RuleFinder<W>, State<W>)>,
-    times: Vec<CauseTimes>,
+    /// The critical path that was walked last: rows of timers, and nanoseconds that count.
+    path: Vec<(usize, f64)>,
+    sums: Vec<Sums>,
 }
 
 impl<'m, const W: usize> Tracer<'m, W> {
@@ -72,7 +110,8 @@ impl<'m, const W: usize> Tracer<'m, W> {
             log: Vec::new(),
             event: (Origin::START, 0, 0, false),
             rules: None,
-            times: Vec::new(),
+            path: Vec::new(),
+            sums: vec![Sums::default(); model.services().len()],
         })
     }
 
@@ -81,8 +120,8 @@ impl<'m, const W: usize> Tracer<'m, W> {
         (self.origin, self.origin_at) = (Origin::START, Nanos::ZERO);
         (self.load, self.down) = (None, 0);
         self.log.clear();
-        self.times.clear();
-        self.times.resize(self.open.len(), CauseTimes::default());
+        // A replication that failed has left its sums behind.
+        self.take().for_each(drop);
         self.follow(down, Nanos::ZERO, 1.0);
     }
 
@@ -203,18 +242,33 @@ impl<'m, const W: usize> Tracer<'m, W> {
 
     #[inline(never)]
     fn turn(&mut self, down: u64, now: Nanos, weight: f64) {
+        let (sources, from) = (&*self.sources, self.from);
+        // Services that go down and come back together have the same path.
+        let mut walked = None;
         for service in bits(self.down & !down) {
             let open = &self.open[service];
-            let in_vain = |event: &Entry| {
-                event.accident?;
-                open.accidents.iter().rfind(|(at, _)| *at <= event.at)?.1
-            };
-            for wait in walk(&self.log[open.first..], open.began, self.model, in_vain) {
-                let seconds = weight * wait.to.since(wait.from.max(self.from)).seconds();
-                if seconds > 0.0 {
-                    let mechanism = Mechanism::Timer(self.sources.row(wait.timer));
-                    self.times[service].add((open.root, mechanism), seconds);
+            let key = (open.accidents.is_empty()).then_some((open.first, open.began));
+            if key.is_none() || key != walked {
+                let in_vain = |event: &Entry| {
+                    event.accident?;
+                    open.accidents.iter().rfind(|(at, _)| *at <= event.at)?.1
+                };
+                self.path.clear();
+                for Wait {
+                    timer,
+                    from: began,
+                    to,
+                } in walk(&self.log[open.first..], open.began, self.model, in_vain)
+                {
+                    let counted = to.since(began.max(from)).0 as i64;
+                    self.path
+                        .push((sources.row_index(timer), weight * counted as f64));
                 }
+                walked = key;
+            }
+            let table = self.sums[service].of(open.root, sources.rows().len());
+            for (row, time) in &self.path {
+                table[*row] += time;
             }
         }
         if self.down & down == 0 {
@@ -233,14 +287,13 @@ impl<'m, const W: usize> Tracer<'m, W> {
     pub fn cut_off(&mut self, state: &State<W>, end: Nanos, weight: f64) {
         for service in bits(self.down) {
             let Open { root, began, .. } = self.open[service];
-            let seconds = weight * end.since(began.max(self.from)).seconds();
-            if seconds > 0.0 {
-                let waited = self.waits_in_vain(service, state);
-                let mechanism = waited.map_or(Mechanism::Unknown, |timer| {
-                    Mechanism::Timer(self.sources.row(timer))
-                });
-                self.times[service].add((root, mechanism), seconds);
-            }
+            let (waited, rows) = (
+                self.waits_in_vain(service, state),
+                self.sources.rows().len(),
+            );
+            let row = waited.map_or(rows, |timer| self.sources.row_index(timer));
+            self.sums[service].of(root, rows)[row] +=
+                weight * end.since(began.max(self.from)).0 as f64;
         }
         self.down = 0;
         self.log.clear();
@@ -248,7 +301,8 @@ impl<'m, const W: usize> Tracer<'m, W> {
 
     /// The downtime of each service since [`Tracer::begin`].
     pub fn take(&mut self) -> impl Iterator<Item = CauseTimes> {
-        self.times.iter_mut().map(std::mem::take)
+        let rows = self.sources.rows();
+        self.sums.iter_mut().map(|sums| sums.take(rows))
     }
 
     fn waits_in_vain(&mut self, service: usize, state: &State<W>) -> Option<Timer> {
