@@ -254,6 +254,7 @@ fn json_of_run_has_the_published_names() {
             &["p50", "p95", "p99", "max", "mean", "count"],
         );
     }
+    has(service, &["root_causes", "mechanisms"]);
     assert_eq!(keys(&service["attribution"][0]), ["cause", "share"]);
 }
 

@@ -9,14 +9,16 @@ use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, say};
 use crate::automaton::Nanos;
 use crate::engine::Player;
+use crate::engine::causes::Sources;
 use crate::engine::story::{self, Outage, Replication};
 use crate::model::{Model, build};
 use crate::protocol::CATALOGUE;
-use crate::report::explain::story::{self as report, OutageStory, Story, WaitStory};
+use crate::report::explain::story::{self as report, OutageStory, RootEvent, Story, WaitStory};
 use crate::report::explain::{self as reasons_text, Reasons};
 use crate::report::files::markdown::code_block;
 use crate::report::replay::{self as timeline, Timeline};
 use crate::report::{json, trace};
+use crate::runner::causes::{self, Names};
 use crate::runner::downtime::{self, Budget};
 use crate::runner::explain::sensitivity::Source;
 use crate::runner::explain::waits::Rule;
@@ -27,6 +29,7 @@ use crate::scenario::waits::WaitWords;
 use crate::scenario::{Scenario, read};
 use clap::Args;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// The story begins at most so long before the outage.
@@ -192,8 +195,13 @@ fn tell<const W: usize>(
     let name = model.services()[service].name.clone();
     let player = &mut Player::new(&model, true, scenario.run.max_events);
     let (replication, outage) = find(arguments, wanted, loaded, player, service)?;
+    let sources = Arc::new(Sources::new(&model, scenario));
+    let (root, root_at) = story::root(player, sources.clone(), service, &replication, &outage)
+        .map_err(|error| format!("replication {}: {error}", replication.number))?;
+    let root = Names::new(&model, scenario, &sources).root(root);
     let from = outage
         .trouble
+        .min(root_at)
         .max(Nanos(outage.began.0.saturating_sub(BEFORE.0)));
     let from = Nanos(from.0.saturating_sub(1_000_000_000));
     let until = (outage.ended + AFTER).min(replication.end);
@@ -204,7 +212,14 @@ fn tell<const W: usize>(
     let timeline = Timeline::of_chance(&model, number, &changes, from_s, until_s);
     let signals = match arguments.all {
         true => timeline.signals(),
-        false => timeline::signals_of_services(&model, std::slice::from_ref(&name)),
+        false => {
+            let mut signals = timeline::signals_of_services(&model, std::slice::from_ref(&name));
+            let mut components = timeline.signals();
+            components
+                .retain(|name| name.starts_with(report::COMPONENT) && !signals.contains(name));
+            signals.extend(components);
+            signals
+        }
     };
     let told = OutageStory {
         number: wanted,
@@ -216,7 +231,7 @@ fn tell<const W: usize>(
         waited_for: waits(player, scenario, service, &replication, &outage, from)?,
         timeline: serde_json::Value::Null,
     };
-    let story = Story::new(
+    let mut story = Story::new(
         &scenario.name,
         replication.seed,
         &name,
@@ -224,6 +239,12 @@ fn tell<const W: usize>(
         &timeline,
         &signals,
     );
+    story.root_cause = Some(RootEvent {
+        t_s: root_at.seconds() - from_s,
+        cause: causes::words(&root),
+        kind: root.0,
+        subject: root.1,
+    });
     if let Some(why) = default_service(arguments, scenario) {
         say::note(&format!("note: {why}"));
     }

@@ -10,6 +10,7 @@ use crate::report::table::{folded, plain_table};
 use crate::report::text::layout;
 use crate::report::text::target::{self, Meaning};
 use crate::runner::advise::{Advice, Tried, Worth, worst};
+use crate::runner::causes::Causes;
 use crate::runner::downtime;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
 use crate::sort::OrderBy;
@@ -17,8 +18,6 @@ use serde::Serialize;
 use std::fmt::Write;
 
 const MINUTES: f64 = Nanos::SECONDS_PER_YEAR / 60.0;
-/// Causes of downtime that are named.
-const CAUSES: usize = 3;
 
 /// Advice under the names that scripts rely on.
 #[derive(Clone, Debug, Serialize)]
@@ -64,7 +63,10 @@ pub struct AdviceReport {
 pub struct Now {
     /// Minutes down in a year.
     pub downtime_minutes_per_year: Estimate,
-    /// Downtime by cause, largest share first.
+    /// Downtime by root cause and by mechanism.
+    #[serde(flatten)]
+    pub causes: Causes,
+    /// Downtime by the part of the service's expression that was false, largest share first.
     pub attribution: Vec<CauseShare>,
 }
 
@@ -153,6 +155,7 @@ impl AdviceReport {
                 .map(|(name, service)| {
                     let now = Now {
                         downtime_minutes_per_year: service.unavailability.scaled(MINUTES),
+                        causes: service.causes.clone(),
                         attribution: service.attribution.clone(),
                     };
                     (name.clone(), now)
@@ -286,16 +289,11 @@ fn lead(report: &AdviceReport) -> String {
     let name = &report.service;
     let mut text = format!("{}: ", report.scenario);
     if let Some((_, now)) = report.baseline.iter().find(|(service, _)| service == name) {
-        let causes = now.attribution.iter().take(CAUSES);
-        let causes: Vec<String> = causes
-            .map(|cause| format!("{} {}", numbers::percent(cause.share), cause.cause))
-            .collect();
-        let _ = write!(
-            text,
-            "{name} is down {} a year: {}.",
-            minutes(now.downtime_minutes_per_year.estimate),
-            causes.join(", ")
-        );
+        let down = minutes(now.downtime_minutes_per_year.estimate);
+        let _ = write!(text, "{name} is down {down} a year.");
+        if let Some(sentence) = crate::report::causes::sentence(&now.causes) {
+            let _ = write!(text, " {sentence}");
+        }
     }
     if let Some(failed) = &report.failed_share {
         let _ = write!(

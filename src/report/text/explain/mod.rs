@@ -3,11 +3,13 @@
 pub mod story;
 
 use crate::estimate::Estimate;
+use crate::report::causes::with_mechanism;
 use crate::report::escape::markdown_cell;
 use crate::report::numbers;
 use crate::report::table::{folded, plain_table};
 use crate::report::text::layout;
 use crate::runner::RunOutcome;
+use crate::runner::causes::Causes;
 use crate::runner::explain::importance::{Cut, Importance, ServiceImportance, Waited};
 use crate::runner::explain::sensitivity::{Flip, Sensitivity, ServiceSensitivity};
 use crate::runner::outcome::{CauseShare, SCHEMA};
@@ -42,6 +44,9 @@ pub struct Reasons {
     pub service: String,
     /// Seconds not up in a year.
     pub downtime_s_per_year: Option<Estimate>,
+    /// Downtime by root cause and by mechanism.
+    #[serde(flatten)]
+    pub causes: Causes,
     /// Downtime by the part of the service's rule that was false, largest share first.
     pub attribution: Vec<CauseShare>,
     /// Downtime by what the service waited for, largest share first.
@@ -84,6 +89,7 @@ impl Reasons {
             interrupted,
             service: service.to_owned(),
             downtime_s_per_year: found.map(|service| service.downtime_s_per_year),
+            causes: found.map_or_else(Causes::default, |service| service.causes.clone()),
             attribution: found.map_or(Vec::new(), |service| service.attribution.clone()),
             waited_for: importance.waited,
             importance: importance.components,
@@ -105,6 +111,14 @@ pub fn human(found: &Reasons) -> String {
     }
     text.push('\n');
     let down = found.downtime_s_per_year.map_or(0.0, |down| down.estimate);
+    let roots = found.causes.root_causes.iter().take(SHOWN).map(|root| {
+        let time = numbers::length(root.share * down);
+        vec![with_mechanism(root), numbers::percent(root.share), time]
+    });
+    text.push_str(&table(
+        &["root cause, and what makes it last", "share", "a year"],
+        roots,
+    ));
     let causes = found.attribution.iter().filter(|cause| cause.share > 0.0);
     let causes = causes.take(SHOWN).map(|cause| {
         let time = numbers::length(cause.share * down);
