@@ -22,6 +22,7 @@ use crate::runner::causes::{self, Names};
 use crate::runner::downtime::{self, Budget};
 use crate::runner::explain::sensitivity::Source;
 use crate::runner::explain::waits::Rule;
+use crate::runner::explore::ShortCuts;
 use crate::runner::questions::part::Read;
 use crate::runner::{self, Effort, RunError, Watcher};
 use crate::scenario::nearest::suggestion;
@@ -109,7 +110,10 @@ fn reasons(arguments: &ExplainArguments, loaded: &Loaded, output: Option<&Output
     let mut outcome = downtime::run(part, files, &effort, &asked, &budget, &progress)?;
     outcome.warn_of_failed_requests(scenario, files, service, &effort, &progress)?;
     progress.about("2 of 3, who was down with it");
-    let sequences = cut_sequences(loaded, service, effort.seed, &progress)?;
+    let ShortCuts {
+        sequences,
+        left_out,
+    } = cut_sequences(loaded, service, effort.seed, &progress)?;
     let importance = runner::importance::run(part, files, service, &sequences, &effort, &progress)?;
     progress.about("3 of 3, times and settings");
     let text = read_text(&arguments.scenario)?;
@@ -132,6 +136,7 @@ fn reasons(arguments: &ExplainArguments, loaded: &Loaded, output: Option<&Output
     let about = downtime::remarks(&outcome, service).into_iter();
     let about = about.chain(default_service(arguments, scenario));
     turned.notes.splice(0..0, about);
+    turned.notes.extend(left_out);
     let interrupted = progress.stop().load(Ordering::Relaxed);
     let found = Reasons::new(&outcome, service, importance, turned, interrupted);
     output::print(&match arguments.output.format {
@@ -168,17 +173,17 @@ fn cut_sequences(
     service: &str,
     seed: u64,
     progress: &Progress,
-) -> Result<Vec<Vec<Vec<String>>>, Failure> {
+) -> Result<ShortCuts, Failure> {
     if progress.stop().load(Ordering::Relaxed) {
-        return Ok(Vec::new());
+        return Ok(ShortCuts::default());
     }
     let Loaded { scenario, files } = loaded;
-    match runner::explore::cut_sequences(scenario, files, service, seed, progress) {
+    match runner::explore::short_cuts(scenario, files, service, seed, progress) {
         Err(RunError::Explore(reason)) => {
             eprintln!("warning: no cut sequences: {reason}");
-            Ok(Vec::new())
+            Ok(ShortCuts::default())
         }
-        Err(RunError::Interrupted) => Ok(Vec::new()),
+        Err(RunError::Interrupted) => Ok(ShortCuts::default()),
         found => Ok(found?),
     }
 }

@@ -10,15 +10,17 @@ use crate::model::Model;
 /// The work that one search may do: a few seconds of one core.
 const SEARCH: u64 = 500_000_000;
 /// Clusters of up to so many nodes have so few combinations of failures that a complete answer
-/// is worth waiting for: they get so many times the budget.
-const SMALL: usize = 8;
-const FOR_SMALL: u64 = 32;
+/// is worth waiting for.
+const SMALL: usize = 6;
+/// Clusters of up to so many nodes get a part of that allowance.
+const MEDIUM: usize = 8;
 
 /// The work that one search may do in a cluster of so many nodes.
 pub(crate) fn of_search(nodes: usize) -> u64 {
-    match is_small(nodes) {
-        true => FOR_SMALL * SEARCH,
-        false => SEARCH,
+    match nodes {
+        _ if nodes <= SMALL => 32 * SEARCH,
+        _ if nodes <= MEDIUM => 4 * SEARCH,
+        _ => SEARCH,
     }
 }
 
@@ -27,7 +29,7 @@ pub(crate) fn of_model<const W: usize>(model: &Model<W>) -> u64 {
     of_search(model.blueprint().all_nodes().len())
 }
 
-/// Whether a cluster gets the larger budget.
+/// Whether a cluster gets the largest budget.
 pub(crate) fn is_small(nodes: usize) -> bool {
     nodes <= SMALL
 }
