@@ -125,7 +125,11 @@ fn what_does_not_fit_is_said_and_does_not_stop_the_rest() {
     ]);
     let more = change(&report, "one-more-node");
     assert_eq!(more["applies"], false);
-    assert!(more["because"].as_str().expect("text").contains("two_node"));
+    let because = more["because"].as_str().expect("text");
+    assert!(
+        because.contains("--set protocol.pacemaker.location="),
+        "{because}"
+    );
     let best = &report["changes"][0];
     assert_eq!(best["id"], "without-avoids");
     assert!(end(&best["saved_minutes_per_year"], "low") > 0.0);

@@ -96,6 +96,7 @@ fn targets_on_failover_and_load_are_looked_at() {
         "portal",
         "--nodes",
         "3..4",
+        "--nodes=lb=1",
         "--utilisation",
         "60%",
         "--replications",

@@ -96,6 +96,7 @@ fn the_timer_that_explain_names_is_shortened() {
         (
             "ttl",
             "[process.patroni]\n[process.postgres]\n[protocol.pg]\nkind = 'patroni'\nttl = '240s'\n\
+             use_pg_rewind = true\nstore = 'etcd.writable'\n[process.etcd]\n[protocol.etcd]\nkind = 'raft'\n\
              [service.s]\nup = 'any(pg.writable)'",
             "pg.ttl=60s",
         ),

@@ -217,13 +217,14 @@ pub(crate) fn from_diagnosis(
     let tunings = Catalogue::built_in().map_err(RunError::Scenario)?.tunings;
     let settings = design.settings(scenario).map_err(RunError::Scenario)?;
     let part = Read::downtime_of(service).of(scenario, design.files);
+    let most = effort.replications.clamp(FEWEST, REPLICATIONS);
     let mut effort = Effort {
         replications: 1,
         relative_error: None,
         ..*effort
     };
     let events = runner::run(&part, design.files, &effort, watcher)?.events;
-    effort.replications = (EVENTS / events.max(1)).clamp(FEWEST, REPLICATIONS);
+    effort.replications = (EVENTS / events.max(1)).clamp(FEWEST, most);
     let diagnosis = importance::run(&part, design.files, service, &[], &effort, watcher)?;
     let mut suspects: Vec<Suspect> = Vec::new();
     for waited in &diagnosis.waited {

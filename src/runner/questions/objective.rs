@@ -43,8 +43,30 @@ pub(crate) struct Objective<'a> {
 }
 
 impl Objective<'_> {
-    /// Simulates until the interval lies on one side of the target, or the budget is spent.
+    /// Simulates, and refines the time availability with the other engines.
     pub fn run(
+        &self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        effort: &Effort,
+        watcher: &dyn Watcher,
+    ) -> Result<RunOutcome, RunError> {
+        let mut run = self.simulate(scenario, files, effort, watcher)?;
+        let asked = &|name: &str| name == self.service;
+        downtime::settle(
+            &mut run,
+            scenario,
+            files,
+            effort,
+            asked,
+            self.budget,
+            watcher,
+        )?;
+        Ok(run)
+    }
+
+    /// Simulates until the interval lies on one side of the target, or the budget is spent.
+    pub fn simulate(
         &self,
         scenario: &Scenario,
         files: &dyn Files,
@@ -73,17 +95,6 @@ impl Objective<'_> {
             replications: most.max(effort.replications),
             ..*effort
         };
-        let mut run = run_until(scenario, files, &extended, looks, watcher)?.finish();
-        let asked = &|name: &str| name == self.service;
-        downtime::settle(
-            &mut run,
-            scenario,
-            files,
-            effort,
-            asked,
-            self.budget,
-            watcher,
-        )?;
-        Ok(run)
+        Ok(run_until(scenario, files, &extended, looks, watcher)?.finish())
     }
 }

@@ -418,8 +418,14 @@ impl<'a> Search<'a> {
                 .then_some(if may_stop_early { all / PART } else { all }),
             budget: &Budget::AMONG_MANY,
         };
-        let run = target.run(part, self.files, self.effort, watcher)?;
+        let (files, effort) = (self.files, self.effort);
+        let mut run = target.simulate(part, files, effort, watcher)?;
         let saved = base.and_then(|base| paired::failed_share(base, &run, service));
+        // Time availability decides nothing here: refining it is wasted on a change without effect.
+        if saved.is_none_or(|saved| saved.low > 0.0) {
+            let asked = &|name: &str| name == service;
+            downtime::settle(&mut run, part, files, effort, asked, target.budget, watcher)?;
+        }
         Ok(Weighed { run, saved })
     }
 

@@ -132,8 +132,7 @@ impl<'a> Space<'a> {
                     && kind == Rejection::Ambiguous
                 {
                     return Err(RunError::Effort(format!(
-                        "cannot plan with {size} nodes in `{group}`: {reason}. To keep this group \
-                         as it is, add --nodes {group}={now}"
+                        "{reason}. To plan without this size, list the others: --nodes {group}={now},..."
                     )));
                 }
             }
