@@ -1,23 +1,17 @@
 //! The two hashes of a point, and how rows that show the hash of a text are matched by meaning.
 //!
 //! Rows of a study show the hash of meaning. Rows of a sweep, and those that earlier builds wrote for
-//! a study, show the hash of the text. What such a hash meant is known from the folder: a sweep
-//! records it in a hidden file, and the manifest of a study has the texts themselves.
+//! a study, show the hash of the text. What such a hash meant is known if the text is unchanged,
+//! or from the manifest of a study, which has the texts themselves.
 
 use super::manifest::Manifest;
 use crate::automaton::fnv::fnv1a;
-use crate::report::replace::replace;
 use crate::scenario::meaning::Meaning;
-use std::collections::{HashMap, HashSet};
-use std::fmt::Write;
-use std::fs;
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
-/// One line for each point: the hash of its text and that of its meaning.
-const RECORD: &str = ".sweep.fingerprints";
-
 /// The hashes of one point.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Fingerprints {
     /// Of the bytes of all that was read, as `quorate run` prints it.
     pub text: u64,
@@ -34,11 +28,6 @@ impl Fingerprints {
             text: with(self.text, text),
             meaning: with(self.meaning, meaning),
         }
-    }
-
-    /// The hash of the text as a row shows it.
-    pub fn of_text(self) -> String {
-        format!("{:016x}", self.text)
     }
 }
 
@@ -89,42 +78,11 @@ impl Meanings {
     pub fn of_text(&mut self, text: u64) -> Option<u64> {
         while !self.known.contains_key(&text) {
             let folder = self.unread.pop()?;
-            for one in recorded(&folder)
-                .into_iter()
-                .chain((self.of_studies)(&folder))
-            {
+            for one in (self.of_studies)(&folder) {
                 self.known.entry(one.text).or_insert(one.meaning);
             }
         }
         self.known.get(&text).copied()
-    }
-}
-
-fn recorded(folder: &Path) -> Vec<Fingerprints> {
-    let text = fs::read_to_string(folder.join(RECORD)).unwrap_or_default();
-    let pair = |line: &str| {
-        let (text, meaning) = line.split_once(' ')?;
-        Some(Fingerprints {
-            text: u64::from_str_radix(text, 16).ok()?,
-            meaning: u64::from_str_radix(meaning, 16).ok()?,
-        })
-    };
-    text.lines().filter_map(pair).collect()
-}
-
-/// Adds points to the record of a folder.
-pub(super) fn record(folder: &Path, points: impl Iterator<Item = Fingerprints>) {
-    let mut all = recorded(folder);
-    let mut known: HashSet<Fingerprints> = all.iter().copied().collect();
-    let before = all.len();
-    all.extend(points.filter(|one| known.insert(*one)));
-    if all.len() > before {
-        let mut text = String::new();
-        for one in all {
-            let _ = writeln!(text, "{:016x} {:016x}", one.text, one.meaning);
-        }
-        // Without it an edited scenario is only computed again; a full disk is reported with the rows.
-        let _ = replace(&folder.join(RECORD), text.as_bytes());
     }
 }
 

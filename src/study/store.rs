@@ -189,9 +189,6 @@ impl<'a> Store<'a> {
         let path = folder.join(NAME);
         let is_of_earlier_build = fingerprints::is_of_earlier_build(folder);
         self.meanings.look_in(folder);
-        let shows_text = |plan: &&Plan| plan.making.fingerprint == plan.fingerprints.of_text();
-        let of_sweep = self.plans.iter().filter(shows_text);
-        fingerprints::record(folder, of_sweep.map(|plan| plan.fingerprints));
         let current = match path.exists() {
             true => Some(self.read(&path).map_err(|error| {
                 format!(

@@ -167,12 +167,10 @@ fn folders_of_3dfc9b9_continue_merge_and_reproduce() {
         "2 of 4 points were there",
     );
     says(place, "merge part-1 part-2", "4 of 4 points were there");
-    says(place, SWEEP, "2 of 2 points were there");
     edit(place, "machines.toml", "60000min", "60001min");
     says(
         place,
         "study study.toml --shard 1/1 --out part-2",
         "2 of 2 rows are of other points",
     );
-    says(place, SWEEP, "2 of 2 rows are of other points");
 }
