@@ -330,6 +330,11 @@ pub fn decided_by(facts: &[Fact]) -> String {
         )
     });
     let options: Vec<String> = runs.into_iter().chain(plays).collect();
+    let is_sampled =
+        |fact: &Fact| matches!(fact.about, About::Loss(_)) && fact.truth == Truth::Unknown;
+    if options.is_empty() && facts.iter().any(is_sampled) {
+        return "name the nodes that are lost, e.g. {server1, server2}".to_owned();
+    }
     if options.is_empty() {
         return "the value lies on the bound: no number of replications decides".to_owned();
     }
