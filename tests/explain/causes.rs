@@ -145,7 +145,7 @@ fn an_operator_is_waited_for_only_once_acting_helps() {
     let (crash, minutes) = (exponential("1000h"), exponential("3min"));
     let tables = servers(1, "1000h", "10h")
         + &format!(
-            "[process.web]\nfailure = {crash}\n[service.web]\nup = \"any(proc.web)\"\n\
+            "[run]\nreplications = 20\n[process.web]\nfailure = {crash}\n[service.web]\nup = \"any(proc.web)\"\n\
              [operator.admin]\nwhen = \"not any(proc.web)\"\nnotices = {minutes}\nacts = {minutes}\n\
              process = \"web\"\naction = \"start\"\n"
         );
