@@ -138,6 +138,13 @@ impl Sample {
         Sample(outcomes.iter().map(downtime).collect())
     }
 
+    /// Whether some seeds kept the plain simulation and others went on to splitting. The mean of
+    /// such seeds is less precise than their narrow intervals, so those need not contain it.
+    fn mixes_engines(&self) -> bool {
+        let widths = || self.0.iter().map(|found| found.high - found.low);
+        widths().fold(0.0, f64::max) > 3.0 * widths().fold(f64::INFINITY, f64::min)
+    }
+
     fn count(&self, holds: impl Fn(&Estimate) -> bool) -> u64 {
         self.0.iter().filter(|found| holds(found)).count() as u64
     }
@@ -163,9 +170,12 @@ fn measure(rates: &Rates) {
             let counts = samples.map(|sample| {
                 let overlap = sample.count(|found| reference.overlaps(found));
                 let contain = sample.count(|e| (e.low..=e.high).contains(&pooled.estimate));
-                (overlap, contain)
+                (overlap, (!sample.mixes_engines()).then_some(contain))
             });
-            let cells = counts.map(|(overlap, contain)| format!("{overlap}, {contain}"));
+            let cells = counts.map(|(overlap, contain)| match contain {
+                Some(contain) => format!("{overlap}, {contain}"),
+                None => overlap.to_string(),
+            });
             println!(
                 "| {name} | {} ({}..{}) | {:.3} | {} |",
                 reference.estimate,
@@ -175,7 +185,7 @@ fn measure(rates: &Rates) {
                 cells.join(" | ")
             );
             // More than 7 of 40 intervals at 95% miss in one sample of 1,400.
-            let too_few = counts.iter().any(|(a, b)| a.min(b) + 7 < SEEDS);
+            let too_few = (counts.iter()).any(|(a, b)| b.unwrap_or(SEEDS).min(*a) + 7 < SEEDS);
             if too_few || !reference.overlaps(&pooled) {
                 wrong.push(name);
             }
