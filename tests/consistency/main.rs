@@ -1,7 +1,9 @@
 //! Checks through the commands that designs keep their meaning and that no input is ignored.
 
+mod designs;
 #[path = "../support/program.rs"]
 mod program;
+mod properties;
 mod resize;
 mod unused;
 

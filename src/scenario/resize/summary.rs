@@ -25,11 +25,13 @@ impl Resize {
                 .map(|member| scenario.nodes[*member].name.as_str())
                 .collect();
             let is_listed = |path: &String| path.split('.').nth(1) == Some(name);
+            let is_listed = self.rewritten.iter().any(is_listed);
             let is_everywhere = nodes.len() == scenario.nodes.len();
-            if own.is_empty() || (is_everywhere && !self.rewritten.iter().any(is_listed)) {
+            if own.is_empty() || (is_everywhere && !is_listed) {
                 continue;
             }
             parts.push(match own.len() {
+                count if count == self.to && count > 1 && !is_listed => format!("{name} has all"),
                 count if count > MOST_NAMED => format!("{name} has {count} of them"),
                 _ => format!("{name} has {}", own.join(", ")),
             });
