@@ -298,7 +298,10 @@ fn json_of_compare_has_the_published_names() {
     assert_eq!(found["designs"].as_array().map(Vec::len), Some(2));
     has(&found["designs"][1], &["schema", "scenario", "services"]);
     let difference = &found["differences"][0];
-    assert_eq!(keys(difference), ["a", "b", "service", "unavailability"]);
+    assert_eq!(
+        keys(difference),
+        ["a", "b", "service", "unavailability", "failed_share"]
+    );
     assert_eq!(
         (&difference["a"], &difference["b"]),
         (&"2-node".into(), &"3-node".into())
@@ -373,13 +376,21 @@ fn markdown_is_a_table() {
     for first in [&["run", TWO][..], &["compare", TWO, THREE]] {
         let text = with(first, &["--format", "md"]);
         let columns = |line: &str| line.matches('|').count();
-        let lines: Vec<&str> = text.lines().filter(|line| line.starts_with('|')).collect();
-        assert!(lines.len() >= 5, "{text}");
-        assert!(
-            lines.iter().all(|line| columns(line) == columns(lines[0])),
-            "{text}"
-        );
-        assert!(lines[1].starts_with("| ---"), "{text}");
+        let tables: Vec<&str> = text
+            .split("\n\n")
+            .filter(|part| part.starts_with('|'))
+            .collect();
+        // Time availability, and requests.
+        assert_eq!(tables.len(), 2, "{text}");
+        assert!(tables[0].lines().count() >= 5, "{text}");
+        for table in tables {
+            let lines: Vec<&str> = table.lines().collect();
+            assert!(
+                lines.iter().all(|line| columns(line) == columns(lines[0])),
+                "{text}"
+            );
+            assert!(lines[1].starts_with("| ---"), "{text}");
+        }
     }
 }
 

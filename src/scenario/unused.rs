@@ -7,7 +7,7 @@ use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-/// An entry of `models/unused.toml`.
+/// An entry of `assets/unused-parameters.toml`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Rule {
@@ -21,7 +21,7 @@ struct Rule {
 
 static RULES: LazyLock<Vec<Rule>> = LazyLock::new(|| {
     let file: Result<BTreeMap<String, Vec<Rule>>, _> =
-        toml::from_str(include_str!("../../models/unused.toml"));
+        toml::from_str(include_str!("../../assets/unused-parameters.toml"));
     file.expect("a test reads it")
         .into_values()
         .flatten()

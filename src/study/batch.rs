@@ -248,7 +248,7 @@ impl Batch<'_> {
         host: &dyn Host,
         mut show: Option<&mut Show<'_>>,
     ) -> Result<(), Failure> {
-        remarks::show(store.plans, chosen, host);
+        remarks::show(chosen.iter().map(|i| &*store.plans[*i].remarks), host);
         let missing: Vec<usize> = chosen.iter().copied().filter(|i| !store.has(*i)).collect();
         let (kept, all) = (chosen.len() - missing.len(), chosen.len());
         if kept > 0 {

@@ -2,7 +2,6 @@
 
 use super::Host;
 use super::points::Points;
-use super::store::Plan;
 use crate::automaton::fnv::fnv1a;
 use crate::report::sweep::{Columns, Row};
 use crate::scenario::Scenario;
@@ -27,12 +26,11 @@ impl Remarks {
     }
 }
 
-/// Shows each remark about the chosen points once.
-pub(super) fn show(plans: &[Plan], chosen: &[usize], host: &dyn Host) {
-    let remarks = || chosen.iter().map(|index| &plans[*index].remarks);
-    let warnings = remarks().flat_map(|one| &one.warnings);
+/// Shows each remark about some points once.
+pub(super) fn show<'a>(remarks: impl Iterator<Item = &'a Remarks> + Clone, host: &dyn Host) {
+    let warnings = remarks.clone().flat_map(|one| &one.warnings);
     first_distinct(warnings, &|text| host.warn(text));
-    let resized = remarks().flat_map(|one| &one.resized);
+    let resized = remarks.flat_map(|one| &one.resized);
     first_distinct(resized, &|text| host.note(&format!("note: {text}")));
 }
 

@@ -169,7 +169,8 @@ fn templates_have_no_input_without_effect() {
 
 #[test]
 fn every_rule_names_parameters_that_exist() {
-    let file: toml::Table = toml::from_str(include_str!("../../models/unused.toml")).expect("TOML");
+    let file: toml::Table =
+        toml::from_str(include_str!("../../assets/unused-parameters.toml")).expect("TOML");
     for rule in file["rule"].as_array().expect("rules") {
         let model = CATALOGUE
             .iter()

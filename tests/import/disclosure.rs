@@ -9,8 +9,10 @@ fn import(name: &str, text: &str) -> Ran {
     run(&["import", file.to_str().unwrap(), "--format", "json"])
 }
 
+type Pairs = &'static [(&'static str, &'static str)];
+
 /// Every secret contains `Cedar` or `471100`.
-const FILES: [(&str, &str, &[(&str, &str)]); 5] = [
+const FILES: [(&str, &str, Pairs); 5] = [
     (
         "compose.yaml",
         "services:\n  db:\n    image: mysql:8.4\n    restart: always\n    command: server --magic Cedar1 --code=471100 --port 3307\n    \

@@ -277,7 +277,7 @@ pub fn of_run(outcome: &RunOutcome) -> String {
     let mut table = plain_table();
     table.set_header([
         "requests",
-        "per second",
+        "per\nsecond",
         "request\navailability",
         "failed",
         "delayed",

@@ -106,7 +106,7 @@ pub(super) fn adapt(
         .map(|one| one.role.clone())
         .collect();
     // Who states one site for a larger group decides where the new nodes stand.
-    mentions.retain(|one| !is_stated(one) && !(to > from && stated_domains.contains(&one.role)));
+    mentions.retain(|one| !(is_stated(one) || to > from && stated_domains.contains(&one.role)));
     let spread = Spread::new(&mentions, from);
     let sources = match to > from {
         true => spread.grow(&resize)?,

@@ -103,7 +103,8 @@ pub(super) fn adapt(
         let mut lists = Vec::new();
         number_lists(old, &prefix, were.len(), &mut lists);
         for (path, list) in lists.into_iter().filter(|_| were.len() != are.len()) {
-            if !stated(&path) {
+            // A list on the command line is meant as typed, whatever the size.
+            if !stated(&path) && !list.origin.is_typed() {
                 let value = by_member(list, &path, (&were, &are), sources, resize)?;
                 changes.push((path, value));
             }

@@ -216,7 +216,8 @@ mod tests {
 
     #[test]
     fn labels_are_exact_where_plotters_own_are_not() {
-        let labels: Vec<String> = (0..=9).map(percent_of_nines).collect();
+        let label = |nines: i32| tick_percent(10_f64.powi(-nines), nines - 2);
+        let labels: Vec<String> = (0..=9).map(label).collect();
         let expected = "0% 90% 99% 99.9% 99.99% 99.999% 99.9999% 99.99999% 99.999999% 99.9999999%";
         assert_eq!(labels.join(" "), expected);
     }

@@ -101,13 +101,10 @@ impl Question<'_> {
     fn fewest_nodes(&self, answer: &mut Answer) -> Result<(), RunError> {
         let (groups, now): (Vec<String>, Vec<u64>) =
             modification::group_sizes(self.scenario).into_iter().unzip();
-        let all = |counts: &[u64]| -> Overrides {
-            let sizes = groups.iter().zip(counts);
-            sizes
-                .map(|(group, n)| modification::resize(group, *n))
-                .collect()
-        };
-        answer.settings = all(&now);
+        let sizes = groups.iter().zip(&now);
+        answer.settings = sizes
+            .map(|(group, n)| modification::resize(group, *n))
+            .collect();
         let allowed: Vec<Vec<u64>> = now
             .iter()
             .map(|n| (1..=MOST_NODES.max(*n)).collect())
