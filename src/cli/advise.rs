@@ -66,7 +66,7 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
         &arguments.scenario,
         &design.loaded,
         &arguments.change,
-        &arguments.effort,
+        arguments.effort.request(),
     );
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;

@@ -45,7 +45,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
         return Err(Failure::Other("compare needs a scenario".to_owned()));
     };
     for (path, design) in arguments.scenarios.iter().zip(&designs) {
-        super::ineffective::warn(path, design, &arguments.change, &arguments.effort);
+        super::ineffective::warn(path, design, &arguments.change, arguments.effort.request());
     }
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;

@@ -6,7 +6,7 @@ use super::options::{self, Format, Loaded, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Failure, Outcome, say};
+use super::{Ending, Failure, Outcome, ineffective, say};
 use crate::automaton::Nanos;
 use crate::engine::Player;
 use crate::engine::causes::Sources;
@@ -24,6 +24,7 @@ use crate::runner::explain::sensitivity::Source;
 use crate::runner::explain::waits::Rule;
 use crate::runner::explore::ShortCuts;
 use crate::runner::questions::part::Read;
+use crate::runner::request::Request;
 use crate::runner::{self, Effort, RunError, Watcher};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::waits::WaitWords;
@@ -103,6 +104,12 @@ fn reasons(arguments: &ExplainArguments, loaded: &Loaded, output: Option<&Output
         seed: arguments.seed.unwrap_or(run.seed),
         ..Effort::counted(run, replications)
     };
+    let request = Request {
+        seed: arguments.seed,
+        replications: Some(replications),
+        ..Request::default()
+    };
+    ineffective::warn(&arguments.scenario, loaded, &arguments.change, request);
     let progress = Progress::new(&scenario.name, arguments.output.no_progress);
     let budget = Budget::ALONE;
     progress.about("1 of 3, the downtime");

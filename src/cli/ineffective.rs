@@ -4,10 +4,11 @@
 //! without each argument on the same random numbers: first a few runs, which reveal nearly every
 //! effect, and for the arguments that remain a longer run that includes rare outages.
 
-use super::options::{EffortOptions, Loaded, ScenarioOptions};
+use super::options::{Loaded, ScenarioOptions};
 use super::progress::Progress;
 use crate::protocol::CATALOGUE;
 use crate::runner::engine::{Asked, Engine};
+use crate::runner::request::Request;
 use crate::runner::{Effort, RunError, RunOutcome};
 use crate::scenario::disk::read_text;
 use crate::scenario::{Scenario, read};
@@ -20,12 +21,12 @@ const PILOT_RUNS: u64 = 2;
 const MOST_EVENTS: u64 = 2_000_000;
 
 /// Prints a warning for each argument without effect on the design at `path`.
-pub(super) fn warn(path: &Path, loaded: &Loaded, change: &ScenarioOptions, effort: &EffortOptions) {
+pub(super) fn warn(path: &Path, loaded: &Loaded, change: &ScenarioOptions, request: Request) {
     let check = Check {
         path,
         loaded,
         change,
-        effort,
+        request,
     };
     // Errors are for the command itself to report.
     for warning in check.warnings().unwrap_or_default() {
@@ -37,13 +38,13 @@ struct Check<'a> {
     path: &'a Path,
     loaded: &'a Loaded,
     change: &'a ScenarioOptions,
-    effort: &'a EffortOptions,
+    request: Request,
 }
 
 impl Check<'_> {
     fn warnings(&self) -> Result<Vec<String>, RunError> {
         let scenario = &self.loaded.scenario;
-        let request = self.effort.request();
+        let request = self.request;
         let effort = request.effort(scenario, u64::MAX);
         let mut warnings = Vec::new();
         let mut suspects = Vec::new();

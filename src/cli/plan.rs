@@ -101,7 +101,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
         &arguments.scenario,
         &base.loaded,
         &change,
-        &arguments.effort,
+        arguments.effort.request(),
     );
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;

@@ -38,7 +38,7 @@ pub fn run(arguments: &RunArguments) -> Outcome {
         &arguments.scenario,
         &loaded,
         &arguments.change,
-        &arguments.effort,
+        arguments.effort.request(),
     );
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;

@@ -48,7 +48,7 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
         &arguments.scenario,
         &loaded,
         &arguments.change,
-        &arguments.effort,
+        arguments.effort.request(),
     );
     let effort = arguments.effort.effort(scenario);
     let output = arguments.output.out.as_deref();

@@ -62,7 +62,7 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
         &arguments.scenario,
         &design.loaded,
         &arguments.change,
-        &arguments.effort,
+        arguments.effort.request(),
     );
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;

@@ -204,3 +204,13 @@ fn added_nodes_stand_in_sites() {
     assert!(number(&five["unavailability"]["high"]) > 48.0 / 525_960.0);
     assert!(five["placement"].to_string().contains("db5"), "{five}");
 }
+
+#[test]
+fn a_large_pool_is_judged_on_every_way_to_lose_nodes() {
+    // 24,000 requests/s need 20 servers at 80%. There are 1,771 ways to lose 3 of 23.
+    let asked = "--target 99% --load 6 --nodes 22..23 --utilisation 80% --lost 3 \
+                 --replications 4 --horizon 1y";
+    let plan = ask("plan", &data("capacity"), asked);
+    assert_eq!(best(&plan)["nodes"], 23);
+    assert_eq!(unchanged(&plan, 22)["meets"], false);
+}

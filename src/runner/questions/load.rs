@@ -136,9 +136,20 @@ pub fn survey_unless(
     question: &Question,
     stop: &AtomicBool,
 ) -> Result<Survey, RunError> {
+    survey_of_choices(scenario, files, question, MAX_CHOICES, stop)
+}
+
+/// The same with at most `most_choices` in a row, as far as the work budget covers them.
+pub(super) fn survey_of_choices(
+    scenario: &Scenario,
+    files: &dyn Files,
+    question: &Question,
+    most_choices: usize,
+    stop: &AtomicBool,
+) -> Result<Survey, RunError> {
     match build::set_width(scenario) {
-        1 => survey_words::<1>(scenario, files, question, stop),
-        _ => survey_words::<16>(scenario, files, question, stop),
+        1 => survey_words::<1>(scenario, files, question, most_choices, stop),
+        _ => survey_words::<16>(scenario, files, question, most_choices, stop),
     }
 }
 
@@ -146,6 +157,7 @@ fn survey_words<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
     question: &Question,
+    most_choices: usize,
     stop: &AtomicBool,
 ) -> Result<Survey, RunError> {
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
@@ -162,6 +174,7 @@ fn survey_words<const W: usize>(
         model: &model,
         load,
         question,
+        most_choices,
         stop,
         limit: question.limit.unwrap_or(scenario.load.limit),
         peak: scenario.load.day.iter().copied().fold(0.0, f64::max),
@@ -187,6 +200,7 @@ struct Context<'a, const W: usize> {
     model: &'a Model<W>,
     load: &'a Load<W>,
     question: &'a Question,
+    most_choices: usize,
     stop: &'a AtomicBool,
     limit: f64,
     peak: f64,
@@ -222,7 +236,7 @@ impl<const W: usize> Context<'_, W> {
 
     /// The load after as many choices of `lost` nodes as one work budget covers.
     fn sample(&self, bearers: &[Node], lost: usize) -> Result<Vec<LossLoad>, RunError> {
-        let choices = choices::of(bearers.len(), lost, MAX_CHOICES);
+        let choices = choices::of(bearers.len(), lost, self.most_choices);
         // In bit-reversed order every prefix is spread over the whole list.
         let mut order: Vec<usize> = (0..choices.len()).collect();
         order.order_by_key(|number| number.reverse_bits());

@@ -14,6 +14,9 @@ use std::sync::atomic::AtomicBool;
 /// Rounding error allowed where a utilisation equals its limit.
 const ROUNDING: f64 = 1e-9;
 
+/// Enough for every way to lose 3 of 64 nodes.
+const MOST_CHOICES: usize = 42_000;
+
 #[derive(Debug, PartialEq)]
 enum Verdict {
     Met,
@@ -79,9 +82,14 @@ pub(super) fn measure(
             limit: Some(limit),
             seed,
         };
-        let verdict = match after_losses(scenario, files, &question, stop) {
+        let mut judge = |choices| match after_losses(scenario, files, &question, choices, stop) {
             Ok(row) => utilisation(&row, &targets.service, limit, &mut found),
             Err(reason) => Verdict::Unknown(reason),
+        };
+        // A sample can show that the limit is missed, but not that it is met.
+        let verdict = match judge(load::MAX_CHOICES) {
+            Verdict::Unknown(_) => judge(MOST_CHOICES),
+            known => known,
         };
         let missed = format!("utilisation with {lost} lost");
         found.record("utilisation", &missed, verdict);
@@ -123,12 +131,13 @@ fn after_losses(
     scenario: &Scenario,
     files: &dyn Files,
     question: &Question,
+    most_choices: usize,
     stop: &AtomicBool,
 ) -> Result<Row, String> {
     if scenario.services.iter().all(|one| one.demand.is_none()) {
         return Err("no service has a demand".to_owned());
     }
-    let survey = load::survey_unless(scenario, files, question, stop);
+    let survey = load::survey_of_choices(scenario, files, question, most_choices, stop);
     let mut rows = survey.map_err(|error| error.to_string())?.rows.into_iter();
     let lost = question.most;
     rows.find(|row| row.lost == lost)
