@@ -39,7 +39,7 @@ pub struct PlanArguments {
     /// Highest utilisation of any node at the daily peak after losing --lost nodes, e.g. 80%
     #[arg(long, value_name = "SHARE", value_parser = super::options::share)]
     utilisation: Option<f64>,
-    /// With --utilisation: the number of nodes that are lost at once
+    /// With --utilisation: the number of nodes that are lost at once, among those that carry a demand
     #[arg(long, value_name = "K", default_value_t = 1, requires = "utilisation")]
     lost: usize,
     /// Demands so many times those of the scenario, e.g. 150% or 1.5 (the same as --set load.scale=...)

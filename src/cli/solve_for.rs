@@ -26,8 +26,8 @@ const OF_NODES: [&str; 3] = ["failure", "repair", "boot"];
 /// Arguments of `quorate solve-for`.
 #[derive(Clone, Debug, Args)]
 pub struct SolveForArguments {
-    /// What is to be found: repair, failure (how long nodes live), nodes, or any number of the
-    /// scenario by the name or path that --set takes, e.g. suspect_timeout
+    /// What is to be found: repair, failure (how long nodes live), nodes, or a protocol
+    /// parameter or a number written in the scenario (not of the load), by name or --set path
     #[arg(value_name = "WHAT")]
     what: String,
     /// The scenario (TOML)
@@ -138,7 +138,9 @@ fn sought(what: &str, design: &Design<'_>) -> Result<Sought, Failure> {
             let known = list.iter().filter(|one| one.is_continuous());
             let last = |one: &Setting| one.path.rsplit('.').next().map(str::to_owned);
             let names = known.filter_map(last).chain([NODES.to_owned()]);
-            let help = suggestion(what, names).unwrap_or_default();
+            let help = suggestion(what, names).unwrap_or_else(|| {
+                format!("to start from a default, give it first: --set {what}=VALUE")
+            });
             Err(Failure::Other(format!(
                 "the scenario has no parameter `{what}`; {help}"
             )))

@@ -13,6 +13,8 @@ use std::sync::LazyLock;
 const REDACTED: &str = "<redacted>";
 /// Values that tell nothing about a password.
 const SWITCHES: [&str; 7] = ["true", "false", "yes", "no", "on", "off", "none"];
+/// An unknown setting with one of these in its name is not printed even if it is a number.
+const CREDENTIAL: [&str; 7] = ["key", "pass", "auth", "cookie", "community", "salt", "_kg"];
 /// A check with more words than `httpchk GET /path HTTP/1.1` has headers or a body.
 const CHECK_WORDS: usize = 4;
 /// A longer key is more likely data than the name of a setting.
@@ -181,7 +183,8 @@ fn is_public(section: &Item, item: &Item, context: Context) -> bool {
         false
     } else if is_quantity(value) {
         let last = setting.rsplit('_').next().unwrap_or_default();
-        context == Context::Settings || LISTS.quantities.has(last)
+        let may_be_credential = CREDENTIAL.iter().any(|part| setting.contains(part));
+        !may_be_credential && (context == Context::Settings || LISTS.quantities.has(last))
     } else {
         context == Context::Settings && LISTS.checks.has(&setting) && is_plain_check(value)
     }

@@ -283,6 +283,9 @@ fn describe_test<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> St
                 .collect();
             format!("({})", texts.join(" and "))
         }
+        Test::Not(part) if matches!(**part, Test::Or(_)) => {
+            format!("not ({})", describe_test(part, blueprint))
+        }
         Test::Not(part) => format!("not {}", describe_test(part, blueprint)),
         Test::Compare(left, comparison, right) => format!(
             "{} {} {}",

@@ -20,6 +20,9 @@ pub const UNKNOWN: &str = "unknown";
 /// one cost, the role is not what matters.
 const ANY_SERVER: f64 = 0.5;
 
+/// Overlapping crashes are a cause where they cost this many times what coincidence explains.
+const BEYOND_COINCIDENCE: f64 = 2.0;
+
 /// Why a service is down.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Causes {
@@ -71,6 +74,8 @@ type Named = BTreeMap<RootName, BTreeMap<Option<Rule>, f64>>;
 /// The names behind the numbers of one model's root causes and mechanisms.
 pub(crate) struct Names {
     sources: Vec<Source>,
+    /// See [`Sources::coincidence_odds`].
+    coincidence: Vec<f64>,
     /// The rule of each row of timers, and whether it waits for a repair or a person.
     rules: BTreeMap<Timer, (Rule, bool)>,
 }
@@ -94,6 +99,7 @@ impl Names {
         }
         Names {
             sources: sources.list().to_vec(),
+            coincidence: sources.coincidence_odds(scenario),
             rules,
         }
     }
@@ -121,7 +127,7 @@ impl Names {
                 }
             });
             let mut root = cells[0].0.0;
-            root.overlaps &= balance.sum::<f64>() > 0.0;
+            root.overlaps &= balance.sum::<f64>() > 0.0 && !self.is_coincidence(times, root);
             for ((_, mechanism), time) in cells {
                 merged.add((root, *mechanism), *time);
             }
@@ -144,6 +150,16 @@ impl Names {
                 *of_root.entry(rule).or_default() += time;
             }
         }
+    }
+
+    /// A single point of failure stops the service whether or not another node is down.
+    fn is_coincidence(&self, times: &CauseTimes, root: Root) -> bool {
+        let time = |overlaps: bool| -> f64 {
+            let meant = Root { overlaps, ..root };
+            let cells = times.0.iter().filter(|((other, _), _)| *other == meant);
+            cells.map(|(_, time)| time).sum()
+        };
+        time(true) < BEYOND_COINCIDENCE * self.coincidence[root.source as usize] * time(false)
     }
 
     pub fn root(&self, root: Root) -> RootName {

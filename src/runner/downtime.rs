@@ -173,10 +173,14 @@ impl Desk<'_> {
     /// The scenario with these services alone, and nothing that is asked for besides.
     fn alone(&self, names: &[String]) -> Scenario {
         let mut alone = self.scenario.clone();
-        alone.services.retain(|spec| names.contains(&spec.name));
-        for spec in &mut alone.services {
-            spec.demand = None;
+        // Load levels are signals: through them every demand can affect failures and downtime.
+        if alone.load.levels.is_empty() {
+            alone
+                .services
+                .iter_mut()
+                .for_each(|spec| spec.demand = None);
         }
+        (alone.services).retain(|spec| names.contains(&spec.name) || spec.demand.is_some());
         alone.tallies.clear();
         alone.counts_data_loss = false;
         alone
@@ -195,7 +199,8 @@ impl Desk<'_> {
 
     /// Where the chain is the model itself and small.
     fn exactly(&mut self, names: &[String]) -> Result<(), RunError> {
-        if self.is_over(names) || solve::leaves_out(self.scenario).is_some() {
+        let alone = self.alone(names);
+        if self.is_over(names) || solve::leaves_out(&alone).is_some() {
             return Ok(());
         }
         let limits = Limits {
@@ -203,9 +208,8 @@ impl Desk<'_> {
             exact: true,
             ..Limits::default()
         };
-        let alone = self.alone(names);
         let found = solve::run(&alone, self.files, &self.effort, &limits, self.watcher);
-        self.take(found, "solve").map(drop)
+        self.take(found, "solve", names).map(drop)
     }
 
     /// By splitting, where it has something to go by.
@@ -218,7 +222,7 @@ impl Desk<'_> {
         if replications < FEWEST_SPLIT {
             return Ok(Vec::new());
         }
-        let mut alone = self.alone(names);
+        let alone = self.alone(names);
         let outlooks = match build::set_width(&alone) {
             1 => outlooks::<1>(&alone, self.files, &self.effort, self.watcher),
             _ => outlooks::<16>(&alone, self.files, &self.effort, self.watcher),
@@ -233,13 +237,11 @@ impl Desk<'_> {
             }
         }
         let dead_ends: Vec<(String, f64)> = (alone.services.iter().zip(&outlooks))
-            .filter(|(_, outlook)| outlook.steered)
+            .filter(|(spec, outlook)| outlook.steered && names.contains(&spec.name))
             .map(|(spec, outlook)| (spec.name.clone(), outlook.dead_end))
             .collect();
-        alone
-            .services
-            .retain(|spec| dead_ends.iter().any(|(name, _)| *name == spec.name));
-        if alone.services.is_empty() {
+        let steered: Vec<String> = dead_ends.iter().map(|(name, _)| name.clone()).collect();
+        if steered.is_empty() {
             return Ok(Vec::new());
         }
         let effort = Effort {
@@ -247,14 +249,20 @@ impl Desk<'_> {
             ..self.effort
         };
         let (files, watcher) = (self.files, self.watcher);
-        let found = rare::run(&alone, files, &effort, Method::Splitting, watcher);
-        if !self.take(found, "rare")? {
+        let found = rare::run(
+            &self.alone(&steered),
+            files,
+            &effort,
+            Method::Splitting,
+            watcher,
+        );
+        if !self.take(found, "rare", &steered)? {
             return Ok(Vec::new());
         }
         for (name, share) in &dead_ends {
             self.allow_for_dead_end(name, *share);
         }
-        Ok(dead_ends.into_iter().map(|(name, _)| name).collect())
+        Ok(steered)
     }
 
     /// What comes once in millions of years and lasts to the end need not be in any sample.
@@ -297,16 +305,17 @@ impl Desk<'_> {
             ..self.effort
         };
         let found = super::run(&self.alone(names), self.files, &effort, self.watcher);
-        self.take(found, "simulate").map(drop)
+        self.take(found, "simulate", names).map(drop)
     }
 
-    /// Takes over what another engine has found; false where it had no answer.
+    /// Takes over what another engine has found of these services; false where it had no answer.
     fn take(
         &mut self,
         found: Result<RunOutcome, RunError>,
         engine: &'static str,
+        asked: &[String],
     ) -> Result<bool, RunError> {
-        let found = match found {
+        let mut found = match found {
             Ok(found) if found.interrupted => return Ok(false),
             Ok(found) => found,
             // What one engine cannot answer is left to the next one.
@@ -319,6 +328,12 @@ impl Desk<'_> {
             Err(RunError::Play { .. }) if engine != "simulate" => return Ok(false),
             Err(other) => return Err(other),
         };
+        let others = found
+            .services
+            .extract_if(.., |(name, _)| !asked.contains(name));
+        let others: Vec<String> = others.map(|(name, _)| name).collect();
+        let others: Vec<&str> = others.iter().map(String::as_str).collect();
+        forget_warnings(&mut found.warnings, &others);
         let names: Vec<&str> = found.services.iter().map(|(name, _)| &name[..]).collect();
         forget_warnings(&mut self.outcome.warnings, &names);
         let underflows = |(_, service): &(String, ServiceOutcome)| {

@@ -107,7 +107,13 @@ impl ServiceOutcome {
     pub(crate) fn exceeds_downtime(failed: &Estimate, down: &Estimate) -> bool {
         // A share that was stored as its complement has lost what lies below this.
         const ROUNDING: f64 = 1e-15;
-        failed.low > down.high + ROUNDING && failed.estimate > 2.0 * down.estimate
+        // A run in which nothing fails has no bound on its downtime.
+        let most = if down.high < 1.0 {
+            down.high
+        } else {
+            down.estimate
+        };
+        failed.low > most + ROUNDING && failed.estimate > 2.0 * down.estimate
     }
 
     /// What a measure of time leaves out, where many more requests fail than downtime explains.

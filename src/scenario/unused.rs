@@ -2,7 +2,8 @@
 
 use super::document::{Item, Value};
 use super::expression::words;
-use super::{ComponentKind, ProtocolSpec, Scenario};
+use super::{ComponentKind, NodeSpec, ProtocolSpec, Scenario};
+use crate::automaton::Distribution;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -58,6 +59,17 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<String> {
         }
     }
     warnings.extend(outside_of_sites(scenario));
+    let is_repaired = |node: &NodeSpec| node.repair != Distribution::Never;
+    let fails = |node: &NodeSpec| node.failure != Distribution::Never;
+    let is_harmed = !(scenario.shocks.is_empty() && scenario.human_errors.is_empty());
+    let nodes = || scenario.nodes.iter();
+    if nodes().any(is_repaired)
+        && !nodes().any(fails)
+        && !is_harmed
+        && scenario.components.is_empty()
+    {
+        warnings.push("`repair` has no effect: no node has a `failure`".to_owned());
+    }
     warnings
 }
 

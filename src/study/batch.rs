@@ -302,7 +302,7 @@ impl Batch<'_> {
             match wave.next() {
                 Some(Ok(point)) => {
                     store.add(index, &point.rows)?;
-                    figures.push(remarks::figures(&point.rows, &self.columns));
+                    figures.extend(remarks::figures(&point.rows, &self.columns));
                     show.as_mut().map_or(Ok(()), |show| show(index, &point))?;
                 }
                 Some(Err(failure)) => ending = ending.and(Err(failure)),

@@ -49,14 +49,18 @@ fn first_distinct<'a>(texts: impl Iterator<Item = &'a String>, show: &dyn Fn(&st
     }
 }
 
-/// A hash of the figures in the rows of one point.
-pub(super) fn figures(rows: &[Row], columns: &Columns) -> u64 {
+/// A hash of the figures in the rows of one point. None where a service was never seen down: equal
+/// upper bounds do not show that the designs are equal.
+pub(super) fn figures(rows: &[Row], columns: &Columns) -> Option<u64> {
+    if rows.iter().any(|row| row.unavailability().estimate == 0.0) {
+        return None;
+    }
     let measures = columns.measures();
     let found = rows
         .iter()
         .flat_map(|row| measures.iter().map(|name| row.found(name)));
     let numbers = found.flat_map(|one| [one.estimate, one.low, one.high]);
-    fnv1a(numbers.flat_map(f64::to_le_bytes))
+    Some(fnv1a(numbers.flat_map(f64::to_le_bytes)))
 }
 
 /// Warns of each swept path whose values all give the same figures, whatever the other paths are.

@@ -210,7 +210,7 @@ fn recommendation_meets_its_targets(seed: u64) -> bool {
         "seed {seed}: {set:?} reaches {reached:?}, not {target}"
     );
     if design.has_demand() {
-        let load = json("load", &text, &[&set[..], &["--lost", "1"]].concat());
+        let load = json("load", &text, &[&set[..], &["--most", "1"]].concat());
         let peak = load["rows"][1]["cpu"]["peak_worst"]
             .as_f64()
             .expect("a number");

@@ -131,6 +131,22 @@ fn racks_stay_in_their_sites_and_sites_stay_even() {
 }
 
 #[test]
+fn a_grid_of_racks_and_feeds_stays_even() {
+    let design = |count, racks: [&[usize]; 2], feeds: [&[usize]; 2]| {
+        let racks = component("r1", "switch", racks[0]) + &component("r2", "switch", racks[1]);
+        let feeds = component("a", "power", feeds[0]) + &component("b", "power", feeds[1]);
+        nodes(count) + &racks + &feeds + MAJORITY
+    };
+    let four = design(4, [&[1, 2], &[3, 4]], [&[1, 3], &[2, 4]]);
+    let eight = design(
+        8,
+        [&[1, 2, 5, 7], &[3, 4, 6, 8]],
+        [&[1, 3, 5, 8], &[2, 4, 6, 7]],
+    );
+    assert_resized(&four, &["--set", "nodes=8"], &eight);
+}
+
+#[test]
 fn members_priorities_partitions_and_literals_follow() {
     let design = |count: usize, sides: [&[usize]; 2], priority: &str| {
         let all: Vec<usize> = (1..=count).collect();

@@ -190,3 +190,23 @@ fn every_rule_names_parameters_that_exist() {
         }
     }
 }
+
+#[test]
+fn a_repair_without_failures() {
+    let immortal = PROFILED.replace("profile = \"textbook-99\"\n", "");
+    assert_warns(
+        &immortal,
+        &["--set", "node.server.repair=4h"],
+        "no node has a `failure`",
+    );
+}
+
+#[test]
+fn a_swept_path_without_effect_but_not_one_whose_outages_were_too_rare_to_see() {
+    let sweep = |scenario: &str, set: &str| {
+        ask("sweep", scenario, &["--set", set, "--replications", "20"]).stderr
+    };
+    let said = sweep(POOL, "process.app.stop=1s,1h");
+    assert!(said.contains("process.app.stop has no effect"), "{said}");
+    assert!(!sweep(PROFILED, "nodes=8,9").contains("no effect"));
+}

@@ -26,7 +26,7 @@ const FILES: [(&str, &str, Pairs); 5] = [
     ),
     (
         "my.cnf",
-        "[mysqld]\nwsrep_on=ON\nwsrep_sst_aut=sst:Cedar1\nwsrep_sst_method=rsync\nmax_connections=90\nCedar2\nCedar3==\n\
+        "[mysqld]\nwsrep_on=ON\nwsrep_sst_aut=sst:Cedar1\nwsrep_sst_method=rsync\nmax_connections=90\nencrypt-key=471100\nCedar2\nCedar3==\n\
          wsrep_provider_options=\"gcache.size=1G;socket.magic=Cedar4\"\nCREATE USER 'copy'@'%' IDENTIFIED BY 'Cedar5';\n",
         &[
             ("mysqld.wsrep_sst_method", "\"rsync\""),

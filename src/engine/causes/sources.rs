@@ -272,6 +272,24 @@ impl<const W: usize> Sources<W> {
         self.service_roles.push(masks);
     }
 
+    /// For each source, the odds that a peer is down by coincidence when one of its nodes fails.
+    pub fn coincidence_odds(&self, scenario: &Scenario) -> Vec<f64> {
+        let mut odds = vec![None; self.list.len()];
+        for nature in &self.timers {
+            let (Some(node), None) = (nature.node, odds[nature.source as usize]) else {
+                continue;
+            };
+            let over_availability = |peer: Node| {
+                let spec = &scenario.nodes[peer.index()];
+                let ratio = (spec.repair.mean() + spec.boot.mean()) / spec.failure.mean();
+                if ratio.is_finite() { 1.0 + ratio } else { 1.0 }
+            };
+            let peers = self.peers[node.index()].iter().map(over_availability);
+            odds[nature.source as usize] = Some(peers.product::<f64>() - 1.0);
+        }
+        odds.into_iter().map(Option::unwrap_or_default).collect()
+    }
+
     /// All sources, by [`Root::source`].
     pub fn list(&self) -> &[Source] {
         &self.list

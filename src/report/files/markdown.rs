@@ -2,8 +2,8 @@
 
 use crate::report::escape::markdown_cell;
 use crate::report::numbers;
-use crate::report::text::data_loss;
 use crate::report::text::load::requests;
+use crate::report::text::{data_loss, table};
 use crate::runner::RunOutcome;
 use std::fmt::Write;
 
@@ -21,7 +21,7 @@ pub(crate) fn code_block(text: &str) -> String {
     format!("{fence}text\n{}\n{fence}\n", text.trim_end())
 }
 
-/// One row for each design and service; below, one for each system that has lost writes.
+/// One row for each design and service; below, one for each system that has lost writes, and notes.
 pub fn designs(designs: &[RunOutcome]) -> String {
     let mut text = String::from(
         "| design | service | availability | nines | downtime per year | outages per year | failover p50, p99 |\n\
@@ -54,7 +54,14 @@ pub fn designs(designs: &[RunOutcome]) -> String {
         text += "\n| design | system | losses of writes per year | lost per year | RPO p50, p99 | RTO p50, p99 |\n\
                  | --- | --- | --- | --- | --- | --- |\n";
     }
-    text + &requests + &losses
+    text += &(requests + &losses);
+    for design in designs {
+        for remark in table::remarks(design) {
+            let remark = markdown_cell(&format!("Note, {}: {remark}.", design.scenario));
+            let _ = write!(text, "\n{remark}\n");
+        }
+    }
+    text
 }
 
 fn row(text: &mut String, design: &RunOutcome, name: &str, cells: &[numbers::TwoLines]) {

@@ -100,14 +100,18 @@ fn remarks(designs: &[RunOutcome]) -> String {
         let _ = writeln!(text, "{sentence}");
     }
     for design in designs {
-        // The sentence above says it where it matters.
-        let is_usual = |note: &str| is_of_arithmetic(note) || note.starts_with(TOOK_SIMULATE);
-        let notes = design.notes.iter().filter(|note| !is_usual(note));
-        for remark in design.warnings.iter().chain(notes) {
+        for remark in remarks(design) {
             let _ = writeln!(text, "Note, {}: {remark}.", design.scenario);
         }
     }
     text
+}
+
+/// The warnings of a run, and its notes except those that nearly every run has.
+pub(crate) fn remarks(design: &RunOutcome) -> impl Iterator<Item = &String> {
+    let is_usual = |note: &str| is_of_arithmetic(note) || note.starts_with(TOOK_SIMULATE);
+    let notes = design.notes.iter().filter(move |note| !is_usual(note));
+    design.warnings.iter().chain(notes)
 }
 
 /// Lines no longer than a table, broken between words; what is continued is indented.

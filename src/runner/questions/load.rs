@@ -100,7 +100,7 @@ pub struct ServiceRow {
     pub wait_s: Option<f64>,
     /// The longest mean wait, in the busiest hour.
     pub peak_wait_s: Option<f64>,
-    /// Share of requests that fail or exceed the capacity, mean over the choices at the mean demand.
+    /// Share of requests that fail or exceed the capacity, over a day, mean over the choices.
     pub failed_share: f64,
 }
 
@@ -268,7 +268,11 @@ impl<const W: usize> Context<'_, W> {
             let is_up = matches!(reading.condition, Condition::Up | Condition::Degraded);
             let flow = |factor| flow::end_to_end(self.load, demand, sets, &burden, &mean_s, factor);
             let (now, peak) = (flow(1.0), flow(self.peak));
-            let failed = 1.0 - reading.success * (1.0 - now.unserved());
+            // Busy hours have more requests, and fail a larger share of them.
+            let day = &self.load.settings.day;
+            let unserved = day.iter().map(|factor| factor * flow(*factor).unserved());
+            let unserved = unserved.sum::<f64>() / day.iter().sum::<f64>();
+            let failed = 1.0 - reading.success * (1.0 - unserved);
             (is_up, now.wait(), peak.wait(), failed)
         });
         let services = services.collect();

@@ -13,6 +13,8 @@ pub(super) struct Spread<'a> {
     size: usize,
     /// The kinds of domains that divide the whole group, the coarsest first.
     kinds: Vec<Kind<'a>>,
+    /// For each member, the first member that shares all its domains.
+    place: Vec<usize>,
 }
 
 struct Kind<'a> {
@@ -64,19 +66,29 @@ impl<'a> Spread<'a> {
             let classes = (0..size).filter(|node| kind.class[*node] == *node).count();
             (kind.name != "site", kind.first.role == Role::Side, classes)
         });
+        let first_beside = |node: usize| {
+            let is_beside = |other: &usize| kinds.iter().all(|k| k.class[*other] == k.class[node]);
+            (0..node).find(is_beside).unwrap_or(node)
+        };
         Spread {
             mentions,
             size,
+            place: (0..size).map(first_beside).collect(),
             kinds,
         }
     }
 
-    /// For each of `nodes`, how many of `among` share its domain of each kind.
+    /// For each of `nodes`, how many of `among` share its domain of each kind, and last all its domains.
     fn crowding(&self, nodes: &[usize], among: &[usize]) -> Vec<Vec<usize>> {
         let counts: Vec<Vec<usize>> = self.kinds.iter().map(|k| k.occupancy(among)).collect();
+        let mut together = vec![0; self.size];
+        among
+            .iter()
+            .for_each(|node| together[self.place[*node]] += 1);
         let of = |node: &usize| {
             let kinds = self.kinds.iter().zip(&counts);
-            kinds.map(|(kind, of)| of[kind.class[*node]]).collect()
+            let by_kind = kinds.map(|(kind, of)| of[kind.class[*node]]);
+            by_kind.chain([together[self.place[*node]]]).collect()
         };
         nodes.iter().map(of).collect()
     }
@@ -163,7 +175,7 @@ impl<'a> Spread<'a> {
     }
 
     fn together(&self, one: usize, other: usize) -> bool {
-        (self.kinds.iter()).all(|kind| kind.class[one] == kind.class[other])
+        self.place[one] == self.place[other]
     }
 
     /// Does a new node belong in this value where the node that it copies does? It does if the

@@ -256,7 +256,7 @@ fn ratio(
 ) -> Estimate {
     let sums = sum(all, &of);
     if sums.1 == 0 {
-        return Estimate::exact(0.0, confidence);
+        return unobserved(confidence);
     }
     let value = sums.0 as f64 / sums.1 as f64;
     let residuals: Moments = all
@@ -267,6 +267,14 @@ fn ratio(
         })
         .collect();
     around(value, &residuals, sums.1 as f64, all.len(), confidence).clamped(0.0, 1.0)
+}
+
+/// Without any downtime in the sample a share of it may be anything.
+fn unobserved(confidence: f64) -> Estimate {
+    Estimate {
+        high: 1.0,
+        ..Estimate::exact(0.0, confidence)
+    }
 }
 
 /// Two times summed over replications: together they may be longer than any clock.
@@ -288,6 +296,9 @@ fn birnbaum(all: &[ComponentTimes], confidence: f64, component: usize) -> Estima
         (t.down_ns - both, t.all_ns - t.failed_ns[component])
     };
     let ((b, d), (r, w)) = (sum(all, &down), sum(all, &works));
+    if b + r == 0 {
+        return unobserved(confidence);
+    }
     let share = |part: u128, whole: u128| {
         if whole == 0 {
             0.0
