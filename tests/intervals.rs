@@ -283,7 +283,7 @@ fn commands_agree_on_ordinary_clusters() {
         let path = format!("tests/data/ordinary/{name}.toml");
         let text = std::fs::read_to_string(cases::repository(&path)).expect("a scenario");
         let scenario = scenario(&text);
-        let rare = effort(&scenario, 400, 7);
+        let rare = effort(&scenario, 1600, 7);
         let rare = rare::run(&scenario, &NoFiles, &rare, Method::Splitting, &alone());
         let rare = unavailability(&rare.expect("runs"));
         assert!(rare.relative_half_width() < 0.5, "{name}: {rare:?}");

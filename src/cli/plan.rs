@@ -11,8 +11,8 @@ use crate::report::plan as report;
 use crate::runner::plan::Targets;
 use crate::runner::plan::tiers::{Space, search};
 use crate::runner::questions::modification::{MOST_NODES, group_sizes};
-use crate::scenario::Scenario;
 use crate::scenario::nearest::suggestion;
+use crate::scenario::{Group, Scenario};
 use clap::Args;
 use std::path::PathBuf;
 
@@ -91,10 +91,15 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
         let set = [("nodes".to_owned(), count.to_string())];
         base.variant().with(&set).document()?;
     }
+    let is_named = |(index, group): (usize, &Group)| {
+        let names = |one: &NodeCounts| one.group.as_ref().map_or(index == 0, |n| *n == group.name);
+        arguments.nodes.iter().any(names)
+    };
     let space = Space {
         design: base.variant(),
         scenario,
         allowed: sizes(&arguments.nodes, scenario)?,
+        is_named: scenario.groups.iter().enumerate().map(is_named).collect(),
         costs: &costs,
     };
     ineffective::warn(
@@ -109,7 +114,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     let progress = Progress::new(&scenario.name, arguments.output.no_progress);
     // Who asks for a number of replications gets it.
     let level = arguments.effort.level_in_force();
-    let planned = search(&space, &targets, &effort, level.is_some(), &progress)?;
+    let planned = search(space, &targets, &effort, level.is_some(), &progress)?;
     progress.finish(level);
     let making = report::Making {
         scenario: &scenario.name,

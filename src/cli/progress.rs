@@ -35,6 +35,7 @@ pub struct Progress {
     bar: ProgressBar,
     stop: Arc<AtomicBool>,
     reads_rows: bool,
+    reads_load: bool,
 }
 
 impl Progress {
@@ -56,12 +57,19 @@ impl Progress {
             bar,
             stop: catch_interrupt(),
             reads_rows: true,
+            reads_load: true,
         }
     }
 
     /// The same for a command that shows single replications only if `reads_rows`.
     pub fn reading_rows(mut self, reads_rows: bool) -> Progress {
         self.reads_rows = reads_rows;
+        self
+    }
+
+    /// The same for a command that shows requests and busy nodes only if `reads_load`.
+    pub fn reading_load(mut self, reads_load: bool) -> Progress {
+        self.reads_load = reads_load;
         self
     }
 
@@ -106,6 +114,10 @@ impl Watcher for Progress {
 
     fn reads_rows(&self) -> bool {
         self.reads_rows
+    }
+
+    fn reads_load(&self) -> bool {
+        self.reads_load
     }
 
     fn keep(&self) {

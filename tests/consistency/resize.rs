@@ -247,3 +247,34 @@ fn a_sweep_says_where_the_nodes_went() {
     let ran = program::run(&["sweep", file, "--set", "nodes=3,5", "--replications", "2"]);
     assert!(ran.stderr.contains("site1 has"), "{}", ran.stderr);
 }
+
+#[test]
+fn plan_refuses_an_ambiguous_size_where_the_answer_depends_on_it() {
+    let partial = nodes(3) + &component("feed", "power", &[1, 2]) + MAJORITY;
+    let plan = |more: &[&str]| {
+        ask(
+            "plan",
+            &partial,
+            &[more, &["--replications", "10"]].concat(),
+        )
+    };
+    let met = plan(&["--target", "50%"]);
+    assert_eq!(met.code, Some(0), "{}", met.stderr);
+    assert!(
+        unwrapped(&met.stdout).contains("a size was not tried"),
+        "{}",
+        met.stdout
+    );
+    for more in [
+        &["--target", "50%", "--nodes", "3..4"][..],
+        &["--target", "99.99%"],
+    ] {
+        let refused = plan(more);
+        assert_eq!(refused.code, Some(2), "{more:?}");
+        assert!(
+            refused.stderr.contains("--set component.feed.nodes="),
+            "{}",
+            refused.stderr
+        );
+    }
+}

@@ -56,7 +56,7 @@ pub fn designs(designs: &[RunOutcome]) -> String {
     }
     text += &(requests + &losses);
     for design in designs {
-        for remark in table::remarks(design) {
+        for remark in table::notes(design) {
             let remark = markdown_cell(&format!("Note, {}: {remark}.", design.scenario));
             let _ = write!(text, "\n{remark}\n");
         }

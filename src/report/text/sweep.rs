@@ -48,17 +48,37 @@ pub fn title(row: &Row, done: usize, of: usize) -> String {
 
 /// The rows under each other.
 pub fn human(title: &str, columns: &Columns, rows: &[&Row]) -> String {
+    let wide = laid_out(columns, rows, false);
+    let fits = wide.find('\n').is_none_or(|border| border <= WIDTH.into());
+    let table = if fits {
+        wide
+    } else {
+        laid_out(columns, rows, true)
+    };
+    format!("{title}\n{table}\n")
+}
+
+/// `is_narrow` puts each interval below its figure, and lets values break after `=`.
+fn laid_out(columns: &Columns, rows: &[&Row], is_narrow: bool) -> String {
+    let swept = columns.paths().len();
+    let arranged = |mut cells: Vec<String>| {
+        if is_narrow {
+            let figures = cells.split_off(swept + 1);
+            cells.extend(figures.chunks(2).map(|pair| pair.join("\n")));
+        }
+        cells
+    };
     let mut table = table::plain_table();
     let paths = columns.paths().iter().map(|path| broken(path));
-    table.set_header(paths.chain(heads(columns)));
+    table.set_header(arranged(paths.chain(heads(columns)).collect()));
     let shown = shown(columns, rows);
     for row in rows {
-        table.add_row(cells(columns, row, |column, value| {
-            shown[column][value].clone()
-        }));
+        table.add_row(arranged(cells(columns, row, |column, value| {
+            let value = &shown[column][value];
+            value.replace('=', if is_narrow { "= " } else { "=" })
+        })));
     }
     // Numbers stay whole; values share what is left.
-    let swept = columns.paths().len();
     let share = (52 / swept.max(1)).clamp(6, LONGEST) as u16;
     table.set_constraints(
         std::iter::repeat_n(ColumnConstraint::UpperBoundary(Width::Fixed(share)), swept)
@@ -75,7 +95,7 @@ pub fn human(title: &str, columns: &Columns, rows: &[&Row]) -> String {
         last.set_padding((0, 0));
     }
     layout::fit(&mut table, WIDTH);
-    format!("{title}\n{table}\n")
+    table.to_string()
 }
 
 /// The rows as a Markdown table.

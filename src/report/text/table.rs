@@ -100,7 +100,7 @@ fn remarks(designs: &[RunOutcome]) -> String {
         let _ = writeln!(text, "{sentence}");
     }
     for design in designs {
-        for remark in remarks(design) {
+        for remark in notes(design) {
             let _ = writeln!(text, "Note, {}: {remark}.", design.scenario);
         }
     }
@@ -108,7 +108,7 @@ fn remarks(designs: &[RunOutcome]) -> String {
 }
 
 /// The warnings of a run, and its notes except those that nearly every run has.
-pub(crate) fn remarks(design: &RunOutcome) -> impl Iterator<Item = &String> {
+pub(crate) fn notes(design: &RunOutcome) -> impl Iterator<Item = &String> {
     let is_usual = |note: &str| is_of_arithmetic(note) || note.starts_with(TOOK_SIMULATE);
     let notes = design.notes.iter().filter(move |note| !is_usual(note));
     design.warnings.iter().chain(notes)

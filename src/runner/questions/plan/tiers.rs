@@ -23,6 +23,8 @@ pub(crate) struct Space<'a> {
     pub scenario: &'a Scenario,
     /// The sizes to try for each of its node groups, in ascending order.
     pub allowed: Vec<Vec<u64>>,
+    /// For each group, whether the user named its sizes.
+    pub is_named: Vec<bool>,
     pub costs: &'a Costs,
 }
 
@@ -35,13 +37,13 @@ struct Sized {
 
 /// Searches the cheapest design of a space; `soon` as in [`super::search`].
 pub(crate) fn search(
-    space: &Space<'_>,
+    mut space: Space<'_>,
     targets: &Targets,
     effort: &Effort,
     soon: bool,
     watcher: &dyn Watcher,
 ) -> Result<Planned, RunError> {
-    space.refuse_ambiguity()?;
+    let ambiguous = space.drop_ambiguous_sizes()?;
     let (starts, is_exhaustive) = space.starts();
     let most = starts.len() + USUAL_CHANGES * starts.len().min(MOST_REFINED);
     let mut search = Search::new(space.design.files, targets, effort, soon, watcher, most);
@@ -84,6 +86,15 @@ pub(crate) fn search(
             }
         }
     }
+    // Without these sizes "no design meets the target" could be wrong.
+    if let Some(reason) = ambiguous.first()
+        && search.best_cost().is_infinite()
+        && !search.is_stopped()
+    {
+        return Err(RunError::Effort(reason.clone()));
+    }
+    let left_out = |reason| format!("a size was not tried, and may be cheaper: {reason}");
+    notes.extend(ambiguous.iter().map(left_out));
     search.finish(notes)
 }
 
@@ -122,22 +133,32 @@ impl<'a> Space<'a> {
         steps
     }
 
-    /// A plan without the sizes whose meaning is open could miss the cheapest design.
-    fn refuse_ambiguity(&self) -> Result<(), RunError> {
-        let groups = modification::group_sizes(self.scenario);
-        for ((group, now), sizes) in groups.iter().zip(&self.allowed) {
-            for size in sizes.iter().filter(|size| *size != now) {
-                let resized = self.design.with(&[modification::resize(group, *size)]);
-                if let Err(Rejected { kind, reason }) = modification::built(&resized)
-                    && kind == Rejection::Ambiguous
-                {
-                    return Err(RunError::Effort(format!(
-                        "{reason}. To plan without this size, list the others: --nodes {group}={now},..."
-                    )));
-                }
-            }
+    /// Removes the default sizes whose meaning is open, and returns why. One that the user named
+    /// is an error.
+    fn drop_ambiguous_sizes(&mut self) -> Result<Vec<String>, RunError> {
+        let mut reasons = Vec::new();
+        let groups = modification::group_sizes(self.scenario).into_iter();
+        for (((group, now), sizes), is_named) in groups.zip(&mut self.allowed).zip(&self.is_named) {
+            sizes.retain(|size| {
+                let resized = self.design.with(&[modification::resize(&group, *size)]);
+                let rejected = (*size != now).then(|| modification::built(&resized).err());
+                let rejected = rejected
+                    .flatten()
+                    .filter(|one| one.kind == Rejection::Ambiguous);
+                let Some(Rejected { reason, .. }) = rejected else {
+                    return true;
+                };
+                let help = format!(
+                    "To plan without this size, list the others: --nodes {group}={now},..."
+                );
+                reasons.push((*is_named, format!("{reason}. {help}")));
+                false
+            });
         }
-        Ok(())
+        match reasons.iter().find(|(is_named, _)| *is_named) {
+            Some((_, reason)) => Err(RunError::Effort(reason.clone())),
+            None => Ok(reasons.into_iter().map(|(_, reason)| reason).collect()),
+        }
     }
 
     /// The combinations that the search starts with, and whether they are all that there are.
