@@ -45,7 +45,11 @@ pub fn unavailability(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<E
 pub fn failed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Estimate> {
     let (a, b) = (Side::of(a, service)?, Side::of(b, service)?);
     let (of_a, of_b) = (a.found.load.as_ref()?, b.found.load.as_ref()?);
-    if !(a.has_simulated_rows() && b.has_simulated_rows()) {
+    // Where nothing fails, as in a pure capacity study, both shares are exact.
+    let is_exact = [of_a, of_b]
+        .iter()
+        .all(|one| one.failed_share.low == one.failed_share.high);
+    if is_exact || !(a.has_simulated_rows() && b.has_simulated_rows()) {
         return Some(independent_difference(
             &of_a.failed_share,
             &of_b.failed_share,

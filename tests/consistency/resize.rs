@@ -272,7 +272,7 @@ fn plan_refuses_an_ambiguous_size_where_the_answer_depends_on_it() {
         let refused = plan(more);
         assert_eq!(refused.code, Some(2), "{more:?}");
         assert!(
-            refused.stderr.contains("--set component.feed.nodes="),
+            unwrapped(&refused.stderr).contains("--set component.feed.nodes="),
             "{}",
             refused.stderr
         );
