@@ -47,7 +47,7 @@ pub fn reasons(
         ..Effort::counted(run, replications)
     };
     watch.about("1 of 3, the downtime");
-    let part = &Read::downtime_of(service).of(scenario, files);
+    let part = &Read::downtime_of(service).with_causes().of(scenario, files);
     let asked = |name: &str| name == service;
     let mut outcome = downtime::run(part, files, &effort, &asked, &Budget::ALONE, watch)?;
     outcome.warn_of_failed_requests(scenario, files, service, &effort, watch)?;

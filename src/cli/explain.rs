@@ -113,7 +113,7 @@ fn reasons(arguments: &ExplainArguments, loaded: &Loaded, output: Option<&Output
     let progress = Progress::new(&scenario.name, arguments.output.no_progress);
     let budget = Budget::ALONE;
     progress.about("1 of 3, the downtime");
-    let part = &Read::downtime_of(service).of(scenario, files);
+    let part = &Read::downtime_of(service).with_causes().of(scenario, files);
     let mut outcome = downtime::run(part, files, &effort, &asked, &budget, &progress)?;
     outcome.warn_of_failed_requests(scenario, files, service, &effort, &progress)?;
     progress.about("2 of 3, who was down with it");

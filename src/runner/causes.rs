@@ -277,18 +277,48 @@ pub(super) struct CauseSum {
     /// Of earlier models, whose numbers meant something else.
     earlier: Named,
     pub times: CauseTimes,
+    /// The times of the first replications, which also stand for those that were not traced.
+    sample: CauseTimes,
+    untraced_s: f64,
 }
 
 impl CauseSum {
+    /// Adds a replication with this downtime; `times` is empty if it was not traced.
+    pub fn add(&mut self, times: &CauseTimes, down_s: f64) {
+        match times.0.is_empty() {
+            true => self.untraced_s += down_s,
+            false => self.times.add_all(times),
+        }
+    }
+
+    /// From now on only unusual replications are traced.
+    pub fn end_sample(&mut self) {
+        self.sample = self.times.clone();
+    }
+
+    /// The traced times, and the rest of the downtime in the proportions of the sample.
+    fn all_times(&self) -> CauseTimes {
+        let sampled_s: f64 = self.sample.0.iter().map(|(_, time)| time).sum();
+        let mut all = self.times.clone();
+        for (key, time) in &self.sample.0 {
+            all.add(*key, time * self.untraced_s / sampled_s);
+        }
+        all
+    }
+
     /// Later replications come from another model; `names` are those of the model so far.
     pub fn leave_model(&mut self, names: &Names) {
-        names.add(&std::mem::take(&mut self.times), &mut self.earlier);
+        names.add(&self.all_times(), &mut self.earlier);
+        *self = CauseSum {
+            earlier: std::mem::take(&mut self.earlier),
+            ..CauseSum::default()
+        };
     }
 
     /// The shares; unknown where there was downtime that was not traced.
     pub fn causes(&self, names: &Names, was_down: bool) -> Causes {
         let mut named = self.earlier.clone();
-        names.add(&self.times, &mut named);
+        names.add(&self.all_times(), &mut named);
         match was_down && named.is_empty() {
             true => Causes::unknown(),
             false => Causes::of(named),

@@ -9,6 +9,7 @@ use super::outcome::{
     CauseShare, NodesDown, PlannedOutcome, ReplicationRow, RoundsOutcome, RunOutcome, SCHEMA,
     ServiceOutcome, TallyLevel, TallyMean, worst_relative_error,
 };
+use super::to_trace::ToTrace;
 use super::{requests, year};
 use crate::automaton::Nanos;
 use crate::engine::causes::Sources;
@@ -32,6 +33,7 @@ pub struct Gatherer {
     effort: Effort,
     services: Vec<ServiceSum>,
     names: Names,
+    to_trace: ToTrace,
     tallies: Vec<TallySum>,
     /// For each maintenance: rounds begun, completed, abandoned, postponed.
     rounds: Vec<(String, [Moments; 4])>,
@@ -127,6 +129,10 @@ impl Gatherer {
             scenario: scenario.clone(),
             effort: *effort,
             names: Names::new(model, scenario, &Sources::new(model, scenario)),
+            to_trace: match scenario.traces_causes {
+                true => ToTrace::All,
+                false => ToTrace::None,
+            },
             services,
             tallies,
             rounds: (model.rounds().iter())
@@ -219,6 +225,18 @@ impl Gatherer {
         if let (Some(sum), Some(load)) = (&mut self.load, &record.load) {
             sum.add(load);
         }
+        let downtimes = self.services.iter().map(|sum| sum.down.moments());
+        if self
+            .to_trace
+            .review(self.replications, self.events, downtimes)
+        {
+            (self.services.iter_mut()).for_each(|sum| sum.root_causes.end_sample());
+        }
+    }
+
+    /// The replications to come whose root causes are needed.
+    pub(super) fn to_trace(&self) -> &ToTrace {
+        &self.to_trace
     }
 
     /// See [`super::outcome::RunOutcome::worst_relative_error`].
@@ -596,7 +614,7 @@ impl ServiceSum {
         self.up_at_end += u64::from(record.up_at_end);
         self.outage_lengths.record_all(&record.outages_ns);
         self.failovers.record_all(&record.failovers_ns);
-        self.root_causes.times.add_all(&record.root_causes);
+        self.root_causes.add(&record.root_causes, down);
         for (total, part) in self.cause_s.iter_mut().zip(&record.cause_ns) {
             *total += Nanos(*part).seconds();
         }

@@ -29,6 +29,7 @@ pub mod share;
 pub mod solve;
 #[cfg(test)]
 mod testing;
+mod to_trace;
 mod wave;
 mod year;
 
@@ -47,6 +48,7 @@ pub use outcome::RunOutcome;
 pub use questions::{advise, claims, explain, explore, load, plan, slo, solve_for, verify};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use to_trace::ToTrace;
 use wave::{Played, Wave};
 
 // As programs have known them.
@@ -257,14 +259,27 @@ fn run_words<const W: usize>(
     let mut expected = effort.relative_error.map_or(target, |_| look);
     let mut interrupted = false;
     let sources = Arc::new(Sources::new(&model, scenario));
-    let idle = Idle::new(|| {
+    let simulator = || {
         let (warm_up, horizon) = (effort.warm_up, effort.horizon);
         Simulator::new(&model, effort.seed, warm_up, horizon, effort.max_events)
             .heeding(watcher.stop())
-            .tracing(sources.clone())
-    });
+    };
+    let (plain, tracing) = (
+        Idle::new(simulator),
+        Idle::new(|| simulator().tracing(sources.clone())),
+    );
+    let replicate = |replication: u64, to_trace: &ToTrace| {
+        let traced = || tracing.with(|simulator| simulator.replicate(replication));
+        if *to_trace == ToTrace::All {
+            return traced();
+        }
+        match plain.with(|simulator| simulator.replicate(replication))? {
+            record if to_trace.includes(&record) => traced(),
+            record => Ok(record),
+        }
+    };
     while !interrupted {
-        interrupted = !play_until(&idle, watcher, look, expected, &mut gatherer)?;
+        interrupted = !play_until(&replicate, watcher, look, expected, &mut gatherer)?;
         let played = gatherer.replications();
         if played >= target {
             break;
@@ -326,8 +341,8 @@ fn row_bytes(services: usize) -> f64 {
 
 /// Plays and merges replications up to number `until`, of so many that are expected; false if
 /// somebody stopped it.
-fn play_until<'m, const W: usize>(
-    idle: &Idle<Simulator<'m, W>, impl Fn() -> Simulator<'m, W> + Sync>,
+fn play_until(
+    replicate: &(dyn Fn(u64, &ToTrace) -> Result<ReplicationRecord, PlayError> + Sync),
     watcher: &dyn Watcher,
     until: u64,
     expected: u64,
@@ -338,14 +353,13 @@ fn play_until<'m, const W: usize>(
     let wave = Wave::new(watcher);
     while gatherer.replications() < until {
         let from = gatherer.replications();
-        let to = (from + length).min(until);
+        let to_trace = gatherer.to_trace().clone();
+        let to = (from + length).min(until).min(to_trace.holds_until(from));
         let chunks: Vec<u64> = (from..to).step_by(CHUNK as usize).collect();
         let played: Vec<Played<ReplicationRecord>> = parallel::map(&chunks, |&first| {
-            idle.with(|simulator| {
-                wave.play(first..to.min(first + CHUNK), |replication| {
-                    let record = simulator.replicate(replication);
-                    record.map_err(|error| RunError::of_replication(replication, error))
-                })
+            wave.play(first..to.min(first + CHUNK), |replication| {
+                let record = replicate(replication, &to_trace);
+                record.map_err(|error| RunError::of_replication(replication, error))
             })
         });
         wave::in_order(played, from, |record| gatherer.add(record))?;

@@ -97,6 +97,8 @@ pub struct Scenario {
     pub arithmetic: Option<bool>,
     /// Are lost writes counted? Questions about downtime alone save the work.
     pub counts_data_loss: bool,
+    /// Are root causes traced in simulations? Runs that only rank designs save the work.
+    pub traces_causes: bool,
     /// How to run it.
     pub run: RunSettings,
     /// How old things are at the beginning that do not say it themselves.

@@ -99,3 +99,27 @@ fn a_refined_estimate_keeps_failures_that_depend_on_the_load() {
         "{down}, not {expected}"
     );
 }
+
+#[test]
+fn root_causes_of_a_long_run_include_outages_that_its_first_replications_missed() {
+    // Crashes cost 1% of the time. The site is lost for a year once in 5,000 years: 0.02%, in
+    // outages that the first 128 replications, which have two million events, hardly ever see.
+    let site = "[[component]]\nname = \"hall\"\nkind = \"site\"\nrepair = \"1y\"\n\
+                failure = { dist = \"exponential\", mean = \"5000y\" }\n";
+    let design = servers(1, "any(node.up)").replace("10h", "5min") + site;
+    let runs = ["1", "2"].map(|threads| {
+        json(
+            "run",
+            &design,
+            &["--replications", "2500", "--threads", threads],
+        )
+    });
+    assert_eq!(runs[0], runs[1]);
+    let web = &runs[0]["services"]["web"];
+    let total = web["unavailability"]["estimate"]
+        .as_f64()
+        .expect("a number");
+    assert_eq!(web["root_causes"][1]["subject"], "hall");
+    let crashes = web["root_causes"][0]["share"].as_f64().expect("a share") * total;
+    assert!((crashes / 0.01 - 1.0).abs() < 0.002, "{crashes} of {total}");
+}

@@ -258,7 +258,9 @@ impl<'a> Bench<'a> {
 
     /// The ranked service of a design, as well as its downtime can be known.
     fn rank(&self, scenario: &Scenario, watcher: &dyn Watcher) -> Result<RunOutcome, RunError> {
-        let part = &Read::downtime_of(&self.name).of(scenario, self.files);
+        let part = &Read::downtime_of(&self.name)
+            .with_causes()
+            .of(scenario, self.files);
         let (budget, asked) = (&Budget::AMONG_MANY, &|name: &str| name == self.name);
         downtime::run(part, self.files, self.effort, asked, budget, watcher)
     }

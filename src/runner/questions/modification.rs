@@ -2,7 +2,7 @@
 //! fewer in each group, and the settings behind the timers that the downtime is spent waiting for.
 
 use super::explain::importance;
-use super::part::Read;
+use super::part::{Read, told};
 use crate::model::build;
 use crate::runner::{self, Effort, RunError, Watcher};
 use crate::scenario::advice::{Catalogue, Costs, Overrides, Proposal, Timer, Tuning, Variant};
@@ -254,7 +254,14 @@ pub(crate) fn from_diagnosis(
     }
     suspects.retain(|one| one.share >= SIGNIFICANT / 2.0 && one.share_high >= SIGNIFICANT);
     let tuned = |suspect: &Suspect| suspect.modification(design, scenario);
-    Ok(suspects.iter().map(tuned).collect())
+    let mut found: Vec<Modification> = suspects.iter().map(tuned).collect();
+    // The catalogue may have the same change under a name of its own.
+    let result = |one: &Modification| Some(told(&one.apply(design).ok()?.scenario().ok()?));
+    if !found.is_empty() {
+        let known: Vec<String> = from_catalogue(design)?.iter().filter_map(result).collect();
+        found.retain(|one| result(one).is_none_or(|design| !known.contains(&design)));
+    }
+    Ok(found)
 }
 
 impl Suspect {

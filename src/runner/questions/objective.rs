@@ -26,7 +26,7 @@ pub(crate) fn failed_share(service: &ServiceOutcome) -> Option<Estimate> {
 /// The scenario with only the services that have a demand, all of which compete for the nodes.
 pub(crate) fn with_demands_only(scenario: &Scenario) -> Scenario {
     let mut part = scenario.clone();
-    part.counts_data_loss = false;
+    (part.counts_data_loss, part.traces_causes) = (false, false);
     part.services.retain(|service| service.demand.is_some());
     part.tallies.clear();
     part

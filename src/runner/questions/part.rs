@@ -17,6 +17,8 @@ pub struct Read {
     names: BTreeSet<String>,
     /// Does nobody ask what becomes of requests?
     no_requests: bool,
+    /// Are root causes read?
+    causes: bool,
 }
 
 impl Read {
@@ -30,6 +32,15 @@ impl Read {
         Read {
             names: services.map(str::to_owned).into_tree(),
             no_requests: true,
+            causes: false,
+        }
+    }
+
+    /// The same with the root causes of the downtime.
+    pub fn with_causes(self) -> Read {
+        Read {
+            causes: true,
+            ..self
         }
     }
 
@@ -47,7 +58,7 @@ impl Read {
     /// The design without what none of this depends on.
     pub fn of(&self, scenario: &Scenario, files: &dyn Files) -> Scenario {
         let mut asked = scenario.clone();
-        asked.counts_data_loss = false;
+        (asked.counts_data_loss, asked.traces_causes) = (false, self.causes);
         // Levels of load are signals, which anything may read.
         if self.no_requests && asked.load.levels.is_empty() {
             asked.services.iter_mut().for_each(|s| s.demand = None);

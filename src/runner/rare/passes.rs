@@ -241,11 +241,13 @@ impl<const W: usize> Runner<'_, W> {
         let length = CHUNK * 4 * parallel::current_num_threads() as u64;
         let (stop, effort) = (self.watcher.stop(), self.effort);
         let wave = Wave::new(self.watcher);
-        let sources = &self.sources;
+        let (sources, traces) = (&self.sources, self.scenario.traces_causes);
         let idle = Idle::new(|| {
-            splitter(model, levels.clone(), effort)
-                .heeding(stop)
-                .tracing(sources.clone())
+            let splitter = splitter(model, levels.clone(), effort).heeding(stop);
+            match traces {
+                true => splitter.tracing(sources.clone()),
+                false => splitter,
+            }
         });
         while (pass.rows.len() as u64) < until {
             let from = pass.rows.len() as u64;

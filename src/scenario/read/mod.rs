@@ -179,6 +179,7 @@ fn with_documents(
         description,
         profile: profile.name.clone(),
         counts_data_loss: true,
+        traces_causes: true,
         arithmetic: r.flag_if_any("arithmetic")?,
         run: run::settings(&r)?,
         ages: ages::ages(&r)?,
