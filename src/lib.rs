@@ -30,6 +30,10 @@
 //! Without them the library runs where there is nothing of that kind, such as in a browser. `parquet`
 //! adds that format to studies.
 
+// The searches of `plan`, `advise` and `solve-for` are called by the command line alone. The build
+// with all features still reports code that nothing uses.
+#![cfg_attr(not(feature = "terminal"), allow(dead_code))]
+
 pub mod automaton;
 #[cfg(feature = "terminal")]
 pub mod cli;

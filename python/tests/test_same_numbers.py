@@ -35,7 +35,8 @@ def test_run_with_each_engine(program, file, engine):
 def test_run_with_all_options(program):
     repair = {"dist": "exponential", "mean": "2h"}
     set_ = {"galera.evs.suspect_timeout": "3s", "node.server.repair": repair}
-    found = quorate.run(DESIGN, set=set_, profile="small-server-room", replications=40, seed=3)
+    with pytest.warns(quorate.QuorateWarning, match="`coverage` of the profile"):
+        found = quorate.run(DESIGN, set=set_, profile="small-server-room", replications=40, seed=3)
     arguments = ["--replications", "40", "--seed", "3", "--profile", "small-server-room"]
     arguments += ["--set", "galera.evs.suspect_timeout=3s"]
     arguments += ["--set", 'node.server.repair={ "dist" = "exponential", "mean" = "2h" }']
