@@ -10,7 +10,15 @@ use std::ffi::OsString;
 use std::sync::OnceLock;
 
 /// Options that only say where and how a result is shown, and how fast it comes.
-const WITHOUT_EFFECT: [&str; 5] = ["format", "no-progress", "out", "threads", "timelines"];
+const WITHOUT_EFFECT: [&str; 7] = [
+    "details",
+    "lang",
+    "format",
+    "no-progress",
+    "out",
+    "threads",
+    "timelines",
+];
 
 static CURRENT: OnceLock<Invocation> = OnceLock::new();
 
@@ -89,6 +97,11 @@ pub(super) fn typed() -> impl Iterator<Item = &'static str> {
 /// Whether the option with this long name was typed.
 pub(super) fn is_typed(option: &str) -> bool {
     typed().any(|name| name == option)
+}
+
+/// The value of an option that was typed.
+pub(super) fn value(option: &str) -> Option<&'static str> {
+    current()?.typed.get(option)?.as_str()
 }
 
 /// The files and the typed options on which a result can depend.

@@ -17,9 +17,11 @@ pub mod lab;
 pub mod level;
 pub mod load;
 pub mod new;
+mod next;
 pub mod options;
 pub mod output;
 pub mod plan;
+mod presentation;
 pub mod progress;
 pub mod protocols;
 pub mod replay;
@@ -43,7 +45,7 @@ use crate::api;
 pub use crate::runner::Failure;
 use clap::{Parser, Subcommand};
 use std::ffi::OsString;
-use std::io::{IsTerminal, Write};
+use std::io::Write;
 use std::process::ExitCode;
 use std::time::Instant;
 
@@ -183,6 +185,7 @@ fn parse_and_run(words: Vec<OsString>, launcher: Option<Vec<OsString>>) -> u8 {
         }
     };
     say::set(arguments.quiet, arguments.verbose);
+    presentation::warn_of_unused_options();
     progress::catch_interrupt();
     let start = Instant::now();
     let outcome = dispatch(&arguments.command);
@@ -256,7 +259,7 @@ fn complain(failure: Failure) {
     match failure {
         Failure::Scenario(error) => {
             let error = error.worded(say::FLAGS);
-            let color = std::io::stderr().is_terminal() && std::env::var_os("NO_COLOR").is_none();
+            let color = presentation::has_colour(&std::io::stderr());
             let theme = if color {
                 miette::GraphicalTheme::unicode()
             } else {

@@ -1,5 +1,5 @@
-//! What is said on stderr beside the result: notes, unless somebody wants none (`-q`), and what
-//! is being done, if somebody asks (`-v`). Warnings and errors are always said.
+//! Messages on stderr: notes unless `-q` is given, progress details with `-v`, and always warnings
+//! and errors.
 
 use crate::api::{Diagnostic, Severity};
 use crate::diagnostic::{Language, Wording};
@@ -27,7 +27,7 @@ pub fn set(quiet: bool, verbose: bool) {
     LEVEL.store(level, Ordering::Relaxed);
 }
 
-/// Does somebody want nothing but results, warnings and errors?
+/// Whether only results, warnings and errors are printed.
 pub fn is_quiet() -> bool {
     LEVEL.load(Ordering::Relaxed) == QUIET
 }
@@ -52,9 +52,10 @@ pub(super) fn diagnostic(diagnostic: &Diagnostic) {
         .values
         .get("design")
         .and_then(|name| name.as_str());
+    let text = diagnostic.text(super::presentation::wording());
     let text = match design.filter(|_| diagnostic.is_about_input()) {
-        Some(design) => format!("{design}: {}", diagnostic.text(FLAGS)),
-        None => diagnostic.text(FLAGS),
+        Some(design) => format!("{design}: {text}"),
+        None => text,
     };
     match diagnostic.severity {
         Severity::Note => note(&format!("note: {text}")),

@@ -105,10 +105,26 @@ impl Wording {
         Wording { language, option }
     }
 
+    /// The same spelling of options in another language.
+    pub(crate) const fn in_language(self, language: Language) -> Wording {
+        Wording { language, ..self }
+    }
+
+    /// The language.
+    pub(crate) const fn language(self) -> Language {
+        self.language
+    }
+
     /// The spelling of an option, from its neutral name and its value, if any.
     pub fn option(self, name: &str, value: Option<&str>) -> String {
         (self.option)(name, value)
     }
+}
+
+/// A sentence or label of a report. It has a text in the catalogue like any diagnostic, but no
+/// result carries it, so its code and values may change.
+pub(crate) fn message(code: &str) -> Diagnostic {
+    Diagnostic::note(code)
 }
 
 impl Diagnostic {

@@ -69,12 +69,16 @@ fn the_source_and_the_catalogue_have_the_same_codes() {
     let source = source(&root.join("src")) + &source(&root.join("python/src"));
     let constructors = ["note", "warning", "error"].map(|name| format!("Diagnostic::{name}(\""));
     let mut faults = Vec::new();
-    for call in constructors.iter().map(String::as_str).chain([".is(\""]) {
+    for call in constructors
+        .iter()
+        .map(String::as_str)
+        .chain(["message(\"", ".is(\""])
+    {
         for after in source.split(call).skip(1) {
             let code = after.split('"').next().unwrap_or_default();
             // Other types have a method `is` too; every code has a hyphen.
             let is_key = importers.contains(&format!(".is(\"{code}\")"));
-            let is_code = call != ".is(\"" || (code.contains('-') && !is_key);
+            let is_code = call.starts_with("Diagnostic") || (code.contains('-') && !is_key);
             if is_code && catalogue::entry(code).is_none() {
                 faults.push(format!("{code} has no text"));
             }

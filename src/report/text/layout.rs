@@ -1,7 +1,8 @@
 //! Layout that all text reports share: the table style, column widths and line wrapping.
 
 use crate::runner::RunOutcome;
-use comfy_table::{Cell, Column, ColumnConstraint, LineStyle, Row, Table, TableStyle, Width};
+use comfy_table::{Cell, Column, ColumnConstraint, LineStyle, Table, TableStyle, Width};
+use unicode_width::UnicodeWidthStr;
 
 /// The widest table that is printed.
 pub(super) const WIDTH: u16 = 100;
@@ -89,14 +90,9 @@ fn word_widths(line: &str) -> Vec<usize> {
     widths
 }
 
-/// Terminal columns of a word, as the table counts them: two for a Hangul syllable.
-fn display_width(word: &str) -> usize {
-    if word.is_ascii() {
-        return word.len();
-    }
-    let mut table = Table::new();
-    table.add_row(Row::from([word]));
-    usize::from(table.column_max_content_widths()[0])
+/// Terminal columns of a text: two for a Hangul syllable.
+pub(crate) fn display_width(text: &str) -> usize {
+    UnicodeWidthStr::width(text)
 }
 
 /// Lines no longer than a table, broken between words; what is continued is indented.
@@ -122,7 +118,7 @@ fn wrapped_to(width: usize, line: &str, begun: usize, indent: usize) -> String {
     let mut length = begun;
     for (place, word) in line.split(' ').enumerate() {
         let is_first = place == 0 || length == 0;
-        if !is_first && length + 1 + word.chars().count() > width {
+        if !is_first && length + 1 + display_width(word) > width {
             out.push('\n');
             out.push_str(&" ".repeat(indent));
             length = indent;
@@ -131,7 +127,7 @@ fn wrapped_to(width: usize, line: &str, begun: usize, indent: usize) -> String {
             length += 1;
         }
         out.push_str(word);
-        length += word.chars().count();
+        length += display_width(word);
     }
     out
 }

@@ -20,6 +20,8 @@ pub mod slo;
 pub mod solve_for;
 #[cfg(feature = "studies")]
 pub(crate) mod study_cost;
+#[cfg(feature = "terminal")]
+pub(crate) mod summary;
 pub mod sweep;
 #[cfg(feature = "studies")]
 pub(crate) mod sweep_table;

@@ -1,0 +1,87 @@
+//! The command that a summary suggests, ready to be pasted into a shell.
+
+use super::invocation;
+use super::options::ScenarioOptions;
+use crate::report::escape::shell_word;
+use std::fmt;
+use std::path::Path;
+
+/// A command line of the program.
+pub(super) struct Next {
+    words: Vec<String>,
+}
+
+impl Next {
+    pub fn new(command: &str) -> Next {
+        Next {
+            words: vec!["quorate".to_owned(), command.to_owned()],
+        }
+    }
+
+    /// Adds a positional argument or a flag without a value.
+    pub fn word(mut self, word: impl Into<String>) -> Next {
+        self.words.push(word.into());
+        self
+    }
+
+    /// Adds a file or folder. Standard input stays `-`: the user pipes the scenario again.
+    pub fn path(self, path: &Path) -> Next {
+        match path.to_string_lossy() {
+            name if name.starts_with('-') && name != "-" => self.word(format!("./{name}")),
+            name => self.word(name),
+        }
+    }
+
+    /// Adds `--name value`.
+    pub fn option(self, name: &str, value: impl fmt::Display) -> Next {
+        match value.to_string() {
+            value if value.starts_with('-') => self.word(format!("--{name}={value}")),
+            value => self.word(format!("--{name}")).word(value),
+        }
+    }
+
+    /// Adds a scenario with its profile and overrides, so that the command is about the same design.
+    pub fn scenario(self, path: &Path, options: &ScenarioOptions) -> Next {
+        let next = (options.profile.iter()).fold(self.path(path), |next, profile| {
+            next.option("profile", profile)
+        });
+        (options.set.iter()).fold(next, |next, (path, value)| {
+            next.option("set", format!("{path}={value}"))
+        })
+    }
+
+    /// Repeats those of these options that were typed with one value, such as `lang` or `effort`.
+    pub fn keeping(self, names: &[&str]) -> Next {
+        names
+            .iter()
+            .fold(self, |next, name| match invocation::value(name) {
+                Some(value) => next.option(name, value),
+                None => next,
+            })
+    }
+}
+
+impl fmt::Display for Next {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let words: Vec<_> = self.words.iter().map(|word| shell_word(word)).collect();
+        f.write_str(&words.join(" "))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_design_is_kept_and_quoted() {
+        let options = ScenarioOptions {
+            profile: Some("cloud-vm".to_owned()),
+            set: vec![("nodes".to_owned(), "3".to_owned())],
+        };
+        let next = Next::new("advise").scenario(Path::new("-my $(shop).toml"), &options);
+        assert_eq!(
+            next.to_string(),
+            "quorate advise './-my $(shop).toml' --profile cloud-vm --set nodes=3"
+        );
+    }
+}

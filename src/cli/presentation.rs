@@ -1,0 +1,71 @@
+//! How results are shown to people: summary or details, language, colour.
+
+use super::next::Next;
+use super::{invocation, say};
+use crate::diagnostic::{Diagnostic, Language, Wording};
+use crate::report::text::summary::Summary;
+use anstream::stream::RawStream;
+use anstream::{AutoStream, ColorChoice};
+use clap::{Arg, ArgAction};
+
+/// `--details` and `--lang`, for `#[command(args = ...)]`. They are not fields, because programs
+/// fill in the structs of arguments.
+pub(super) fn options() -> [Arg; 2] {
+    [
+        Arg::new("details")
+            .long("details")
+            .action(ArgAction::SetTrue)
+            .help("Print all tables, confidence intervals and notes instead of the summary"),
+        Arg::new("lang")
+            .long("lang")
+            .value_name("LANG")
+            .value_parser(["en", "ko"])
+            .help("Language of summaries, timelines and warnings [default: en]"),
+    ]
+}
+
+/// Whether `--details` was given.
+pub(super) fn wants_details() -> bool {
+    invocation::is_typed("details")
+}
+
+/// The chosen language, with options spelled as flags.
+pub(super) fn wording() -> Wording {
+    let language = invocation::value("lang").and_then(Language::from_code);
+    say::FLAGS.in_language(language.unwrap_or_default())
+}
+
+/// Whether a stream gets colour: a terminal does, unless `NO_COLOR` is set.
+pub(super) fn has_colour(stream: &impl RawStream) -> bool {
+    AutoStream::choice(stream) != ColorChoice::Never
+}
+
+/// The text for people: the details if they were asked for, else the summary and the next command.
+pub(super) fn human(
+    summary: impl FnOnce(Wording) -> Summary,
+    next: Option<Next>,
+    details: impl FnOnce(Wording) -> String,
+) -> String {
+    if wants_details() {
+        return details(wording());
+    }
+    let next = next.map(|next| next.to_string());
+    summary(wording()).render(next.as_deref(), has_colour(&std::io::stdout()))
+}
+
+/// Says where `--details` or `--lang` does less than the user may expect.
+pub(super) fn warn_of_unused_options() {
+    if !wants_details() {
+        return;
+    }
+    match invocation::format().filter(|format| *format != "human") {
+        Some(format) => {
+            let unused = Diagnostic::warning("option-only-for-people").value("name", "details");
+            say::diagnostic(&unused.value("format", format));
+        }
+        None if wording().language() != Language::English => {
+            say::diagnostic(&Diagnostic::note("details-in-english"));
+        }
+        None => {}
+    }
+}

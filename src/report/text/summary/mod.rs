@@ -1,0 +1,8 @@
+//! The one-screen answer of a command: verdict, one table, findings, cautions and the next command.
+//!
+//! Each command builds a [`Summary`] in a file of this folder. Its texts are in
+//! `assets/diagnostics/summary-*.toml`.
+
+mod screen;
+
+pub(crate) use screen::{Summary, SummaryTable, Tone};
