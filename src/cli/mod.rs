@@ -1,4 +1,4 @@
-//! The command line. Knows every layer; none knows it.
+//! The command line, the top layer.
 //!
 //! stdout is the result, stderr is progress and warnings.
 
@@ -55,14 +55,14 @@ crate::compat::old_names!(cli);
 #[derive(Debug, Parser)]
 #[command(version, about, long_about = None, max_term_width = 100, arg_required_else_help = true)]
 #[command(
-    after_help = "Exit codes: 0 ok, 1 a claim is refuted, 2 usage or scenario error, 3 asked precision not reached, \
-4 engines disagree, 130 interrupted (what was done is printed and marked)."
+    after_help = "Exit codes: 0 ok, 1 a claim is refuted, 2 usage or scenario error, 3 precision not reached, \
+4 engines disagree, 130 interrupted (partial results are printed and marked)."
 )]
 pub struct Arguments {
-    /// Nothing on stderr but warnings and errors
+    /// Print only warnings and errors on stderr
     #[arg(short, long, global = true, conflicts_with = "verbose")]
     pub quiet: bool,
-    /// Say on stderr what is read and done, and how long it takes
+    /// Print inputs, steps and timings on stderr
     #[arg(short, long, global = true)]
     pub verbose: bool,
     /// What is to be done.
@@ -73,59 +73,59 @@ pub struct Arguments {
 /// The commands, one file each.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Write a first scenario, commented, that runs at once
+    /// Write a commented scenario from a template
     New(new::NewArguments),
-    /// Write the scenario of a cluster from its configuration files (/etc)
+    /// Build a scenario from the configuration files of a cluster
     Import(import::ImportArguments),
-    /// Say what the configuration files of a cluster cost, line by line
+    /// Find risky settings in configuration files, and the downtime that each causes
     Audit(audit::AuditArguments),
-    /// Say what will happen to a cluster, and see: exercises for a class
+    /// Answer exercises on quorum and failover, or grade a class
     Exercise(exercise::ExerciseArguments),
-    /// Open a page on which clusters are taken apart: pull cables, lose quorum, see why
+    /// Open an interactive lab in the browser: fail nodes and links, and see the effect
     Lab(lab::LabArguments),
-    /// Simulate a scenario: availability, outages, failover times, with intervals
+    /// Estimate the availability of one design
     Run(run::RunArguments),
-    /// Run several designs on the same random numbers and show what differs
+    /// Compare the availability of several designs
     Compare(compare::CompareArguments),
-    /// Run one scenario at every combination of some values: a table, a file, figures
+    /// Run a scenario for every combination of parameter values
     Sweep(sweep::SweepArguments),
-    /// Compute a study: many designs out of one file, on one machine or a cluster
+    /// Run a batch of designs from a study file, locally or on Slurm
     Study(study::StudyArguments),
-    /// Put the parts of a study together that several machines have computed
+    /// Merge the shards of a study
     Merge(study::MergeArguments),
-    /// Compute one point of a study again, and see whether the numbers are the same
+    /// Recompute one point of a study and check it against the stored result
     Reproduce(study::ReproduceArguments),
-    /// How likely a month or a year is to break its objective, and how bad a bad one is
+    /// Estimate the probability of breaching an SLO or SLA, and the error budget consumed
     Slo(slo::SloArguments),
-    /// How busy nodes are after the loss of some of them, and how much demand survives
+    /// Check utilisation and headroom after node failures (N+1, N+2)
     Load(load::LoadArguments),
-    /// Run every engine that can, and hold their numbers against each other
+    /// Cross-check the results of all engines
     Verify(verify::VerifyArguments),
-    /// Try every loss of nodes, at once and in every order, and show what survives
+    /// Find single points of failure and the smallest sets of failures that cause an outage
     Explore(explore::ExploreArguments),
-    /// Try single changes of a design on the same random numbers, and rank them
+    /// Rank changes to a design by downtime saved and by cost
     Advise(advise::AdviseArguments),
-    /// Search the cheapest design that meets targets: numbers of nodes, and changes of each
+    /// Find the cheapest design that meets your targets
     Plan(plan::PlanArguments),
-    /// Find the repair time, time-out or number of nodes that just reaches a target
+    /// Find the MTBF, MTTR, timeout or node count that a target requires
     SolveFor(solve_for::SolveForArguments),
-    /// Hold what documents claim against the designs: supported, refuted, depends, undecided
+    /// Check availability claims, such as those of a vendor, against a design
     Claims(claims::ClaimsArguments),
-    /// Say why a service is down, which parts and times matter; or tell one outage as a story
+    /// Show the root causes of downtime, or the timeline of one outage
     Explain(explain::ExplainArguments),
-    /// Play a fault script and print what happens, second by second
+    /// Simulate a fault script and print its timeline
     Replay(replay::ReplayArguments),
-    /// Make one page (HTML) of what other commands have found, to be mailed or printed
+    /// Build an HTML report from saved results
     Report(report::ReportArguments),
-    /// Say which systems can be modelled, and explain signals, actions and parameters of one
+    /// List the supported systems, or the signals, actions and parameters of one
     Protocols(protocols::ProtocolsArguments),
-    /// Read scenarios and say whether they are sound; simulates nothing
+    /// Validate scenarios without simulating them
     Check(check::CheckArguments),
-    /// Print a JSON schema of scenario files, for editors that complete and check TOML
+    /// Print the JSON schema of scenario files, for editors
     Schema,
-    /// Print what a shell needs to complete commands and options
+    /// Print a shell completion script
     Completions(setup::CompletionsArguments),
-    /// Write a manual page for each command into a folder
+    /// Write manual pages to a folder
     Man(setup::ManArguments),
 }
 

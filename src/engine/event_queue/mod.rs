@@ -3,7 +3,7 @@
 //! The number of timers is fixed, so arming, re-arming and cancelling each update one path from a
 //! leaf to the root and leave no stale entries. Four children per node halve the depth, and the
 //! minimum of the three siblings does not depend on the new key. `cargo bench` compares the tree
-//! with a binary heap with lazy cancellation (figures in `docs/performance.md`).
+//! with a binary heap with lazy cancellation (`cargo bench` compares them).
 //!
 //! In a large design nearly all events come from a few short timers. They bypass the tree in a
 //! small sorted list.
