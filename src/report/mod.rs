@@ -4,6 +4,7 @@
 //! `page` everything in one file that can be mailed.
 
 pub(crate) mod causes;
+pub(crate) mod changes;
 pub mod escape;
 pub mod files;
 pub mod page;

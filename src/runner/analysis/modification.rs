@@ -14,6 +14,10 @@ use miette::Diagnostic as _;
 
 /// The ids of changes that come from the diagnosis begin with this.
 pub(crate) const TUNE: &str = "tune-";
+/// The ids of changes that add a node to a group begin with this.
+pub(crate) const ONE_MORE: &str = "one-more-node";
+/// The ids of changes that remove a node from a group begin with this.
+pub(crate) const ONE_FEWER: &str = "one-node-fewer";
 /// The largest size of a node group that a search tries.
 pub(crate) const MAX_NODES: u64 = 64;
 
@@ -196,9 +200,9 @@ pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
                 edit: Edit::Set(vec![resize(&group, count)]),
             });
         };
-        add("one-more-node", "more", now + 1);
+        add(ONE_MORE, "more", now + 1);
         if now > 2 {
-            add("one-node-fewer", "fewer", now - 1);
+            add(ONE_FEWER, "fewer", now - 1);
         }
     }
     found

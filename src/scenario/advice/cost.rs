@@ -43,9 +43,9 @@ impl Costs {
         let currency = r.text("currency")?.to_owned();
         let years = number(r.required("years")?)?;
         if years <= 0.0 {
-            let message = "what is paid once counts by the year";
-            return Err(ScenarioError::at(&item.origin, message, "no years")
-                .help("write how many years it lasts, e.g. years = 4"));
+            let message = "up-front costs are amortised over `years`, which must be above 0";
+            return Err(ScenarioError::at(&item.origin, message, "not above 0")
+                .help("write the amortisation period, e.g. years = 4"));
         }
         let items = Reader::new(r.required("item")?, "the items of a price list")?;
         let prices = items
@@ -94,7 +94,7 @@ fn price(item: &Item) -> Result<Price> {
         once: number(r.required("once")?)?,
         per_year: number(r.required("per_year")?)?,
     };
-    // Where a price comes from is for readers of the file; nobody may leave it out.
+    // The source is only for readers of the file, but it is required.
     r.text("source")?;
     r.finish()?;
     Ok(price)
@@ -105,7 +105,7 @@ pub(super) fn number(item: &Item) -> Result<f64> {
         Value::Integer(number) => Ok(number as f64),
         Value::Float(number) if number.is_finite() => Ok(number),
         _ => Err(
-            ScenarioError::at(&item.origin, "this is no number", "a price")
+            ScenarioError::at(&item.origin, "this is not a number", "a price")
                 .help("write a number without a currency, e.g. 8000"),
         ),
     }

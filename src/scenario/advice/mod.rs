@@ -40,6 +40,7 @@ struct Change {
     /// Its position in the catalogue.
     order: i64,
     text: String,
+    headline: Option<Headline>,
     /// The kind of protocol that it is about; once for the whole design without one.
     kind: Option<String>,
     /// Is it about the number of nodes alone?
@@ -49,6 +50,27 @@ struct Change {
     cost: Vec<(String, Amount)>,
     origin: Origin,
 }
+
+/// What summaries and reports say about a change, whatever the design.
+pub(crate) struct Headline {
+    pub english: String,
+    pub korean: String,
+    pub risk: Option<Risk>,
+}
+
+/// A side effect of a change that the downtime does not show.
+#[derive(Clone, Copy)]
+pub(crate) enum Risk {
+    LostWrites,
+    SplitBrain,
+    FalseFailover,
+}
+
+const RISKS: [(&str, Risk); 3] = [
+    ("lost-writes", Risk::LostWrites),
+    ("split-brain", Risk::SplitBrain),
+    ("false-failover", Risk::FalseFailover),
+];
 
 enum Amount {
     Number(f64),
@@ -116,6 +138,19 @@ impl Catalogue {
         self.changes.iter().map(|change| change.id.as_str())
     }
 
+    /// The headline of a proposal, and the protocol instance if its id names one.
+    pub(crate) fn headline<'i>(&self, id: &'i str) -> Option<(&Headline, Option<&'i str>)> {
+        let matches = self.changes.iter().filter_map(|change| {
+            let instance = match id.strip_prefix(&change.id)? {
+                "" => None,
+                rest => Some(change.kind.as_ref().and(rest.strip_prefix('-'))?),
+            };
+            Some((change, instance))
+        });
+        let (change, instance) = matches.max_by_key(|(change, _)| change.id.len())?;
+        Some((change.headline.as_ref()?, instance))
+    }
+
     /// The changes that suit a design: its scenario as one document.
     pub fn proposals(&self, design: &Item) -> Result<Vec<Proposal>> {
         self.proposals_among(design, &NoFiles)
@@ -149,6 +184,7 @@ fn change(item: &Item) -> Result<Change> {
         id: r.text("id")?.to_owned(),
         order: r.order()?,
         text: r.text("text")?.to_owned(),
+        headline: headline(&r)?,
         kind: r.text_if_any("for")?.map(str::to_owned),
         resizes: r.flag_if_any("resizes")?.unwrap_or(false),
         when: r.text("when")?.to_owned(),
@@ -163,6 +199,21 @@ fn change(item: &Item) -> Result<Change> {
     Ok(change)
 }
 
+fn headline(change: &Reader<'_>) -> Result<Option<Headline>> {
+    let risk = change.word_if_any("risk", &RISKS)?;
+    let Some(title) = change.item("title") else {
+        return Ok(None);
+    };
+    let r = Reader::new(title, "the title of a change")?;
+    let headline = Headline {
+        english: r.text("en")?.to_owned(),
+        korean: r.text("ko")?.to_owned(),
+        risk,
+    };
+    r.finish()?;
+    Ok(Some(headline))
+}
+
 fn amounts(item: &Item) -> Result<Vec<(String, Amount)>> {
     let r = Reader::new(item, "the cost of a change")?;
     r.entries()
@@ -172,7 +223,7 @@ fn amounts(item: &Item) -> Result<Vec<(String, Amount)>> {
                 Value::Integer(number) => Amount::Number(*number as f64),
                 Value::Float(number) => Amount::Number(*number),
                 other => {
-                    let message = format!("{} is no number of items", other.kind());
+                    let message = format!("{} is not a number of items", other.kind());
                     return Err(ScenarioError::at(&item.origin, message, "here")
                         .help("write a number, or the name of a list, e.g. \"nodes\""));
                 }
@@ -197,7 +248,7 @@ impl Change {
         suffix: Option<&str>,
     ) -> Result<Option<Proposal>> {
         let wrong = |error: minijinja::Error| {
-            let message = format!("the change `{}` cannot be made out: {error:#}", self.id);
+            let message = format!("the change `{}` cannot be applied: {error:#}", self.id);
             ScenarioError::at(&self.origin, message, "this change")
         };
         let mut environment = Environment::new();

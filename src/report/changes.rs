@@ -1,0 +1,103 @@
+//! Short descriptions of the changes that `advise` and `plan` try, in English and Korean.
+//!
+//! They are looked up by id, so that saved results of any release get them too.
+
+use crate::diagnostic::{Language, Wording, message};
+use crate::runner::analysis::modification::{ONE_FEWER, ONE_MORE, TUNE};
+use crate::scenario::advice::{Catalogue, Headline, Risk};
+use std::sync::LazyLock;
+
+static CATALOGUE: LazyLock<Option<Catalogue>> = LazyLock::new(|| Catalogue::built_in().ok());
+
+fn headline(id: &str) -> Option<(&'static Headline, Option<&str>)> {
+    CATALOGUE.as_ref()?.headline(id)
+}
+
+/// An imperative phrase for a change; none for an unknown id. `set` holds the overrides that
+/// produce the changed design, as `PATH=VALUE`.
+pub(crate) fn title(id: &str, set: &[String], language: Language) -> Option<String> {
+    if let Some((headline, instance)) = headline(id) {
+        let title = match language {
+            Language::English => &headline.english,
+            Language::Korean => &headline.korean,
+        };
+        return Some(instance.map_or(title.clone(), |name| format!("{title} ({name})")));
+    }
+    // A change's own overrides come after the user's.
+    let mut assignments = set.iter().rev().filter_map(|one| one.split_once('='));
+    let title = if let Some(path) = id.strip_prefix(TUNE) {
+        match assignments.find(|(known, _)| *known == path) {
+            Some((_, value)) => message("change-set").value("value", value),
+            None => message("change-tune"),
+        }
+        .value("path", path)
+    } else if id.starts_with(ONE_MORE) || id.starts_with(ONE_FEWER) {
+        let size = assignments.next().and_then(|(path, count)| {
+            Some((path.strip_prefix("node.")?.strip_suffix(".count")?, count))
+        });
+        match size {
+            Some((group, count)) => message("change-resize-group")
+                .value("group", group)
+                .value("count", count),
+            None => message("change-resize"),
+        }
+        .value("adds", id.starts_with(ONE_MORE))
+    } else {
+        return None;
+    };
+    Some(title.text(Wording::neutral(language)))
+}
+
+/// A side effect of a change that the downtime does not show, as a phrase: `can lose writes`.
+pub(crate) fn risk(id: &str, language: Language) -> Option<String> {
+    let risk = match headline(id)?.0.risk? {
+        Risk::LostWrites => message("change-risks-lost-writes"),
+        Risk::SplitBrain => message("change-risks-split-brain"),
+        Risk::FalseFailover => message("change-risks-false-failover"),
+    };
+    Some(risk.text(Wording::neutral(language)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn english(id: &str, set: &[&str]) -> Option<String> {
+        let set: Vec<String> = set.iter().map(|one| (*one).to_owned()).collect();
+        title(id, &set, Language::English)
+    }
+
+    #[test]
+    fn every_change_has_a_title_in_both_languages() {
+        for id in Catalogue::built_in().expect("sound").ids() {
+            assert!(
+                english(id, &[]).is_some_and(|title| title.is_ascii()),
+                "{id}"
+            );
+            let korean = title(id, &[], Language::Korean);
+            assert!(korean.is_some_and(|title| !title.is_ascii()), "{id}");
+        }
+    }
+
+    #[test]
+    fn generated_ids_are_described() {
+        for (id, set, expected) in [
+            ("pre-vote-etcd", &[][..], "Enable Raft pre-vote (etcd)"),
+            ("fencing-delay", &[], "Delay one fence device by 15 s"),
+            (
+                "tune-pg.ttl",
+                &["pg.ttl=90s", "pg.ttl=60s"],
+                "Set pg.ttl to 60s",
+            ),
+            (
+                "one-more-node-db",
+                &["node.db.count=2"],
+                "Add one db node (2 in total)",
+            ),
+            ("one-node-fewer", &[], "Remove one node"),
+        ] {
+            assert_eq!(english(id, set).as_deref(), Some(expected));
+        }
+        assert_eq!(english("battery-backed-design", &[]), None);
+    }
+}
