@@ -31,6 +31,8 @@ pub struct ServiceRecord {
     /// Failover times, from fault to restored service, of outages that follow a fault and end
     /// without any repair. The gap of a failback is an outage but not a failover.
     pub failovers_ns: Vec<u64>,
+    /// Outages that follow a fault, whether they end in a failover or not.
+    pub outages_after_fault: u64,
     /// Downtime by cause index (see `Blame`).
     pub cause_ns: Vec<u64>,
     /// Downtime by root cause and mechanism, if traced.
@@ -331,6 +333,7 @@ impl Recorder {
             current.all_planned &= current.planned;
         } else if was_down && current.outage_began >= from {
             current.close_outage(record, from, now);
+            record.outages_after_fault += u64::from(current.fault_before.is_some());
             let nothing_came_back = context.restorations == current.restorations_before;
             if let Some(fault) = current.fault_before.filter(|_| nothing_came_back) {
                 record.failovers_ns.push(now.since(fault).0);
@@ -349,6 +352,7 @@ impl Recorder {
             record.up_at_end = !current.reading.is_down();
             if !record.up_at_end && (self.from..end).contains(&current.outage_began) {
                 current.close_outage(record, self.from, end);
+                record.outages_after_fault += u64::from(current.fault_before.is_some());
             }
         }
         self.record.tallies = self.tallies.finish(end);

@@ -6,10 +6,12 @@
 pub(crate) mod causes;
 pub(crate) mod changes;
 pub mod escape;
+pub(crate) mod failovers;
 pub mod files;
 pub mod page;
 #[cfg(feature = "pictures")]
 pub mod pictures;
+pub(crate) mod settings;
 pub mod text;
 
 crate::compat::old_names!(report);

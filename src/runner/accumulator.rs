@@ -63,6 +63,7 @@ struct ServiceSum {
     up_at_end: u64,
     outage_lengths: Durations,
     failovers: Durations,
+    outages_after_fault: u64,
     cause_s: Vec<f64>,
     root_causes: CauseSum,
     lost_s: [f64; LOST_LEVELS],
@@ -112,6 +113,7 @@ impl Accumulator {
                 up_at_end: 0,
                 outage_lengths: Durations::new(),
                 failovers: Durations::new(),
+                outages_after_fault: 0,
                 cause_s: vec![0.0; service.blame.causes().len()],
                 root_causes: CauseSum::default(),
                 lost_s: [0.0; LOST_LEVELS],
@@ -499,6 +501,7 @@ impl Accumulator {
             mean_time_between_outages_s: None,
             outage_s: outages.quantiles(confidence),
             failover_s: failovers.quantiles(confidence),
+            outages_after_fault: with_lengths.then_some(sum.outages_after_fault),
             causes: sum.root_causes.causes(&self.names, total > 0.0),
             attribution,
             nodes_down: sum.by_nodes_down(),
@@ -602,6 +605,7 @@ impl ServiceSum {
         self.up_at_end += u64::from(record.up_at_end);
         self.outage_lengths.record_all(&record.outages_ns);
         self.failovers.record_all(&record.failovers_ns);
+        self.outages_after_fault += record.outages_after_fault;
         self.root_causes.add(&record.root_causes, down);
         for (total, part) in self.cause_s.iter_mut().zip(&record.cause_ns) {
             *total += Nanos(*part).seconds();

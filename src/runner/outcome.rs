@@ -335,6 +335,10 @@ pub struct ServiceOutcome {
     pub outage_s: Option<Quantiles>,
     /// Time from a fault until the service is restored, for outages that needed no repair.
     pub failover_s: Option<Quantiles>,
+    /// Number of simulated outages that began with a fault, unlike those of a failback or a rejoin.
+    /// `failover_s` covers the ones that ended in a failover.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outages_after_fault: Option<u64>,
     /// The distribution of yearly downtime, if the horizon is a year or more.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub year: Option<YearOutcome>,

@@ -298,6 +298,7 @@ impl ServiceOutcome {
         ServiceOutcome {
             outage_s: self.outage_s,
             failover_s: self.failover_s,
+            outages_after_fault: self.outages_after_fault,
             nodes_down: self.nodes_down,
             planned: self.planned,
             load: self.load,

@@ -273,6 +273,7 @@ impl Sum {
             mean_time_between_outages_s: any.then(|| length(&unavailability.complement())),
             outage_s: None,
             failover_s: None,
+            outages_after_fault: None,
             causes: Causes::default(),
             attribution: sums::attribution(causes, &self.cause_s),
             nodes_down: Vec::new(),

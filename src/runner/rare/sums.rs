@@ -152,6 +152,7 @@ impl ServiceSum {
             mean_time_between_outages_s: None,
             outage_s: None,
             failover_s: None,
+            outages_after_fault: None,
             causes: self.root_causes.causes(names, self.down.sum() > 0.0),
             attribution: attribution(causes, &self.cause_s),
             nodes_down: self.nodes_down(),

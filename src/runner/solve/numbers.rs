@@ -112,6 +112,7 @@ impl<const W: usize> Solver<'_, W> {
             mean_time_between_outages_s: mean(1.0 - shares.down),
             outage_s: None,
             failover_s: None,
+            outages_after_fault: None,
             causes,
             attribution,
             nodes_down: Vec::new(),

@@ -1,0 +1,157 @@
+//! The paths and values of scenario settings in words: `node.db.repair.mean` is "MTTR of db".
+
+use crate::diagnostic::{Language, Wording, message};
+use crate::protocol::{CATALOGUE, about};
+use crate::scenario::study::{FAULTS, PROFILE, SCENARIO};
+
+/// Tables whose entries have names: a path continues with the name, and then the field.
+const NAMED: [&str; 15] = [
+    "component",
+    "counter",
+    "coverage",
+    "crew",
+    "human_error",
+    "maintenance",
+    "node",
+    "operator",
+    "partition",
+    "process",
+    "protocol",
+    "service",
+    "shock",
+    "tally",
+    "transition",
+];
+
+/// What a path sets. A daemon's setting keeps its own name, after the name of the system.
+pub(crate) fn name(path: &str, language: Language) -> String {
+    let parts: Vec<&str> = path.split('.').collect();
+    let words = match parts[..] {
+        ["nodes"] => message("setting-nodes"),
+        [SCENARIO] => message("setting-scenario"),
+        [PROFILE] => message("setting-profile"),
+        [FAULTS] => message("setting-faults"),
+        ["protocol", instance, _, ..] => return of_system(instance, &parts[2..]),
+        [table, name, field] | [table, name, field, "mean" | "value"] if NAMED.contains(&table) => {
+            let words = match (table, field) {
+                (_, "failure" | "mtbf") => message("setting-mtbf"),
+                (_, "repair" | "mttr") => message("setting-mttr"),
+                (_, "availability") => message("setting-availability"),
+                ("node", "count") => message("setting-count"),
+                ("node", "boot") => message("setting-boot"),
+                ("crew", "size") => message("setting-crew-size"),
+                ("process", "start") => message("setting-start"),
+                ("process", "stop") => message("setting-stop"),
+                ("operator", "notices") => message("setting-notices"),
+                ("operator", "acts") => message("setting-acts"),
+                ("shock" | "partition" | "maintenance", "every") => message("setting-every"),
+                ("partition", "lasts") => message("setting-lasts"),
+                _ => message("setting-field").value("field", field.replace('_', " ")),
+            };
+            words.value("name", name)
+        }
+        [table, name, _, ..] if NAMED.contains(&table) => message("setting-field")
+            .value("field", parts[2..].join(" ").replace('_', " "))
+            .value("name", name),
+        [instance, _, ..] if !["run", "load", "cost", "signals"].contains(&instance) => {
+            return of_system(instance, &parts[1..]);
+        }
+        _ => return path.to_owned(),
+    };
+    words.text(Wording::neutral(language))
+}
+
+/// An instance that is named after its system is spelled as the system is.
+fn of_system(instance: &str, setting: &[&str]) -> String {
+    let systems = CATALOGUE.iter().filter_map(|(kind, _)| about(kind));
+    let mut words = systems.flat_map(|about| about.system.split([' ', '(', ')', ',']));
+    let system = words.find(|word| word.eq_ignore_ascii_case(instance));
+    format!("{} {}", system.unwrap_or(instance), setting.join("."))
+}
+
+/// A value for people: `5s` is "5 s", and a sampled `44.54h` is "45 h".
+pub(crate) fn value(text: &str) -> String {
+    let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
+    let digits = &text[..text.len() - unit.len()];
+    let unit = match unit.trim() {
+        "m" => "min",
+        unit @ ("" | "%" | "ns" | "us" | "ms" | "s" | "min" | "h" | "d" | "w" | "y") => unit,
+        _ => return text.to_owned(),
+    };
+    let Ok(number) = digits.parse::<f64>() else {
+        return text.to_owned();
+    };
+    let number = match is_sampled(text) {
+        true => rounded(number),
+        false => digits.to_owned(),
+    };
+    match unit {
+        "" | "%" => number + unit,
+        _ => format!("{number} {unit}"),
+    }
+}
+
+/// Whether a value has more digits than a person would choose. Of an availability all count.
+pub(crate) fn is_sampled(text: &str) -> bool {
+    let digits = text.trim_end_matches(|c: char| !c.is_ascii_digit());
+    let significant = digits.trim_matches(['0', '.']).replace('.', "").len();
+    let is_nines = match &text[digits.len()..] {
+        "" => digits.starts_with("0.9"),
+        "%" => digits.parse().is_ok_and(|percent: f64| percent >= 90.0),
+        _ => false,
+    };
+    digits.contains('.') && significant > 3 && !is_nines
+}
+
+/// Two significant digits.
+fn rounded(number: f64) -> String {
+    let short = format!("{number:.1e}").parse::<f64>();
+    short.unwrap_or(number).to_string()
+}
+
+/// A setting with its value: "MTTR of db 45 h", "3 nodes".
+pub(crate) fn with_value(path: &str, text: &str, language: Language) -> String {
+    match (path, text.parse::<u64>()) {
+        ("nodes", Ok(count)) => message("setting-node-count")
+            .value("count", count)
+            .text(Wording::neutral(language)),
+        (SCENARIO, _) => text.to_owned(),
+        _ => format!("{} {}", name(path, language), value(text)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_become_standard_terms() {
+        for (path, words) in [
+            ("node.db.repair.mean", "MTTR of db"),
+            ("node.db.mttr", "MTTR of db"),
+            ("component.feed.failure", "MTBF of feed"),
+            ("node.db.repair.median", "repair median of db"),
+            ("process.app.restart_delay", "restart delay of app"),
+            ("galera.evs.suspect_timeout", "Galera evs.suspect_timeout"),
+            ("protocol.vip.advert_int", "vip advert_int"),
+            ("nodes", "number of nodes"),
+            ("run.horizon", "run.horizon"),
+        ] {
+            assert_eq!(name(path, Language::English), words);
+        }
+        assert_eq!(name("node.db.mttr", Language::Korean), "db MTTR");
+        assert_eq!(with_value("nodes", "1", Language::English), "1 node");
+    }
+
+    #[test]
+    fn only_sampled_values_are_rounded() {
+        let values = [
+            "44.54h", "3.986d", "166.6d", "3.65s", "3140h", "30m", "1024",
+        ];
+        let words = ["45 h", "4 d", "170 d", "3.65 s", "3140 h", "30 min", "1024"];
+        assert_eq!(values.map(value), words);
+        for same in ["99.995%", "0.9999", "1h 30m", "cloud-vm", "4.19.1", "m", ""] {
+            assert_eq!(value(same), same);
+        }
+    }
+}
