@@ -16,15 +16,15 @@ use serde::{Deserialize, Serialize};
 pub struct NewOptions {
     /// A template such as `galera`, or a shipped design such as `full-copy/4-node`.
     pub template: String,
-    /// The number of machines (default: that of the template).
+    /// The number of nodes (default: that of the template).
     pub nodes: Option<u16>,
-    /// The mean time to failure of a machine (default `1y`).
+    /// The mean time between failures of a node (default `1y`).
     pub fails_every: Option<String>,
-    /// Instead of `fails_every`: the availability of a machine, such as `99.9%`.
+    /// Instead of `fails_every`: the availability of a node, such as `99.9%`.
     pub availability: Option<String>,
     /// The mean time to repair (default `4h`).
     pub repair: Option<String>,
-    /// The number of sites over which the machines are spread (default 1).
+    /// The number of sites over which the nodes are spread (default 1).
     pub sites: Option<u16>,
     /// The name of the design in reports (default: that of the template).
     pub name: Option<String>,
@@ -188,7 +188,7 @@ pub(crate) fn mean_time(text: &str) -> Result<String, String> {
     let seconds = units::duration_s(text).map_err(|e| format!("{}; {}", e.message, e.help))?;
     match seconds > 0.0 {
         true => Ok(text.trim().to_owned()),
-        false => Err("a mean time is longer than zero".to_owned()),
+        false => Err("a mean time must be greater than zero".to_owned()),
     }
 }
 
@@ -202,7 +202,7 @@ pub(crate) fn availability(text: &str) -> Result<String, String> {
     let text = format!("{}{}", text.trim(), if is_bare { "%" } else { "" });
     match units::share(&text) {
         Ok(share) if share > 0.0 && share < 1.0 => Ok(text),
-        _ => Err("write a share between 0 and 100%, e.g. 99.99%".to_owned()),
+        _ => Err("write an availability between 0 and 100%, e.g. 99.99%".to_owned()),
     }
 }
 
@@ -232,15 +232,15 @@ mod tests {
             (r#"{ "template": "galerra" }"#, "did you mean `galera`"),
             (
                 r#"{ "template": "galera", "nodes": 1 }"#,
-                "takes 2 to 64 machines, not 1",
+                "takes 2 to 64 nodes, not 1",
             ),
             (
                 r#"{ "template": "pacemaker-drbd", "nodes": 3 }"#,
-                "takes 2 machines, not 3",
+                "takes 2 nodes, not 3",
             ),
             (
                 r#"{ "template": "galera", "sites": 4 }"#,
-                "cannot stand in 4 places",
+                "cannot be spread over 4 sites",
             ),
             (r#"{ "template": "galera", "sites": 0 }"#, "sites"),
             (r#"{ "template": "galera", "repair": "4h\"" }"#, "repair"),
@@ -250,7 +250,7 @@ mod tests {
             ),
             (
                 r#"{ "template": "full-copy/4-node", "nodes": 3 }"#,
-                "copied as it is",
+                "copied unchanged",
             ),
         ] {
             let error = options(json).validate().expect_err(json);

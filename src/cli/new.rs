@@ -1,5 +1,6 @@
-//! `quorate new`: a first scenario, commented, that runs at once.
+//! `quorate new`: a commented scenario that is ready to run.
 
+use super::next::Next;
 use super::options::Format;
 use super::output;
 use super::{Ending, Failure, Outcome, say};
@@ -17,33 +18,33 @@ use std::path::{Path, PathBuf};
 /// Arguments of `quorate new`.
 #[derive(Clone, Debug, Args)]
 pub struct NewArguments {
-    /// A template or a shipped design, see --list; without it, in a terminal, questions are asked
+    /// A template or a shipped design (see --list); omit it in a terminal to be prompted
     template: Option<String>,
-    /// Show what there is
+    /// List the templates and the shipped designs
     #[arg(long)]
     list: bool,
-    /// With --list: how it is printed; csv and md are as human
+    /// Output format of --list; csv is the same as human, md is human in a code block
     #[arg(long, value_enum, default_value = "human", requires = "list")]
     format: Format,
-    /// How many machines [default: as many as is usual]
+    /// Number of nodes [default: depends on the template]
     #[arg(long, value_name = "N")]
     nodes: Option<u16>,
-    /// How often a machine fails, e.g. 2y: once in so long on average [default: 1y]
-    #[arg(long, value_name = "TIME", value_parser = time)]
+    /// Mean time between failures (MTBF) of each node, e.g. 2y [default: 1y]
+    #[arg(long, visible_alias = "mtbf", value_name = "TIME", value_parser = time)]
     fails_every: Option<String>,
-    /// In place of that: the share of time for which a machine works, e.g. 99.9%
+    /// Availability of each node, e.g. 99.9%, instead of an MTBF
     #[arg(long, value_name = "SHARE", value_parser = availability, conflicts_with = "fails_every")]
     availability: Option<String>,
-    /// How long until it is back, on average [default: 4h]
-    #[arg(long, value_name = "TIME", value_parser = time)]
+    /// Mean time to repair (MTTR) of each node [default: 4h]
+    #[arg(long, visible_alias = "mttr", value_name = "TIME", value_parser = time)]
     repair: Option<String>,
-    /// In how many places the machines stand [default: 1]
+    /// Number of sites or availability zones to spread the nodes over [default: 1]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     sites: Option<u16>,
-    /// The name of the design in reports [default: that of the file]
+    /// Name of the design in reports [default: the file name]
     #[arg(long, value_name = "TEXT")]
     name: Option<String>,
-    /// The file; - prints the scenario [default: TEMPLATE.toml]
+    /// File to write; - prints the scenario [default: TEMPLATE.toml]
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
 }
@@ -79,13 +80,16 @@ pub fn new(arguments: &NewArguments) -> Outcome {
         return Ok(Ending::Ok);
     }
     if file.exists() {
-        let message = format!("{} is there already; say -o OTHER.toml", file.display());
+        let message = format!(
+            "{} already exists; choose another file with -o",
+            file.display()
+        );
         return Err(message.into());
     }
     replace(&file, text.as_bytes())
         .map_err(|error| format!("cannot write {}: {error}", file.display()))?;
-    let shown = file.display();
-    say::note(&format!("{shown} is written; now: quorate run {shown}"));
+    let next = Next::new("run").path(&file);
+    say::note(&format!("Wrote {}.\nNext: {next}", file.display()));
     Ok(Ending::Ok)
 }
 
@@ -115,12 +119,12 @@ impl NewArguments {
 
 fn list() -> String {
     let all = api::templates();
-    let mut text =
-        "Templates, e.g. quorate new galera --nodes 3 --fails-every 2y --repair 4h\n".to_owned();
+    let mut text = "Templates, e.g. quorate new galera --nodes 3 --mtbf 2y --mttr 4h\n".to_owned();
     for template in &all.templates {
         let _ = writeln!(text, "  {:18} {}", template.name, template.about);
     }
-    text += "Shipped designs, e.g. quorate run @full-copy/4-node, or quorate new full-copy/4-node for a copy\n";
+    text +=
+        "Shipped designs. Run: quorate run @full-copy/4-node. Copy: quorate new full-copy/4-node\n";
     for name in all.designs {
         let _ = writeln!(text, "  {name}");
     }
@@ -132,29 +136,34 @@ fn ask(arguments: &mut NewArguments, answers: &mut dyn BufRead) -> Result<(), Fa
     for (number, template) in TEMPLATES.iter().enumerate() {
         eprintln!("  {} {:18} {}", number + 1, template.name, template.about);
     }
-    let template = question(answers, "Which one is nearest?", "1", |answer| {
-        let number = answer
-            .parse::<usize>()
-            .ok()
-            .and_then(|n| TEMPLATES.get(n.wrapping_sub(1)));
-        let named = number.or_else(|| Template::named(answer));
-        named.ok_or_else(|| format!("write a number from 1 to {}", TEMPLATES.len()))
-    })?;
+    let template = question(
+        answers,
+        "Which template is closest to your system?",
+        "1",
+        |answer| {
+            let number = answer
+                .parse::<usize>()
+                .ok()
+                .and_then(|n| TEMPLATES.get(n.wrapping_sub(1)));
+            let named = number.or_else(|| Template::named(answer));
+            named.ok_or_else(|| format!("enter a number from 1 to {}", TEMPLATES.len()))
+        },
+    )?;
     arguments.template = Some(template.name.to_owned());
     let (least, most) = template.range;
     if arguments.nodes.is_none() && least < most {
         let usual = template.nodes.to_string();
-        arguments.nodes = Some(question(answers, "How many machines?", &usual, |answer| {
+        arguments.nodes = Some(question(answers, "Number of nodes?", &usual, |answer| {
             let number = answer.parse().ok().filter(|n| (least..=most).contains(n));
-            number.ok_or_else(|| format!("write a number from {least} to {most}"))
+            number.ok_or_else(|| format!("enter a number from {least} to {most}"))
         })?);
     }
     if arguments.fails_every.is_none() && arguments.availability.is_none() {
-        let text = "How often does one of them fail, on average?";
+        let text = "Mean time between failures (MTBF) of a node?";
         arguments.fails_every = Some(question(answers, text, FAILS_EVERY, time)?);
     }
     if arguments.repair.is_none() {
-        let text = "How long until it is back?";
+        let text = "Mean time to repair (MTTR)?";
         arguments.repair = Some(question(answers, text, REPAIR, time)?);
     }
     Ok(())
@@ -170,10 +179,12 @@ fn question<T>(
         eprint!("{text} [{usual}] ");
         let mut line = String::new();
         let length = answers.read_line(&mut line);
-        if length.map_err(|error| format!("no answer can be read: {error}"))? == 0 {
-            return Err("no answer came: name a template, see quorate new --list"
-                .to_owned()
-                .into());
+        if length.map_err(|error| format!("cannot read the answer: {error}"))? == 0 {
+            return Err(
+                "no answer was given: name a template (see quorate new --list)"
+                    .to_owned()
+                    .into(),
+            );
         }
         let answer = line.trim();
         match read(if answer.is_empty() { usual } else { answer }) {

@@ -25,6 +25,7 @@ pub mod library;
 pub mod limits;
 pub mod load;
 pub mod maintenance;
+pub(crate) mod mean_times;
 #[cfg(feature = "studies")]
 pub(crate) mod meaning;
 pub mod nearest;
@@ -41,6 +42,7 @@ pub mod shorthand;
 pub(crate) mod snapshot;
 pub(crate) mod standby_names;
 pub mod study;
+mod synonyms;
 pub mod template;
 pub mod transition;
 pub mod units;

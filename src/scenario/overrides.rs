@@ -10,7 +10,7 @@ use super::document::{self, Entry, Item, Table, Value};
 use super::error::{Origin, Result, ScenarioError, SourceText};
 use super::nearest::suggestion;
 use super::resize::{self, Resize};
-use super::shorthand;
+use super::{mean_times, shorthand};
 use crate::diagnostic::Diagnostic;
 
 /// Short for the count of the first group.
@@ -21,7 +21,10 @@ const MAX_SEGMENTS: usize = 16;
 /// Applies one override to the document of a scenario.
 pub fn apply(scenario: &mut Item, path: &str, value: &str) -> Result<()> {
     let argument = argument(path, value);
-    let item = document::parse_argument(path, value)?;
+    let mut item = document::parse_argument(path, value)?;
+    if let Some(time) = mean_times::at_path(path) {
+        item = time.distribution(&item)?;
+    }
     let segments = full_path(scenario, path);
     if segments.len() > MAX_SEGMENTS || segments.iter().any(String::is_empty) {
         return Err(ScenarioError::at(
@@ -31,7 +34,9 @@ pub fn apply(scenario: &mut Item, path: &str, value: &str) -> Result<()> {
         )
         .advising(Diagnostic::note("help-override-path")));
     }
-    place(scenario, &segments, item, &argument)
+    place(scenario, &segments, item, &argument)?;
+    // The value may be a whole table, with mean times of its own.
+    mean_times::expand(scenario)
 }
 
 /// What a list of overrides did beside setting values.
@@ -41,6 +46,8 @@ pub(crate) struct Applied {
     pub resizes: Vec<Resize>,
     /// Warnings about overrides that a later one replaces.
     pub superseded: Vec<Diagnostic>,
+    /// The paths of overrides of `mtbf` and `mttr`, each with the value that it replaced.
+    pub mean_times: Vec<(String, Option<Item>)>,
 }
 
 /// Applies overrides in their order. A new count resizes its group, so later overrides see the
@@ -77,6 +84,9 @@ pub(crate) fn apply_all(scenario: &mut Item, overrides: &[(String, String)]) -> 
                 }
             }
         }
+        if mean_times::at_path(path).is_some() && value != "never" {
+            (applied.mean_times).push((path.clone(), scenario.at(own).cloned()));
+        }
         let Some(group) = group else {
             apply(scenario, path, value)?;
             continue;
@@ -108,7 +118,11 @@ fn argument(path: &str, value: &str) -> Origin {
 }
 
 fn full_path(scenario: &Item, path: &str) -> Vec<String> {
-    let mut segments: Vec<String> = path.split('.').map(str::to_owned).collect();
+    let expanded = match mean_times::at_path(path) {
+        Some(_) => mean_times::expanded_path(path),
+        None => path.to_owned(),
+    };
+    let mut segments: Vec<String> = expanded.split('.').map(str::to_owned).collect();
     let Value::Table(table) = &scenario.value else {
         return segments;
     };

@@ -3,7 +3,9 @@
 
 use super::document::{Item, Table, Value};
 use super::error::{Origin, Result, ScenarioError};
+use super::mean_times::MeanTime;
 use super::nearest::{is_near, suggestion};
+use super::synonyms;
 use super::units::{self, UnitError};
 use crate::automaton::Nanos;
 use std::cell::RefCell;
@@ -54,18 +56,36 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// A missing key is most often one with a slip of the finger in it.
+    /// A distribution that may have been written as a mean time, which is expanded by now.
+    pub(crate) fn time_if_any(&self, time: MeanTime) -> Option<&'a Item> {
+        self.asked.borrow_mut().push(time.key.to_owned());
+        self.item(time.expands_to)
+    }
+
+    /// The same for a distribution that must be there.
+    pub(crate) fn required_time(&self, time: MeanTime) -> Result<&'a Item> {
+        let (short, long) = (time.key, time.expands_to);
+        self.time_if_any(time).ok_or_else(|| {
+            let misspelt = self.misspelt(short).or_else(|| self.misspelt(long));
+            misspelt.unwrap_or_else(|| {
+                let message = format!("{} needs `{short}` or `{long}`", self.what);
+                ScenarioError::at(self.origin, message, "missing from this table").help(format!(
+                    "add e.g. {short} = \"{}\", or a distribution as `{long}`",
+                    time.example
+                ))
+            })
+        })
+    }
+
+    /// A missing key is most often there under a misspelling or a synonym.
     fn misspelt(&self, key: &str) -> Option<Box<ScenarioError>> {
         let asked = self.asked.borrow();
-        let entry = self
-            .table
-            .entries
-            .iter()
-            .find(|entry| !asked.contains(&entry.key) && is_near(&entry.key, key))?;
-        Some(
-            unknown_field(&self.what, &entry.key, &entry.key_origin)
-                .help(format!("did you mean `{key}`?")),
-        )
+        let mut unread = (self.table.entries.iter()).filter(|entry| !asked.contains(&entry.key));
+        unread.find_map(|entry| {
+            let typo = || is_near(&entry.key, key).then(|| format!("did you mean `{key}`?"));
+            let help = synonyms::hint(&entry.key, &[key]).or_else(typo)?;
+            Some(unknown_field(&self.what, &entry.key, &entry.key_origin).help(help))
+        })
     }
 
     /// A text that must be there.
@@ -142,7 +162,8 @@ impl<'a> Reader<'a> {
         let asked = self.asked.into_inner();
         for entry in &self.table.entries {
             if !asked.contains(&entry.key) {
-                let help = suggestion(&entry.key, asked);
+                let synonym = synonyms::hint(&entry.key, &asked);
+                let help = synonym.or_else(|| suggestion(&entry.key, asked));
                 return Err(
                     unknown_field(&self.what, &entry.key, &entry.key_origin).maybe_help(help)
                 );
@@ -329,12 +350,14 @@ pub fn word<T: Copy>(item: &Item, words: &[(&str, T)]) -> Result<T> {
         .find(|(name, _)| *name == written)
         .map(|(_, value)| *value)
         .ok_or_else(|| {
+            let known: Vec<&str> = words.iter().map(|(name, _)| *name).collect();
+            let synonym = synonyms::hint(written, &known);
             ScenarioError::at(
                 &item.origin,
                 format!("`{written}` is none of the words that fit here"),
                 "unknown word",
             )
-            .maybe_help(suggestion(written, words.iter().map(|(name, _)| *name)))
+            .maybe_help(synonym.or_else(|| suggestion(written, known)))
             .with_choices(words.iter().map(|(name, _)| *name))
         })
 }

@@ -1,9 +1,9 @@
-//! What people write for short, written out before anything else reads it: `[node]` for a single
-//! `[[node]]`, and `availability = "99%"` in place of the time between failures.
+//! Short forms, expanded before anything else reads a document: `[node]` for a single `[[node]]`,
+//! `mtbf` and `mttr`, and `availability = "99%"` in place of the time between failures.
 
 use super::document::{Entry, Item, Table, Value};
 use super::error::{Result, ScenarioError};
-use super::{Files, delay, reader};
+use super::{Files, delay, mean_times, reader};
 use crate::automaton::Distribution;
 
 /// The lists of tables of a scenario.
@@ -21,6 +21,7 @@ const DIGITS: f64 = 1e16;
 /// Writes out a scenario.
 pub fn scenario(item: &mut Item, files: &dyn Files) -> Result<()> {
     lists(item, &LISTS);
+    mean_times::expand(item)?;
     for key in FAILING {
         lives(item, key, files)?;
     }
@@ -30,6 +31,7 @@ pub fn scenario(item: &mut Item, files: &dyn Files) -> Result<()> {
 /// Writes out a failure profile, whose `[node]` is a single table.
 pub fn profile(item: &mut Item, files: &dyn Files) -> Result<()> {
     lists(item, &LISTS[1..]);
+    mean_times::expand(item)?;
     lives(item, "component", files)?;
     match entry(item, "node") {
         Some(Item {
@@ -103,23 +105,12 @@ fn life(table: &mut Table, files: &dyn Files) -> Result<()> {
         value,
         origin: availability.origin.clone(),
     };
-    let value = match between_failures(availability, down_s)? {
+    let item = match between_failures(availability, down_s)? {
         Distribution::Exponential { mean } => {
-            let field = |key: &str, value| Entry {
-                key: key.to_owned(),
-                key_origin: availability.origin.clone(),
-                item: written(value),
-            };
-            Value::Table(Table {
-                entries: vec![
-                    field("dist", Value::Text("exponential".to_owned())),
-                    field("mean", Value::Text(format!("{mean}s"))),
-                ],
-            })
+            mean_times::exponential(written(Value::Text(format!("{mean}s"))))
         }
-        _ => Value::Text("never".to_owned()),
+        _ => written(Value::Text("never".to_owned())),
     };
-    let item = written(value);
     let entries = table.entries.iter_mut();
     for entry in entries.filter(|entry| entry.key == "availability") {
         "failure".clone_into(&mut entry.key);

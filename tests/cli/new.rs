@@ -1,4 +1,4 @@
-//! A first scenario for somebody who has none, from an empty folder.
+//! `quorate new`, started in an empty folder.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -40,8 +40,8 @@ fn every_template_runs_at_once() {
         let text = std::fs::read_to_string(folder.join(&file)).expect("written");
         let (top, _) = text.split_once("[[node]]").expect("machines");
         assert!(top.contains("\nages = \"mixed\""), "{text}");
-        let table = succeeds(&folder, &["run", &file, "--replications", "3"]);
-        assert!(table.contains("downtime/year"), "{table}");
+        let run = ["run", &file, "--replications", "3", "--format", "json"];
+        assert!(succeeds(&folder, &run).contains("outages_per_year"));
         count += 1;
     }
     assert_eq!(count, 9);
@@ -58,9 +58,11 @@ fn an_availability_may_stand_for_the_time_between_failures() {
         .replace("boot = \"60s\"", "")
         .replace("proc.nginx", "node.up");
     std::fs::write(folder.join("server.toml"), bare).expect("written");
-    let solved = ["run", "server.toml", "--engine", "solve"];
-    let table = succeeds(&folder, &solved);
-    assert!(table.contains("99.00%"), "{table}");
+    let solved = ["run", "server.toml", "--engine", "solve", "--format=json"];
+    let result: serde_json::Value =
+        serde_json::from_str(&succeeds(&folder, &solved)).expect("JSON");
+    let availability = result["services"]["web"]["availability"]["estimate"].as_f64();
+    assert!((availability.expect("a number") - 0.99).abs() < 5e-5);
 }
 
 #[test]
@@ -73,7 +75,7 @@ fn what_the_command_line_names_starts_at_the_working_folder() {
         &["new", "server", "--nodes", "1", "-o", "design/web.toml"],
     );
     let text = std::fs::read_to_string(design.join("web.toml")).expect("written");
-    let text = text.replace("failure = ", "#").replace("repair = ", "#");
+    let text = text.replace("mtbf = ", "#").replace("mttr = ", "#");
     std::fs::write(design.join("web.toml"), text).expect("written");
     let profile =
         |mean: &str| format!("name = \"p\"\n[node]\nfailure = \"{mean}\"\nrepair = \"1h\"\n");
@@ -108,19 +110,19 @@ fn nothing_is_overwritten_and_limits_are_said() {
     let folder = empty_folder("new-twice");
     succeeds(&folder, &["new", "pair"]);
     for (arguments, says) in [
-        (vec!["new", "pair"], "pair.toml is there already"),
+        (vec!["new", "pair"], "pair.toml already exists"),
         (
             vec!["new", "pacemaker-drbd", "--nodes", "5"],
-            "takes 2 machines, not 5",
+            "takes 2 nodes, not 5",
         ),
         (
             vec!["new", "galera", "--sites", "4"],
-            "3 machines cannot stand in 4 places",
+            "3 nodes cannot be spread over 4 sites",
         ),
         (vec!["new", "galerra"], "galera"),
         (
             vec!["new", "full-copy/4-node", "--nodes", "5"],
-            "copied as it is",
+            "copied unchanged",
         ),
     ] {
         let output = quorate(&folder, &arguments);
@@ -143,4 +145,28 @@ fn shipped_designs_are_known_from_anywhere() {
     assert_eq!(succeeds(&folder, &["check", "mine.toml"]), shipped);
     let unknown = quorate(&folder, &["check", "@full-copy/5-node"]);
     assert!(String::from_utf8_lossy(&unknown.stderr).contains("quorate new --list"));
+}
+
+#[test]
+fn mtbf_and_mttr_are_flags_keys_and_unknowns() {
+    let folder = empty_folder("new-mtbf");
+    let new = |flags: [&str; 2]| {
+        let line = ["new", "server", flags[0], "30d", flags[1], "2h", "-o", "-"];
+        succeeds(&folder, &line)
+    };
+    let text = new(["--mtbf", "--mttr"]);
+    assert_eq!(text, new(["--fails-every", "--repair"]));
+    assert!(text.contains("\nmtbf = \"30d\"") && text.contains("\nmttr = \"2h\""));
+    std::fs::write(folder.join("s.toml"), text).expect("written");
+    let solved = |name: &str| {
+        let options = ["--target=99.9%", "--replications=4", "--format=json"];
+        let line = [&["solve-for", name, "s.toml"], &options[..]].concat();
+        let mut result: serde_json::Value =
+            serde_json::from_str(&succeeds(&folder, &line)).expect("JSON");
+        let fields = result.as_object_mut().expect("an object");
+        fields.retain(|key, value| key != "settings" && value != name);
+        result
+    };
+    assert_eq!(solved("mttr"), solved("repair"));
+    assert_eq!(solved("node.server.mtbf"), solved("node.server.failure"));
 }

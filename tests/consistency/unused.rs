@@ -36,7 +36,7 @@ fn assert_warns(scenario: &str, more: &[&str], expected: &str) {
 fn a_profile_that_the_scenario_overrides() {
     let galera = template("galera", &[]);
     for profile in ["textbook-99", "commodity-server"] {
-        let why = "no effect on `failure` of db and `repair` of db: the scenario's own values";
+        let why = "no effect on the failure times of db and the repair times of db: the scenario's own values";
         assert_warns(&galera, &["--profile", profile], why);
     }
     assert!(!warnings(PROFILED, &["--profile", "lanl-hpc-node"]).contains("`failure`"));
@@ -202,7 +202,7 @@ fn a_repair_without_failures() {
     assert_warns(
         &immortal,
         &["--set", "node.server.repair=4h"],
-        "no node has a `failure`",
+        "no node has `mtbf` or `failure`",
     );
 }
 

@@ -5,4 +5,5 @@ mod support;
 
 mod fuzz_configuration;
 mod fuzz_scenario;
+mod mean_times;
 mod scenario_errors;

@@ -1,6 +1,7 @@
 //! The nodes of an imported scenario, and the hosts that containers and instances share.
 
 use super::{Draft, Part, Table, list, quoted};
+use crate::scenario::mean_times::{MTBF, MTTR};
 use std::collections::BTreeSet;
 
 impl Draft<'_> {
@@ -42,15 +43,17 @@ impl Draft<'_> {
             .put("kind", quoted("power"), "")
             .put("nodes", list(inner), "");
         let from_profile = "copied from the profile's [node]";
-        if !node.contains_key("failure") && !node.contains_key("availability") {
-            table.put("failure", quoted("never"), "the profile has none");
+        let lacks = |keys: &[&str]| keys.iter().all(|key| !node.contains_key(*key));
+        if lacks(&["mtbf", "failure", "availability"]) {
+            table.put("mtbf", quoted("never"), "the profile has none");
         }
-        for key in ["failure", "availability", "repair", "ages"] {
+        for key in ["mtbf", "failure", "availability", "mttr", "repair", "ages"] {
             if let Some(value) = node.get(key) {
+                let (key, value) = as_mean_time(key, value).unwrap_or((key, value));
                 table.put(key, value.to_string(), from_profile);
             }
         }
-        if !node.contains_key("repair") {
+        if lacks(&["mttr", "repair"]) {
             table.put("repair", quoted("0s"), "the profile has none");
         }
         self.add(Part::Machines, table);
@@ -62,6 +65,15 @@ impl Draft<'_> {
             self.assume(UNUSED_REPAIR_HOURS);
         }
     }
+}
+
+/// The short form of an exponential `failure` or `repair` that is given by its mean.
+fn as_mean_time<'v>(key: &str, value: &'v toml::Value) -> Option<(&'static str, &'v toml::Value)> {
+    let time = [MTBF, MTTR]
+        .into_iter()
+        .find(|time| time.expands_to == key)?;
+    let is_exponential = value.get("dist")?.as_str()? == "exponential";
+    Some((time.key, value.get("mean").filter(|_| is_exponential)?))
 }
 
 /// A component has no working hours, so the host's downtime is too short under such a profile.

@@ -93,6 +93,8 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
         &[
             ("name", Text),
             ("count", Whole(1, 1024)),
+            ("mtbf", Time),
+            ("mttr", Time),
             ("failure", Distribution),
             ("availability", Share),
             ("ages", AGES),
@@ -114,6 +116,8 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("name", Text),
             ("kind", Word(&["power", "switch", "site"])),
             ("nodes", Names),
+            ("mtbf", Time),
+            ("mttr", Time),
             ("failure", Distribution),
             ("availability", Share),
             ("repair", Distribution),
@@ -169,6 +173,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("stop_timeout", Time),
             ("watchdog", Time),
             ("enabled", Flag),
+            ("mtbf", Time),
             ("failure", Distribution),
             ("ages", AGES),
             ("failure_pace", Any),
@@ -262,6 +267,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
         Form::Named,
         "### `[service.NAME]`",
         &[
+            ("label", Text),
             ("up", Text),
             ("read_only", Text),
             ("success", Any),

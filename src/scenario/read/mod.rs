@@ -79,7 +79,9 @@ pub(crate) fn merged(name: &str, text: &str, around: &Surroundings<'_>) -> Resul
     let r = Reader::new(&item, "a scenario")?;
     check_schema(&r)?;
     let profile = Profile::find(&r, around)?;
-    let warnings = profile.unused(&item, around.profile.is_some());
+    let mut warnings = profile.unused(&item, around.profile.is_some());
+    let replaced = applied.mean_times.iter();
+    warnings.extend(replaced.filter_map(|(path, own)| profile.lost_shape(path, own.as_ref())));
     profile.complete_nodes(&mut item, around.files)?;
     shorthand::scenario(&mut item, around.files)?;
     Ok(Merged {

@@ -9,6 +9,7 @@ use crate::scenario::ages::Ages;
 use crate::scenario::document::Item;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::hours::Hours;
+use crate::scenario::mean_times::{MTBF, MTTR};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::pace::PaceRule;
 use crate::scenario::reader::{self, Reader};
@@ -181,7 +182,7 @@ fn node_table(
             numbered
         }
     };
-    let own_failure = t.item("failure").or(t.item("availability")).is_some();
+    let own_failure = t.time_if_any(MTBF).or(t.item("availability")).is_some();
     let own_beta = t.item("beta");
     let beta = match own_beta.or(profile.node_default("beta")) {
         Some(item) => reader::share(item)?,
@@ -260,7 +261,7 @@ fn failure(
 }
 
 fn repair(t: &Reader<'_>, profile: &Profile, around: &Surroundings<'_>) -> Result<Distribution> {
-    if let Some(item) = t.item("repair").or(profile.node_default("repair")) {
+    if let Some(item) = t.time_if_any(MTTR).or(profile.node_default("repair")) {
         return delay::distribution(item, around.files);
     }
     let says = |key: &str| t.item(key).or(profile.node_default(key)).is_some();
@@ -268,10 +269,7 @@ fn repair(t: &Reader<'_>, profile: &Profile, around: &Surroundings<'_>) -> Resul
         // A node that never fails needs no repair; a fault script starts it again.
         return Ok(Distribution::Never);
     }
-    let missing = t.required("repair").map_err(|error| {
-        error.or_help("a node that fails needs repair = \"4h\", a distribution, or a profile = \"textbook-99\"")
-    })?;
-    delay::distribution(missing, around.files)
+    delay::distribution(t.required_time(MTTR)?, around.files)
 }
 
 fn repair_hours(t: &Reader<'_>, profile: &Profile) -> Result<Option<Hours>> {

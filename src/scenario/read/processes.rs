@@ -6,6 +6,7 @@ use crate::automaton::{Distribution, Nanos};
 use crate::scenario::defaults::presets;
 use crate::scenario::document::{self, Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
+use crate::scenario::mean_times::MTBF;
 use crate::scenario::nearest::suggestion;
 use crate::scenario::parameters::{Parameters, located_set};
 use crate::scenario::reader::{self, Reader};
@@ -94,7 +95,7 @@ fn process(
             .duration_if_any("start_limit_interval")?
             .unwrap_or(Nanos(10_000_000_000)),
         enabled: t.flag_if_any("enabled")?.unwrap_or(true),
-        failure: match t.item("failure") {
+        failure: match t.time_if_any(MTBF) {
             Some(item) => delay::interval(item, around.files)?,
             None => Distribution::Never,
         },

@@ -6,7 +6,7 @@ use crate::scenario::document::{self, Entry, Item, Table, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError, SourceText};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
-use crate::scenario::{Files, delay, encoding, library, shorthand};
+use crate::scenario::{Files, delay, encoding, library, mean_times, shorthand};
 
 /// The parts of a profile that are added to a scenario.
 const SHARED: [&str; 3] = ["component", "shock", "partition"];
@@ -131,6 +131,27 @@ impl Profile {
         warnings
     }
 
+    /// A note that the override of a mean time at `path` replaced a distribution that was not
+    /// exponential, so that more than the mean has changed. `own` is the scenario's value.
+    pub(super) fn lost_shape(&self, path: &str, own: Option<&Item>) -> Option<Diagnostic> {
+        let time = mean_times::at_path(path)?;
+        let default = self.node_default(time.expands_to);
+        let layers = own
+            .into_iter()
+            .chain(default.filter(|_| path.starts_with("node.")));
+        let mut shapes = layers.filter_map(|item| match &item.value {
+            Value::Text(text) if text == "never" => Some("never"),
+            Value::Text(_) => Some("deterministic"),
+            _ => reader::text(item.child("dist")?).ok(),
+        });
+        let shape = shapes
+            .next()
+            .filter(|shape| !["exponential", "never"].contains(shape))?;
+        let note = Diagnostic::note("design-shape-replaced").value("path", path);
+        let note = note.value("setting", mean_times::expanded_path(path));
+        Some(note.value("distribution", shape))
+    }
+
     /// A value of the profile that belongs to no table.
     pub fn top(&self, key: &str) -> Option<&Item> {
         match &self.item.as_ref()?.value {
@@ -217,6 +238,8 @@ fn check(item: &Item) -> Result<()> {
     if let Some(node) = p.item("node") {
         let n = Reader::new(node, "the [node] table of a profile")?;
         for key in [
+            "mtbf",
+            "mttr",
             "failure",
             "availability",
             "ages",

@@ -6,6 +6,7 @@ use super::{MAX_ENTRIES, Surroundings, ages};
 use crate::automaton::{Distribution, MAX_NODES};
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::mean_times::{MTBF, MTTR};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{
     Battery, Component, ComponentKind, Hits, PartitionSpec, Shock, Split, delay,
@@ -89,9 +90,9 @@ fn component(
         name,
         kind,
         nodes: places.resolve(t.item("nodes"))?,
-        failure: delay::interval(t.required("failure")?, around.files)?,
+        failure: delay::interval(t.required_time(MTBF)?, around.files)?,
         ages: ages::ages(t)?,
-        repair: delay::distribution(t.required("repair")?, around.files)?,
+        repair: delay::distribution(t.required_time(MTTR)?, around.files)?,
         battery: battery_item.map(battery).transpose()?,
         redundancy: t.text_if_any("redundancy")?.map(str::to_owned),
     })

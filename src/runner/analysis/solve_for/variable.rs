@@ -6,6 +6,7 @@ use crate::runner::analysis::error::AnalysisError;
 use crate::runner::analysis::modification;
 use crate::scenario::Scenario;
 use crate::scenario::advice::Variant;
+use crate::scenario::mean_times::{self, MTBF, MTTR};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::read::settings::Setting;
 
@@ -35,10 +36,11 @@ impl Variable {
             return Ok(size);
         }
         let all = design.settings(scenario)?;
+        let path = mean_times::expanded_path(name);
         let is_named = |setting: &&Setting| {
-            let is_last = setting.path.ends_with(&format!(".{name}"));
-            let of_nodes = !OF_NODES.contains(&name) || setting.path.starts_with("node.");
-            setting.path == name || is_last && of_nodes
+            let is_last = setting.path.ends_with(&format!(".{path}"));
+            let of_nodes = !OF_NODES.contains(&&*path) || setting.path.starts_with("node.");
+            setting.path == path || is_last && of_nodes
         };
         let chosen: Vec<Setting> = all.iter().filter(is_named).cloned().collect();
         match &chosen[..] {
@@ -73,7 +75,12 @@ impl Variable {
 fn unknown(name: &str, all: &[Setting]) -> Diagnostic {
     let known = all.iter().filter(|one| one.is_continuous());
     let last = |one: &Setting| one.path.rsplit('.').next().map(str::to_owned);
-    let names = known.filter_map(last).chain([NODES.to_owned()]);
+    let mut names: Vec<String> = known.filter_map(last).chain([NODES.to_owned()]).collect();
+    for time in [MTBF, MTTR] {
+        if names.iter().any(|known| known == time.expands_to) {
+            names.push(time.key.to_owned());
+        }
+    }
     let error = match suggestion(name, names) {
         Some(help) => Diagnostic::error("solve-for-no-such-parameter").value("help", help),
         None => Diagnostic::error("solve-for-parameter-not-set")

@@ -1,0 +1,144 @@
+//! Standard terms that users may type where the format has a key of its own.
+
+/// A key or keyword, what it means, and the terms that lead to it. The first that fits wins.
+const SYNONYMS: &[(&str, &str, &str)] = &[
+    (
+        "mtbf",
+        "the mean time between failures",
+        "mttf mean_time_between_failures mean_time_to_failure fails_every failure_rate lifetime",
+    ),
+    (
+        "mttr",
+        "the mean time to repair",
+        "mean_time_to_repair repair_time recovery_time repair_rate",
+    ),
+    (
+        "node",
+        "a server or a group of servers",
+        "server host machine",
+    ),
+    (
+        "component",
+        "a failure domain: a site, power feed or switch",
+        "failure_domain availability_zone zone site rack",
+    ),
+    (
+        "shock",
+        "a correlated failure",
+        "correlated_failure common_cause common_cause_failure common_mode_failure",
+    ),
+    ("partition", "a network partition", "network_partition"),
+    (
+        "tally",
+        "a time-weighted statistic",
+        "statistic time_weighted_statistic metric gauge",
+    ),
+    (
+        "failure_pace",
+        "a multiplier of the failure rate",
+        "rate_multiplier failure_rate_multiplier failure_multiplier pace",
+    ),
+    (
+        "repair_pace",
+        "a multiplier of the repair rate",
+        "repair_rate_multiplier repair_multiplier",
+    ),
+    ("pace", "a rate multiplier", "rate_multiplier multiplier"),
+    (
+        "times",
+        "the factor by which the rate is multiplied",
+        "factor multiplier",
+    ),
+    (
+        "beta",
+        "the share of common-cause failures",
+        "beta_factor common_cause",
+    ),
+    ("crew", "a repair team", "repair_crew repair_team team"),
+    ("battery", "a UPS", "ups"),
+    (
+        "notices",
+        "the operator's detection time",
+        "detection detection_time time_to_detect mttd mtta",
+    ),
+    (
+        "acts",
+        "the time from detection until the operator's action takes effect",
+        "response_time action_time time_to_act recovery_time mttr",
+    ),
+    (
+        "looks",
+        "the interval between inspections",
+        "inspection inspection_interval check_interval",
+    ),
+    (
+        "every",
+        "the time between two occurrences",
+        "interval period mtbf mttf",
+    ),
+    ("lasts", "the duration of one occurrence", "duration mttr"),
+    (
+        "takes",
+        "how long each node stays stopped",
+        "duration downtime",
+    ),
+    (
+        "restart",
+        "the restart policy; a process is restarted, not repaired",
+        "mttr repair restart_policy",
+    ),
+    (
+        "heeds_stop",
+        "the nodes on which a graceful shutdown is possible",
+        "graceful_shutdown",
+    ),
+    (
+        "works",
+        "the probability that a failover succeeds",
+        "probability success_probability",
+    ),
+    (
+        "switching",
+        "the extra failover time",
+        "failover_time switchover_time",
+    ),
+    (
+        "intervenes",
+        "the time until an operator completes a failed failover",
+        "intervention_time manual_failover_time",
+    ),
+    ("gives_up", "the timeout of the health check", "timeout"),
+    ("begins_if", "the precondition", "precondition"),
+    (
+        "claimed",
+        "the availability that is claimed for the service",
+        "sla slo",
+    ),
+    ("label", "the display name", "display_name"),
+    (
+        "replications",
+        "the number of simulation runs",
+        "run simulation_run iteration sample",
+    ),
+    (
+        "horizon",
+        "the simulated time of one run",
+        "duration mission_time simulated_time",
+    ),
+    ("freeze", "a hang", "hang pause"),
+    (
+        "cut",
+        "a lost network connection",
+        "disconnect isolate unplug",
+    ),
+];
+
+/// A hint to the one of the `known` keys for which `written` is a standard term.
+pub(super) fn hint(written: &str, known: &[impl AsRef<str>]) -> Option<String> {
+    let term = written.to_lowercase().replace(['-', ' '], "_");
+    let is_term = |one: &str| term == one || term.strip_suffix('s') == Some(one);
+    let (key, meaning, _) = SYNONYMS.iter().find(|(key, _, terms)| {
+        known.iter().any(|one| one.as_ref() == *key) && terms.split(' ').any(is_term)
+    })?;
+    Some(format!("did you mean `{key}` ({meaning})?"))
+}
