@@ -47,12 +47,17 @@ pub fn significant(value: f64, digits: i32) -> String {
     format!("{value:.decimals$}")
 }
 
-/// A share in percent, e.g. `83%` or `0.4%`.
+/// A share in percent, without an exponent: `83%`, `0.40%`, `0.000017%`.
 pub fn percent(share: f64) -> String {
     if (0.995..1.0).contains(&share) {
         format!("{}%", percent_up(1.0 - share, 1))
     } else if share >= 0.1 {
         format!("{:.0}%", 100.0 * share)
+    } else if share > 0.0 && share < 1e-12 {
+        "< 0.0000000001%".to_owned()
+    } else if share > 0.0 && share < 1e-4 {
+        let decimals = (1.0 - (100.0 * share).log10().floor()) as usize;
+        format!("{:.decimals$}%", 100.0 * share)
     } else {
         format!("{}%", significant(100.0 * share, 2))
     }

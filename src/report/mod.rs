@@ -11,6 +11,8 @@ pub mod files;
 pub mod page;
 #[cfg(feature = "pictures")]
 pub mod pictures;
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+pub(crate) mod ranking;
 pub(crate) mod settings;
 pub mod text;
 

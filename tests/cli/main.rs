@@ -23,5 +23,6 @@ mod slo;
 mod solve_for;
 mod storage;
 mod study;
+mod summary;
 mod sweep;
 mod verify;

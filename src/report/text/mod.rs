@@ -6,6 +6,8 @@ pub(crate) mod check;
 pub mod claims;
 pub mod comparison;
 pub mod data_loss;
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+pub(crate) mod digits;
 pub mod explain;
 pub mod explore;
 pub(crate) mod layout;

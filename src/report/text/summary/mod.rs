@@ -5,4 +5,5 @@
 
 mod screen;
 
+pub(crate) use super::digits;
 pub(crate) use screen::{Summary, SummaryTable, Tone};

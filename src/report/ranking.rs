@@ -1,0 +1,282 @@
+//! Which designs are best, and whether a claim holds, as far as confidence intervals decide it.
+//!
+//! It works on plain numbers, so that live and saved results get the same verdict.
+
+use crate::estimate::Estimate;
+
+/// Relative difference below which two exact results are equal.
+const TOLERANCE: f64 = 1e-6;
+
+/// A design in a comparison.
+pub(crate) struct Candidate<'a> {
+    /// Whether it is a static k-of-n model, which competes only with its like.
+    pub is_static: bool,
+    /// The unavailability of each service.
+    pub services: Vec<(&'a str, Estimate)>,
+}
+
+impl Candidate<'_> {
+    fn unavailability(&self, service: &str) -> Option<Estimate> {
+        let found = self.services.iter().find(|(name, _)| *name == service);
+        found
+            .map(|(_, value)| *value)
+            .filter(|value| !value.estimate.is_nan())
+    }
+}
+
+/// Designs ranked for each service. Numbers are indices of candidates.
+#[derive(Clone, Debug)]
+pub(crate) struct Ranking {
+    /// The designs that are ranked.
+    pub competing: Vec<usize>,
+    /// Their services, in order of first appearance.
+    pub services: Vec<ServiceRanking>,
+}
+
+/// The competing designs, divided by their result for one service.
+#[derive(Clone, Debug)]
+pub(crate) struct ServiceRanking {
+    pub service: String,
+    /// Those not significantly worse than any other, lowest downtime first.
+    pub best: Vec<usize>,
+    /// The others, in the same order.
+    pub worse: Vec<usize>,
+    /// Those without a result for the service.
+    pub missing: Vec<usize>,
+}
+
+impl ServiceRanking {
+    /// Whether some design is significantly worse than another. If not, none is marked as best.
+    pub fn is_decided(&self) -> bool {
+        !self.worse.is_empty()
+    }
+
+    fn is_shared(&self) -> bool {
+        self.best.len() + self.worse.len() > 1
+    }
+}
+
+/// The answer over all services that at least two designs have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    /// These designs are best, or tied for best, for every service.
+    Best(Vec<usize>),
+    /// Every design is significantly worse than another for some service.
+    Disagree,
+    /// No difference is statistically significant.
+    NoDifference,
+    /// The designs have too few services in common.
+    Incomparable,
+    /// Fewer than two designs compete.
+    Alone,
+}
+
+impl Ranking {
+    /// `difference(a, b, service)` is the paired unavailability of `a` minus that of `b`. Where it
+    /// has none in either order, two designs differ if their intervals do not overlap.
+    pub fn new(
+        candidates: &[Candidate<'_>],
+        difference: impl Fn(usize, usize, &str) -> Option<Estimate>,
+    ) -> Ranking {
+        let all_static = candidates.iter().all(|design| design.is_static);
+        let competing: Vec<usize> = (0..candidates.len())
+            .filter(|&index| all_static || !candidates[index].is_static)
+            .collect();
+        let mut services: Vec<ServiceRanking> = Vec::new();
+        for (name, _) in competing
+            .iter()
+            .flat_map(|&index| &candidates[index].services)
+        {
+            if services.iter().all(|known| known.service != *name) {
+                services.push(rank(name, candidates, &competing, &difference));
+            }
+        }
+        Ranking {
+            competing,
+            services,
+        }
+    }
+
+    pub fn service(&self, name: &str) -> Option<&ServiceRanking> {
+        self.services.iter().find(|ranked| ranked.service == name)
+    }
+
+    pub fn verdict(&self) -> Verdict {
+        if self.competing.len() < 2 {
+            return Verdict::Alone;
+        }
+        let shared = || self.services.iter().filter(|ranked| ranked.is_shared());
+        if shared().next().is_none() {
+            return Verdict::Incomparable;
+        }
+        if !shared().any(ServiceRanking::is_decided) {
+            return Verdict::NoDifference;
+        }
+        let designs = || self.competing.iter().copied();
+        let best: Vec<usize> = designs()
+            .filter(|design| shared().all(|ranked| ranked.best.contains(design)))
+            .collect();
+        let is_beaten = |design: usize| shared().any(|ranked| ranked.worse.contains(&design));
+        match (best.is_empty(), designs().all(is_beaten)) {
+            (false, _) => Verdict::Best(best),
+            (true, true) => Verdict::Disagree,
+            (true, false) => Verdict::Incomparable,
+        }
+    }
+}
+
+fn rank(
+    service: &str,
+    candidates: &[Candidate<'_>],
+    competing: &[usize],
+    difference: &dyn Fn(usize, usize, &str) -> Option<Estimate>,
+) -> ServiceRanking {
+    let result = |index: usize| Some((index, candidates[index].unavailability(service)?));
+    let mut results: Vec<(usize, Estimate)> =
+        competing.iter().copied().filter_map(result).collect();
+    results.sort_by(|(_, a), (_, b)| {
+        a.estimate
+            .total_cmp(&b.estimate)
+            .then(a.high.total_cmp(&b.high))
+    });
+    let is_worse = |(a, of_a): (usize, Estimate), (b, of_b): (usize, Estimate)| {
+        let paired =
+            difference(a, b, service).or_else(|| Some(difference(b, a, service)?.scaled(-1.0)));
+        paired.map_or(of_a.low - of_b.high, |excess| excess.low) > TOLERANCE * of_a.estimate
+    };
+    let (mut best, mut worse) = (Vec::new(), Vec::new());
+    for (place, &design) in results.iter().enumerate() {
+        match results[..place]
+            .iter()
+            .any(|&lower| is_worse(design, lower))
+        {
+            true => worse.push(design.0),
+            false => best.push(design.0),
+        }
+    }
+    let missing = competing
+        .iter()
+        .copied()
+        .filter(|&index| result(index).is_none());
+    ServiceRanking {
+        service: service.to_owned(),
+        best,
+        worse,
+        missing: missing.collect(),
+    }
+}
+
+/// Whether a claimed availability is reached. The maximum is the status of several services.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum ClaimStatus {
+    /// The whole interval meets the claim.
+    Holds,
+    /// The claim lies inside the interval, or there is no result.
+    Undecided,
+    /// The whole interval misses the claim.
+    Fails,
+}
+
+impl ClaimStatus {
+    pub fn of(unavailability: &Estimate, claimed: f64) -> ClaimStatus {
+        // `1 - claimed` has lost digits: an exact 1e-8 must meet 99.999999%.
+        let allowed = (1.0 - claimed) * (1.0 + TOLERANCE) + f64::EPSILON;
+        if unavailability.high <= allowed {
+            ClaimStatus::Holds
+        } else if unavailability.low > allowed {
+            ClaimStatus::Fails
+        } else {
+            ClaimStatus::Undecided
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn about(estimate: f64, extent: f64) -> Estimate {
+        Estimate {
+            estimate,
+            low: estimate - extent,
+            high: estimate + extent,
+            confidence: 0.95,
+        }
+    }
+
+    fn design(services: &[(&'static str, f64)]) -> Candidate<'static> {
+        let services = services
+            .iter()
+            .map(|&(name, value)| (name, about(value, 1.0)));
+        Candidate {
+            is_static: false,
+            services: services.collect(),
+        }
+    }
+
+    fn verdict(designs: &[&[(&'static str, f64)]]) -> Verdict {
+        let designs: Vec<_> = designs.iter().map(|services| design(services)).collect();
+        Ranking::new(&designs, |_, _, _| None).verdict()
+    }
+
+    #[test]
+    fn the_verdict_covers_every_service() {
+        let first: &[_] = &[("read", 10.0), ("write", 10.0)];
+        assert_eq!(verdict(&[first]), Verdict::Alone);
+        assert_eq!(
+            verdict(&[first, &[("read", 11.0), ("write", 9.0)]]),
+            Verdict::NoDifference
+        );
+        assert_eq!(
+            verdict(&[first, &[("read", 11.0), ("write", 5.0)]]),
+            Verdict::Best(vec![1])
+        );
+        assert_eq!(
+            verdict(&[first, &[("read", 15.0), ("write", 5.0)]]),
+            Verdict::Disagree
+        );
+        assert_eq!(verdict(&[first, &[("login", 2.0)]]), Verdict::Incomparable);
+    }
+
+    #[test]
+    fn a_design_does_not_win_by_lacking_a_service() {
+        let designs: [&[_]; 3] = [
+            &[("read", 10.0), ("write", 10.0)],
+            &[("read", 10.0), ("write", 20.0)],
+            &[("read", 10.0)],
+        ];
+        assert_eq!(verdict(&designs), Verdict::Best(vec![0]));
+        assert_eq!(
+            verdict(&[designs[0], designs[1], &[("read", 2.0)]]),
+            Verdict::Incomparable
+        );
+    }
+
+    #[test]
+    fn paired_differences_decide_where_intervals_overlap() {
+        let designs = [design(&[("web", 10.0)]), design(&[("web", 10.5)])];
+        let ranking = Ranking::new(&designs, |a, b, _| (a < b).then(|| about(-0.5, 0.1)));
+        assert_eq!(ranking.verdict(), Verdict::Best(vec![0]));
+    }
+
+    #[test]
+    fn a_static_model_competes_only_with_its_like() {
+        let mut designs = [2.0, 10.0, 20.0].map(|value| design(&[("web", value)]));
+        let verdict = |designs: &[Candidate<'_>]| Ranking::new(designs, |_, _, _| None).verdict();
+        designs[0].is_static = true;
+        assert_eq!(verdict(&designs), Verdict::Best(vec![1]));
+        designs
+            .iter_mut()
+            .for_each(|design| design.is_static = true);
+        assert_eq!(verdict(&designs), Verdict::Best(vec![0]));
+    }
+
+    #[test]
+    fn a_claim_inside_the_interval_is_undecided() {
+        let status = |estimate, extent| ClaimStatus::of(&about(estimate, extent), 0.999_999_99);
+        assert_eq!(status(1e-8, 0.0), ClaimStatus::Holds);
+        assert_eq!(status(0.9e-8, 0.2e-8), ClaimStatus::Undecided);
+        assert_eq!(status(1.3e-8, 0.2e-8), ClaimStatus::Fails);
+        assert_eq!(status(f64::NAN, 0.0), ClaimStatus::Undecided);
+    }
+}
