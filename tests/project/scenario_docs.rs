@@ -1,10 +1,11 @@
-//! The examples of docs/scenario.md are read as they stand, and the built-in
-//! failure profiles say what their sources say.
+//! The examples of docs/scenario.md load, the page describes every key, and the built-in failure
+//! profiles match their sources.
 
 use crate::support::cases as scenarios;
 use quorate::automaton::Distribution;
 use quorate::engine::replay::Plan;
 use quorate::model::build;
+use quorate::report::files::schema;
 use quorate::scenario::{Files, Hits, NoFiles, Scenario, faults, library, read};
 
 const CATALOGUE: read::Catalogue<'static> = &[(
@@ -12,8 +13,8 @@ const CATALOGUE: read::Catalogue<'static> = &[(
     "[evs.suspect_timeout]\nvalue = \"5s\"\nsource = \"a test\"\n",
 )];
 
-/// Makes a part of a scenario whole; its tables come last, because keys of the
-/// part may stand at the top.
+/// Completes a scenario fragment. The added tables come last, because the fragment may start with
+/// top-level keys.
 fn whole(part: &str) -> String {
     let mut text = format!("schema = 1\nname = \"part\"\n{part}\n");
     if !part.contains("[[node]]") {
@@ -27,7 +28,7 @@ fn whole(part: &str) -> String {
     text
 }
 
-/// The text of one file under every name.
+/// Returns the same text for every path.
 struct One(String);
 
 impl Files for One {
@@ -81,6 +82,26 @@ fn examples_in_the_documentation() {
         seen += 1;
     }
     assert!(seen >= 10, "{seen} examples");
+}
+
+/// `quorate schema` finds its descriptions by the headings and tables of the page.
+#[test]
+fn every_key_has_a_row_in_the_documentation() {
+    let schema = schema::schema().expect("sound models");
+    let top = schema["properties"].as_object().expect("keys");
+    let tables = top.keys().map(String::as_str).chain(["demand"]);
+    let mut seen = 0;
+    for table in tables.filter(|table| !["protocol", "signals"].contains(table)) {
+        let Some(keys) = schema["definitions"][table]["properties"].as_object() else {
+            assert!(top[table]["description"].is_string(), "{table}");
+            continue;
+        };
+        for (key, entry) in keys {
+            assert!(entry["description"].is_string(), "{table}.{key}");
+            seen += 1;
+        }
+    }
+    assert!(seen > 100, "{seen} keys");
 }
 
 fn with_profile(name: &str, nodes: usize) -> Scenario {

@@ -61,12 +61,12 @@ const TOP: Fields = &[
     ("ages", AGES),
 ];
 
-/// Every table: its name, the beginning of its table in the reference, and its fields.
+/// Every table: its name, a part of its heading in the reference, and its fields.
 const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "run",
         Form::Once,
-        "### `[run]`",
+        "`[run]`",
         &[
             ("horizon", Time),
             ("warm_up", Time),
@@ -79,7 +79,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "crew",
         Form::List,
-        "### `[[crew]]`",
+        "`[[crew]]`",
         &[
             ("name", Text),
             ("size", Whole(1, 1000)),
@@ -89,7 +89,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "node",
         Form::List,
-        "### `[[node]]`",
+        "`[[node]]`",
         &[
             ("name", Text),
             ("count", Whole(1, 1024)),
@@ -111,7 +111,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "component",
         Form::List,
-        "### `[[component]]`",
+        "`[[component]]`",
         &[
             ("name", Text),
             ("kind", Word(&["power", "switch", "site"])),
@@ -129,7 +129,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "shock",
         Form::List,
-        "### `[[shock]]`",
+        "`[[shock]]`",
         &[
             ("name", Text),
             ("every", Distribution),
@@ -142,7 +142,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "partition",
         Form::List,
-        "### `[[partition]]`",
+        "`[[partition]]`",
         &[
             ("name", Text),
             ("every", Distribution),
@@ -154,7 +154,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "process",
         Form::Named,
-        "### `[process.NAME]`",
+        "`[process.NAME]`",
         &[
             ("on", Names),
             ("requires", Names),
@@ -184,7 +184,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "maintenance",
         Form::Named,
-        "### `[maintenance.NAME]`",
+        "`[maintenance.NAME]`",
         &[
             ("every", Distribution),
             ("first", Distribution),
@@ -207,7 +207,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "coverage",
         Form::Named,
-        "### `[coverage.NAME]`",
+        "`[coverage.NAME]`",
         &[
             ("of", Text),
             ("works", Share),
@@ -220,13 +220,13 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "counter",
         Form::Named,
-        "### `[counter.NAME]`",
+        "`[counter.NAME]`",
         &[("limit", Whole(1, 100_000)), ("start", Whole(0, 100_000))],
     ),
     (
         "transition",
         Form::Named,
-        "| field of a transition |",
+        "`[transition.NAME]`",
         &[
             ("after", Distribution),
             ("changes", Any),
@@ -239,7 +239,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "operator",
         Form::Named,
-        "### `[operator.NAME]`",
+        "`[operator.NAME]`",
         &[
             ("when", Text),
             ("notices", Distribution),
@@ -253,7 +253,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "human_error",
         Form::Named,
-        "### `[human_error.NAME]`",
+        "`[human_error.NAME]`",
         &[
             ("probability", Share),
             ("hits", Word(&["other", "same"])),
@@ -265,7 +265,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "service",
         Form::Named,
-        "### `[service.NAME]`",
+        "`[service.NAME]`",
         &[
             ("label", Text),
             ("up", Text),
@@ -278,7 +278,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "demand",
         Form::Within,
-        "| field of `demand` |",
+        "`demand`",
         &[
             ("rate", Text),
             ("busy", Any),
@@ -293,7 +293,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "load",
         Form::Once,
-        "| field of `[load]` |",
+        "`[load]`",
         &[
             ("limit", Share),
             ("scale", Share),
@@ -309,20 +309,20 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "tally",
         Form::Named,
-        "### `[tally.NAME]`",
+        "`[tally.NAME]`",
         &[("of", Text), ("flow", Any)],
     ),
     (
         "claim",
         Form::List,
-        "### `[[claim]]`",
+        "`[[claim]]`",
         &[("id", Text), ("text", Text)],
     ),
 ];
 
 /// The whole schema.
 pub fn schema() -> Result<Value> {
-    let mut properties = table(TOP, "## The file");
+    let mut properties = table(TOP, "Top-level keys");
     if let Some(profile) = properties.get_mut("profile") {
         let known: Vec<&str> = library::profile_names().collect();
         profile["examples"] = json!(known);
@@ -416,11 +416,12 @@ fn values(kind: &Kind) -> Value {
     }
 }
 
-/// The names and meanings of the rows of the first table after this place in the reference.
-fn rows(place: &str) -> Vec<(Vec<String>, String)> {
-    let from = REFERENCE.find(place).unwrap_or(REFERENCE.len());
-    let lines = REFERENCE[from..]
+/// The names and meanings in the first table under the heading of the reference that contains
+/// `heading`.
+fn rows(heading: &str) -> Vec<(Vec<String>, String)> {
+    let lines = REFERENCE
         .lines()
+        .skip_while(|line| !(line.starts_with("##") && line.contains(heading)))
         .skip_while(|line| !line.starts_with("| "));
     let rows = lines.take_while(|line| line.starts_with('|')).skip(2);
     rows.map(|row| {
