@@ -7,6 +7,7 @@ use crate::diagnostic::Diagnosed;
 use crate::report::files::json;
 use crate::report::text::table;
 use crate::runner::RunError;
+use crate::runner::description::Description;
 use crate::runner::share::Shares;
 use crate::scenario::{Scenario, name_apart};
 use serde::{Deserialize, Serialize, Serializer, ser};
@@ -37,6 +38,8 @@ pub struct Compared {
     /// The sources, the overrides that all designs share, and the options that differ from their
     /// defaults. In JSON each design has them, as if it had been run alone.
     pub settings: Settings,
+    /// The structure and failure model of each design, for reports.
+    descriptions: Vec<Description>,
 }
 
 impl Compared {
@@ -60,6 +63,10 @@ impl Compared {
 impl Serialize for Compared {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut result = serde_json::to_value(&self.comparison).map_err(ser::Error::custom)?;
+        let designs = result["designs"].as_array_mut().into_iter().flatten();
+        for (design, description) in designs.zip(&self.descriptions) {
+            design["design"] = serde_json::to_value(description).map_err(ser::Error::custom)?;
+        }
         json::sign(&mut result, &self.settings);
         result.serialize(serializer)
     }
@@ -113,6 +120,7 @@ pub fn compare(
     let sources: Vec<&str> = designs.iter().map(|one| one.source().name()).collect();
     Ok(Compared {
         comparison: Comparison::new(outcomes),
+        descriptions: scenarios.iter().map(Description::of).collect(),
         settings: settings::of_sources(&sources, &shared_options(first, designs), options),
     })
 }

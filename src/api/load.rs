@@ -3,6 +3,7 @@
 use super::{CapacityAnalysis, Design, Diagnostic, Error, Progress, quantity, settings};
 use crate::engine::loss::Loss;
 use crate::runner::analysis::load::{self as analysis, Question};
+use crate::runner::description::Description;
 use serde::{Deserialize, Serialize};
 
 /// By default, a cluster of up to this many nodes is analysed down to its last node.
@@ -83,6 +84,7 @@ pub fn load(
     let mut capacity =
         analysis::survey_unless(scenario, design.files(), &question, progress.stop())?;
     capacity.diagnostics = design.diagnostics().to_vec();
+    capacity.design = Some(Description::of(design.scenario()));
     capacity.settings = settings::of(design, options);
     Ok(capacity)
 }

@@ -13,6 +13,7 @@ use crate::report::text::plan::Making;
 use crate::runner::analysis::plan::Targets;
 use crate::runner::analysis::plan::sizes::NodeCounts;
 use crate::runner::analysis::plan::tiers::{Space, search};
+use crate::runner::description::Description;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
@@ -152,6 +153,7 @@ pub fn plan(
         report.note_default_service();
     }
     report.diagnose(about_design);
+    report.design = Some(Description::of(design.scenario()));
     report.settings = settings::of(design, options);
     Ok(report)
 }

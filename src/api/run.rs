@@ -4,6 +4,7 @@ use super::{Design, Diagnostic, Error, Progress, RunOutcome, Settings};
 use super::{SimulationOptions, settings};
 use crate::diagnostic::Diagnosed;
 use crate::report::text::table;
+use crate::runner::description::Description;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -30,6 +31,8 @@ pub struct Run {
     /// The estimates and diagnostics.
     #[serde(flatten)]
     pub outcome: RunOutcome,
+    /// The structure and failure model of the design, for reports.
+    design: Description,
     /// The source, the overrides, and the options that differ from their defaults.
     pub settings: Settings,
 }
@@ -61,6 +64,7 @@ pub fn run(design: &Design, options: &RunOptions, progress: &dyn Progress) -> Re
     complete(&mut outcome, diagnostics, config.relative_error);
     Ok(Run {
         outcome,
+        design: Description::of(scenario),
         settings: settings::of(design, options),
     })
 }

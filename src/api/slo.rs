@@ -7,6 +7,7 @@ use super::{
 };
 use crate::diagnostic::Diagnosed;
 use crate::runner::analysis::slo::{self as analysis, Question};
+use crate::runner::description::Description;
 use serde::{Deserialize, Serialize};
 
 /// Options of [`slo`].
@@ -58,6 +59,7 @@ pub fn slo(
     let config = simulation.request().effort(scenario, u64::MAX);
     let mut report = analysis::run(scenario, design.files(), &question, &config, progress)?;
     report.diagnose(about_design);
+    report.design = Some(Description::of(design.scenario()));
     report.settings = settings::of(design, options);
     Ok(report)
 }

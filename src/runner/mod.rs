@@ -15,6 +15,7 @@ mod batch;
 pub mod causes;
 mod chain_causes;
 pub mod data_loss;
+pub(crate) mod description;
 mod failure;
 mod load_sum;
 mod months;

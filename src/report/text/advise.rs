@@ -14,6 +14,7 @@ use crate::report::text::target::{self, Meaning};
 use crate::runner::analysis::advise::ranking::{Alternative, Ranking};
 use crate::runner::analysis::advise::{Advice, Tried, Worth, worst};
 use crate::runner::causes::Causes;
+use crate::runner::description::Description;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
 use serde::Serialize;
 use std::fmt::{self, Write};
@@ -64,6 +65,9 @@ pub struct AdviceReport {
     pub failure: Option<Diagnostic>,
     /// `notes` as data, and the diagnostics of the designs.
     pub diagnostics: Vec<Diagnostic>,
+    /// The structure and failure model of the design, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Settings::is_empty")]
     pub settings: Settings,
@@ -177,6 +181,7 @@ impl AdviceReport {
             changes,
             failure: None,
             diagnostics: Vec::new(),
+            design: None,
             settings: Settings::new(),
         };
         report.diagnose(remarks);

@@ -15,6 +15,7 @@ use crate::report::files::json::Settings;
 use crate::report::pictures::plot::Chart;
 use crate::report::text::numbers;
 use crate::runner::analysis::plan::{Assessed, NEGLIGIBLE, Planned, Targets, Unknown};
+use crate::runner::description::Description;
 use crate::runner::outcome::{SCHEMA, in_order};
 use serde::Serialize;
 use std::fmt;
@@ -62,6 +63,9 @@ pub struct PlanReport {
     pub failure: Option<Diagnostic>,
     /// `notes` and `why_service` as data, and the diagnostics of the design.
     pub diagnostics: Vec<Diagnostic>,
+    /// The structure and failure model of the design, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Settings::is_empty")]
     pub settings: Settings,
@@ -222,6 +226,7 @@ impl PlanReport {
             notes: Vec::new(),
             failure: None,
             diagnostics: Vec::new(),
+            design: None,
             settings: Settings::new(),
         };
         report.diagnose(planned.diagnostics.iter().cloned());

@@ -11,6 +11,7 @@ use crate::report::text::numbers;
 use crate::report::text::target::{self, Meaning};
 use crate::runner::analysis::solve_for::answer::{Answer, Trial};
 use crate::runner::analysis::solve_for::{Solved, Tried, meets};
+use crate::runner::description::Description;
 use crate::runner::outcome::SCHEMA;
 use serde::Serialize;
 use std::fmt::{self, Write};
@@ -80,6 +81,9 @@ pub struct SolveForReport {
     pub notes: Vec<String>,
     /// `notes` as data, and the diagnostics of the design.
     pub diagnostics: Vec<Diagnostic>,
+    /// The structure and failure model of the design, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Settings::is_empty")]
     pub settings: Settings,
@@ -152,6 +156,7 @@ impl SolveForReport {
             interrupted: about.interrupted,
             notes: Vec::new(),
             diagnostics: Vec::new(),
+            design: None,
             settings: Settings::new(),
         };
         report.diagnose(notes);

@@ -16,6 +16,7 @@ use crate::model::measure::Condition;
 use crate::model::{Model, build, with_width};
 use crate::runner::RunError;
 use crate::runner::analysis::choices::{self, binomial};
+use crate::runner::description::Description;
 use crate::runner::parallel;
 use crate::scenario::{Files, Scenario};
 use crate::world::load::{Burden, Load, Resource};
@@ -60,6 +61,9 @@ pub struct CapacityAnalysis {
     pub rows: Vec<Row>,
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
+    /// The structure and failure model of the design, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Map::is_empty")]
     pub settings: Map<String, Value>,
@@ -205,6 +209,7 @@ fn survey_with_width<const W: usize>(
         requests_per_s: load.demands.iter().map(|demand| demand.rate_per_s).sum(),
         rows,
         diagnostics: Vec::new(),
+        design: None,
         settings: Map::new(),
     })
 }

@@ -11,6 +11,7 @@ use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
 use crate::engine::record::MONTHS;
 use crate::estimate::{Estimate, Moments, Quantiles, mean, rare_total, sample_quantile};
+use crate::runner::description::Description;
 pub use crate::runner::months::Months;
 use crate::runner::outcome::{SCHEMA, in_order};
 use crate::runner::select::{self, Budget};
@@ -81,6 +82,9 @@ pub struct SloReport {
     pub services: Vec<(String, Objective)>,
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
+    /// The structure and failure model of the design, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Map::is_empty")]
     pub settings: Map<String, Value>,
@@ -195,6 +199,7 @@ pub fn report(outcome: &RunOutcome, target: impl Fn(&str) -> Option<f64>) -> Slo
         notes: Vec::new(),
         services: services.collect(),
         diagnostics: Vec::new(),
+        design: None,
         settings: Map::new(),
     };
     let too_short = (whole_months == 0).then(|| Diagnostic::note("horizon-below-month"));
