@@ -20,7 +20,7 @@ test("two machines of three are off: no quorum, and the rule is told", async ({ 
   await page.getByLabel("Cut the power of etcd1").click();
   await page.getByLabel("Cut the power of etcd2").click();
   await expect(state(page)).toContainText("write is down");
-  await expect(page.getByRole("status").first()).toContainText("1 of 3 members are no majority");
+  await expect(page.getByRole("status").first()).toContainText("1 of 3 members is not a majority");
   await page.getByLabel("Switch etcd1 on").click();
   await expect(state(page)).toContainText("write is up", { timeout: 20_000 });
 });

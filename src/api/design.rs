@@ -2,6 +2,7 @@
 
 use super::source::SharedFiles;
 use super::{Diagnostic, Error, Source};
+use crate::diagnostic::Language;
 use crate::protocol::CATALOGUE;
 use crate::scenario::nearest::no_such_service;
 use crate::scenario::{Files, Scenario, library, read};
@@ -105,6 +106,11 @@ impl Design {
     pub fn services(&self) -> Vec<&str> {
         let services = self.scenario().services.iter();
         services.map(|service| service.name.as_str()).collect()
+    }
+
+    /// The display name of a service (`label` in its table), or else its identifier.
+    pub(crate) fn label<'a>(&'a self, service: &'a str, language: Language) -> &'a str {
+        self.scenario().label(service, language)
     }
 
     /// The position of a service among [`Design::services`]. The error suggests a similar name.

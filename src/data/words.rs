@@ -1,7 +1,7 @@
 //! Texts in English and Korean, by key: `models/*/words.toml`.
 
 use super::{COMMON, PerFolder};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
@@ -10,11 +10,46 @@ const FILE: &str = "words.toml";
 static WORDS: LazyLock<PerFolder<Words>> = LazyLock::new(|| PerFolder::new(FILE));
 
 /// One text in both languages.
-#[derive(Debug, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Text {
     pub en: String,
     pub ko: String,
+}
+
+impl Text {
+    /// A name or number, which is not translated.
+    pub fn same(text: &str) -> Text {
+        Text {
+            en: text.to_owned(),
+            ko: text.to_owned(),
+        }
+    }
+
+    /// Replaces each `{name}` by its value. Braces within values stay as they are.
+    pub fn with(&self, values: &[(&str, &Text)]) -> Text {
+        let fill = |language: fn(&Text) -> &str| {
+            let mut parts = language(self).split('{');
+            let mut text = parts.next().unwrap_or_default().to_owned();
+            for part in parts {
+                let (name, rest) = part.split_once('}').unwrap_or_default();
+                match values.iter().find(|(known, _)| *known == name) {
+                    Some((_, value)) => text.extend([language(value), rest]),
+                    None => text.extend(["{", part]),
+                }
+            }
+            text
+        };
+        Text {
+            en: fill(|text| &text.en),
+            ko: fill(|text| &text.ko),
+        }
+    }
+
+    /// The text followed by a name in parentheses.
+    pub fn named(&self, name: &str) -> Text {
+        phrase("named", &[("text", self), ("name", &Text::same(name))])
+    }
 }
 
 /// The lab's label for a node in a signal.
@@ -27,11 +62,23 @@ pub(crate) struct Label {
     pub ko: String,
 }
 
-/// The Korean for a text whose English is composed in code.
+/// A configuration of a system in which the loss of one server stops some of its signals.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Translation {
-    pub ko: String,
+pub(crate) struct SinglePoint {
+    pub signals: Vec<String>,
+    /// The number of members, if it matters.
+    pub nodes: Option<usize>,
+    /// Parameters that must be empty.
+    #[serde(default)]
+    pub empty: Vec<String>,
+    /// Parameters that the scenario must not set.
+    #[serde(default)]
+    pub unset: Vec<String>,
+    /// Parameters with which only some members are single points of failure.
+    #[serde(default)]
+    pub limited_by: Vec<String>,
+    pub text: Text,
 }
 
 pub(crate) type Texts = BTreeMap<String, Text>;
@@ -47,7 +94,13 @@ pub(crate) struct Words {
     pub actions: Texts,
     pub parts: BTreeMap<String, Texts>,
     pub faults: Texts,
-    pub causes: BTreeMap<String, Translation>,
+    pub members: Texts,
+    pub conditions: Texts,
+    pub names: Texts,
+    pub single_points: Vec<SinglePoint>,
+    pub causes: Texts,
+    pub subjects: Texts,
+    pub phrases: Texts,
 }
 
 /// The words of one folder; empty if it has none.
@@ -63,6 +116,14 @@ pub(crate) fn common() -> &'static Words {
 /// The words of all folders.
 pub(crate) fn all() -> impl Iterator<Item = (&'static str, &'static Words)> {
     super::files(FILE).map(|file| (file.folder, of(file.folder)))
+}
+
+/// An entry of the common `[phrases]`, filled in.
+///
+/// # Panics
+/// If there is no such entry.
+pub(crate) fn phrase(key: &str, values: &[(&str, &Text)]) -> Text {
+    common().phrases[key].with(values)
 }
 
 /// The sentence of a reason with the key `FOLDER.KEY`.
@@ -103,7 +164,18 @@ mod tests {
     fn both_languages_have_the_same_placeholders() {
         let mut count = 0;
         for (folder, words) in all() {
-            let tables = [&words.waits, &words.reasons, &words.actions, &words.faults];
+            let tables = [
+                &words.waits,
+                &words.reasons,
+                &words.actions,
+                &words.faults,
+                &words.members,
+                &words.conditions,
+                &words.names,
+                &words.causes,
+                &words.subjects,
+                &words.phrases,
+            ];
             let texts = tables.into_iter().chain(words.parts.values()).flatten();
             let texts = texts.map(|(key, text)| (key, &text.en, &text.ko));
             let labels = words.signals.iter();
@@ -113,7 +185,13 @@ mod tests {
                 count += 1;
             }
         }
-        assert!(count > 450, "only {count} texts were found");
+        assert!(count > 750, "only {count} texts were found");
+    }
+
+    #[test]
+    fn every_root_cause_but_the_unknown_one_can_begin_a_sentence() {
+        let kinds = common().causes.keys().filter(|kind| *kind != "unknown");
+        assert!(kinds.eq(common().subjects.keys()));
     }
 
     #[test]

@@ -7,8 +7,9 @@ use crate::engine::replay::{self, Plan, Witness};
 use crate::engine::why::RuleFinder;
 use crate::engine::{EventLoop, SimulationError};
 use crate::model::Model;
-use crate::model::measure::Reading;
+use crate::model::measure::{Reading, Service};
 use crate::runner::analysis::explain::waits::Rule;
+use crate::runner::conditions;
 use crate::scenario::Scenario;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
@@ -55,7 +56,7 @@ pub fn play<const W: usize>(
 ) -> Result<(Vec<Value>, Vec<Value>), SimulationError> {
     let mut player = EventLoop::new(model, false, scenario.run.max_events);
     player.begin(scenario.run.seed, 0)?;
-    let mut camera = Camera::new(model, language);
+    let mut camera = Camera::new(model, scenario, language);
     replay::play(&mut player, plan, &mut camera)?;
     Ok((camera.tell(), camera.waits(scenario)))
 }
@@ -63,6 +64,7 @@ pub fn play<const W: usize>(
 /// Makes frames while a script is played.
 struct Camera<'a, const W: usize> {
     model: &'a Model<W>,
+    scenario: &'a Scenario,
     language: &'a Language,
     rules: RuleFinder<W>,
     state: State<W>,
@@ -89,7 +91,7 @@ struct Step {
 }
 
 impl<'a, const W: usize> Camera<'a, W> {
-    fn new(model: &'a Model<W>, language: &'a Language) -> Self {
+    fn new(model: &'a Model<W>, scenario: &'a Scenario, language: &'a Language) -> Self {
         let blueprint = model.blueprint();
         let sets = (0..blueprint.set_count()).map(|set| SetId(set as u32));
         let shown = sets.filter(|set| {
@@ -98,6 +100,7 @@ impl<'a, const W: usize> Camera<'a, W> {
         });
         Camera {
             model,
+            scenario,
             language,
             rules: RuleFinder::new(model),
             state: blueprint.blank_state(),
@@ -167,12 +170,12 @@ impl<'a, const W: usize> Camera<'a, W> {
         let is_rule = first.is_some();
         let machines = || Some((None, rules.machines(model, service, &self.state)?));
         let Some((by, reason)) = first.or_else(machines) else {
-            let blame = &model.services()[service].blame;
+            let Service { name, blame, .. } = &model.services()[service];
+            let cause = &blame.causes()[blame.cause(&self.state)];
+            let clause = conditions::describe(self.scenario, name, cause);
             return Why {
                 part: String::new(),
-                says: self
-                    .language
-                    .missing(&blame.causes()[blame.cause(&self.state)]),
+                says: clause.get(self.language.of_texts()).to_owned(),
                 nodes: NodeSet::EMPTY,
                 is_rule: false,
             };

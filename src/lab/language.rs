@@ -2,6 +2,8 @@
 
 use crate::automaton::Reason;
 use crate::data::words;
+use crate::diagnostic;
+use crate::runner::conditions;
 use crate::scenario::error::Result;
 use crate::scenario::fault_words::FaultWords;
 use crate::scenario::template::Template;
@@ -67,14 +69,14 @@ impl Language {
         }
     }
 
-    /// The part of a service's rule that is false, where nothing says more.
+    /// The language as the library names it.
+    pub(super) fn of_texts(&self) -> diagnostic::Language {
+        diagnostic::Language::from_code(self.code()).unwrap_or_default()
+    }
+
+    /// A part of a service's expression that is false, as a clause.
     pub fn missing(&self, cause: &str) -> String {
-        match (cause, self.is_korean) {
-            ("net.clients", true) => "사용자가 일할 수 있는 서버에 닿지 못합니다".to_owned(),
-            ("net.clients", false) => "users reach no machine that could help them".to_owned(),
-            (_, true) => format!("`{cause}`이(가) 서비스에 필요한 상태가 아닙니다"),
-            (_, false) => format!("`{cause}` is not as the service needs it"),
-        }
+        conditions::infer(cause).get(self.of_texts()).to_owned()
     }
 
     /// What is waited for while a timer runs.
@@ -158,7 +160,7 @@ mod tests {
         let reason = Reason::keyed("galera.no_majority", NodeSet::<1>::EMPTY).with([2, 4]);
         assert_eq!(korean().reason(&reason), "4표 중 2표는 과반수가 아닙니다");
         let english = Language::named("en").expect("sound texts");
-        assert_eq!(english.reason(&reason), "2 of 4 votes are no majority");
+        assert_eq!(english.reason(&reason), "2 of 4 votes is not a majority");
         let own = Reason::new("{} left", NodeSet::<1>::EMPTY).with([2]);
         assert_eq!(korean().reason(&own), "2 left");
     }

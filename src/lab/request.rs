@@ -168,7 +168,7 @@ mod tests {
         let last = last.expect("the service");
         assert_eq!(last["state"], "down");
         let why = last["why"]["says"].as_str().expect("a reason");
-        assert!(why.starts_with("1 of 3 members are no majority"), "{why}");
+        assert!(why.starts_with("1 of 3 members is not a majority"), "{why}");
     }
 
     #[test]
@@ -183,12 +183,12 @@ mod tests {
         let reasons = frames.filter_map(|frame| frame["services"]["write"]["why"]["says"].as_str());
         let reasons: Vec<&str> = reasons.collect();
         assert!(
-            reasons.contains(&"2 of 4 votes are no majority"),
+            reasons.contains(&"2 of 4 votes is not a majority"),
             "{reasons:?}"
         );
         let last = reasons.last().expect("a reason");
         assert!(
-            last.starts_with("3 of the 4 members of the last primary"),
+            last.starts_with("only 3 of the 4 members of the last Primary"),
             "{reasons:?}"
         );
     }

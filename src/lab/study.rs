@@ -6,7 +6,7 @@ use super::failed::Failed;
 use super::language::Language;
 use super::rounding::rounded;
 use crate::api::{self, Estimate, NoProgress, RunOptions};
-use crate::report::causes::{Korean, with_mechanism};
+use crate::report::causes;
 use crate::report::text::numbers::percent;
 use crate::runner::causes::RootCause;
 use serde::Deserialize;
@@ -52,6 +52,7 @@ pub(super) fn study(request: &Request, language: &Language) -> Result<Value, Fai
         let failover = failover.map(|seen| [seen.p50, seen.p95, seen.p99].map(rounded));
         json!({
             "name": name,
+            "label": outcome.label(name, language.of_texts()),
             "nines": nines,
             "unavailability": interval(down),
             "downtime_s_per_year": interval(found.downtime_s_per_year),
@@ -59,6 +60,7 @@ pub(super) fn study(request: &Request, language: &Language) -> Result<Value, Fai
             "failover_s": failover,
             "failover_steps": thinned(&found.failover_steps),
             "because": found.attribution.first().map(|first| &first.cause),
+            "main_cause": causes::main_cause(&found.causes, language.of_texts()),
             "root_cause": found.causes.root_causes.first().map(|root| root_cause(root, language)),
         })
     });
@@ -80,20 +82,7 @@ pub(super) fn study(request: &Request, language: &Language) -> Result<Value, Fai
 
 /// The largest root cause, and what its outages mostly wait for.
 fn root_cause(root: &RootCause, language: &Language) -> Value {
-    let in_korean = || {
-        let korean = Korean::new();
-        let cause = korean.cause(root.kind, &root.subject)?;
-        let waited = root.mechanisms.first().and_then(|main| {
-            let words = korean.mechanism(&main.kind, &main.timer, &main.about)?;
-            Some(format!(
-                ", 그중 {}는 {words} 대기",
-                percent(main.share / root.share)
-            ))
-        });
-        Some(cause + &waited.unwrap_or_default())
-    };
-    let says = (language.code() == "ko").then(in_korean).flatten();
-    let says = says.unwrap_or_else(|| with_mechanism(root));
+    let says = causes::with_share_of_wait(root, language.of_texts());
     json!({
         "kind": root.kind,
         "share": rounded(root.share),

@@ -1,13 +1,64 @@
-//! Root causes and their mechanisms in sentences, in English and Korean.
+//! Root causes, failed conditions and mechanisms in words, in English and Korean.
 
-use crate::data::words;
-use crate::report::text::numbers::percent;
-use crate::runner::causes::{Causes, MechanismShare, RootCause, UNKNOWN};
+pub(crate) mod saved;
+
+use crate::data::words::{Text, phrase};
+use crate::diagnostic::Language;
+use crate::diagnostic::numbers::percent;
+use crate::runner::causes::{self, Causes, MechanismShare, RootCause, UNKNOWN};
+use crate::runner::conditions;
+use crate::runner::outcome::CauseShare;
 
 /// Root causes in a sentence at most.
 const NAMED: usize = 3;
 /// The share of the downtime from which a root cause after the first is named.
 const NOTABLE: f64 = 0.1;
+
+/// The sentence that says why a service is down, without a full stop; none without downtime or if
+/// the root cause is not known.
+pub(crate) fn main_cause(causes: &Causes, language: Language) -> Option<String> {
+    Some(causes.main_cause.as_ref()?.get(language).to_owned())
+}
+
+/// A root cause in a few words.
+pub(crate) fn root(root: &RootCause, language: Language) -> String {
+    root.text().get(language).to_owned()
+}
+
+/// A mechanism. It completes "waiting for".
+pub(crate) fn wait(wait: &MechanismShare, language: Language) -> String {
+    wait.text().get(language).to_owned()
+}
+
+/// A failed part of a service's expression, as a clause.
+pub(crate) fn condition(share: &CauseShare, language: Language) -> String {
+    let text = (share.text.clone()).unwrap_or_else(|| conditions::infer(&share.cause));
+    text.get(language).to_owned()
+}
+
+/// A root cause and, if there is one, the mechanism of most of its downtime.
+pub(crate) fn legend(root: &RootCause, language: Language) -> String {
+    let is_most = |main: &&MechanismShare| main.kind != UNKNOWN && main.share > 0.5 * root.share;
+    let text = match root.mechanisms.first().filter(is_most) {
+        Some(main) => phrase("legend", &[("root", &root.text()), ("wait", &main.text())]),
+        None => root.text(),
+    };
+    text.get(language).to_owned()
+}
+
+/// A root cause with the share of its largest mechanism.
+pub(crate) fn with_share_of_wait(root: &RootCause, language: Language) -> String {
+    let Some(main) = root.mechanisms.first() else {
+        return self::root(root, language);
+    };
+    let share = Text::same(&percent(main.share / root.share));
+    let values = [
+        ("root", &root.text()),
+        ("share", &share),
+        ("wait", &main.text()),
+    ];
+    phrase("share_waiting", &values).get(language).to_owned()
+}
 
 /// The largest root causes with their mechanisms, as a sentence; none without downtime.
 pub(crate) fn sentence(causes: &Causes) -> Option<String> {
@@ -25,21 +76,13 @@ pub(crate) fn sentence(causes: &Causes) -> Option<String> {
 
 /// A root cause, and what its outages mostly wait for.
 pub(crate) fn with_mechanism(root: &RootCause) -> String {
-    let Some(main) = root.mechanisms.first() else {
-        return root.cause.clone();
-    };
-    let share = percent(main.share / root.share);
-    format!("{}, {share} of it {}", root.cause, waiting(main))
+    with_share_of_wait(root, Language::English)
 }
 
 /// The same without numbers, for the key of a figure.
 #[cfg(feature = "pictures")]
 pub(crate) fn label(root: &RootCause) -> String {
-    let is_most = |main: &&MechanismShare| main.kind != UNKNOWN && main.share > 0.5 * root.share;
-    match root.mechanisms.first().filter(is_most) {
-        Some(main) => format!("{}: mostly {}", root.cause, waiting(main)),
-        None => root.cause.clone(),
-    }
+    legend(root, Language::English)
 }
 
 /// What the service does while a mechanism runs.
@@ -60,15 +103,11 @@ impl Korean {
 
     /// A root cause; none for a kind that this version does not know.
     pub fn cause(&self, kind: &str, subject: &str) -> Option<String> {
-        let words = &words::common().causes.get(kind)?.ko;
-        Some(match words.contains("{subject}") || subject.is_empty() {
-            true => words.replace("{subject}", subject),
-            false => format!("{words}({subject})"),
-        })
+        Some(causes::root_text(kind, subject)?.ko)
     }
 
     /// What is waited for while a timer of such a part runs.
     pub fn mechanism(&self, kind: &str, timer: &str, about: &str) -> Option<String> {
-        Some(words::wait(kind, timer)?.ko.replace("{about}", about))
+        Some(causes::wait_text(kind, timer, about)?.ko)
     }
 }

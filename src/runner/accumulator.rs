@@ -470,6 +470,7 @@ impl Accumulator {
             .map(|(cause, seconds)| CauseShare {
                 cause: cause.clone(),
                 share: seconds / total,
+                text: None,
             })
             .collect();
         attribution.sort_by(|a, b| b.share.total_cmp(&a.share));
@@ -507,6 +508,7 @@ impl Accumulator {
             nodes_down: sum.by_nodes_down(),
             load,
             claimed: sum.spec.claimed,
+            label: None,
             failover_steps: failovers.cdf_points(CURVE_POINTS),
             outage_steps: outages.cdf_points(CURVE_POINTS),
             year: year::simulated(&yearly_downtime_s, &self.config),

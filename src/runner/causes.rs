@@ -5,6 +5,7 @@
 
 use super::analysis::explain::waits::Rule;
 use crate::automaton::{Timer, TimerClass};
+use crate::data::words::{self, Text};
 use crate::engine::causes::{CauseTimes, Kind, Manner, Mechanism, Root, Source, Sources};
 use crate::model::Model;
 use crate::protocol::SOMEBODY;
@@ -27,6 +28,9 @@ const BEYOND_COINCIDENCE: f64 = 2.0;
 /// Why a service is down.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Causes {
+    /// The largest root cause as a sentence, with the condition that fails and the mechanism.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) main_cause: Option<Text>,
     /// Downtime by the external event that began the outage, largest share first. Empty where
     /// there was no downtime.
     pub root_causes: Vec<RootCause>,
@@ -192,29 +196,44 @@ impl Names {
     }
 }
 
-/// A root cause in words.
+/// A root cause in English.
 pub(crate) fn words((kind, subject): &RootName) -> String {
-    let of_nodes = |text: &str| match subject.is_empty() {
-        true => text.to_owned(),
-        false => format!("{text} ({subject})"),
-    };
-    match *kind {
-        "overlapping_crashes" => of_nodes("two or more servers down at once"),
-        "primary_crash" => of_nodes("crash of the primary server"),
-        "active_crash" => of_nodes("crash of the active server"),
-        "server_crash" => of_nodes("crash of a server"),
-        "server_return" => of_nodes("return of a repaired server"),
-        "bad_release" => format!("bad release in {subject}"),
-        "maintenance" => format!("planned maintenance {subject}"),
-        "component" | "protocol_fault" => format!("failure of {subject}"),
-        "shock" => format!("shock {subject}"),
-        "partition" => format!("network partition {subject}"),
-        "process_crash" => format!("crash of the process {subject}"),
-        "human_error" => format!("human error {subject}"),
-        "transition" => format!("transition {subject}"),
-        "load" => "daily rise of the load".to_owned(),
-        "start" => "state at the start of the run".to_owned(),
-        _ => "unknown root cause".to_owned(),
+    root_text(kind, subject).map_or_else(|| (*kind).to_owned(), |text| text.en)
+}
+
+/// A root cause in words; none for a kind that this release does not know.
+pub(crate) fn root_text(kind: &str, subject: &str) -> Option<Text> {
+    Some(with_subject(words::common().causes.get(kind)?, subject))
+}
+
+/// Puts the subject of a root cause into its text, or else appends it.
+pub(super) fn with_subject(text: &Text, subject: &str) -> Text {
+    match subject.is_empty() || text.en.contains("{subject}") {
+        true => text.with(&[("subject", &Text::same(subject))]),
+        false => text.named(subject),
+    }
+}
+
+/// What a service waits for while a timer runs; none if the timer has no words.
+pub(crate) fn wait_text(kind: &str, timer: &str, about: &str) -> Option<Text> {
+    match kind {
+        UNKNOWN => Some(words::phrase("unknown_wait", &[])),
+        _ => Some(words::wait(kind, timer)?.with(&[("about", &Text::same(about))])),
+    }
+}
+
+impl RootCause {
+    /// The cause in both languages.
+    pub(crate) fn text(&self) -> Text {
+        root_text(self.kind, &self.subject).unwrap_or_else(|| Text::same(&self.cause))
+    }
+}
+
+impl MechanismShare {
+    /// The mechanism in both languages.
+    pub(crate) fn text(&self) -> Text {
+        let text = wait_text(&self.kind, &self.timer, &self.about);
+        text.unwrap_or_else(|| Text::same(&self.mechanism))
     }
 }
 
@@ -243,6 +262,7 @@ impl Causes {
         }
         root_causes.sort_by(|a, b| b.share.total_cmp(&a.share));
         Causes {
+            main_cause: None,
             root_causes,
             mechanisms: shares(all, total),
         }
@@ -256,7 +276,7 @@ fn shares(waits: BTreeMap<Option<Rule>, f64>, total: f64) -> Vec<MechanismShare>
             kind: UNKNOWN.to_owned(),
             about: String::new(),
             timer: String::new(),
-            words: "something that is not known".to_owned(),
+            words: "an unknown event".to_owned(),
         });
         MechanismShare {
             mechanism: rule.words,

@@ -4,7 +4,8 @@ use super::RunConfig;
 use super::causes::Causes;
 use super::data_loss::{DataLossOutcome, LostWrites};
 use super::months::Months;
-use crate::diagnostic::{Diagnosed, Diagnostic, Severity};
+use crate::data::words::Text;
+use crate::diagnostic::{Diagnosed, Diagnostic, Language, Severity};
 use crate::engine::streams;
 use crate::estimate::{Estimate, Quantiles};
 use crate::scenario::Scenario;
@@ -203,6 +204,12 @@ impl RunOutcome {
         found.map(|(_, service)| service)
     }
 
+    /// The display name of a service, or else its identifier.
+    pub(crate) fn label<'a>(&'a self, service: &'a str, language: Language) -> &'a str {
+        let label = self.service(service).and_then(|one| one.label.as_ref());
+        label.map_or(service, |label| label.get(language))
+    }
+
     /// Adds a note if the scenario is a static k-of-n model.
     pub fn of(mut self, scenario: &Scenario) -> RunOutcome {
         let is_static = is_static_model(scenario);
@@ -296,6 +303,9 @@ pub struct PlannedOutcome {
 /// The result of one service.
 #[derive(Clone, Debug, Serialize)]
 pub struct ServiceOutcome {
+    /// The display name, if the scenario gives one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) label: Option<Text>,
     /// Share of time in which the service is up.
     pub availability: Estimate,
     /// Share of time in which it is not, summed as such.
@@ -393,6 +403,9 @@ pub struct CauseShare {
     pub cause: String,
     /// Its share of the downtime, 0 to 1.
     pub share: f64,
+    /// The cause in words.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) text: Option<Text>,
 }
 
 /// The share of the downtime that lies in outages which began with so many nodes down.

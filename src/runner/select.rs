@@ -182,6 +182,7 @@ impl EngineChoice {
 
 fn with_design_diagnostics(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutcome {
     outcome.diagnose(scenario.diagnostics.iter().cloned());
+    outcome.put_into_words(scenario);
     outcome.of(scenario)
 }
 
@@ -312,6 +313,7 @@ pub fn simulate_refined(
         return Err(RunError::Interrupted);
     }
     refine(&mut run, scenario, files, config, wanted, budget, observer)?;
+    run.put_into_words(scenario);
     Ok(run)
 }
 

@@ -2,7 +2,7 @@
 //! which a time is written do not change them, so computed rows outlive such edits.
 
 use super::document::{self, Entry, Item, Table, Value};
-use super::{Files, ProtocolSpec, encoding, reader, units};
+use super::{Files, ProtocolSpec, encoding, label, reader, units};
 use crate::automaton::fnv::fnv1a;
 
 /// Top-level keys of scenarios, profiles and fault scripts on which no result depends.
@@ -63,6 +63,12 @@ impl<'a> Meaning<'a> {
                 Value::Table(named) if !FIXED.contains(&key) => {
                     for entry in &named.entries {
                         self.word(&entry.key);
+                        if let ("service", Value::Table(service)) = (key, &entry.item.value) {
+                            let mut service = service.clone();
+                            service.entries.retain(|field| field.key != label::KEY);
+                            self.table(&service, true);
+                            continue;
+                        }
                         // The tables of `[vary]` are parts of paths, whose order is that of the columns.
                         self.item(&entry.key, &entry.item, key != "vary");
                     }

@@ -21,6 +21,7 @@ pub mod fault_words;
 pub mod faults;
 pub mod hours;
 pub mod human_error;
+mod label;
 pub mod library;
 pub mod limits;
 pub mod load;
@@ -50,6 +51,7 @@ mod unused;
 pub mod waits;
 
 use crate::automaton::{Distribution, Nanos};
+use crate::data::words::Text;
 use crate::diagnostic::Diagnostic;
 use ages::Ages;
 use coverage::CoverageSpec;
@@ -138,6 +140,8 @@ pub struct Scenario {
     pub operators: Vec<OperatorSpec>,
     /// What users want.
     pub services: Vec<ServiceSpec>,
+    /// The display names of the services that have one.
+    pub(crate) labels: BTreeMap<String, Text>,
     /// Counts whose distribution is asked for.
     pub tallies: Vec<TallySpec>,
     /// What all demands have in common.

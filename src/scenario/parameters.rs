@@ -31,6 +31,8 @@ const STRUCTURE: [&str; 2] = ["kind", "on"];
 pub struct Parameters {
     /// The name of the instance, for messages.
     pub instance: String,
+    /// The `kind` as the scenario writes it, which may be a preset.
+    preset: String,
     values: BTreeMap<String, Parameter>,
     /// Defaults of what the scenario names itself, e.g. `resource.*.start`.
     templates: BTreeMap<String, Parameter>,
@@ -92,6 +94,7 @@ impl Parameters {
         let (templates, values) = values.into_iter().partition(|(path, _)| any(path));
         let mut parameters = Parameters {
             instance: instance.to_owned(),
+            preset: preset.to_owned(),
             values,
             templates,
             named: BTreeMap::new(),
@@ -202,6 +205,11 @@ impl Parameters {
     /// Does the scenario itself say what a parameter is?
     pub fn is_own(&self, path: &str) -> bool {
         self.get(path).is_some_and(|parameter| parameter.overridden)
+    }
+
+    /// The `kind` as the scenario writes it, which may be a preset.
+    pub(crate) fn preset(&self) -> &str {
+        &self.preset
     }
 
     /// The release of the software that is followed, where the model knows several.

@@ -94,14 +94,14 @@ fn a_unit_says_why_systemd_does_not_start_it() {
         |restart: &str, faults: &[u32]| play(&WEB.replace("RESTART", restart), &kills(faults)).0;
     let text = with("", &[60]);
     assert!(
-        why(&text).contains("its unit does not start it again (Restart=)"),
+        why(&text).contains("its unit does not restart it (Restart=)"),
         "{text}"
     );
     let always = "restart = \"always\"\nstart_limit_burst = 3\nstart_limit_interval = \"1min\"";
     let text = with(always, &[60]);
     assert!(text.trim_end().ends_with(" end"), "it is up again: {text}");
     let text = with(always, &[60, 61, 62, 63, 64, 65]);
-    assert!(why(&text).contains("was started too often"), "{text}");
+    assert!(why(&text).contains("hit the systemd start limit"), "{text}");
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn a_rule_of_one_instant_is_not_told() {
     let (text, json) = play(&case.scenario(), &case.script());
     // db2 dies and leaves one of the two of the last view; then all are back at one instant.
     assert!(
-        text.contains("-- galera: 1 of 2 votes are no majority [db3]"),
+        text.contains("-- galera: 1 of 2 votes is not a majority [db3]"),
         "{text}"
     );
     let reasons = json["reasons"].as_array().expect("a list");

@@ -81,6 +81,7 @@ pub fn told(part: &Scenario) -> String {
     let mut part = part.clone();
     (part.name, part.description) = (String::new(), String::new());
     part.claims.clear();
+    part.labels.clear();
     part.diagnostics.clear();
     part.fingerprint = 0;
     format!("{part:?}")

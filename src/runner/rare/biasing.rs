@@ -279,6 +279,7 @@ impl Sum {
             nodes_down: Vec::new(),
             load: None,
             claimed: spec.claimed,
+            label: None,
             failover_steps: Vec::new(),
             outage_steps: Vec::new(),
             year: None,

@@ -158,6 +158,7 @@ impl ServiceSum {
             nodes_down: self.nodes_down(),
             load: None,
             claimed: spec.claimed,
+            label: None,
             failover_steps: Vec::new(),
             outage_steps: Vec::new(),
             year: None,
@@ -210,6 +211,7 @@ pub fn attribution(causes: &[String], seconds: &[f64]) -> Vec<CauseShare> {
         .map(|(cause, seconds)| CauseShare {
             cause: cause.clone(),
             share: seconds / total,
+            text: None,
         })
         .collect();
     shares.sort_by(|a, b| b.share.total_cmp(&a.share));

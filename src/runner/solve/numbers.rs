@@ -79,6 +79,7 @@ impl<const W: usize> Solver<'_, W> {
             .map(|(cause, time)| CauseShare {
                 cause: cause.clone(),
                 share: time / shares.down,
+                text: None,
             })
             .collect();
         attribution.sort_by(|a, b| b.share.total_cmp(&a.share));
@@ -120,6 +121,7 @@ impl<const W: usize> Solver<'_, W> {
             lost_writes: None,
             load: None,
             claimed: spec.claimed,
+            label: None,
             failover_steps: Vec::new(),
             outage_steps: Vec::new(),
             year: part.years.get(&index).copied(),

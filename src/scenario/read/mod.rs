@@ -199,6 +199,7 @@ fn with_documents(
         signals,
         operators,
         services,
+        labels: services::labels(&r)?,
         tallies,
         load,
         claims: services::claims(&r)?,

@@ -1,15 +1,17 @@
-//! `[signals]`, `[service.NAME]`, `[tally.NAME]` and `[[claim]]`: what users
-//! want, and what is asked.
+//! `[signals]`, `[service.NAME]`, `[tally.NAME]` and `[[claim]]`: the services
+//! of a design, and the statistics and claims to evaluate.
 
 use super::MAX_ENTRIES;
 use super::names::{Names, NodeNames, named_tables};
-use crate::scenario::LoadSettings;
+use crate::data::words::Text;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::expression::{self, Condition, Name, SyntaxError};
 use crate::scenario::parameters::{in_expression, located_set};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{Claim, ServiceSpec, SignalSpec, TallySpec};
+use crate::scenario::{LoadSettings, label};
+use std::collections::BTreeMap;
 
 /// Services and tallies together: the model keeps one bit for each in a word.
 const MAX_MEASURES: usize = 64;
@@ -34,11 +36,8 @@ pub fn signals(r: &Reader<'_>, names: &mut Names) -> Result<Vec<SignalSpec>> {
             return Err(in_expression(
                 &item.origin,
                 &late.span,
-                format!(
-                    "`{name}` is made of `{}`, which is not known before here",
-                    late.text
-                ),
-                Some("write signals in the order in which they use each other".to_owned()),
+                format!("`{name}` uses `{}`, which is not defined yet", late.text),
+                Some("define each signal before the signals that use it".to_owned()),
             ));
         }
         signals.push(SignalSpec {
@@ -86,6 +85,17 @@ pub fn services_and_tallies(
     Ok((services, tallies))
 }
 
+/// Reads the display names of services.
+pub(super) fn labels(r: &Reader<'_>) -> Result<BTreeMap<String, Text>> {
+    let mut labels = BTreeMap::new();
+    for (name, _, item) in named_tables(r, "service")? {
+        if let Some(item) = Reader::new(item, "a service")?.item(label::KEY) {
+            labels.insert(name.to_owned(), label::read(item)?);
+        }
+    }
+    Ok(labels)
+}
+
 /// Where the last entry of a table is written, if there is one.
 pub fn last_place<'a>(r: &Reader<'a>, key: &str) -> Option<&'a Origin> {
     match &r.item(key)?.value {
@@ -99,7 +109,7 @@ fn syntax(item: &Item, error: SyntaxError) -> Box<ScenarioError> {
 }
 
 /// A condition that can change: one that names nodes alone, and no signal,
-/// holds always or never, which nobody means.
+/// holds always or never, which is a mistake.
 pub fn changing_condition(item: &Item, places: &NodeNames<'_>) -> Result<Condition> {
     let condition =
         expression::parse_condition(reader::text(item)?).map_err(|e| syntax(item, e))?;
@@ -110,11 +120,11 @@ pub fn changing_condition(item: &Item, places: &NodeNames<'_>) -> Result<Conditi
             &item.origin,
             &first.span,
             format!(
-                "`{}` is a name of nodes, up or not: this condition would never change",
+                "`{}` names nodes whether they are up or not: this condition would never change",
                 first.text
             ),
             Some(format!(
-                "to ask which of them run write `node.up & {}`",
+                "for those that are running, write `node.up & {}`",
                 first.text
             )),
         )),
@@ -130,6 +140,8 @@ fn service(
 ) -> Result<ServiceSpec> {
     let t = Reader::new(item, "a service")?;
     let up = t.required("up")?;
+    // `labels` reads it.
+    let _ = t.item(label::KEY);
     let read_only = match t.item("read_only") {
         Some(item) => Some((changing_condition(item, places)?, item.origin.clone())),
         None => None,
@@ -171,12 +183,12 @@ fn tally(name: &str, item: &Item) -> Result<TallySpec> {
     Ok(tally)
 }
 
-/// How many come: some, or no mean time could be told.
+/// The arrival rate for Little's law.
 fn flow(item: &Item) -> Result<f64> {
     match reader::rate(item)? {
         0.0 => Err(ScenarioError::at(
             &item.origin,
-            "nothing comes at this rate, so nothing stays for any time",
+            "the arrival rate must be positive to give a mean time in the system",
             "zero",
         )),
         rate => Ok(rate),

@@ -1,0 +1,182 @@
+use super::*;
+use crate::data::words;
+use crate::model::{build, with_width};
+use crate::protocol::{CATALOGUE, about};
+use crate::scenario::defaults::presets;
+use crate::scenario::{NoFiles, read};
+
+fn scenario(rest: &str) -> Scenario {
+    let text = format!("schema = 1\nname = \"t\"\n[[node]]\nname = \"n\"\ncount = 5\n{rest}");
+    let around = read::Surroundings {
+        files: &NoFiles,
+        catalogue: CATALOGUE,
+        profile: None,
+        overrides: &[],
+    };
+    read::scenario("t.toml", &text, &around).expect("a valid scenario")
+}
+
+/// The clauses of all causes of a service, apart from "every node down".
+fn clauses(parts: &str, up: &str) -> Vec<String> {
+    let scenario = scenario(&format!("{parts}\n[service.s]\nup = \"{up}\"\n"));
+    let causes = with_width!(&scenario, W => {
+        let model = build::model::<W>(&scenario, &NoFiles).expect("a model");
+        model.services()[0].blame.causes()[1..].to_vec()
+    });
+    let clause = |cause: &String| describe(&scenario, "s", cause).en;
+    causes.iter().map(clause).collect()
+}
+
+#[test]
+fn every_signal_of_every_kind_and_preset_has_words() {
+    let mut count = 0;
+    for (kind, model) in CATALOGUE {
+        let words = words::of(kind);
+        let mut keys = Vec::new();
+        for (prefix, meanings) in about(kind).expect("a kind").signals {
+            keys.extend(meanings.iter().map(|(what, _)| match (*prefix, *what) {
+                ("NAME", what) => (what.to_owned(), format!("mine.{what}")),
+                ("ADDRESS", _) => ("address".to_owned(), "vip".to_owned()),
+                (_, "") => ("resource".to_owned(), "mine.db".to_owned()),
+                (_, what) => (format!("resource.{what}"), format!("mine.db.{what}")),
+            }));
+        }
+        for key in words.members.keys().chain(words.conditions.keys()) {
+            let is_signal = keys.iter().any(|(known, _)| known == key);
+            assert!(is_signal, "{kind} has no signal `{key}`");
+        }
+        for system in presets(model).chain([*kind]) {
+            let has_name = words.names.is_empty() || words.names.contains_key(system);
+            assert!(has_name, "models/{kind}/words.toml does not name {system}");
+            let scenario = scenario(&format!(
+                "[protocol.mine]\nkind = \"{system}\"\n[service.s]\nup = \"any(node.up)\"\n"
+            ));
+            for (key, name) in &keys {
+                assert!(words.members.contains_key(key), "{kind} lacks `{key}`");
+                let forms = ["#", "not any(#)", "count(#) >= 2", "all(#)"];
+                for cause in forms.map(|form| form.replace('#', name)) {
+                    let Text { en, ko } = describe(&scenario, "s", &cause);
+                    let leaks = |text: &str| text.contains("mine") || text.contains('{');
+                    assert!(!leaks(&en) && !leaks(&ko), "{system}, {cause}: {en}; {ko}");
+                    assert!(!ko.is_ascii(), "{system}, {cause}: {ko}");
+                }
+                count += 1;
+            }
+        }
+    }
+    assert!(count > 200, "only {count} signals were found");
+}
+
+#[test]
+fn single_points_name_signals_and_parameters_that_exist() {
+    for (kind, words) in words::all() {
+        for point in &words.single_points {
+            let scenario = scenario(&format!(
+                "[protocol.mine]\nkind = \"{kind}\"\n[service.s]\nup = \"any(node.up)\"\n"
+            ));
+            let parameters = &scenario.protocols[0].parameters;
+            for path in [&point.empty, &point.unset, &point.limited_by]
+                .into_iter()
+                .flatten()
+            {
+                assert!(parameters.get(path).is_some(), "{kind}: {path}");
+            }
+            let is_known = |signal: &String| words.members.contains_key(signal);
+            assert!(point.signals.iter().all(is_known), "{kind}");
+        }
+    }
+}
+
+#[test]
+fn thresholds_negations_and_quorum_rules_are_put_into_words() {
+    for (up, expected) in [
+        ("any(node.up)", "too few servers are running"),
+        (
+            "count(node.up) > 2",
+            "there are fewer than 3 running servers",
+        ),
+        (
+            "majority(node.up)",
+            "the running servers are not a majority",
+        ),
+        (
+            "all(node.up)",
+            "one of the required running servers is missing",
+        ),
+        ("not any(node.frozen)", "there are hung servers"),
+        (
+            "count(node.frozen) <= 1",
+            "there are 2 or more hung servers",
+        ),
+        (
+            "count(node.up) == 5",
+            "the number of running servers is not 5",
+        ),
+        (
+            "count(node.up) + count(node.up & {n1}) >= 3",
+            "the running servers are not sufficient for the service",
+        ),
+        (
+            "any(node.up) or any(net.carrier)",
+            "too few servers are running, and the server has no network link",
+        ),
+    ] {
+        assert_eq!(clauses("", up), [expected], "{up}");
+    }
+    let fixed = clauses("", "any(node.up & n)");
+    assert_eq!(
+        fixed[1],
+        "too few of the servers n1, n2, ..., n5 are available"
+    );
+}
+
+#[test]
+fn signals_of_the_scenario_are_explained_by_their_definition() {
+    let parts = "[process.a]\n[process.b]\n[signals]\nweb = \"proc.a & proc.b\"\n\
+                 entry = \"proc.a & net.clients\"\nodd = \"proc.a - proc.b\"\n";
+    assert_eq!(
+        clauses(parts, "any(web)"),
+        ["one of the web processes is down or hangs"]
+    );
+    assert_eq!(
+        clauses(parts, "any(entry)"),
+        ["the process a is down or hangs, or clients cannot reach a working server"]
+    );
+    assert_eq!(
+        clauses(parts, "any(odd)"),
+        ["no usable server meets the condition odd"]
+    );
+}
+
+#[test]
+fn instances_are_named_only_where_a_system_has_several() {
+    let one = "[protocol.a]\nkind = \"consul\"\n";
+    let two = format!("{one}[protocol.b]\nkind = \"consul\"\n");
+    let clause = |parts: &str| {
+        describe(
+            &scenario(&format!("{parts}[service.s]\nup = \"any(a.writable)\"\n")),
+            "s",
+            "a.writable",
+        )
+        .en
+    };
+    assert_eq!(clause(one), "Consul cannot commit writes");
+    assert_eq!(clause(&two), "Consul cannot commit writes (a)");
+}
+
+#[test]
+fn without_a_scenario_the_system_is_inferred_or_left_open() {
+    for (cause, expected) in [
+        ("galera.writable", "Galera cannot commit writes"),
+        ("etcd.writable", "etcd cannot commit writes"),
+        ("vip", "the virtual IP is not on a working server"),
+        (
+            "pg.writable",
+            "there are no members of pg in the required state",
+        ),
+        ("level(queue) < 4", "the counter queue has reached 4"),
+        ("never up", "the service's condition is not met"),
+    ] {
+        assert_eq!(infer(cause).en, expected);
+    }
+}
