@@ -267,7 +267,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
         Form::Named,
         "`[service.NAME]`",
         &[
-            ("label", Text),
+            ("label", Any),
             ("up", Text),
             ("read_only", Text),
             ("success", Any),
