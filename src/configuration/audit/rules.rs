@@ -342,7 +342,7 @@ impl Rules {
             plain(&rule.text)
         );
         if !rule.write.is_empty() {
-            text.push_str(&format!("Write instead: {}\n", plain(&rule.write)));
+            text.push_str(&format!("Fix: {}\n", plain(&rule.write)));
         }
         text.push_str(&format!("Source: {}\n", rule.source));
         if !rule.example.is_empty() {

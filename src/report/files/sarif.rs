@@ -16,7 +16,7 @@ pub fn sarif(report: &AuditReport, rules: &Rules) -> Value {
     let descriptors = summaries.iter().map(|rule| {
         let mut help = vec![rule.text.clone()];
         if !rule.write.is_empty() {
-            help.push(format!("Write instead: {}", rule.write));
+            help.push(format!("Fix: {}", rule.write));
         }
         help.push(format!("Source: {}", rule.source));
         let cut = |text: &str| text.chars().take(MAX_DESCRIPTION).collect::<String>();
@@ -71,7 +71,7 @@ fn text(finding: &FindingReport) -> String {
         let _ = write!(text, " It {}.", told(cost));
     }
     if !finding.message.contains(&finding.write) {
-        let _ = write!(text, " Write instead: {}", finding.write);
+        let _ = write!(text, " Fix: {}", finding.write);
     }
     text
 }
