@@ -340,7 +340,7 @@ pub(crate) mod names {
     }
 
     pub mod engine_solve_generate {
-        pub const RACE: &str = "uniform timer offsets that race each other or a time-out are taken as a few points each";
+        pub const RACE: &str = "uniform timer offsets that race each other or a timeout are approximated by a few values each";
     }
 
     pub mod engine_solve_mixing {
@@ -510,7 +510,7 @@ pub(crate) mod names {
         pub mod auto {
             pub use crate::runner::select::{auto as run, auto_refined as settled};
 
-            pub const TOOK_SIMULATE: &str = "`engine=auto` took simulate: ";
+            pub const TOOK_SIMULATE: &str = "`engine=auto` chose simulate: ";
         }
 
         pub mod downtime {

@@ -41,7 +41,7 @@ def test_the_files_are_those_of_the_program(study, tmp_path, program):
     assert found.estimate(3, "downtime_s_per_year").high == again["downtime_s_per_year"]["high"]
     assert list(found.figures) == ["study-1-site", "study-1-both"]
     continued = quorate.study(study, out=tmp_path / "b", seed=3)
-    assert continued.notes == ["21 of 21 points were there already"]
+    assert continued.notes == ["21 of 21 points were already computed"]
 
 
 def test_parquet_has_every_cell_with_its_type_in_several_row_groups(study, tmp_path, pair):

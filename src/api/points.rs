@@ -148,6 +148,25 @@ impl FinishedRows<'_> {
         Ok(self.batch.table(shown, rows, finished.len()))
     }
 
+    /// All points, finished or not, and the columns of their rows.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn space(&self) -> (&dyn crate::study::points::Points, &Columns) {
+        (self.batch.points, &self.batch.columns)
+    }
+
+    /// Visits the rows of the requested points that are finished, with the index of their point.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn each(&self, visit: &mut dyn FnMut(usize, &Row)) -> Result<(), Error> {
+        let chosen: std::collections::HashSet<&usize> = self.chosen.iter().collect();
+        let read = self.store.each(&mut |point, row| {
+            if chosen.contains(&point) {
+                visit(point, &row);
+            }
+            Ok(())
+        });
+        Ok(read.map_err(|error| format!("cannot read the finished rows: {error}"))?)
+    }
+
     /// Writes all rows as Parquet. Fails without the `parquet` feature.
     pub fn write_parquet(&self, to: &mut (dyn Write + Send)) -> io::Result<()> {
         publish::parquet(self.batch.points, self.store, to)

@@ -1,20 +1,23 @@
 //! `quorate compare`: several designs on the same random numbers.
 
+use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::run::ending_of;
-use super::{Outcome, say};
+use super::run::{ending_of, load};
+use super::{Outcome, invocation, presentation, say};
 use crate::api::{self, CompareOptions, Comparison};
 use crate::report::files::{csv, markdown};
+use crate::report::text::summary::compare::{self as summary, Ranked};
 use crate::report::text::table;
 use clap::Args;
 use std::path::PathBuf;
 
 /// Arguments of `quorate compare`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct CompareArguments {
-    /// The scenarios (TOML); the [run] settings of the first one count for all
+    /// Scenario files (TOML); the [run] settings of the first apply to all
     #[arg(required = true, num_args = 1..=32)]
     scenarios: Vec<PathBuf>,
     #[command(flatten)]
@@ -31,7 +34,7 @@ pub struct CompareArguments {
 pub fn compare(arguments: &CompareArguments) -> Outcome {
     arguments.effort.start_threads()?;
     let paths = arguments.scenarios.iter();
-    let designs = paths.map(|path| arguments.change.load_without_notes(path));
+    let designs = paths.map(|path| load(path, &arguments.change));
     let designs = designs.collect::<Result<Vec<_>, _>>()?;
     arguments
         .services
@@ -57,10 +60,17 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let shown = shown(&compared.comparison, &arguments.services);
     let rows = || csv::replications(&compared.comparison.designs);
     output::print(&match format {
-        Format::Human => table::comparison_worded(&shown, say::FLAGS),
+        Format::Human => {
+            let ranked = Ranked::new(&shown);
+            presentation::human(
+                |wording| summary::of(&ranked, wording),
+                next(arguments, &ranked),
+                |wording| table::comparison_worded(&shown, wording),
+            )
+        }
         Format::Json => output::json(&compared),
         Format::Csv => rows(),
-        Format::Md => markdown::designs_worded(&shown.designs, say::FLAGS),
+        Format::Md => markdown::designs_worded(&shown.designs, presentation::wording()),
     })?;
     if let Some(output) = output {
         output.text("compare.json", &output::json(&compared))?;
@@ -71,6 +81,31 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
         compared.is_interrupted(),
         compared.is_imprecise(),
     ))
+}
+
+/// A longer comparison if this one decides nothing, else advice on the design in focus.
+fn next(arguments: &CompareArguments, ranked: &Ranked<'_>) -> Option<Next> {
+    let (paths, change) = (&arguments.scenarios, &arguments.change);
+    let is_default_size = arguments.effort.level_in_force().is_some();
+    let can_grow = is_default_size && invocation::value("effort") != Some("thorough");
+    let next = if ranked.is_undecided() && can_grow {
+        let (last, others) = paths.split_last()?;
+        let again = others
+            .iter()
+            .fold(Next::new("compare"), |next, path| next.path(path));
+        let again = again.scenario(last, change).option("effort", "thorough");
+        let services = arguments.services.only.iter();
+        let again = services.fold(again, |next, name| next.option("service", name));
+        again.keeping(&["seed", "horizon", "engine", "method"])
+    } else {
+        let (design, (name, service)) = ranked.focus()?;
+        let about = |command| Next::new(command).scenario(&paths[design], change);
+        match service.failures_beyond_downtime() {
+            Some(_) => about("load"),
+            None => about("advise").option("service", name).keeping(&["effort"]),
+        }
+    };
+    Some(next.keeping(&["lang"]))
 }
 
 /// The comparison with the services that are to be shown.

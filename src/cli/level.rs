@@ -11,7 +11,7 @@ crate::compat::old_names!(cli_level);
 /// The option, for commands that count replications.
 #[derive(Clone, Copy, Debug, Default, Args)]
 pub struct LevelOptions {
-    /// How sure the answer has to be, and so how long it takes
+    /// Trades run time for narrower confidence intervals
     #[arg(long = "effort", value_enum, default_value = "normal")]
     pub(super) level: Preset,
 }
@@ -30,13 +30,13 @@ impl LevelOptions {
             Preset::Thorough => return,
         };
         say::note(&format!(
-            "(--effort {next} would take about {} and make the intervals a third as wide)",
+            "(--effort {next} would take about {} and make the confidence intervals a third as wide)",
             about(took * STEP as u32)
         ));
     }
 }
 
-/// A time that nobody needs exactly.
+/// A rounded duration.
 fn about(time: Duration) -> String {
     match time.as_secs() {
         0 => "a second".to_owned(),
@@ -50,7 +50,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_level_is_a_factor_and_nobody_learns_from_three_replications() {
+    fn a_level_scales_the_number_of_runs_down_to_a_minimum() {
         let all = |usual| [Preset::Quick, Preset::Normal, Preset::Thorough].map(|l| l.of(usual));
         assert_eq!(all(1000), [100, 1000, 10_000]);
         assert_eq!(all(100), [32, 100, 1000]);

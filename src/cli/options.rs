@@ -18,11 +18,11 @@ crate::compat::old_names!(cli_options);
 /// How a result is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// Tables for people
+    /// Text for a terminal
     Human,
-    /// Everything, with stable names
+    /// All results, with stable keys
     Json,
-    /// One row for each replication (sweep: each point and service; replay: each change;
+    /// One row for each simulation run (sweep: each point and service; replay: each change;
     /// explore: each loss and service)
     Csv,
     /// A Markdown table (replay: the same as human)
@@ -32,10 +32,10 @@ pub enum Format {
 /// What is changed in a scenario before it is used.
 #[derive(Clone, Debug, Args)]
 pub struct ScenarioOptions {
-    /// Failure profile instead of the scenario's own: a built-in name or a TOML file
+    /// Use this failure profile instead of the scenario's: a built-in name or a TOML file
     #[arg(long, value_name = "NAME|FILE")]
     pub profile: Option<String>,
-    /// Change one value, e.g. galera.evs.suspect_timeout=3s or nodes=3 (repeatable)
+    /// Override one setting, e.g. galera.evs.suspect_timeout=3s or nodes=3 (repeatable)
     #[arg(long = "set", value_name = "PATH=VALUE", value_parser = path_and_value)]
     pub set: Vec<(String, String)>,
 }
@@ -43,36 +43,37 @@ pub struct ScenarioOptions {
 /// How much is simulated, and how.
 #[derive(Clone, Debug, Args)]
 pub struct EffortOptions {
-    /// Seed of all random streams [default: the scenario's, or 1]
+    /// Random seed [default: the scenario's, or 1]
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Number of replications [default: the scenario's, or 1000]
+    /// Number of simulation runs [default: the scenario's, or 1000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(REPLICATIONS))]
     pub replications: Option<u64>,
     #[command(flatten)]
     pub level: LevelOptions,
-    /// Simulated years of all replications together (instead of --replications)
+    /// Total simulated years over all runs (instead of --replications)
     #[arg(long, value_name = "Y", conflicts_with = "replications", value_parser = positive)]
     pub years: Option<f64>,
-    /// Simulated time of one replication, e.g. 10y [default: the scenario's, or 10y]
+    /// Simulated time of one run, e.g. 10y [default: the scenario's, or 10y]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub horizon: Option<Nanos>,
-    /// Go on until every interval is this narrow, e.g. 1%; --replications is then the least
+    /// Simulate until every confidence interval is within this relative error, e.g. 1%;
+    /// --replications is then the minimum
     #[arg(long, value_name = "SHARE", value_parser = relative_error)]
     pub rel_err: Option<f64>,
-    /// With --rel-err: give up after so many replications [default: 10000000]
+    /// With --rel-err: maximum number of simulation runs [default: 10000000]
     #[arg(long, value_name = "N", requires = "rel_err", value_parser = clap::value_parser!(u64).range(REPLICATIONS))]
     pub max_replications: Option<u64>,
-    /// Worker threads; the result does not depend on it [default: one for each core]
+    /// Worker threads; the result is the same for any number [default: one per core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     pub threads: Option<u16>,
-    /// The engine that makes the numbers
+    /// How the result is computed
     #[arg(long, value_enum, default_value = "auto")]
     pub engine: Engine,
-    /// Rare: how outages are made less rare [default: splitting]
+    /// With --engine rare: the rare-event sampling method [default: splitting]
     #[arg(long, value_enum)]
     pub method: Option<RareMethod>,
-    /// Solve: states at most; the likely ones come first, and the rest becomes an interval
+    /// With --engine solve: maximum number of states; omitted states widen the interval
     #[arg(long, value_name = "N", default_value_t = SimulationOptions::default_states(), value_parser = states)]
     pub states: usize,
 }
@@ -80,13 +81,13 @@ pub struct EffortOptions {
 /// How results are shown.
 #[derive(Clone, Debug, Args)]
 pub struct OutputOptions {
-    /// What is printed on stdout
+    /// Output format
     #[arg(long, value_enum, default_value = "human")]
     pub format: Format,
-    /// Folder for the result as JSON, CSV and plots (made if it is missing)
+    /// Folder for the result as JSON, CSV and figures (created if missing)
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// No progress bar (there is none anyway when stderr is no terminal)
+    /// Hide the progress bar (shown only if stderr is a terminal)
     #[arg(long)]
     pub no_progress: bool,
 }
@@ -94,7 +95,7 @@ pub struct OutputOptions {
 /// Which services are shown.
 #[derive(Clone, Debug, Default, Args)]
 pub struct ServiceOptions {
-    /// Show only these services in tables, sentences and figures; JSON and CSV keep all
+    /// Show only these services in text and figures; JSON and CSV keep all
     #[arg(long = "service", value_name = "NAME,...", value_delimiter = ',')]
     pub only: Vec<String>,
 }
@@ -234,7 +235,7 @@ fn path_and_value(text: &str) -> Result<(String, String), String> {
 pub fn duration(text: &str) -> Result<Nanos, String> {
     let seconds = units::duration_s(text).map_err(|e| format!("{}; {}", e.message, e.help))?;
     if seconds <= 0.0 || seconds > MAX_DURATION_YEARS * Nanos::SECONDS_PER_YEAR {
-        return Err("a replication is longer than zero and at most 200 years".to_owned());
+        return Err("write a duration longer than zero and at most 200 years".to_owned());
     }
     Ok(Nanos::from_seconds(seconds))
 }

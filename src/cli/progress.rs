@@ -30,7 +30,7 @@ const ENDING: u8 = 2;
 /// A command that has nothing to lose has so much time to end by itself.
 const GRACE: Duration = Duration::from_millis(500);
 
-/// A bar with the time left, where somebody can see it.
+/// A bar with the time left, if stderr is a terminal.
 pub struct Progress {
     began: Instant,
     bar: ProgressBar,
@@ -48,7 +48,7 @@ impl Progress {
             ProgressBar::with_draw_target(Some(1), ProgressDrawTarget::stderr())
         };
         if let Ok(style) = ProgressStyle::with_template(
-            "{prefix}{msg} [{bar:30}] {percent}%, {eta} left (Ctrl-C keeps what is done)",
+            "{prefix}{msg} [{bar:30}] {percent}%, {eta} left (Ctrl-C keeps partial results)",
         ) {
             bar.set_style(style.progress_chars("=> "));
         }
@@ -173,7 +173,7 @@ pub(super) fn accept_signal() {
     SIGNALLED.store(false, Ordering::Relaxed);
 }
 
-/// Has somebody stopped the program?
+/// Whether a signal or a time limit has stopped the program.
 pub fn is_stopped() -> bool {
     STOP.get().is_some_and(|stop| stop.load(Ordering::Relaxed))
 }
@@ -187,7 +187,7 @@ pub fn stop_after(limit: Option<Nanos>) {
     std::thread::spawn(move || {
         std::thread::sleep(Duration::from_secs_f64(limit.seconds()));
         if !stop.swap(true, Ordering::Relaxed) {
-            eprintln!("the time is up: the same command goes on from here");
+            eprintln!("time limit reached: run the same command again to resume");
         }
     });
 }

@@ -1,38 +1,53 @@
 //! How `sweep`, `study` and `merge` show their rows: for programs as they come, for people at the end.
 
+use super::next::Next;
 use super::progress::Progress;
 use super::sweep_json::JsonStream;
-use super::{Ending, Failure, Outcome, output, say};
+use super::{Ending, Failure, Outcome, output, presentation, say};
 use crate::api::{Columns, Error, FinishedRows, PointSink, Sweep, SweepPoint};
-use crate::report::text::sweep_table;
+use crate::report::text::summary::scores::{Scores, Space};
+use crate::report::text::{summary, sweep_table};
 use clap::{Args, ValueEnum};
 use std::io::{IsTerminal, stdout};
 use std::path::PathBuf;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Format {
-    /// A table for people
+    /// A summary, or with --details the whole table
     Human,
-    /// Everything, with stable names
+    /// All results, with stable keys
     Json,
     /// One row for each point and service
     Csv,
     /// A Markdown table
     Md,
-    /// The rows of csv; with --out they go to DIR/sweep.parquet instead
+    /// The CSV rows as Parquet; with --out, written to DIR/sweep.parquet
     Parquet,
 }
+
+/// What a summary has found.
+pub(super) struct Found {
+    /// The number of the best point, counted from 1.
+    pub point: usize,
+    /// Its overrides.
+    pub set: Vec<(String, String)>,
+    /// Whether all points are finished.
+    pub is_complete: bool,
+}
+
+/// Chooses the next command.
+type Suggest<'a> = dyn Fn(&Found) -> Option<Next> + 'a;
 
 /// How rows are shown.
 #[derive(Clone, Debug, Args)]
 pub struct RowOptions {
-    /// What is printed on stdout
+    /// Output format
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
-    /// Folder for sweep.csv and figures (made if it is missing)
+    /// Folder for sweep.csv and figures (created if missing)
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// No progress bar (there is none anyway when stderr is no terminal)
+    /// Hide the progress bar (shown only if stderr is a terminal)
     #[arg(long)]
     no_progress: bool,
 }
@@ -46,17 +61,18 @@ impl RowOptions {
         matches!(self.format, Format::Csv | Format::Json)
     }
 
-    /// Runs `compute` with a sink that prints its points. A table on the terminal has at most
-    /// `limit` of them if a folder has them all.
-    pub fn show(
+    /// Runs `compute` with a sink that prints its points. The detailed table has at most `limit`
+    /// of them if a folder has them all.
+    pub(super) fn show(
         &self,
         what: &str,
         limit: usize,
+        next: &Suggest<'_>,
         compute: impl FnOnce(&mut dyn PointSink, &Progress) -> Result<Sweep, Error>,
     ) -> Outcome {
         let is_terminal = stdout().is_terminal();
         if self.is_parquet() && is_terminal && self.out.is_none() {
-            let message = "Parquet is no text: add --out DIR, or > FILE";
+            let message = "Parquet is a binary format: add --out DIR, or > FILE";
             return Err(Failure::Other(message.to_owned()));
         }
         // Rows that run over the screen show the progress themselves.
@@ -64,6 +80,7 @@ impl RowOptions {
         let mut printer = Printer {
             options: self,
             limit,
+            next,
             progress: &progress,
             stream: None,
         };
@@ -89,8 +106,32 @@ impl RowOptions {
 struct Printer<'a> {
     options: &'a RowOptions,
     limit: usize,
+    next: &'a Suggest<'a>,
     progress: &'a Progress,
     stream: Option<Stream>,
+}
+
+impl Printer<'_> {
+    fn summary(&self, rows: &FinishedRows<'_>) -> Result<String, Error> {
+        let (points, columns) = rows.space();
+        let space = Space {
+            name: points.title(),
+            columns,
+            count: points.count(),
+            costs: points.costs(),
+            values: &|index| points.point(index),
+        };
+        let scores = Scores::gather(space, &|visit| rows.each(visit))?;
+        let next = scores.best_point().and_then(|index| {
+            (self.next)(&Found {
+                point: index + 1,
+                set: points.overrides(index),
+                is_complete: scores.is_complete(),
+            })
+        });
+        let summary = |wording| summary::sweep::of(&scores, wording);
+        Ok(presentation::human(summary, next, |_| String::new()))
+    }
 }
 
 /// Output that has begun and takes points as they come.
@@ -135,6 +176,7 @@ impl PointSink for Printer<'_> {
                 return Ok(written.map_err(|error| format!("cannot print the result: {error}"))?);
             }
             (Format::Csv | Format::Json | Format::Parquet, _) => return Ok(()),
+            (Format::Human, _) if !presentation::wants_details() => self.summary(rows)?,
             (Format::Human, Some(_)) => sweep_table::human(&rows.table(self.limit)?),
             (Format::Human, None) => sweep_table::human(&rows.table(usize::MAX)?),
             (Format::Md, _) => sweep_table::markdown(&rows.table(usize::MAX)?),

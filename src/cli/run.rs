@@ -1,22 +1,26 @@
 //! `quorate run`: simulate one scenario.
 
+use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::{Ending, Outcome, say};
+use super::{Ending, Failure, Outcome, presentation, say};
 use crate::api::{self, RunOptions};
 use crate::report::files::{csv, markdown};
+use crate::report::text::summary::{self, claim};
 use crate::report::text::table;
+use crate::runner::RunOutcome;
 use clap::Args;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::slice;
 
 crate::compat::old_names!(cli_run);
 
 /// Arguments of `quorate run`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct RunArguments {
-    /// The scenario (TOML)
+    /// Scenario file (TOML)
     scenario: PathBuf,
     #[command(flatten)]
     change: ScenarioOptions,
@@ -31,7 +35,7 @@ pub struct RunArguments {
 /// Runs one scenario and prints what was found.
 pub fn run(arguments: &RunArguments) -> Outcome {
     arguments.effort.start_threads()?;
-    let design = arguments.change.load_without_notes(&arguments.scenario)?;
+    let design = load(&arguments.scenario, &arguments.change)?;
     arguments.services.check_designs(&[&design])?;
     arguments.effort.describe(&design);
     let format = arguments.output.format;
@@ -51,10 +55,14 @@ pub fn run(arguments: &RunArguments) -> Outcome {
     let shown = arguments.services.shown(&run.outcome);
     let rows = || csv::replications(slice::from_ref(&run.outcome));
     output::print(&match format {
-        Format::Human => table::run_worded(&shown, say::FLAGS),
+        Format::Human => presentation::human(
+            |wording| summary::run::of(&shown, wording),
+            next(arguments, &shown),
+            |wording| table::run_worded(&shown, wording),
+        ),
         Format::Json => output::json(&run),
         Format::Csv => rows(),
-        Format::Md => markdown::designs_worded(slice::from_ref(&shown), say::FLAGS),
+        Format::Md => markdown::designs_worded(slice::from_ref(&shown), presentation::wording()),
     })?;
     if let Some(output) = output {
         output.text("run.json", &output::json(&run))?;
@@ -62,6 +70,36 @@ pub fn run(arguments: &RunArguments) -> Outcome {
         output.plots(slice::from_ref(&shown))?;
     }
     Ok(ending_of(run.outcome.interrupted, run.is_imprecise()))
+}
+
+/// Reads a design. If an override that looks like a list or a range is refused, points to `sweep`.
+pub(super) fn load(path: &Path, change: &ScenarioOptions) -> Result<api::Design, Failure> {
+    change.load_without_notes(path).inspect_err(|_| {
+        let is_swept = |(_, value): &(String, String)| {
+            value.contains("..") || value.contains(',') && !value.contains(['[', '{', '(', '"'])
+        };
+        if change.set.iter().any(is_swept) {
+            let sweep = Next::new("sweep").scenario(path, change).to_string();
+            say::diagnostic(&api::Diagnostic::note("set-takes-one-value").value("command", sweep));
+        }
+    })
+}
+
+/// The command that looks into the least available service.
+fn next(arguments: &RunArguments, outcome: &RunOutcome) -> Option<Next> {
+    let (name, worst) = claim::to_explain(outcome, &claim::worst_first(outcome))?;
+    let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
+    let next = if worst.failures_beyond_downtime().is_some() {
+        about("load")
+    } else if worst.unavailability.estimate > 0.0 {
+        about("explain")
+            .option("service", name)
+            .keeping(&["effort"])
+    } else {
+        // There is no outage to explain, but a search finds the failures that would cause one.
+        about("explore")
+    };
+    Some(next.keeping(&["lang"]))
 }
 
 /// The ending of a run or a comparison. Warns if the precision was missed.

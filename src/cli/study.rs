@@ -1,17 +1,20 @@
 //! `quorate study`, `merge` and `reproduce`: many designs out of one file, on one machine or many.
 
+use super::next::Next;
 use super::options::{self, EffortOptions, Format};
 use super::progress::{self, Progress};
-use super::rows::RowOptions;
+use super::rows::{Found, RowOptions};
 use super::submit::{Jobs, submit};
 use super::sweep::shard;
 use super::threads::ThreadOptions;
-use super::{Arguments, Command, Ending, Outcome, invocation, output, say, study_plan};
+use super::{
+    Arguments, Command, Ending, Outcome, invocation, output, presentation, say, study_plan,
+};
 use crate::api::{
     self, MergeOptions, Nanos, ReproduceOptions, SimulationOptions, Source, StudyOptions,
 };
 use crate::report::files::json;
-use crate::report::text::sweep_table;
+use crate::report::text::{summary, sweep_table};
 use clap::{Args, Parser, Subcommand};
 use std::path::{Path, PathBuf};
 
@@ -20,20 +23,20 @@ const SHOWN: usize = 50;
 
 /// Arguments of `quorate study`.
 #[derive(Clone, Debug, Args)]
-#[command(args_conflicts_with_subcommands = true)]
+#[command(args_conflicts_with_subcommands = true, args = presentation::options())]
 pub struct StudyArguments {
     #[command(subcommand)]
     action: Option<Action>,
-    /// The study (TOML, docs/studies.md)
+    /// Study file (TOML)
     study: Option<PathBuf>,
     #[command(flatten)]
     effort: EffortOptions,
     #[command(flatten)]
     output: RowOptions,
-    /// Compute only part K of N; parts take about the same time. `quorate merge` puts them together
+    /// Compute only part K of N (parts take about equal time); `quorate merge` combines them
     #[arg(long, value_name = "K/N", value_parser = shard)]
     shard: Option<(usize, usize)>,
-    /// Stop after so long, e.g. 8h; with --out the same command goes on from there
+    /// Stop after this time, e.g. 8h; with --out, the same command resumes
     #[arg(long, value_name = "TIME", value_parser = options::duration)]
     time_limit: Option<Nanos>,
 }
@@ -41,16 +44,17 @@ pub struct StudyArguments {
 /// What else can be done with a study.
 #[derive(Clone, Debug, Subcommand)]
 enum Action {
-    /// Say how many points there are, how long they take and how large the file gets
+    /// Estimate the number of points, the run time and the size of the output
     Plan(study_plan::PlanArguments),
-    /// Give the parts of a study to a Slurm cluster, as a job array
+    /// Submit a study to Slurm as a job array
     Submit(Jobs),
 }
 
 /// Arguments of `quorate merge`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct MergeArguments {
-    /// Folders of the parts, as `quorate study --shard K/N --out DIR` has left them
+    /// Folders of the parts, written by `quorate study --shard K/N --out DIR`
     #[arg(required = true)]
     parts: Vec<PathBuf>,
     #[command(flatten)]
@@ -59,15 +63,16 @@ pub struct MergeArguments {
 
 /// Arguments of `quorate reproduce`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct ReproduceArguments {
     /// The folder of a study's results, or an earlier manifest in it such as study.previous.json
     folder: PathBuf,
     /// The point, counted from 1 in the order of the file
     point: usize,
-    /// The number is that of a row of sweep.csv instead, counted from 1 below the header
+    /// Read POINT as a row of sweep.csv, counted from 1 below the header
     #[arg(long)]
     row: bool,
-    /// What is printed: a table, or with json the run
+    /// Output format; json has the whole run
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
     #[command(flatten)]
@@ -98,12 +103,36 @@ fn compute(path: &Path, arguments: &StudyArguments) -> Outcome {
         parquet: output.is_parquet(),
         command: invocation::words(),
     };
-    output.show("study", SHOWN, |sink, progress| {
+    let next = |best: &Found| match &output.out {
+        Some(folder) if best.is_complete || arguments.shard.is_some() => Some(check(folder, best)),
+        Some(_) => Some(same_command()),
+        // Only a folder gets the page and the figures.
+        None => Some(same_command().option(
+            "out",
+            Path::new("outputs").join(path.file_stem()?).display(),
+        )),
+    };
+    output.show("study", SHOWN, &next, |sink, progress| {
         api::study_into(&Source::from_path(path)?, &options, sink, progress)
     })
 }
 
-/// Puts parts together: the file of a single run, byte for byte.
+/// This command again, which resumes a study.
+fn same_command() -> Next {
+    let words = invocation::words().into_iter().skip(1);
+    let arguments = words.skip_while(|word| word != "study").skip(1);
+    arguments.fold(Next::new("study"), Next::word)
+}
+
+/// Computes the best point again, which also shows all its services.
+fn check(folder: &Path, best: &Found) -> Next {
+    Next::new("reproduce")
+        .path(folder)
+        .word(best.point.to_string())
+        .keeping(&["lang"])
+}
+
+/// Merges parts into the same file that a single run would write.
 pub fn merge(arguments: &MergeArguments) -> Outcome {
     let output = &arguments.output;
     let options = MergeOptions {
@@ -112,7 +141,17 @@ pub fn merge(arguments: &MergeArguments) -> Outcome {
         complete: false,
         command_reader: Some(options_in),
     };
-    output.show("merge", SHOWN, |sink, progress| {
+    let next = |best: &Found| match &output.out {
+        Some(folder) => Some(check(folder, best)),
+        None => {
+            let again = arguments
+                .parts
+                .iter()
+                .fold(Next::new("merge"), |next, part| next.path(part));
+            Some(again.option("out", "outputs/merged").keeping(&["lang"]))
+        }
+    };
+    output.show("merge", SHOWN, &next, |sink, progress| {
         api::merge_into(&arguments.parts, &options, sink, progress)
     })
 }
@@ -131,13 +170,18 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
     let result = result?;
     let table = &result.table;
     output::print(&match arguments.format {
-        Format::Human => sweep_table::human(table),
+        Format::Human => presentation::human(
+            |wording| summary::sweep::reproduced(result.point.point, result.agrees, table, wording),
+            None,
+            |_| sweep_table::human(table),
+        ),
         Format::Json => json::indented(&result),
         Format::Csv => table.columns.csv(table.rows.iter()),
         Format::Md => sweep_table::markdown(table),
     })?;
     // The diagnostics before the verdict were printed as they arose.
-    if let Some(verdict) = result.diagnostics.last() {
+    let is_summarised = arguments.format == Format::Human && !presentation::wants_details();
+    if let Some(verdict) = result.diagnostics.last().filter(|_| !is_summarised) {
         say::diagnostic(verdict);
     }
     Ok(match result.agrees {

@@ -1,4 +1,4 @@
-//! `quorate study plan`: how many points, how long, how large; by a few that are tried.
+//! `quorate study plan`: estimates the size and run time of a study from a few trial points.
 
 use super::options::EffortOptions;
 use super::progress::Progress;
@@ -12,11 +12,11 @@ use std::path::PathBuf;
 /// Arguments of `quorate study plan`.
 #[derive(Clone, Debug, Args)]
 pub struct PlanArguments {
-    /// The study (TOML)
+    /// Study file (TOML)
     study: PathBuf,
     #[command(flatten)]
     effort: EffortOptions,
-    /// What is printed
+    /// Output format
     #[arg(long, default_value = "human", value_parser = ["human", "json"])]
     format: String,
 }

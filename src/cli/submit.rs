@@ -18,42 +18,42 @@ use std::path::{Path, PathBuf};
 /// Arguments of `quorate study submit`.
 #[derive(Clone, Debug, Args)]
 pub struct Jobs {
-    /// The study (TOML)
+    /// Study file (TOML)
     study: PathBuf,
-    /// Folder for the parts and the result, on a disk that all machines share
+    /// Folder for the parts and the result, on a file system that all compute nodes share
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Into how many parts it is cut
+    /// Number of parts (array tasks)
     #[arg(long, value_name = "N", default_value_t = 16, value_parser = clap::value_parser!(u16).range(1..=10_000))]
     tasks: u16,
-    /// Processors for each part
+    /// CPUs for each part
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=1024))]
     cpus: u16,
     /// Run at most N parts at the same time
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     throttle: Option<u16>,
-    /// The cluster's MaxArraySize [default: what scontrol says, or 1001]
+    /// The cluster's MaxArraySize [default: from scontrol, or 1001]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(2..))]
     max_array_size: Option<u32>,
     #[command(flatten)]
     effort: EffortOptions,
-    /// Stop each part after so long, e.g. 8h; submitting again goes on from there
+    /// Stop each part after this time, e.g. 8h; submitting again resumes
     #[arg(long, value_name = "TIME", value_parser = options::duration)]
     time_limit: Option<Nanos>,
     /// Submit to Slurm, which is the only scheduler and the default
     #[arg(long)]
     slurm: bool,
-    /// With parquet the result is sweep.parquet as well as sweep.csv
+    /// With parquet, write sweep.parquet as well as sweep.csv
     #[arg(long, default_value = "csv", value_parser = ["csv", "parquet"])]
     format: String,
-    /// Show the jobs, and submit nothing
+    /// Print the job scripts without submitting them
     #[arg(long)]
     dry_run: bool,
-    /// One more option of sbatch, e.g. --sbatch=--partition=long (repeatable); the merge job gets
+    /// Extra sbatch option, e.g. --sbatch=--partition=long (repeatable); the merge job gets
     /// all but those for the array, logs, processors and memory
     #[arg(long, value_name = "OPTION", allow_hyphen_values = true)]
     sbatch: Vec<String>,
-    /// An option of sbatch for the merge job only (repeatable)
+    /// Extra sbatch option for the merge job only (repeatable)
     #[arg(long, value_name = "OPTION", allow_hyphen_values = true)]
     merge_sbatch: Vec<String>,
 }
@@ -82,7 +82,7 @@ pub fn submit(jobs: &Jobs) -> Outcome {
     output::print(&format!("{number} {merge}\n"))?;
     let (parts, out) = (counted(usize::from(jobs.tasks), "part"), jobs.out.display());
     say::note(&format!(
-        "{parts} wait in job {number}; job {merge} then writes {out}/sweep.csv"
+        "submitted {parts} as job {number}; job {merge} then writes {out}/sweep.csv"
     ));
     Ok(Ending::Ok)
 }
@@ -97,7 +97,7 @@ fn absolute(path: &Path) -> Result<String, Failure> {
 /// The command that starts this program in a script.
 fn program() -> Result<String, Failure> {
     let words = super::invocation::launcher();
-    let words = words.map_err(|error| format!("where is this program? {error}"))?;
+    let words = words.map_err(|error| format!("cannot find the path of this program: {error}"))?;
     let quoted = |word: &OsString| shell_word(&word.to_string_lossy()).into_owned();
     Ok(words.iter().map(quoted).collect::<Vec<_>>().join(" "))
 }

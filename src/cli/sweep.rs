@@ -1,8 +1,9 @@
 //! `quorate sweep`: one scenario at every combination of values.
 
+use super::next::Next;
 use super::options::{self, EffortOptions, ScenarioOptions};
-use super::rows::RowOptions;
-use super::{Failure, Outcome, progress, say};
+use super::rows::{Found, RowOptions};
+use super::{Failure, Outcome, presentation, progress, say};
 use crate::api::{self, Nanos, Source, SweepOptions, SweepValues};
 use clap::Args;
 use std::path::PathBuf;
@@ -10,12 +11,13 @@ use std::path::PathBuf;
 /// Arguments of `quorate sweep`.
 #[derive(Clone, Debug, Args)]
 #[command(
-    after_help = "A --set with a list (2s,5s,10s) or a range of whole numbers (2..5) is swept; every \
-combination is a point, the last path fastest. With --out, finished points in DIR/sweep.csv are \
-not computed again."
+    args = presentation::options(),
+    after_help = "Give --set a list (2s,5s,10s) or an integer range (2..5) to vary a setting. Each \
+combination of values is one point; the last setting varies fastest. With --out, points that are \
+already in DIR/sweep.csv are not computed again."
 )]
 pub struct SweepArguments {
-    /// The scenario (TOML)
+    /// Scenario file (TOML)
     scenario: PathBuf,
     #[command(flatten)]
     change: ScenarioOptions,
@@ -26,10 +28,10 @@ pub struct SweepArguments {
     /// Compute only these points, counted from 1, e.g. 3,7 or 10..19
     #[arg(long, value_name = "LIST", conflicts_with = "shard")]
     points: Option<String>,
-    /// Compute only part K of N, so that N machines can share a sweep
+    /// Compute only part K of N, to split a sweep across N hosts
     #[arg(long, value_name = "K/N", value_parser = shard)]
     shard: Option<(usize, usize)>,
-    /// Stop after so long, e.g. 8h; with --out the same command goes on from there
+    /// Stop after this time, e.g. 8h; with --out, the same command resumes
     #[arg(long, value_name = "TIME", value_parser = options::duration)]
     time_limit: Option<Nanos>,
 }
@@ -51,7 +53,15 @@ pub fn sweep(arguments: &SweepArguments) -> Outcome {
         parquet: output.is_parquet(),
         data_loss: false,
     };
-    output.show("sweep", usize::MAX, |sink, progress| {
+    let next = |best: &Found| {
+        let change = ScenarioOptions {
+            profile: arguments.change.profile.clone(),
+            set: best.set.clone(),
+        };
+        let run = Next::new("run").scenario(&arguments.scenario, &change);
+        Some(run.keeping(&["effort", "lang"]))
+    };
+    output.show("sweep", usize::MAX, &next, |sink, progress| {
         let source = Source::from_path(&arguments.scenario)?;
         api::sweep_into(&source, &options, sink, progress)
     })

@@ -6,7 +6,7 @@ use clap::Args;
 /// The number of worker threads.
 #[derive(Clone, Copy, Debug, Args)]
 pub(super) struct ThreadOptions {
-    /// Worker threads; the result does not depend on it [default: one for each core]
+    /// Worker threads; the result is the same for any number [default: one per core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     pub(super) threads: Option<u16>,
 }

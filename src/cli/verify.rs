@@ -1,45 +1,47 @@
-//! `quorate verify`: every engine that can answers, and their answers must agree.
+//! `quorate verify`: runs every applicable engine and checks that their results agree.
 
 use super::level::LevelOptions;
+use super::next::Next;
 use super::options::{self, Format, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, say};
+use super::{Ending, Outcome, presentation};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, Verification, VerifyOptions};
 use crate::diagnostic::Diagnosed;
-use crate::report::text::verify as text;
+use crate::report::text::{summary, verify as text};
 use clap::Args;
 use std::path::PathBuf;
 
 /// Arguments of `quorate verify`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct VerifyArguments {
-    /// The scenario (TOML)
+    /// Scenario file (TOML)
     scenario: PathBuf,
     #[command(flatten)]
     change: ScenarioOptions,
-    /// Seed of all random streams [default: the scenario's, or 1]
+    /// Random seed [default: the scenario's, or 1]
     #[arg(long)]
     seed: Option<u64>,
-    /// Replications of the engines that draw [default: the scenario's, or 1000]
+    /// Simulation runs for each sampling engine [default: the scenario's, or 1000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(REPLICATIONS))]
     replications: Option<u64>,
     #[command(flatten)]
     level: LevelOptions,
-    /// States at most of the chain that solve lists
+    /// Maximum number of states for the solve engine
     #[arg(long, value_name = "N", default_value_t = VerifyOptions::default().states, value_parser = options::states)]
     states: usize,
     #[command(flatten)]
     threads: ThreadOptions,
-    /// What is printed on stdout
+    /// Output format
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
-    /// Folder for the result as JSON and CSV (made if it is missing)
+    /// Folder for the result as JSON and CSV (created if missing)
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// No progress bar (there is none anyway when stderr is no terminal)
+    /// Hide the progress bar (shown only if stderr is a terminal)
     #[arg(long)]
     no_progress: bool,
 }
@@ -61,10 +63,14 @@ pub fn verify(arguments: &VerifyArguments) -> Outcome {
 
     let json = output::json(&verification);
     for engine in &mut verification.engines {
-        engine.reword(say::FLAGS);
+        engine.reword(presentation::wording());
     }
     output::print(&match arguments.format {
-        Format::Human => text::human(&verification),
+        Format::Human => presentation::human(
+            |wording| summary::verify::of(&verification, wording),
+            Some(next(arguments, &verification)),
+            |_| text::human(&verification),
+        ),
         Format::Json => json.clone(),
         Format::Csv => text::csv(&verification),
         Format::Md => text::markdown(&verification),
@@ -74,6 +80,20 @@ pub fn verify(arguments: &VerifyArguments) -> Outcome {
         output.text("verify.csv", &text::csv(&verification))?;
     }
     Ok(ending(&verification))
+}
+
+/// Another seed tells a false alarm from a defect. If the engines agree, the result can be used.
+fn next(arguments: &VerifyArguments, found: &Verification) -> Next {
+    let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
+    let next = match found.agrees {
+        true => about("run"),
+        false => (about("verify").option("seed", found.seed.wrapping_add(1))).keeping(&[
+            "replications",
+            "effort",
+            "states",
+        ]),
+    };
+    next.keeping(&["lang"])
 }
 
 fn ending(found: &Verification) -> Ending {

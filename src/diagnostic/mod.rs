@@ -8,7 +8,7 @@
 //! use quorate::diagnostic::{Diagnostic, Language, Wording};
 //!
 //! let stopped = Diagnostic::warning("run-interrupted").value("replications", 12);
-//! assert_eq!(stopped.to_string(), "the run was interrupted: only 12 replications count");
+//! assert_eq!(stopped.to_string(), "the run was interrupted: the result covers only 12 simulation runs");
 //! assert!(stopped.text(Wording::neutral(Language::Korean)).contains("12회"));
 //! ```
 

@@ -29,8 +29,8 @@ pub enum SimulationError {
     },
     /// One replication has more events than allowed.
     #[error(
-        "more than {limit} events in one replication, at {at} of simulated time; the last was `{timer}`. \
-         A timer may be arming itself; or raise run.max_events"
+        "more than {limit} events in one simulation run, at {at} of simulated time; the last was `{timer}`. \
+         Check for a timer that restarts itself, or raise run.max_events"
     )]
     TooManyEvents {
         /// The limit that was in force.
@@ -42,8 +42,8 @@ pub enum SimulationError {
     },
     /// Zero-delay timers arm each other, so simulated time does not advance.
     #[error(
-        "time stands still at {at} of simulated time: {round} run out again and again without a \
-         delay. Give one of them a time"
+        "simulated time does not advance at {at}: {round} expire repeatedly without a \
+         delay. Give one of them a duration"
     )]
     StandsStill {
         /// Simulated time of the livelock.

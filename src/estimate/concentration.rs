@@ -172,8 +172,8 @@ mod tests {
         assert_eq!(
             c.warning().as_deref(),
             Some(
-                "half of the downtime comes from 2 of 1000 replications: the mean is as \
-                 uncertain as if it rested on 3 equal outages; more years would tell"
+                "half of the downtime comes from 2 of 1000 simulation runs: the mean is as \
+                 uncertain as an estimate from 3 equal outages; simulate more years"
             )
         );
     }
@@ -183,7 +183,7 @@ mod tests {
         let c = Concentration::of(&[0.0; 50]);
         assert_eq!((c.effective_events, c.replications_for_half), (0.0, 0));
         let warning = c.warning().expect("nothing was seen");
-        assert!(warning.starts_with("no downtime was seen in 50 replications"));
+        assert!(warning.starts_with("no downtime was seen in 50 simulation runs"));
         assert!(Concentration::of(&[]).warning().is_some());
     }
 

@@ -23,12 +23,12 @@ const MIN_REPLICATIONS: u64 = 32;
 #[cfg_attr(feature = "terminal", derive(clap::ValueEnum))]
 #[serde(rename_all = "snake_case")]
 pub enum Preset {
-    /// A tenth of the replications: a first look, intervals three times as wide
+    /// A tenth of the simulation runs: confidence intervals three times as wide
     Quick,
-    /// The scenario's replications
+    /// The scenario's number of simulation runs
     #[default]
     Normal,
-    /// Ten times as many: intervals a third as wide
+    /// Ten times as many runs: confidence intervals a third as wide
     Thorough,
 }
 
@@ -48,15 +48,15 @@ impl Preset {
 #[cfg_attr(feature = "terminal", derive(clap::ValueEnum))]
 #[serde(rename_all = "snake_case")]
 pub enum EngineName {
-    /// The one that suits: solve where the answer is exact, rare where the asked precision
-    /// would take too long, else simulate; commands that compare runs always simulate
+    /// solve if it is exact, rare if the requested precision would take too long, else
+    /// simulate; commands that compare designs always simulate
     #[default]
     Auto,
     /// Discrete-event simulation
     Simulate,
-    /// Copies of what comes near to an outage, or failures made likely
+    /// Simulation with rare-event sampling
     Rare,
-    /// The chain of all states: exact where all times are exponential
+    /// Markov chain solver; exact if all times are exponential
     Solve,
 }
 
@@ -65,9 +65,9 @@ pub enum EngineName {
 #[cfg_attr(feature = "terminal", derive(clap::ValueEnum))]
 #[serde(rename_all = "snake_case")]
 pub enum RareMethod {
-    /// Copies of what comes near to an outage; any distribution
+    /// Importance splitting: clones runs that come close to an outage; any distribution
     Splitting,
-    /// Failures made likely, with likelihood ratios; exponential times only
+    /// Failure biasing (importance sampling); exponential times only
     Biasing,
 }
 

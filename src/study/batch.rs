@@ -127,7 +127,7 @@ impl Batch<'_> {
         if services.is_empty() {
             let why = match self.services.first() {
                 Some(name) => no_service(name, &scenario),
-                None => "the scenario has no service; a sweep is about services".to_owned(),
+                None => "the scenario has no service; a sweep needs at least one".to_owned(),
             };
             return Err(format!("{}: {why}", self.points.name(index)).into());
         }

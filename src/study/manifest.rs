@@ -64,7 +64,7 @@ impl Manifest {
     pub(crate) fn read_file(path: &Path) -> Result<Manifest, Failure> {
         let text = fs::read_to_string(path).map_err(|error| error.to_string());
         let read = text.and_then(|text| Manifest::parse(&text));
-        Ok(read.map_err(|why| format!("{} is no result of a study: {why}", path.display()))?)
+        Ok(read.map_err(|why| format!("{} is not the result of a study: {why}", path.display()))?)
     }
 
     /// Reads its text.

@@ -113,7 +113,7 @@ impl Opened {
             || request.horizon_ns.is_some();
         if by_chance && !study.faults.is_empty() {
             return Err(format!(
-                "{name}: fault scripts are played to their end, so many times as `replications` \
+                "{name}: fault scripts are replayed to their end, as often as `replications` \
                  says; leave out engine, rel_err and horizon"
             )
             .into());

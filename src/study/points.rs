@@ -1,7 +1,7 @@
 //! What a sweep and a study have in common: points in a fixed order, each a scenario with some values
 //! set in it.
 
-use crate::scenario::study::{FAULTS, PROFILE, SCENARIO, Study};
+use crate::scenario::study::{FAULTS, FigureKind, PROFILE, SCENARIO, Study};
 
 /// All points, counted from 0.
 pub trait Points: Sync {
@@ -37,6 +37,16 @@ pub trait Points: Sync {
     /// Whether runs count lost writes even if no column keeps them.
     fn counts_data_loss(&self) -> bool {
         false
+    }
+
+    /// The name of a study.
+    fn title(&self) -> Option<&str> {
+        None
+    }
+
+    /// The unit of cost and the cost of each point, where a study states them.
+    fn costs(&self) -> Option<(&str, &[f64])> {
+        None
     }
 
     /// The point in words, for progress and errors.
@@ -97,5 +107,16 @@ impl Points for Study {
 
     fn is_fingerprinted_by_meaning(&self) -> bool {
         true
+    }
+
+    fn title(&self) -> Option<&str> {
+        Some(&self.name)
+    }
+
+    fn costs(&self) -> Option<(&str, &[f64])> {
+        self.figures.iter().find_map(|figure| match &figure.kind {
+            FigureKind::Pareto { unit, costs } => Some((unit.as_str(), costs.as_slice())),
+            _ => None,
+        })
     }
 }

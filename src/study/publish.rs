@@ -24,7 +24,7 @@ const MOST_DRAWN: usize = 120 * 120;
 pub const NO_PARQUET: Option<&str> = match cfg!(feature = "parquet") {
     true => None,
     false => Some(
-        "this program was built without Parquet: take the release archive or the Python package, \
+        "this program was built without Parquet: use the release archive or the Python package, \
          or install it with --features parquet",
     ),
 };
@@ -68,7 +68,7 @@ pub fn renew(points: &dyn Points, store: &Store<'_>, with_parquet: bool) -> Resu
         if is_old {
             fs::remove_file(entry.path()).map_err(|error| {
                 format!(
-                    "cannot take away {} of an earlier result: {error}",
+                    "cannot remove {} of an earlier result: {error}",
                     entry.path().display()
                 )
             })?;

@@ -105,15 +105,14 @@ pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathB
         // Parts that were read from the same texts are compared cheaply, and mostly follow each other.
         if let Some(what) = last.as_ref().unwrap_or(known).difference(&other) {
             return Err(format!(
-                "{} and {place} are no parts of one study: {what}",
+                "{} and {place} are not parts of the same study: {what}",
                 at.display()
             )
             .into());
         }
         last = Some(other).filter(|other| other.request.is_some());
     }
-    let (manifest, _) =
-        first.ok_or("none of these is a folder that a study has written".to_owned())?;
+    let (manifest, _) = first.ok_or("none of these folders holds results of a study".to_owned())?;
     manifest.is_of_this_version()?;
     Ok((manifest, begun))
 }

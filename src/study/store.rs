@@ -228,7 +228,7 @@ impl<'a> Store<'a> {
         }
         for file in &earlier {
             fs::remove_file(&file.path)
-                .map_err(|error| format!("cannot take away {}: {error}", file.path.display()))?;
+                .map_err(|error| format!("cannot remove {}: {error}", file.path.display()))?;
         }
         if let Some(name) = aside.as_mut().filter(|_| !earlier.is_empty()) {
             // Two sweeps that take turns need no third name.
@@ -256,7 +256,7 @@ impl<'a> Store<'a> {
             // Points that an earlier build computed for another design than today's are missing.
             if found.foreign > 0 && !fingerprints::is_of_earlier_build(folder) {
                 return Err(Failure::Other(format!(
-                    "{}: {} of {} rows are of other points or runs",
+                    "{}: {} of {} rows belong to other points or runs",
                     path.display(),
                     found.foreign,
                     found.rows
@@ -478,7 +478,7 @@ impl<'a> Store<'a> {
 }
 
 fn unsaved(path: &Path, error: &io::Error) -> Failure {
-    let then = "what was saved before is whole, and the same command goes on from there";
+    let then = "earlier results are intact, and the same command resumes from them";
     format!("cannot write {}: {error}; {then}", path.display()).into()
 }
 

@@ -263,15 +263,19 @@ fn nothing_seen_is_a_bound_and_not_a_certainty() {
     assert_eq!(service["unavailability"]["estimate"], 0.0);
     assert!(service["unavailability"]["high"].as_f64().expect("bound") > 0.0);
     assert!(service["outage_s"].is_null() && service["failover_s"].is_null());
-    assert!(!with(&["run", TEXTBOOK], &[]).contains(" 100%"));
+    for more in [&[][..], &["--details"]] {
+        assert!(!with(&["run", TEXTBOOK], more).contains(" 100%"));
+    }
 }
 
 #[test]
 fn a_second_decides_nothing() {
-    let text = succeeds(&["run", TWO, "--replications", "1", "--horizon", "1s"]);
+    let second = ["run", TWO, "--replications", "1", "--horizon", "1s"];
+    assert!(succeeds(&second).contains("is undecided"));
+    let text = succeeds(&[&second[..], &["--details"]].concat());
     assert!(text.contains("> 0.0") && !text.contains("-0.0"), "{text}");
     assert!(text.contains("undecided"), "{text}");
-    assert!(!text.contains("about that"), "{text}");
+    assert!(!text.contains("meets it"), "{text}");
 }
 
 #[test]
@@ -281,7 +285,11 @@ fn the_table_of_compare_is_the_same_whether_or_not_results_are_kept() {
         "scenarios/full-copy/2-node.toml",
         "scenarios/textbook/hot-load.toml",
     ];
-    let compare = [&["compare", "--replications", "20"][..], &designs].concat();
+    let compare = [
+        &["compare", "--replications", "20", "--details"][..],
+        &designs,
+    ]
+    .concat();
     let and_kept = [&compare[..], &["--out", kept.to_str().unwrap()]].concat();
     assert_eq!(succeeds(&compare), succeeds(&and_kept));
     let json = std::fs::read_to_string(kept.join("compare.json")).unwrap();
@@ -419,11 +427,11 @@ fn tables_fit_100_columns() {
     for text in [
         with(
             &["run", "scenarios/full-copy/4-node-haproxy-pair.toml"],
-            &[],
+            &["--details"],
         ),
         with(
             &["compare", TWO, THREE, "scenarios/full-copy/4-node.toml"],
-            &[],
+            &["--details"],
         ),
         succeeds(&["replay", THREE, faults]),
     ] {

@@ -244,7 +244,7 @@ fn time_that_stands_still_is_refused_at_once() {
         let ran = run(&["run", &storm, "--engine", engine, "--threads", "2"]);
         assert_eq!(ran.code, Some(2), "{}", ran.stderr);
         assert!(
-            ran.stderr.contains("time stands still at 0s"),
+            ran.stderr.contains("time does not advance at 0s"),
             "{}",
             ran.stderr
         );

@@ -342,14 +342,15 @@ fn arithmetic_does_not_compete_with_designs() {
         "everything",
         "--replications",
         "5",
+        "--details",
         "--out",
         out,
     ]);
     assert!(
-        text.contains("textbook is arithmetic and no design"),
+        text.contains("textbook is a static k-of-n model, not a design"),
         "{text}"
     );
-    assert!(!text.contains("What costs most in textbook"), "{text}");
+    assert!(!text.contains("Most downtime in textbook"), "{text}");
     let drawn = std::fs::read_to_string(Path::new(out).join("availability.svg"));
     assert!(
         drawn

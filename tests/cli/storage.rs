@@ -73,7 +73,7 @@ fn after_a_slip_the_long_sweep_goes_on() {
     assert_eq!(kept(), 3);
     let again = run(&sweep(&out, "40", &[]));
     assert!(
-        again.stderr.contains("6 of 6 points were there already"),
+        again.stderr.contains("6 of 6 points were already computed"),
         "{}",
         again.stderr
     );
@@ -82,7 +82,7 @@ fn after_a_slip_the_long_sweep_goes_on() {
     assert_eq!(kept(), 3, "each sweep is there once");
     let slip = run(&sweep(&out, "5", &[]));
     assert!(
-        slip.stderr.contains("6 of 6 points were there already"),
+        slip.stderr.contains("6 of 6 points were already computed"),
         "{}",
         slip.stderr
     );
@@ -100,11 +100,11 @@ fn after_a_slip_the_long_sweep_goes_on() {
     assert!(
         run(&part)
             .stderr
-            .contains("2 of 2 points were there already")
+            .contains("2 of 2 points were already computed")
     );
     let whole = run(&sweep(&out, "40", &[]));
     assert!(
-        whole.stderr.contains("6 of 6 points were there already"),
+        whole.stderr.contains("6 of 6 points were already computed"),
         "{}",
         whole.stderr
     );
@@ -133,7 +133,7 @@ fn a_file_of_any_size_goes_on() {
     let ran = run(&sweep(&out, "4", &[]));
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
     assert!(
-        ran.stderr.contains("3 of 6 points were there already"),
+        ran.stderr.contains("3 of 6 points were already computed"),
         "{}",
         ran.stderr
     );
@@ -156,7 +156,8 @@ fn two_shards_in_one_folder_lose_no_row() {
         ran.stderr
     });
     assert!(
-        told.iter().any(|told| told.contains("waits for its end")),
+        told.iter()
+            .any(|told| told.contains("waiting for it to finish")),
         "{told:?}"
     );
     assert_eq!(read(out.join("sweep.csv")), read(alone.join("sweep.csv")));

@@ -64,7 +64,7 @@ fn inside(place: &Path, name: &str) -> String {
 fn parts_put_together_are_the_file_of_a_single_run() {
     let (place, study) = study("study-parts");
     let whole = inside(&place, "whole");
-    let table = succeeds(&["study", &study, "--out", &whole]);
+    let table = succeeds(&["study", &study, "--out", &whole, "--details"]);
     assert!(table.contains("web") && !table.contains("both"), "{table}");
     let rows = text(&place.join("whole/sweep.csv"));
     // Three repair times for one and two nodes; for four only the shortest.
@@ -117,7 +117,7 @@ fn a_point_can_be_computed_again_where_its_files_are_gone() {
     ]);
     std::fs::remove_file(place.join("two.toml")).expect("removed");
     std::fs::remove_file(&study).expect("removed");
-    let again = run(&["reproduce", &out, "3"]);
+    let again = run(&["reproduce", &out, "3", "--details"]);
     assert_eq!(again.code, Some(0), "{}", again.stderr);
     assert!(
         again.stderr.contains("the same numbers"),
@@ -268,7 +268,7 @@ fn the_rows_of_every_engine_can_be_put_together_and_continued() {
         );
         let again = run(&[&whole[..], &["--out", &inside(&place, "merged")]].concat());
         assert!(
-            again.stderr.contains("7 of 7 points were there"),
+            again.stderr.contains("7 of 7 points were already computed"),
             "{engine}: {}",
             again.stderr
         );
@@ -405,7 +405,7 @@ fn equal_scenarios_formulas_and_files_of_windows_survive_the_parts() {
 
 #[test]
 fn a_manifest_of_version_1_is_read() {
-    let again = run(&["reproduce", "tests/data/study-1", "2"]);
+    let again = run(&["reproduce", "tests/data/study-1", "2", "--details"]);
     assert!(
         again.stderr.contains("the same numbers"),
         "{}",
@@ -438,7 +438,7 @@ fn a_full_disk_and_two_people_in_one_folder_lose_nothing() {
         .output();
     let full = program::Ran::from(full.unwrap());
     assert!(
-        full.code == Some(2) && full.stderr.contains("goes on from there"),
+        full.code == Some(2) && full.stderr.contains("resumes from them"),
         "{}",
         full.stderr
     );

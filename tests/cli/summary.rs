@@ -1,5 +1,9 @@
 //! The one-screen answers of the commands, and the checks that all of them must pass.
 
+mod compare;
+mod run;
+mod sweep;
+
 use crate::support::program::{Ran, quorate, run};
 use std::path::Path;
 use unicode_width::UnicodeWidthStr;
@@ -19,7 +23,7 @@ fn summary(arguments: &[&str], max_lines: usize) -> String {
     let mut prose = stdout.lines().filter(|line| !is_command(line));
     assert!(prose.all(|line| line.width() <= 100), "{stdout}");
     assert!(stdout.matches("Caution:").count() <= 3, "{stdout}");
-    for unwanted in ["\u{1b}", "NaN", "summary-", " 1 nodes"] {
+    for unwanted in ["\u{1b}", "NaN", " summary-", " 1 nodes"] {
         assert!(!stdout.contains(unwanted), "{unwanted} in {stdout}");
     }
     let has_exponent = |word: &str| {

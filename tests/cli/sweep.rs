@@ -153,14 +153,14 @@ fn files_of_shards_one_after_the_other_are_a_finished_sweep() {
     sweep(&["--shard", "1/2", "--out", two.path()]);
     fs::write(all.file(), read(&one.file()) + &read(&two.file())).unwrap();
     let merged = sweep(&["--out", all.path()]);
-    assert!(text(&merged.stderr).contains("9 of 9 points were there already"));
+    assert!(text(&merged.stderr).contains("9 of 9 points were already computed"));
     assert_eq!(read(&all.file()), csv(&[]));
 }
 
 #[test]
 fn what_is_there_is_kept_and_what_is_missing_is_computed() {
     let folder = Folder::new("resume");
-    let table = text(&sweep(&["--out", folder.path()]).stdout);
+    let table = text(&sweep(&["--out", folder.path(), "--details"]).stdout);
     let whole = read(&folder.file());
     assert_eq!(whole, csv(&[]));
     // A point and a half are lost.
@@ -169,8 +169,8 @@ fn what_is_there_is_kept_and_what_is_missing_is_computed() {
     // A mark shows that the other rows are not computed again.
     let marked = rest.replace(",textbook-99,", ",kept,");
     fs::write(folder.file(), marked).unwrap();
-    let again = sweep(&["--out", folder.path()]);
-    assert!(text(&again.stderr).contains("7 of 9 points were there already"));
+    let again = sweep(&["--out", folder.path(), "--details"]);
+    assert!(text(&again.stderr).contains("7 of 9 points were already computed"));
     let now = read(&folder.file());
     assert_eq!(now.replace(",kept,", ",textbook-99,"), whole);
     assert_eq!(now.matches(",kept,").count(), 7 * 3);
@@ -202,7 +202,7 @@ fn a_sweep_with_an_asked_precision_can_be_continued_too() {
     sweep(&more);
     let before = read(&folder.file());
     let again = sweep(&more);
-    assert!(text(&again.stderr).contains("2 of 2 points were there already"));
+    assert!(text(&again.stderr).contains("2 of 2 points were already computed"));
     assert_eq!(read(&folder.file()), before);
 }
 
@@ -304,6 +304,7 @@ fn the_table_fits_and_three_paths_are_not_drawn() {
         "profile=textbook-99,small-server-room",
         "--set",
         "run.horizon=1y",
+        "--details",
         "--out",
         folder.path(),
     ]);

@@ -213,8 +213,8 @@ fn auto_answers_soon_whatever_the_number_of_nodes() {
     for (failure, nodes, engine, reason) in [
         (weibull, "20", "simulate", "Weibull"),
         (weibull, "1000", "simulate", "Weibull"),
-        (exponential, "15", "solve", "exact answer"),
-        (exponential, "64", "solve", "exact answer"),
+        (exponential, "15", "solve", "the result is exact"),
+        (exponential, "64", "solve", "the result is exact"),
         (exponential, "1000", "simulate", "its states take more than"),
     ] {
         let set = [
@@ -292,7 +292,7 @@ fn auto_takes_the_exact_answer_where_there_is_one() {
     // An address with its clocks has no exact answer.
     let clocks = ran(&["scenarios/textbook/vip-moves.toml", "--horizon", "1y"]);
     assert_eq!(clocks["engine"], "simulate");
-    assert!(clocks["notes"][0].as_str().unwrap().contains("time-out"));
+    assert!(clocks["notes"][0].as_str().unwrap().contains("timeout"));
 }
 
 #[test]

@@ -66,7 +66,8 @@ fn options_are_flags_for_people_and_neutral_in_json() {
         "--rel-err",
         "0.5",
     ];
-    let text = ask("run", PAIR, &biasing).stdout;
+    let text = ask("run", PAIR, &[&biasing[..], &["--details"]].concat()).stdout;
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(text.contains("--method splitting"), "{text}");
     let notes = json("run", PAIR, &biasing)["notes"].to_string();
     assert!(notes.contains("`method=splitting`"), "{notes}");

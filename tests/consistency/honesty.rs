@@ -61,7 +61,7 @@ fn overload_at_the_daily_peak_shows_in_load_run_and_advise() {
         "{failed:?}"
     );
     let quick = ["--effort", "quick", "--horizon", "30d"];
-    let run = ask("run", PEAK, &quick).stdout;
+    let run = ask("run", PEAK, &[&quick[..], &["--details"]].concat()).stdout;
     assert!(
         run.contains("by requests") && !run.contains("> 0.0%"),
         "{run}"

@@ -273,9 +273,8 @@ fn a_check_says_what_a_constant_life_means() {
         let text = String::from_utf8(checked.stdout).expect("a text");
         text.lines().skip(1).map(str::to_owned).collect::<Vec<_>>()
     };
-    let by_chance =
-        "for failures by chance write failure = { dist = \"exponential\", mean = \"2y\" }";
-    let constant = "  db: a single time is a constant life, and";
+    let by_chance = "for random failures write failure = { dist = \"exponential\", mean = \"2y\" }";
+    let constant = "  db: a plain duration means a constant lifetime, and";
     assert_eq!(
         lines(""),
         [format!(

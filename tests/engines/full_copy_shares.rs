@@ -116,7 +116,7 @@ fn a_fourth_server_makes_it_worse_and_the_sentence_says_why() {
         "{sentence}"
     );
     assert!(sentence.contains("sessions"), "{sentence}");
-    assert!(sentence.contains("because of `redis.whole`"), "{sentence}");
+    assert!(sentence.contains("because Redis Cluster"), "{sentence}");
     assert!(
         !sentence.contains("database_write"),
         "the database gains: {sentence}"

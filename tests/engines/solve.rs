@@ -335,7 +335,7 @@ fn simulated_w5_says_what_it_need_not_have_seen() {
         panic!("{:?}", seen.warnings);
     };
     assert!(
-        warning.contains("one as long as a repair, 10.0 h"),
+        warning.contains("as long as a repair (10.0 h)"),
         "{warning}"
     );
     // With outages of all lengths nothing is hidden.
@@ -399,7 +399,10 @@ fn where_too_many_states_end_the_way_there_and_the_long_run_are_added() {
     let most = "[service.most]\nup = \"any(proc.job) and count(node.up) >= 8\"\n";
     let found = solved_text(&format!("{ENDS}{}{most}", nodes.collect::<String>()));
     let notes = found.notes.join("\n");
-    assert!(notes.contains("something ends for ever early"), "{notes}");
+    assert!(
+        notes.contains("an irreversible change occurs early"),
+        "{notes}"
+    );
     // All but the machine of the job, and that never fails: one of the eight may be away.
     let ups: Vec<f64> = (0..8)
         .map(|node| 1.0 - 0.01 / (10.01 + f64::from(node)))

@@ -27,7 +27,7 @@ impl SbatchOption {
             let mut rest = argument.trim();
             if !begins_option(rest) || rest.contains(char::is_control) {
                 return Err(format!(
-                    "{argument:?} is no option of sbatch: write one line such as --sbatch=--partition=long"
+                    "{argument:?} is not an sbatch option: write one line such as --sbatch=--partition=long"
                 )
                 .into());
             }
@@ -159,6 +159,6 @@ pub(super) fn sbatch(script: &str, options: &[&str]) -> Result<String, Failure> 
     match done.status.success() {
         // `NUMBER;CLUSTER` where there are several.
         true => Ok(said.trim().split(';').next().unwrap_or_default().to_owned()),
-        false => Err("sbatch has refused the job".to_owned().into()),
+        false => Err("sbatch rejected the job".to_owned().into()),
     }
 }

@@ -46,33 +46,31 @@ pub enum NotBiased {
     /// The model is not a CTMC.
     #[error(
         "failure biasing needs times that are exponential or zero, and {0} is not. \
-         Use the method `splitting`, which takes any distribution"
+         Use the method `splitting`, which accepts any distribution"
     )]
     NotMarkov(String),
     /// The initial state is random.
     #[error(
-        "failure biasing needs one state to which everything returns, but this scenario begins in \
+        "failure biasing needs a single regeneration state, but this scenario can begin in \
          several. Use the method `splitting`"
     )]
     NoRegeneration,
     /// A cycle does not end.
     #[error(
-        "failure biasing needs a state to which everything returns, but this scenario may never be \
-         back in the state in which it began. Use the method `splitting`, or give every failure a repair"
+        "failure biasing needs a regeneration state, but this scenario may never \
+         return to its initial state. Use the method `splitting`, or give every failure a repair"
     )]
     NoReturn,
     /// The service is down in the initial state.
-    #[error(
-        "the service is down in the state in which the scenario begins; use the engine `simulate`"
-    )]
+    #[error("the service is down in the initial state; use the engine `simulate`")]
     DownAtStart,
     /// The initial state has no transitions.
-    #[error("nothing can fail in the state in which the scenario begins")]
+    #[error("nothing can fail in the initial state")]
     NothingFails,
     /// The state space exceeds the limits.
     #[error(
-        "failure biasing came through more states than fit into its list. Use the method `splitting`, \
-         which lists none"
+        "failure biasing visited more states than it can store. Use the method `splitting`, \
+         which stores none"
     )]
     TooManyStates,
     /// The run was cancelled.

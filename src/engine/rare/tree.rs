@@ -36,7 +36,7 @@ pub enum TreeError {
     Play(#[from] SimulationError),
     /// The clones exceed the event limit or the size of the waiting list.
     #[error(
-        "its clones have more than {events} events, or more than {MAX_WAITING} of them wait; the \
+        "its clones have more than {events} events, or more than {MAX_WAITING} of them are pending; the splitting \
          levels do not suit this scenario. Use the engine `simulate` or `solve`, or raise \
          run.max_events"
     )]

@@ -40,7 +40,7 @@ pub(crate) fn designs_worded(designs: &[RunOutcome], wording: Wording) -> String
                 numbers::nines(&service.unavailability),
                 numbers::duration(&service.downtime_s_per_year),
                 numbers::plain(&service.outages_per_year),
-                numbers::quantiles(service.failover_s.as_ref()),
+                table::failover(service),
             ];
             row(&mut text, design, name, &cells);
         }
@@ -57,7 +57,7 @@ pub(crate) fn designs_worded(designs: &[RunOutcome], wording: Wording) -> String
         }
     }
     if !losses.is_empty() {
-        text += "\n| design | system | losses of writes per year | lost per year | RPO p50, p99 | RTO p50, p99 |\n\
+        text += "\n| design | system | write loss events per year | total lost per year | RPO p50, p99 | RTO p50, p99 |\n\
                  | --- | --- | --- | --- | --- | --- |\n";
     }
     text += &(requests + &losses);

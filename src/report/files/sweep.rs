@@ -408,6 +408,12 @@ impl Row {
         self.cells().skip(FRONT.len()).take(self.paths)
     }
 
+    /// Whether the run of its point gave any warning.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn has_warnings(&self) -> bool {
+        !matches!(self.cell(self.ends.len() - 1), "" | "0")
+    }
+
     /// The name of the scenario.
     pub fn scenario(&self) -> &str {
         self.cell(0)

@@ -11,8 +11,8 @@ pub fn table(designs: &[RunOutcome]) -> String {
     let mut table = plain_table();
     table.set_header([
         "acknowledged\nwrites lost",
-        "times\na year",
-        "in all\na year",
+        "events\nper year",
+        "total lost\nper year",
         "RPO\np50, p99",
         "RTO\np50, p99",
     ]);

@@ -175,7 +175,10 @@ pub(crate) fn frequency(per_year: &Estimate) -> Diagnostic {
         return message("frequency-never");
     }
     if is_unknown(per_year) || shown > 0.5 {
-        return message("frequency-per-year").value("times", number(per_year));
+        return match number(per_year).strip_prefix("< ") {
+            Some(bound) => message("frequency-up-to").value("times", bound),
+            None => message("frequency-per-year").value("times", number(per_year)),
+        };
     }
     let years = 1.0 / shown;
     if is_bound(per_year) {

@@ -1,43 +1,42 @@
-//! The sentences that say what costs most, and what a larger design makes worse.
+//! Sentences on the least available service, and on what a larger design makes worse.
 
 use crate::automaton::Nanos;
-use crate::model::measure::EVERY_NODE_DOWN;
+use crate::diagnostic::Language;
 use crate::report::causes;
 use crate::report::text::comparison::{Comparison, Difference, is_claim};
 use crate::report::text::numbers;
 use crate::runner::RunOutcome;
 use crate::runner::causes::{RootCause, UNKNOWN};
-use crate::runner::outcome::ServiceOutcome;
+use crate::runner::outcome::{CauseShare, ServiceOutcome};
 
 /// From this share of a downtime on, a single lost server is what takes the service away.
 const MOSTLY: f64 = 0.5;
 
-/// What costs most in a single design.
+/// The least available service of a design, with its root causes.
 pub fn what_costs_most(outcome: &RunOutcome) -> Option<String> {
     let (name, service) = worst_service(outcome)?;
     let root_causes = causes::sentence(&service.causes)?;
     Some(format!(
-        "What costs most in {}: {name} is down {} a year. {root_causes}",
+        "Most downtime in {}: {name} is down {} a year. {root_causes}",
         outcome.scenario,
         numbers::length(service.downtime_s_per_year.estimate),
     ))
 }
 
-/// How good and how bad a year of the service that costs most can be, where that was
-/// computed.
+/// The distribution of yearly downtime of the least available service, where it was computed.
 pub fn one_year(outcome: &RunOutcome) -> Option<String> {
     let (name, service) = worst_service(outcome)?;
     let year = service.year.filter(|year| year.how != "simulated")?;
     let mut text = format!(
-        "One year of {name}: downtime in {} of the years",
+        "Yearly downtime of {name}: {} of years have an outage",
         numbers::percent(year.any_downtime)
     );
     let quantiles = [
-        (year.p50_s, "half of them"),
-        (year.p90_s, "one in ten"),
-        (year.p99_s, "one in a hundred"),
+        (year.p50_s, "half of all years"),
+        (year.p90_s, "one year in ten"),
+        (year.p99_s, "one year in a hundred"),
     ];
-    let mut more = ", more than";
+    let mut more = "; downtime exceeds";
     for (seconds, years) in quantiles.into_iter().filter(|(seconds, _)| *seconds > 0.0) {
         text += &format!("{more} {} in {years}", numbers::length(seconds));
         more = ",";
@@ -53,7 +52,7 @@ fn worst_service(outcome: &RunOutcome) -> Option<&(String, ServiceOutcome)> {
     })
 }
 
-/// What a design that is only arithmetic would give, beside the best that was found for others.
+/// The result of each static k-of-n model, beside that of the best design.
 pub fn arithmetic(designs: &[RunOutcome]) -> Vec<String> {
     let claims = designs.iter().filter(|design| is_claim(design, designs));
     claims
@@ -67,12 +66,12 @@ pub fn arithmetic(designs: &[RunOutcome]) -> Vec<String> {
                 found.min_by(|(_, a), (_, b)| unavailability(a).total_cmp(&unavailability(b)))?;
             let shows = claim.diagnostics.iter().any(|note| note.is("static-model"));
             let why = match shows {
-                true => ": only nodes fail in it, and nothing has to react",
+                true => ": only nodes fail in it, and failover takes no time",
                 false => "",
             };
             Some(format!(
-                "{} is arithmetic and no design{why}. By it {name} is down {} a year; of the designs {} \
-                 comes nearest, with {}.",
+                "{} is a static k-of-n model, not a design{why}. It predicts that {name} is down {} \
+                 a year; the closest design is {}, with {}.",
                 claim.scenario,
                 numbers::yearly(&promised.downtime_s_per_year),
                 best.scenario,
@@ -82,26 +81,8 @@ pub fn arithmetic(designs: &[RunOutcome]) -> Vec<String> {
         .collect()
 }
 
-/// A cause as a reader would say it.
-fn in_words(cause: &str) -> String {
-    match (cause, nodes_in(cause)) {
-        (EVERY_NODE_DOWN, _) => "all its servers being down".to_owned(),
-        (_, Some(nodes)) => format!("{} being down", list(&nodes)),
-        (other, None) => format!("`{other}`"),
-    }
-}
-
-/// The nodes of a cause that is nothing but a set of them, as in `{db1, db2}`.
-fn nodes_in(cause: &str) -> Option<Vec<&str>> {
-    let inside = cause.strip_prefix('{')?.strip_suffix('}')?;
-    let nodes: Vec<&str> = inside.split(',').map(str::trim).collect();
-    let is_name =
-        |name: &&str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
-    nodes.iter().all(is_name).then_some(nodes)
-}
-
 /// For each design with more servers than the one before it: which services it makes
-/// worse beyond doubt, and why.
+/// significantly worse, and why.
 pub fn more_is_worse(comparison: &Comparison) -> Vec<String> {
     let designs = &comparison.designs;
     let designs: Vec<&RunOutcome> = designs.iter().filter(|d| !is_claim(d, designs)).collect();
@@ -132,14 +113,14 @@ fn worse(comparison: &Comparison, a: &RunOutcome, b: &RunOutcome) -> Option<Stri
     let more = worst.unavailability.scaled(-Nanos::SECONDS_PER_YEAR);
     let (_, interval) = numbers::signed_duration(&more);
     Some(format!(
-        "{} worse: {} is down {} a year instead of {}, {} ({interval}) more.{} The service fails because of {}.",
+        "{} worse: {} is down {} a year instead of {}, {} ({interval}) more.{}{}",
         subject(a, b, &names),
         worst.service,
         numbers::length(after.downtime_s_per_year.estimate),
         numbers::length(before.downtime_s_per_year.estimate),
         numbers::length(more.estimate),
         grown_root_cause(before, after).unwrap_or_default(),
-        reason(before, after, b.nodes),
+        reason(before, after, b.nodes).unwrap_or_default(),
     ))
 }
 
@@ -181,26 +162,25 @@ fn grown_root_cause(before: &ServiceOutcome, after: &ServiceOutcome) -> Option<S
         .then(|| format!(" Root cause: {}.", causes::with_mechanism(root)))
 }
 
-/// The part of the expression that has grown most, and whether one lost server is enough for it.
-fn reason(before: &ServiceOutcome, after: &ServiceOutcome, servers: usize) -> String {
+/// The failing condition whose downtime has grown most, and whether one lost server is enough for
+/// it, as sentences with a space before them.
+fn reason(before: &ServiceOutcome, after: &ServiceOutcome, servers: usize) -> Option<String> {
     let seconds = |service: &ServiceOutcome, cause: &str| {
         let found = service.attribution.iter().find(|c| c.cause == cause);
         found.map_or(0.0, |c| c.share * service.downtime_s_per_year.estimate)
     };
-    let growth = |cause: &str| seconds(after, cause) - seconds(before, cause);
-    let causes = after.attribution.iter().map(|c| c.cause.as_str());
-    let Some(cause) = causes.max_by(|x, y| growth(x).total_cmp(&growth(y))) else {
-        return "nothing that was seen".to_owned();
-    };
+    let growth = |one: &CauseShare| seconds(after, &one.cause) - seconds(before, &one.cause);
+    let cause = (after.attribution.iter()).max_by(|x, y| growth(x).total_cmp(&growth(y)))?;
+    let condition = causes::condition(cause, Language::English);
+    let mut text = format!(" The service fails because {condition}.");
     let alone = after.nodes_down.iter().find(|level| level.nodes == 1);
-    match alone.filter(|level| level.share >= MOSTLY) {
-        Some(level) => format!(
-            "{}: {} of its downtime begins with a single server down, and any of {servers} can be that one",
-            in_words(cause),
+    if let Some(level) = alone.filter(|level| level.share >= MOSTLY) {
+        text += &format!(
+            " {} of its downtime begins with only one of the {servers} servers down.",
             numbers::percent(level.share),
-        ),
-        None => in_words(cause),
+        );
     }
+    Some(text)
 }
 
 fn list(names: &[&str]) -> String {
@@ -229,14 +209,6 @@ fn ordinal(number: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn causes_read_aloud() {
-        assert_eq!(in_words("{db1}"), "db1 being down");
-        assert_eq!(in_words("{db1, db2}"), "db1 and db2 being down");
-        assert_eq!(in_words("{db1} & vip"), "`{db1} & vip`");
-        assert_eq!(in_words("galera.writable"), "`galera.writable`");
-    }
 
     #[test]
     fn lists_and_ordinals_read_aloud() {

@@ -1,6 +1,6 @@
 //! What a study will take.
 
-use super::numbers::{counted, grouped, length};
+use super::numbers::{counted, length};
 use serde::Serialize;
 use std::fmt;
 use std::fmt::Write;
@@ -34,22 +34,22 @@ pub struct StudyCost {
 /// The text for a terminal.
 pub(crate) fn human(cost: &StudyCost) -> String {
     let mut text = format!(
-        "{}: {}, {} rows",
+        "{}: {}, {}",
         cost.study,
         counted(cost.points, "point"),
-        grouped(cost.rows as u64)
+        counted(cost.rows, "row")
     );
     for (path, values) in &cost.paths {
         let _ = write!(text, "\n  {path}: {}", counted(*values, "value"));
     }
     let _ = writeln!(
         text,
-        "\nabout {} of CPU time, {} on {}, and {:.1} MB of CSV (by {} that were tried)",
+        "\nabout {} of CPU time, {} on {}, and {:.1} MB of CSV (estimated from {})",
         length(cost.cpu_s),
         length(cost.cpu_s / cost.threads as f64),
         counted(cost.threads, "thread"),
         cost.csv_bytes / 1e6,
-        counted(cost.points_tried, "point")
+        counted(cost.points_tried, "trial point")
     );
     text
 }

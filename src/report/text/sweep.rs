@@ -20,7 +20,7 @@ const WIDTH: u16 = 100;
 pub fn title(row: &Row, done: usize, of: usize) -> String {
     let number = |name: &str| row.made(name).parse::<f64>().unwrap_or(f64::NAN);
     let points = match done == of {
-        true => format!("{of} points"),
+        true => numbers::counted(of, "point"),
         false => format!("{done} of {of} points"),
     };
     let (scenario, seed) = (row.scenario(), row.made("seed"));
@@ -32,11 +32,11 @@ pub fn title(row: &Row, done: usize, of: usize) -> String {
         _ => {}
     }
     format!(
-        "{}: {points}, each {} x {} simulated, seed {}, {} intervals",
+        "{}: {points}, each with {} of {}, seed {}, {} confidence intervals",
         row.scenario(),
         match row.made("rel_err") {
-            "" => numbers::grouped(number("replications") as u64),
-            _ => "as many as needed".to_owned(),
+            "" => numbers::counted(number("replications") as usize, "simulation run"),
+            _ => "as many runs as needed".to_owned(),
         },
         numbers::years(number("horizon_years")),
         row.made("seed"),
@@ -53,7 +53,7 @@ pub fn human(title: &str, columns: &Columns, rows: &[&Row]) -> String {
     } else {
         laid_out(columns, rows, true)
     };
-    format!("{title}\n{table}\n")
+    format!("{}{table}\n", layout::folded(title))
 }
 
 /// `is_narrow` puts each interval below its figure, and lets values break after `=`.
@@ -190,7 +190,7 @@ fn broken(path: &str) -> String {
 
 /// Values as short as can be without two of them looking the same: cut at the end, or without
 /// the beginning that all long ones share, or whole.
-fn told_apart<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
+pub(super) fn told_apart<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
     let is_long = |value: &&&str| value.chars().count() > LONGEST;
     let long: Vec<&str> = values.iter().filter(is_long).copied().collect();
     let shared = long

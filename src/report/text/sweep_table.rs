@@ -28,7 +28,7 @@ pub(crate) fn human(table: &SweepTable) -> String {
     let rows: Vec<&Row> = table.rows.iter().collect();
     let title = match rows.first() {
         Some(row) => sweep::title(row, table.finished, table.points),
-        None => format!("no point of {} is finished", table.points),
+        None => format!("none of {} points is finished", table.points),
     };
     let mut text = sweep::human(&title, &table.columns, &rows) + &requests(table, false);
     if table.finished > table.shown {

@@ -5,6 +5,8 @@ use super::layout::{self, WIDTH, all_services, folded, plain_table};
 use super::load::requests;
 use crate::diagnostic::{Diagnostic, Wording};
 use crate::estimate::Estimate;
+use crate::report::failovers::Failovers;
+use crate::report::ranking::ClaimStatus;
 use crate::report::text::comparison::{Comparison, is_claim};
 use crate::report::text::load;
 use crate::report::text::numbers::{self, TwoLines};
@@ -65,7 +67,7 @@ pub(crate) fn comparison_worded(comparison: &Comparison, wording: Wording) -> St
         return text;
     };
     let count = numbers::counted(comparison.designs.len(), "design");
-    let _ = writeln!(text, "{count}, each {}", how(first));
+    text.push_str(&folded(&format!("{count}, each with {}", how(first))));
     let mut table = new_table("design");
     for service in all_services(&comparison.designs) {
         table.add_row([Cell::new(service)]);
@@ -89,7 +91,7 @@ pub(crate) fn comparison_worded(comparison: &Comparison, wording: Wording) -> St
     text
 }
 
-/// What follows every table: claims, what costs most, and what to be careful about.
+/// What follows every table: claims, root causes and warnings.
 fn remarks(designs: &[RunOutcome], wording: Wording) -> String {
     let mut text = String::new();
     for sentence in designs.iter().flat_map(requests::headlines) {
@@ -168,7 +170,7 @@ fn difference_column(comparison: &Comparison, a: &str, b: &str, services: &[&str
             format!("{value}\n{interval}")
         })
     };
-    std::iter::once(format!("{b}\nthan {a}"))
+    std::iter::once(format!("{b}\nminus {a}"))
         .chain(services.iter().map(cell))
         .collect()
 }
@@ -176,7 +178,7 @@ fn difference_column(comparison: &Comparison, a: &str, b: &str, services: &[&str
 fn difference_table(services: &[&str], columns: &[Vec<String>]) -> String {
     let mut table = plain_table();
     let row = |index: usize| columns.iter().map(move |column| column[index].clone());
-    table.set_header(std::iter::once("more downtime\nper year".to_owned()).chain(row(0)));
+    table.set_header(std::iter::once("difference in\ndowntime/year".to_owned()).chain(row(0)));
     for (index, service) in services.iter().enumerate() {
         table.add_row(std::iter::once((*service).to_owned()).chain(row(index + 1)));
     }
@@ -192,20 +194,20 @@ fn how(outcome: &RunOutcome) -> String {
         return format!("{}: {method}", outcome.engine);
     }
     let simulated = format!(
-        "{} x {} simulated, seed {}",
-        numbers::grouped(outcome.replications),
+        "{} of {}, seed {}",
+        numbers::counted(outcome.replications as usize, "simulation run"),
         numbers::years(outcome.horizon_years),
         outcome.seed,
     );
     if outcome.engine_kind() == EngineKind::Solve {
-        return format!("solve: {method}; failover times of {simulated}");
+        return format!("solve: {method}; failover times from {simulated}");
     }
     let intervals = numbers::percent(outcome.confidence);
     let engine = match outcome.engine_kind() {
         EngineKind::Rare => format!("rare, {method}: "),
         _ => String::new(),
     };
-    format!("{engine}{simulated}, {intervals} intervals")
+    format!("{engine}{simulated}, {intervals} confidence intervals")
 }
 
 fn new_table(first: &str) -> Table {
@@ -238,7 +240,7 @@ fn row(first: &str, service: &ServiceOutcome) -> Vec<Cell> {
         numbers::nines(&service.unavailability),
         numbers::duration(&service.downtime_s_per_year),
         numbers::plain(&service.outages_per_year),
-        numbers::quantiles(service.failover_s.as_ref()),
+        failover(service),
     ];
     std::iter::once(Cell::new(first))
         .chain(
@@ -247,6 +249,19 @@ fn row(first: &str, service: &ServiceOutcome) -> Vec<Cell> {
                 .map(|(value, interval): &TwoLines| Cell::new(format!("{value}\n{interval}"))),
         )
         .collect()
+}
+
+/// The median and the 99th percentile of failover times, as far as they may be shown.
+pub(crate) fn failover(service: &ServiceOutcome) -> TwoLines {
+    let (median, tail) = numbers::quantiles(service.failover_s.as_ref());
+    match Failovers::of(service).filter(|failovers| failovers.count > 0) {
+        Some(failovers) if failovers.p50.is_none() => (
+            format!("in {} of faults", failovers.share_text()),
+            String::new(),
+        ),
+        Some(failovers) if failovers.p99.is_none() => (median, "too few for p99".to_owned()),
+        _ => (median, tail),
+    }
 }
 
 /// The availability by requests, where it is clearly below that by time.
@@ -268,7 +283,7 @@ fn tallies(outcome: &RunOutcome) -> String {
     let mut text = String::new();
     for (name, levels) in &outcome.tallies {
         let mut table = plain_table();
-        table.set_header([name.as_str(), "share of time", "interval"]);
+        table.set_header([name.as_str(), "share of time", "confidence interval"]);
         // A queue could be of any length: what was never seen is no row of its own.
         let seen = levels.iter().filter(|level| level.share.estimate > 0.0);
         let many = levels.len() > MANY_LEVELS;
@@ -333,11 +348,11 @@ fn claims(design: &RunOutcome, text: &mut String) {
             .iter()
             .filter(|(_, other)| claimed(other) == claimed(service))
             .map(|(name, other)| {
-                let by_time = verdict(&other.unavailability, 1.0 - claim);
+                let by_time = verdict(&other.unavailability, claim);
                 match other.failures_beyond_downtime() {
                     Some(failed) => format!(
                         "{name} {by_time} by time and {} by requests",
-                        verdict(&failed, 1.0 - claim)
+                        verdict(&failed, claim)
                     ),
                     None => format!("{name} {by_time}"),
                 }
@@ -345,32 +360,27 @@ fn claims(design: &RunOutcome, text: &mut String) {
             .collect();
         let _ = writeln!(
             text,
-            "Claimed for {}: {}%, {} down a year. Found: {}.",
+            "Claimed for {}: {}% ({} of downtime per year). Result: {}.",
             design.scenario,
             numbers::trimmed_percent(claim),
             numbers::length((1.0 - claim) * crate::automaton::Nanos::SECONDS_PER_YEAR),
-            found.join(", "),
+            found.join("; "),
         );
     }
 }
 
-fn verdict(found: &Estimate, allowed: f64) -> String {
-    if found.low > allowed {
-        format!(
-            "{} times as much",
-            numbers::significant(found.estimate / allowed, 2)
-        )
-    } else if found.high <= allowed {
-        "no more than that".to_owned()
-    } else if found.high <= 2.0 * allowed && found.low >= allowed / 2.0 {
-        "about that".to_owned()
-    } else {
-        // Too little was seen to say anything about the claim.
-        let year = crate::automaton::Nanos::SECONDS_PER_YEAR;
-        format!(
-            "undecided ({} to {})",
-            numbers::length(found.low * year),
-            numbers::length(found.high * year)
-        )
+fn verdict(found: &Estimate, claim: f64) -> String {
+    let (reached, _) = numbers::availability(found);
+    match ClaimStatus::of(found, claim) {
+        ClaimStatus::Holds => format!("meets it ({reached})"),
+        ClaimStatus::Fails => format!("misses it ({reached})"),
+        ClaimStatus::Undecided => {
+            let downtime = found.scaled(crate::automaton::Nanos::SECONDS_PER_YEAR);
+            let (low, high) = (
+                numbers::length(downtime.low),
+                numbers::length(downtime.high),
+            );
+            format!("undecided ({low} to {high} per year)")
+        }
     }
 }

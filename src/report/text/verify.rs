@@ -9,8 +9,8 @@ use std::fmt::{self, Write};
 /// A table with a column for each engine, for people.
 pub fn human(found: &Verification) -> String {
     let verdict = match (found.agrees, answering(found).len()) {
-        (true, 0 | 1) => "only one engine answers: nothing was verified",
-        (true, _) => "the engines agree within their intervals",
+        (true, 0 | 1) => "only one engine has a result: nothing was verified",
+        (true, _) => "the engines agree within their confidence intervals",
         (false, _) => "the engines DISAGREE",
     };
     let mut text = format!("{}: {verdict}\n", found.scenario);
@@ -94,22 +94,22 @@ fn remarks(found: &Verification) -> String {
             }
             (None, because) => {
                 let because = because.as_deref().unwrap_or("it was not run");
-                let _ = writeln!(text, "{} gives no answer: {because}", report.engine);
+                let _ = writeln!(text, "{} has no result: {because}", report.engine);
             }
         }
     }
     if answering(found).len() < 2 {
         let _ = writeln!(
             text,
-            "A smaller copy of the scenario may be small enough for a second engine."
+            "A second engine may be able to solve a smaller version of the scenario."
         );
     }
     for comparison in &found.comparisons {
         for (a, b) in &comparison.disagree {
             let _ = writeln!(
                 text,
-                "{} of {}: {a} and {b} differ by more than chance: a defect of an engine or of a \
-                 model, please report it.",
+                "{} of {}: {a} and {b} differ significantly. An engine or a model may have a \
+                 defect; please report it.",
                 in_words(comparison.quantity),
                 comparison.of
             );
@@ -117,8 +117,7 @@ fn remarks(found: &Verification) -> String {
     }
     let _ = writeln!(
         text,
-        "Intervals are at {}: sound engines would be said to disagree in one verification of a \
-         hundred.",
+        "The confidence level is {}, so correct engines disagree in at most 1% of verifications.",
         percent(found.confidence)
     );
     text

@@ -180,8 +180,8 @@ fn within_horizon(
     let part = MIXING_REPAIRS * repair_s / config.horizon.seconds();
     if part > MAX_TRANSIENT {
         return Err(format!(
-            "failure biasing gives the long run, and within a horizon of {:.1} hours the \
-             beginning matters, when everything is up",
+            "failure biasing gives the steady state, but over a horizon of {:.1} hours the \
+             initial state (everything up) matters",
             config.horizon.seconds() / 3600.0
         ));
     }

@@ -113,7 +113,7 @@ impl<const W: usize> Solver<'_, W> {
             let reason = Diagnostic::note("absorption-within-horizon")
                 .value("states", chain.len())
                 .value("years", self.config.horizon.years());
-            let help = "help: take a shorter horizon, or the engine `simulate`";
+            let help = "help: use a shorter horizon, or the engine `simulate`";
             return Err(SolveError::refused_with_help(reason, vec![help.to_owned()]));
         }
         let both = |way: &[f64], run: &[f64]| -> Vec<f64> {
@@ -181,8 +181,8 @@ impl<const W: usize> Solver<'_, W> {
             parts.len(),
             parts.join(", "),
         );
-        let help = "help: take nodes or parts out of the scenario, make distributions exponential, \
-                    or use the engine `simulate` or `rare`, which need no list of states";
+        let help = "help: remove nodes or components from the scenario, make distributions exponential, \
+                    or use the engine `simulate` or `rare`, which do not enumerate states";
         SolveError::refused_with_help(reason, vec![depends, help.to_owned()])
     }
 }

@@ -87,7 +87,7 @@ fn of_overflow(overflow: Overflow) -> SolveError {
             .value("limit", limit),
         other => Diagnostic::note("successors-unknown").value("error", other.to_string()),
     };
-    let help = "help: take nodes out of the scenario, make distributions exponential, or use the \
-                engine `simulate`, which needs no list of states";
+    let help = "help: remove nodes from the scenario, make distributions exponential, or use the \
+                engine `simulate`, which does not enumerate states";
     SolveError::refused_with_help(reason, vec![help.to_owned()])
 }

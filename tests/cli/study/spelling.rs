@@ -80,7 +80,7 @@ fn only_a_change_of_meaning_computes_points_again() {
     let rows = run_in(place, STUDY).stdout;
     run_in(place, "study study.toml --shard 1/2 --out one");
     respell(place);
-    says(place, STUDY, "4 of 4 points were there");
+    says(place, STUDY, "4 of 4 points were already computed");
     assert_eq!(text(&place.join("out/sweep.csv")), rows);
     assert!(!place.join("out/study.previous.json").exists());
     run_in(place, "study study.toml --shard 2/2 --out two");
@@ -91,7 +91,7 @@ fn only_a_change_of_meaning_computes_points_again() {
         "{ dist = \"exponential\", mean = \"8h\" }",
         "{mean='8h',dist='exponential'}",
     );
-    says(place, STUDY, "4 of 4 points were there");
+    says(place, STUDY, "4 of 4 points were already computed");
     let fresh = run_in(place, "study study.toml --format csv").stdout;
     assert_eq!(text(&place.join("out/sweep.csv")), fresh);
     for (file, from, to) in [
@@ -100,17 +100,17 @@ fn only_a_change_of_meaning_computes_points_again() {
         ("boots.csv", "5", "6"),
     ] {
         edit(place, file, from, to);
-        says(place, STUDY, "4 of 4 rows are of other points");
+        says(place, STUDY, "4 of 4 rows belong to other points");
     }
     says(
         place,
         &format!("{STUDY} --replications 6"),
-        "4 of 4 rows are of other points",
+        "4 of 4 rows belong to other points",
     );
     for earlier in ["", "-2", "-3", "-4"] {
         says(
             place,
-            &format!("reproduce out/study.previous{earlier}.json 2"),
+            &format!("reproduce out/study.previous{earlier}.json 2 --details"),
             "the same numbers",
         );
     }
@@ -130,9 +130,9 @@ fn a_comment_in_a_fault_script_changes_nothing() {
     const STUDY: &str = "study study.toml --shard 1/1 --out out";
     run_in(place, STUDY);
     edit(place, "off.toml", "\n", " # reviewed\r\n");
-    says(place, STUDY, "4 of 4 points were there");
+    says(place, STUDY, "4 of 4 points were already computed");
     edit(place, "off.toml", "'10s'", "'11s'");
-    says(place, STUDY, "4 of 4 rows are of other points");
+    says(place, STUDY, "4 of 4 rows belong to other points");
 }
 
 #[test]
@@ -143,7 +143,9 @@ fn folders_of_3dfc9b9_continue_merge_and_reproduce() {
         .concat();
     let merged = run_in(place, "merge part-1 part-2 --format csv");
     assert!(
-        merged.stderr.contains("4 of 4 points were there"),
+        merged
+            .stderr
+            .contains("4 of 4 points were already computed"),
         "{}",
         merged.stderr
     );
@@ -156,21 +158,29 @@ fn folders_of_3dfc9b9_continue_merge_and_reproduce() {
     events.sort();
     stored.sort();
     assert_eq!(events, stored);
-    says(place, "reproduce part-1 --row 1", "the same numbers");
+    says(
+        place,
+        "reproduce part-1 --row 1 --details",
+        "the same numbers",
+    );
     const SWEEP: &str = "sweep pair.toml --set nodes=2,3 --replications 5 --out sweep";
-    says(place, SWEEP, "2 of 2 points were there");
+    says(place, SWEEP, "2 of 2 points were already computed");
     // The first edit comes before this build has seen the study.
     respell(place);
     says(
         place,
         "study study.toml --shard 1/1 --out part-1",
-        "2 of 4 points were there",
+        "2 of 4 points were already computed",
     );
-    says(place, "merge part-1 part-2", "4 of 4 points were there");
+    says(
+        place,
+        "merge part-1 part-2",
+        "4 of 4 points were already computed",
+    );
     edit(place, "machines.toml", "60000min", "60001min");
     says(
         place,
         "study study.toml --shard 1/1 --out part-2",
-        "2 of 2 rows are of other points",
+        "2 of 2 rows belong to other points",
     );
 }

@@ -171,21 +171,27 @@ fn a_horizon_without_a_whole_month_meets_no_objective() {
 
 #[test]
 fn tables_show_request_availability_beside_time() {
-    let run = text(&["run", CAPACITY, "--set", "nodes=2"]);
+    let run = text(&["run", CAPACITY, "--set", "nodes=2", "--details"]);
     assert!(
         run.contains("by requests 74.9%") && run.contains("25% of its requests fail"),
         "{run}"
     );
     let explained = text(&["explain", OVERLOADED]);
     assert!(explained.contains("25.0% of requests fail"), "{explained}");
-    let compared = text(&["compare", CAPACITY, OVERLOADED]);
+    let compared = text(&["compare", CAPACITY, OVERLOADED, "--details"]);
     assert!(
         compared.contains("overloaded 74.9% 25%") && compared.contains("+25.0%"),
         "{compared}"
     );
     assert!(text(&["run", OVERLOADED, "--format", "md"]).contains("| overloaded | api | 74.9%"));
     // 1.96 x 4,000 requests/s on 6,000: 131% busy, and 1 - 6000/7840 = 23.5% fail.
-    let swept = text(&["sweep", CAPACITY, "--set", "load.scale=1,1.4,1.96"]);
+    let swept = text(&[
+        "sweep",
+        CAPACITY,
+        "--set",
+        "load.scale=1,1.4,1.96",
+        "--details",
+    ]);
     assert!(
         swept.contains(" 67% ") && swept.contains(" 93% "),
         "{swept}"

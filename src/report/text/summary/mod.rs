@@ -3,7 +3,14 @@
 //! Each command builds a [`Summary`] in a file of this folder. Its texts are in
 //! `assets/diagnostics/summary-*.toml`.
 
+pub(crate) mod claim;
+pub(crate) mod compare;
+mod design;
+pub(crate) mod run;
+pub(crate) mod scores;
 mod screen;
+pub(crate) mod sweep;
+pub(crate) mod verify;
 
 pub(crate) use super::digits;
 pub(crate) use screen::{Summary, SummaryTable, Tone};

@@ -1,0 +1,152 @@
+//! The verdict on the availability that a scenario claims for its services.
+
+use super::{Tone, digits};
+use crate::diagnostic::{Diagnostic, Language, message};
+use crate::estimate::Estimate;
+use crate::report::ranking::ClaimStatus;
+use crate::report::text::numbers::trimmed_percent;
+use crate::runner::RunOutcome;
+use crate::runner::outcome::ServiceOutcome;
+use std::cmp::Ordering;
+
+/// The unavailability that users see: by requests where more of them fail than downtime explains.
+pub(super) fn experienced(service: &ServiceOutcome) -> Estimate {
+    (service.failures_beyond_downtime()).unwrap_or(service.unavailability)
+}
+
+/// The services of a design, least available first.
+pub(crate) fn worst_first(design: &RunOutcome) -> Vec<&(String, ServiceOutcome)> {
+    let mut services: Vec<_> = design.services.iter().collect();
+    let key = |service: &ServiceOutcome| digits::shown_value(&experienced(service)).abs();
+    services.sort_by(|(_, a), (_, b)| key(b).total_cmp(&key(a)));
+    services
+}
+
+/// The service whose downtime is explained, from services in the order of [`worst_first`]. Of those
+/// that are practically as bad as the worst it is the first in the scenario, because a service that
+/// combines others is defined after them, and their names say more.
+pub(crate) fn to_explain<'a>(
+    design: &'a RunOutcome,
+    services: &[&'a (String, ServiceOutcome)],
+) -> Option<&'a (String, ServiceOutcome)> {
+    let worst = *services.first()?;
+    let is_as_bad = |(name, service): &&(String, ServiceOutcome)| {
+        let is_listed = services.iter().any(|(listed, _)| listed == name);
+        is_listed && experienced(service).estimate >= 0.99 * experienced(&worst.1).estimate
+    };
+    design.services.iter().find(is_as_bad).or(Some(worst))
+}
+
+/// The status of the claim for a service, if it has one.
+pub(super) fn status(service: &ServiceOutcome) -> Option<ClaimStatus> {
+    Some(ClaimStatus::of(&experienced(service), service.claimed?))
+}
+
+/// A status in a word or two.
+pub(super) fn status_text(status: ClaimStatus) -> Diagnostic {
+    match status {
+        ClaimStatus::Holds => message("claim-status-holds"),
+        ClaimStatus::Undecided => message("claim-status-undecided"),
+        ClaimStatus::Fails => message("claim-status-fails"),
+    }
+}
+
+/// The claim of a design that matters most: the highest of those with the worst status.
+#[derive(Clone, Copy)]
+pub(crate) struct Claim<'a> {
+    pub design: &'a RunOutcome,
+    pub status: ClaimStatus,
+    availability: f64,
+}
+
+impl<'a> Claim<'a> {
+    pub fn of(design: &'a RunOutcome) -> Option<Claim<'a>> {
+        let claims = design.services.iter().filter_map(|(_, service)| {
+            Some(Claim {
+                design,
+                status: status(service)?,
+                availability: service.claimed?,
+            })
+        });
+        claims.max_by(Claim::by_importance)
+    }
+
+    pub fn by_importance(&self, other: &Claim<'_>) -> Ordering {
+        (self.status.cmp(&other.status)).then(self.availability.total_cmp(&other.availability))
+    }
+
+    pub fn tone(&self) -> Tone {
+        match self.status {
+            ClaimStatus::Holds => Tone::Good,
+            ClaimStatus::Undecided => Tone::Undecided,
+            ClaimStatus::Fails => Tone::Bad,
+        }
+    }
+
+    /// The services with this claim and this status, least available first.
+    pub fn services(&self) -> Vec<&'a (String, ServiceOutcome)> {
+        let mut services = worst_first(self.design);
+        services.retain(|(_, service)| {
+            service.claimed == Some(self.availability) && status(service) == Some(self.status)
+        });
+        services
+    }
+
+    /// The claim and its status, for a list.
+    pub fn brief(&self) -> Diagnostic {
+        self.named(message("claim-in-brief"))
+            .value("status", status_text(self.status))
+    }
+
+    /// The verdict with the figures that decide it.
+    pub fn sentence(&self, language: Language) -> Diagnostic {
+        let services = self.services();
+        let worst = services[0];
+        let down = |(_, service): &(String, ServiceOutcome)| experienced(service).estimate;
+        let best = services
+            .iter()
+            .min_by(|a, b| down(a).total_cmp(&down(b)))
+            .unwrap_or(&worst);
+        let total = self.design.services.len();
+        let label = |name: &str| self.design.label(name, language).to_owned();
+        let sentence = match (self.status, services.len()) {
+            (ClaimStatus::Undecided, _) => message("claim-undecided"),
+            (ClaimStatus::Holds, 1) => message("claim-holds"),
+            (ClaimStatus::Holds, _) => message("claim-holds-for-several"),
+            (ClaimStatus::Fails, 1) => message("claim-fails"),
+            (ClaimStatus::Fails, count) if count == total => message("claim-fails-for-all"),
+            (ClaimStatus::Fails, _) => message("claim-fails-for-several"),
+        };
+        (self.named(sentence))
+            .value("count", services.len())
+            .value("total", total)
+            .value("service", label(&worst.0))
+            .value("reached", self.reached(&worst.1))
+            .value("best_reached", self.reached(&best.1))
+    }
+
+    fn named(&self, sentence: Diagnostic) -> Diagnostic {
+        let claim = format!("{}%", trimmed_percent(self.availability));
+        sentence
+            .value("claim", claim)
+            .value("design", &self.design.scenario)
+    }
+
+    fn reached(&self, service: &ServiceOutcome) -> Diagnostic {
+        let mut down = experienced(service);
+        // "More than 99.9%" would not show why a claim fails, so a wide estimate is named as such.
+        let is_rough = self.status == ClaimStatus::Fails && digits::is_bound(&down);
+        if is_rough {
+            down.high = down.low + down.estimate;
+        }
+        let measure = match service.failures_beyond_downtime() {
+            Some(_) => message("claim-reached-by-requests"),
+            None => message("claim-reached-by-time"),
+        };
+        let reached = measure.value("availability", digits::availability(&down));
+        match is_rough {
+            true => message("claim-reached-roughly").value("reached", reached),
+            false => reached,
+        }
+    }
+}

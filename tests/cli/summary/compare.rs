@@ -1,0 +1,151 @@
+//! The summary of `compare`.
+
+use super::run::servers;
+use super::*;
+
+const ANY: &str = "[service.web]\nup = \"any(node.up)\"\n";
+const ALL: &str = "[service.cache]\nup = \"all(node.up)\"\n";
+
+fn compared(designs: &[String], more: &[&str]) -> String {
+    let designs: Vec<&str> = designs.iter().map(String::as_str).collect();
+    let size = ["--replications", "20", "--horizon", "5y"];
+    summary(&[&["compare"], &designs[..], &size, more].concat(), 40)
+}
+
+fn row<'a>(text: &'a str, first: &str) -> &'a str {
+    let found = text
+        .lines()
+        .find(|line| line.starts_with(&format!("{first}  ")));
+    found.unwrap_or_else(|| panic!("no row {first} in {text}"))
+}
+
+#[test]
+fn the_reference_designs_fit_on_one_screen() {
+    let names = ["1-node", "2-node", "3-node", "4-node", "textbook"];
+    let designs = names.map(|name| format!("scenarios/full-copy/{name}.toml"));
+    let text = compared(&designs, &[]);
+    assert!(
+        text.starts_with("The claim of 99.999999% for 4-node does not hold"),
+        "{text}"
+    );
+    for part in [
+        "No design is best for every service",
+        "Not ranked: textbook",
+        "Main cause in 4-node: ",
+    ] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+    assert!(
+        !text.contains("more rows") && !text.contains("redis.whole"),
+        "{text}"
+    );
+    assert_eq!(next_command(&text)[..2], ["advise", &designs[3]]);
+    let text = compared(&designs, &["--service", "sessions", "--lang", "ko"]);
+    assert!(
+        row(&text, "1-node").contains('*') && !row(&text, "textbook").contains('*'),
+        "{text}"
+    );
+}
+
+#[test]
+fn services_that_disagree_have_no_best_design() {
+    let designs =
+        [1, 2].map(|count| servers(&format!("both-{count}"), count, &format!("{ANY}{ALL}")));
+    let text = compared(&designs, &[]);
+    let expected = "No design is best for every service: both-2 is best for web, both-1 for cache.";
+    assert!(text.starts_with(expected), "{text}");
+    assert!(
+        row(&text, "web").ends_with('*') && !row(&text, "cache").ends_with('*'),
+        "{text}"
+    );
+    follow(&text, &["--effort", "quick"]);
+    let web = compared(&designs, &["--service", "web"]);
+    assert!(
+        web.starts_with("both-2 is the best design for web, with "),
+        "{web}"
+    );
+    korean(
+        &["compare", &designs[0], &designs[1], "--replications", "20"],
+        40,
+    );
+    assert_colour(&["compare", &designs[0], &designs[1], "--replications", "20"]);
+}
+
+#[test]
+fn equal_designs_have_no_winner() {
+    let design = servers("twin", 1, ANY);
+    let text = summary(
+        &[
+            "compare",
+            &design,
+            &design,
+            "--effort",
+            "quick",
+            "--horizon",
+            "30d",
+        ],
+        40,
+    );
+    assert!(
+        text.starts_with("There is no statistically significant difference"),
+        "{text}"
+    );
+    assert!(!text.contains('*'), "{text}");
+    assert!(
+        next_command(&text).contains(&"thorough".to_owned()),
+        "{text}"
+    );
+    follow(&text, &[]);
+}
+
+#[test]
+fn designs_without_a_common_service_are_not_ranked() {
+    let text = compared(
+        &[servers("only-web", 2, ANY), servers("only-cache", 2, ALL)],
+        &[],
+    );
+    assert!(
+        text.starts_with("The designs have different services"),
+        "{text}"
+    );
+    assert!(
+        row(&text, "web").ends_with('-') && !text.contains('*'),
+        "{text}"
+    );
+}
+
+#[test]
+fn failed_requests_decide_where_downtime_hides_them() {
+    let designs = ["capacity", "overloaded"].map(|name| format!("tests/data/overload/{name}.toml"));
+    let text = compared(&designs, &["--set", "arithmetic=false"]);
+    assert!(
+        text.starts_with("capacity is the best design for api"),
+        "{text}"
+    );
+    assert!(row(&text, "overloaded").ends_with("25%"), "{text}");
+}
+
+#[test]
+fn thirty_two_designs_with_long_names_fit() {
+    let services: String = (0..12)
+        .map(|index| ALL.replace("cache", &format!("service_{index}")))
+        .collect();
+    let name = |count| format!("서울 데이터센터의 주문 데이터베이스 이중화 설계안 {count}번");
+    let designs: Vec<String> = (1..=32)
+        .rev()
+        .map(|count| servers(&name(count), count, &services))
+        .collect();
+    let mut arguments = vec!["compare", "--replications", "20", "--horizon", "1y"];
+    arguments.extend(designs.iter().map(String::as_str));
+    let text = summary(&arguments, 40);
+    let first_row = text
+        .lines()
+        .skip_while(|line| !line.starts_with("Downtime"))
+        .nth(1);
+    assert!(
+        first_row.is_some_and(|row| row.contains(" 1번") && row.contains('*')),
+        "{text}"
+    );
+    assert!(text.contains("more columns"), "{text}");
+    assert!(compared(&designs[..1], &[]).starts_with("The least available service"));
+}
