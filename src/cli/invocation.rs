@@ -10,8 +10,11 @@ use std::ffi::OsString;
 use std::sync::OnceLock;
 
 /// Options that only say where and how a result is shown, and how fast it comes.
-const WITHOUT_EFFECT: [&str; 7] = [
+const WITHOUT_EFFECT: [&str; 10] = [
     "details",
+    "dpi",
+    "figure-height",
+    "figure-width",
     "lang",
     "format",
     "no-progress",

@@ -10,6 +10,7 @@ pub mod compare;
 pub mod exercise;
 pub mod explain;
 pub mod explore;
+mod figure_size;
 pub mod import;
 mod interrupted;
 mod invocation;
@@ -84,20 +85,26 @@ pub enum Command {
     /// Open an interactive lab in the browser: fail nodes and links, and see the effect
     Lab(lab::LabArguments),
     /// Estimate the availability of one design
+    #[command(args = figure_size::options())]
     Run(run::RunArguments),
     /// Compare the availability of several designs
+    #[command(args = figure_size::options())]
     Compare(compare::CompareArguments),
     /// Run a scenario for every combination of parameter values
+    #[command(args = figure_size::options())]
     Sweep(sweep::SweepArguments),
     /// Run a batch of designs from a study file, locally or on Slurm
+    #[command(args = figure_size::options())]
     Study(study::StudyArguments),
     /// Merge the shards of a study
+    #[command(args = figure_size::options())]
     Merge(study::MergeArguments),
     /// Recompute one point of a study and check it against the stored result
     Reproduce(study::ReproduceArguments),
     /// Estimate the probability of breaching an SLO or SLA, and the error budget consumed
     Slo(slo::SloArguments),
     /// Check utilisation and headroom after node failures (N+1, N+2)
+    #[command(args = figure_size::options())]
     Load(load::LoadArguments),
     /// Cross-check the results of all engines
     Verify(verify::VerifyArguments),
@@ -106,6 +113,7 @@ pub enum Command {
     /// Rank changes to a design by downtime saved and by cost
     Advise(advise::AdviseArguments),
     /// Find the cheapest design that meets your targets
+    #[command(args = figure_size::options())]
     Plan(plan::PlanArguments),
     /// Find the MTBF, MTTR, timeout or node count that a target requires
     SolveFor(solve_for::SolveForArguments),
@@ -188,7 +196,7 @@ fn parse_and_run(words: Vec<OsString>, launcher: Option<Vec<OsString>>) -> u8 {
     presentation::warn_of_unused_options();
     progress::catch_interrupt();
     let start = Instant::now();
-    let outcome = dispatch(&arguments.command);
+    let outcome = figure_size::choose().and_then(|()| dispatch(&arguments.command));
     say::detail(|| format!("done after {:.2} s", start.elapsed().as_secs_f64()));
     exit_code(outcome)
 }

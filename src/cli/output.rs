@@ -15,8 +15,8 @@ use std::fs;
 use std::io::{BufWriter, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-/// All figures of a run or a comparison. Those that one does not have would lie beside its
-/// own, from an earlier one, as if they belonged to it.
+/// All figures of a run or a comparison. Those that a result lacks are removed, so that the figures
+/// of an earlier result are not mistaken for its own.
 const FIGURES: [&str; 6] = [
     "availability",
     "attribution",
@@ -25,7 +25,7 @@ const FIGURES: [&str; 6] = [
     "failover",
     "outage-length",
 ];
-/// Whoever writes into a folder has this file locked.
+/// A command locks this file while it writes into the folder.
 const LOCK: &str = ".quorate.lock";
 
 /// A result as JSON, with the record of the command line as its `settings`.
@@ -112,9 +112,10 @@ impl Output {
 
     /// Draws one figure.
     pub fn chart(&self, name: &str, chart: &Chart) -> Result<(), Failure> {
-        chart
-            .write(self.place(name, None)?, name)
+        let warnings = chart
+            .write_as_chosen(self.place(name, None)?, name)
             .map_err(|error| format!("cannot draw {name}: {error}"))?;
+        warnings.iter().for_each(say::diagnostic);
         Ok(())
     }
 
@@ -142,8 +143,8 @@ impl Output {
         progress::hold();
         // Another command that made the folder may have failed and removed it.
         prepare(&self.folder)?;
-        // Others write for moments, so nobody need be told.
-        // Whoever stops a command that waits wants what it has done all the same.
+        // Other commands hold the lock only briefly, so waiting is not reported. If the wait is
+        // interrupted, the result is written all the same.
         let lock = Lock::take(
             &self.folder.join(LOCK),
             &progress::catch_interrupt(),
@@ -169,12 +170,13 @@ impl Output {
         let place = standing::place(&self.folder, name, text);
         if let Place::Beside(beside) = place {
             say::note(&format!(
-                "note: {} is a longer or finished result and stays; what was done of this one is in {}",
+                "note: {} is a longer or finished result and is kept; this partial result is in {}",
                 old.display(),
                 beside.display()
             ));
-            fs::create_dir_all(&beside)
-                .map_err(|error| format!("cannot make the folder {}: {error}", beside.display()))?;
+            fs::create_dir_all(&beside).map_err(|error| {
+                format!("cannot create the folder {}: {error}", beside.display())
+            })?;
             return Ok(beside);
         }
         if let Place::After(earlier) = &place {
@@ -224,7 +226,7 @@ pub fn forget_figure(folder: &Path, name: &str) -> Result<(), Failure> {
         match fs::remove_file(&path) {
             Err(error) if error.kind() != ErrorKind::NotFound => {
                 return Err(Failure::Other(format!(
-                    "cannot take away {} of an earlier result: {error}",
+                    "cannot remove {} of an earlier result: {error}",
                     path.display()
                 )));
             }

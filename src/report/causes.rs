@@ -79,12 +79,6 @@ pub(crate) fn with_mechanism(root: &RootCause) -> String {
     with_share_of_wait(root, Language::English)
 }
 
-/// The same without numbers, for the key of a figure.
-#[cfg(feature = "pictures")]
-pub(crate) fn label(root: &RootCause) -> String {
-    legend(root, Language::English)
-}
-
 /// What the service does while a mechanism runs.
 pub(crate) fn waiting(wait: &MechanismShare) -> String {
     match wait.kind == UNKNOWN {

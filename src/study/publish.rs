@@ -100,7 +100,7 @@ pub fn sweep(points: &dyn Points, store: &Store<'_>, host: &dyn Host) -> Result<
     if figures.is_empty() {
         host.tell(&Diagnostic::note("sweep-no-figure"));
     }
-    draw(folder, &figures)
+    draw(folder, &figures, host)
 }
 
 /// Draws the figures of a study, and a page with all of them. Returns their names.
@@ -141,7 +141,7 @@ pub fn study(study: &Study, store: &Store<'_>, host: &dyn Host) -> Result<Vec<St
         }
         figures.extend(drawn);
     }
-    draw(folder, &figures)?;
+    draw(folder, &figures, host)?;
     let text =
         page(&samples, store.finished().count(), &figures).map_err(|error| error.to_string())?;
     let path = folder.join(PAGE);
@@ -161,11 +161,12 @@ fn usual_figures(points: &dyn Points, store: &Store<'_>) -> Result<Vec<(String, 
     ))
 }
 
-fn draw(folder: &Path, figures: &[(String, Chart)]) -> Result<(), Failure> {
+fn draw(folder: &Path, figures: &[(String, Chart)], host: &dyn Host) -> Result<(), Failure> {
     for (name, chart) in figures {
-        chart
-            .write(folder, name)
+        let warnings = chart
+            .write_as_chosen(folder, name)
             .map_err(|error| format!("cannot draw {name}: {error}"))?;
+        warnings.iter().for_each(|warning| host.tell(warning));
     }
     Ok(())
 }

@@ -7,6 +7,7 @@ mod advise;
 mod claims;
 mod exercises;
 mod explain;
+mod figures;
 mod general;
 mod import;
 mod interruption;

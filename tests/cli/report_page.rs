@@ -355,7 +355,7 @@ fn arithmetic_does_not_compete_with_designs() {
     assert!(
         drawn
             .expect("a figure")
-            .contains("arithmetic: only nodes fail")
+            .contains("static k-of-n model: only nodes fail")
     );
     let claims = |page: &Value| {
         let designs = page["designs"].as_array().expect("designs").clone();

@@ -317,7 +317,7 @@ fn only_the_measures_that_are_named_are_kept() {
         column(&one, "outages_per_year_high"),
         column(&all, "outages_per_year_high")
     );
-    assert!(text(&place.join("merged/study-1-web.svg")).contains("outages a year"));
+    assert!(text(&place.join("merged/study-1-web.svg")).contains("outages per year"));
 }
 
 #[test]
@@ -334,7 +334,7 @@ fn figures_tell_what_matters_and_what_to_buy_and_old_ones_go() {
     let out = place.join("out");
     succeeds(&["study", &study, "--out", &inside(&place, "out")]);
     let tornado = text(&out.join("study-2-web.svg"));
-    assert!(tornado.find("nodes").unwrap() < tornado.find("node.server.repair").unwrap());
+    assert!(tornado.find("nodes").unwrap() < tornado.find("MTTR of server").unwrap());
     // Of each number of nodes the quickest repair, which costs nothing here.
     let front = text(&out.join("study-3-web.svg"));
     let named: Vec<usize> = (1..=7)

@@ -1,13 +1,15 @@
 //! The figures that belong to a run or a comparison.
 
+use crate::diagnostic::Language;
 use crate::estimate::Estimate;
 use crate::report::causes;
 use crate::report::pictures::plot::{
-    Attribution, AttributionRow, Availability, AvailabilityRow, Caption, Cause, Chart, Claim,
-    Designs, Distribution, Downtime, DurationsOf, Failover, FailoverLatency, Planned, PlannedRow,
-    YearlyDowntime, YearlyDowntimes,
+    Attribution, AttributionRow, Availability, AvailabilityRow, Basis, Caption, Cause, Chart,
+    Claim, Designs, Distribution, Downtime, DurationsOf, Failover, FailoverLatency, Planned,
+    PlannedRow, YearlyDowntime, YearlyDowntimes,
 };
 use crate::report::text::comparison::is_claim;
+use crate::report::text::digits;
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
 use crate::runner::outcome::ServiceOutcome;
@@ -18,8 +20,7 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
         return Vec::new();
     };
     let all = &in_figures(designs);
-    let caption =
-        |title: &str| Caption::new(title, first.engine, Some(first.seed), first.replications);
+    let caption = |title: &str| caption(title, first, designs);
     [
         (
             "availability",
@@ -32,7 +33,7 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
         ),
         (
             "attribution",
-            attribution(designs, caption("Root causes of the downtime")),
+            attribution(designs, caption("Root causes of downtime")),
         ),
         (
             "planned-unplanned",
@@ -44,16 +45,15 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
         ),
         (
             "yearly-downtime",
-            yearly(designs, all, caption("How bad a year can be")),
+            yearly(designs, all, caption("Distribution of yearly downtime")),
         ),
         (
             "failover",
             durations(
                 designs,
                 all,
-                caption("From fault to service restored"),
+                caption("Failover time and the share of faults that fail over"),
                 DurationsOf::Failovers,
-                |service| &service.failover_steps,
             ),
         ),
         (
@@ -61,15 +61,42 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
             durations(
                 designs,
                 all,
-                caption("How long an outage lasts"),
+                caption("Outage duration"),
                 DurationsOf::Outages,
-                |service| &service.outage_steps,
             ),
         ),
     ]
     .into_iter()
     .filter_map(|(name, chart)| Some((name, chart?)))
     .collect()
+}
+
+fn caption(title: &str, first: &RunOutcome, designs: &[RunOutcome]) -> Caption {
+    let caption = Caption::new(title, first.engine, Some(first.seed), first.replications);
+    let mut caption = caption.of_years(first.horizon_years);
+    if designs.iter().any(|design| design.engine != first.engine) {
+        caption.subtitle += &format!(" for {}; other designs use another engine", first.scenario);
+    }
+    if designs.iter().any(|design| design.interrupted) {
+        caption.subtitle += " · interrupted: partial result";
+    }
+    caption
+}
+
+/// The display name of a service, unless another service has the same: their rows would merge.
+fn label(designs: &[RunOutcome], service: &str) -> String {
+    let of = |service: &str| {
+        let mut labels = designs.iter().map(|d| d.label(service, Language::English));
+        labels
+            .find(|label| *label != service)
+            .unwrap_or(service)
+            .to_owned()
+    };
+    let label = of(service);
+    match rows(designs).any(|(_, other, _)| other != service && of(other) == label) {
+        true => service.to_owned(),
+        false => label,
+    }
 }
 
 /// The designs with their colours, the same for all figures.
@@ -96,7 +123,7 @@ fn availability(
     caption: Caption,
     confidence: f64,
 ) -> Option<Chart> {
-    // Of several claims the boldest: the lesser ones belong to lesser designs.
+    // Of several claims the highest: the lower ones belong to smaller designs.
     let claim = rows(designs)
         .filter_map(|(_, _, service)| service.claimed)
         .max_by(f64::total_cmp)
@@ -110,14 +137,14 @@ fn availability(
     };
     Availability {
         caption,
-        interval: format!("{:.0}% confidence interval", 100.0 * confidence),
+        interval: format!("{}% confidence interval", trimmed_percent(confidence)),
         rows: rows(designs)
             .flat_map(|(design, name, service)| {
                 let load = service.load.as_ref().filter(|_| hides_failures(name));
+                let name = label(designs, name);
                 let by_requests =
                     load.map(|load| (format!("{name}, by requests"), load.failed_share));
-                let shares =
-                    std::iter::once((name.clone(), service.unavailability)).chain(by_requests);
+                let shares = std::iter::once((name, service.unavailability)).chain(by_requests);
                 shares.map(|(service, share)| AvailabilityRow {
                     design: design.scenario.clone(),
                     service,
@@ -133,25 +160,30 @@ fn availability(
 }
 
 fn attribution(designs: &[RunOutcome], caption: Caption) -> Option<Chart> {
+    let bases = rows(designs).map(|(design, _, service)| Basis {
+        downtime: digits::duration(&service.downtime_s_per_year),
+        outages: (design.engine == "simulate" && service.outages_after_fault.is_some())
+            .then(|| service.outage_s.map_or(0, |lengths| lengths.count)),
+    });
     Attribution {
         caption,
         rows: rows(designs)
             .map(|(design, name, service)| AttributionRow {
                 design: design.scenario.clone(),
-                service: name.clone(),
+                service: label(designs, name),
                 causes: service
                     .causes
                     .root_causes
                     .iter()
                     .map(|root| Cause {
-                        name: causes::label(root),
+                        name: causes::legend(root, Language::English),
                         downtime: root.share * service.downtime_s_per_year.estimate,
                     })
                     .collect(),
             })
             .collect(),
     }
-    .chart()
+    .chart_on(bases.collect())
 }
 
 /// Nothing where no design has maintenance.
@@ -163,13 +195,13 @@ fn planned(designs: &[RunOutcome], caption: Caption, confidence: f64) -> Option<
     };
     Planned {
         caption,
-        interval: format!("{:.0}% confidence interval", 100.0 * confidence),
+        interval: format!("{}% confidence interval", trimmed_percent(confidence)),
         rows: rows(designs)
             .filter_map(|(design, name, service)| {
                 let planned = service.planned.as_ref()?;
                 Some(PlannedRow {
                     design: design.scenario.clone(),
-                    service: name.clone(),
+                    service: label(designs, name),
                     planned: downtime(&planned.planned_downtime_s_per_year),
                     unplanned: downtime(&planned.unplanned_downtime_s_per_year),
                 })
@@ -186,7 +218,7 @@ fn yearly(designs: &[RunOutcome], all: &Designs, mut caption: Caption) -> Option
             .estimate
             .total_cmp(&b.2.unavailability.estimate)
     })?;
-    caption.title = format!("{}: {worst}", caption.title);
+    caption.title = format!("{}: {}", caption.title, label(designs, worst));
     YearlyDowntimes {
         caption,
         designs: rows(designs)
@@ -204,41 +236,44 @@ fn yearly(designs: &[RunOutcome], all: &Designs, mut caption: Caption) -> Option
     .chart_among(all)
 }
 
-/// Failover latencies or lengths of outages, whose steps a service gives.
+/// Nothing where no design had a failover, or an outage.
 fn durations(
     designs: &[RunOutcome],
     all: &Designs,
     caption: Caption,
     of: DurationsOf,
-    steps: fn(&ServiceOutcome) -> &[(f64, f64)],
 ) -> Option<Chart> {
+    let observed = |service: &ServiceOutcome| match of {
+        DurationsOf::Failovers => service.failover_s,
+        DurationsOf::Outages => service.outage_s,
+    };
+    rows(designs).find_map(|(_, _, service)| observed(service))?;
+    let distribution = |service: &ServiceOutcome| {
+        let times = observed(service);
+        let finite = times.map_or(0, |times| times.count);
+        let (steps, count) = match of {
+            DurationsOf::Failovers => (&service.failover_steps, service.outages_after_fault?),
+            DurationsOf::Outages => (&service.outage_steps, finite),
+        };
+        // The steps are thinned out, but the percentiles must be those of the tables.
+        let exact = times
+            .iter()
+            .flat_map(|times| [(times.p50, 0.5), (times.p99, 0.99)]);
+        Distribution::from_curve(steps.iter().copied().chain(exact).collect(), finite, count)
+    };
     Failover {
         caption,
         of,
         latencies: rows(designs)
+            .filter(|(design, ..)| of == DurationsOf::Outages || !is_claim(design, designs))
             .filter_map(|(design, name, service)| {
                 Some(FailoverLatency {
                     design: design.scenario.clone(),
-                    service: name.clone(),
-                    latency: from_steps(steps(service))?,
+                    service: label(designs, name),
+                    latency: distribution(service)?,
                 })
             })
             .collect(),
     }
     .chart_among(all)
-}
-
-/// A distribution from the steps of its cumulative curve, in parts per million.
-fn from_steps(steps: &[(f64, f64)]) -> Option<Distribution> {
-    let mut below = 0.0;
-    let counts: Vec<(f64, u64)> = steps
-        .iter()
-        .map(|(seconds, cumulative)| {
-            let count = ((cumulative - below) * 1e6).round() as u64;
-            below = *cumulative;
-            (*seconds, count)
-        })
-        .filter(|(_, count)| *count > 0)
-        .collect();
-    Distribution::from_counts(counts)
 }

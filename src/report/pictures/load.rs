@@ -4,21 +4,21 @@ use crate::report::pictures::plot::{Caption, Chart, Load, LoadPanel, LoadPoint};
 use crate::report::text::numbers::percent;
 use crate::runner::analysis::load::{Busy, CapacityAnalysis, Row};
 
-/// Load over the number of lost nodes; none where nothing bears any work.
+/// Load over the number of lost nodes; none without any load.
 pub fn chart(survey: &CapacityAnalysis) -> Option<Chart> {
     let mut panels = vec![panel("CPU", survey, |row| &row.cpu)];
     if survey.rows.iter().any(|row| row.memory.worst > 0.0) {
-        panels.push(panel("memory", survey, |row| &row.memory));
+        panels.push(panel("Memory", survey, |row| &row.memory));
     }
     let hour = match survey.peak_factor > 1.0 {
-        true => " · mean of the day, bars up to the busiest hour",
+        true => " · daily mean, extended to the peak hour",
         false => "",
     };
     Load {
         caption: Caption {
-            title: format!("{}: load over the number of lost nodes", survey.scenario),
+            title: format!("{}: utilisation after node failures", survey.scenario),
             subtitle: format!(
-                "nodes lost {} · {} requests/s{hour}",
+                "nodes fail {} · {} requests/s{hour}",
                 survey.how,
                 crate::report::text::numbers::significant(survey.requests_per_s, 3),
             ),

@@ -1,19 +1,30 @@
-//! The figure of `quorate plan`: the best availability for the money.
+//! The figure of `quorate plan`: availability by cost.
 
+use crate::diagnostic::Language;
+use crate::report::changes;
 use crate::report::pictures::plot::{Caption, Chart, Front, FrontPoint};
 use crate::report::text::numbers::percent;
 use crate::report::text::plan::{DesignReport, PlanReport};
 
-/// The designs that no cheaper one beats; none where there are fewer than two.
+/// A dearer design must save this share of the downtime to be drawn: less cannot be seen.
+const VISIBLE: f64 = 0.05;
+
+/// The Pareto front; none if it has fewer than two designs.
 pub fn chart(report: &PlanReport, confidence: f64) -> Option<Chart> {
     let front = report.designs.iter().filter(|design| design.pareto);
-    let points: Vec<FrontPoint> = front.filter_map(point).collect();
-    if points.len() < 2 {
+    let mut front: Vec<_> = front
+        .filter_map(|one| Some((point(one)?, one.meets)))
+        .collect();
+    if front.len() < 2 {
         return None;
     }
+    front.dedup_by(|(dearer, meets), (kept, met)| {
+        meets == met && dearer.unavailability >= (1.0 - VISIBLE) * kept.unavailability
+    });
+    let points = front.into_iter().map(|(point, _)| point).collect();
     let (engine, seed) = (report.engine, Some(report.seed));
     let title = format!(
-        "{}: the best {} of {} for the money",
+        "{}: {} of {} by cost (Pareto front)",
         report.scenario,
         report.target.means.name(),
         report.target.service
@@ -28,10 +39,22 @@ pub fn chart(report: &PlanReport, confidence: f64) -> Option<Chart> {
     .chart()
 }
 
+/// The size of a design, and its changes in words.
+fn name(design: &DesignReport) -> String {
+    let name = design.name();
+    let size = name.split(" + ").next().unwrap_or_default().to_owned();
+    let title =
+        |id: &String| changes::title(id, &design.set, Language::English).unwrap_or(id.clone());
+    let parts: Vec<String> = std::iter::once(size)
+        .chain(design.changes.iter().map(title))
+        .collect();
+    parts.join(" + ")
+}
+
 fn point(design: &DesignReport) -> Option<FrontPoint> {
     let found = design.judged()?;
     Some(FrontPoint {
-        name: design.name(),
+        name: name(design),
         cost: design.cost_per_year,
         unavailability: found.estimate,
         low: found.low,

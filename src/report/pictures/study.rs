@@ -1,12 +1,15 @@
 //! The figures that a study asks for, one of each for each service.
 
-use super::sweep::{caption, interval, scale, swept};
+use super::sweep::{caption, interval, labels, scale, swept};
+use crate::diagnostic::Language;
 use crate::estimate::Estimate;
 use crate::report::files::sweep::Row;
 use crate::report::pictures::plot::{
     Caption, Chart, Dot, Heat, LinePoint, Panels, Scale, ServiceLine, Swing, Tornado, Unit,
 };
-use crate::report::text::numbers::{counted, grouped};
+use crate::report::settings;
+use crate::report::text::digits;
+use crate::report::text::numbers::{counted, grouped, significant};
 use crate::scenario::study::{
     FAULTS, FigureKind, FigureSpec, PROFILE, SCENARIO, Study, amount, is_time,
 };
@@ -51,15 +54,15 @@ fn direction(measure: &str) -> f64 {
 /// A measure in words, and what it counts.
 pub fn described(measure: &str) -> (&str, Unit) {
     let words = match measure {
-        "unavailability" => return ("nines of availability", Unit::Nines),
-        "request_availability" => return ("nines of requests served", Unit::Nines),
-        "up_at_end" => return ("replays that end with it up", Unit::Share),
-        "downtime_s_per_year" => "downtime a year",
-        "outages_per_year" => "outages a year",
-        "failover_p50_s" => "median failover",
-        "failover_p99_s" => "99th percentile of failovers",
-        "data_loss_events" => "losses of writes a year",
-        "lost_seconds" => "writes lost a year",
+        "unavailability" => return ("availability in nines", Unit::Nines),
+        "request_availability" => return ("request availability in nines", Unit::Nines),
+        "up_at_end" => return ("share of replays that end with the service up", Unit::Share),
+        "downtime_s_per_year" => "downtime per year",
+        "outages_per_year" => "outages per year",
+        "failover_p50_s" => "median failover time",
+        "failover_p99_s" => "p99 failover time",
+        "data_loss_events" => "data loss events per year",
+        "lost_seconds" => "lost writes per year",
         "interruption_s" => "mean interruption",
         "recovery_s" => "median time to recovery",
         other => other,
@@ -72,6 +75,22 @@ pub fn described(measure: &str) -> (&str, Unit) {
             Unit::Number
         },
     )
+}
+
+/// A measure of a row; not a number if it is a percentile of a handful of failovers. Rows do not
+/// count failovers, but a small sample shows: its interval is wide, and ends at its largest value.
+fn found(row: &Row, measure: &str) -> Estimate {
+    let found = row.found(measure);
+    let largest = match measure {
+        "request_availability" => return found.complement(),
+        "failover_p50_s" => row.found("failover_p99_s").high,
+        "failover_p99_s" => found.estimate,
+        _ => return found,
+    };
+    match found.high >= largest && found.low < 0.9 * found.high {
+        true => found.scaled(f64::NAN),
+        false => found,
+    }
 }
 
 impl Sample {
@@ -146,10 +165,7 @@ impl<'a> Samples<'a> {
             self.services.len() - 1
         });
         for (measure, samples) in self.measures.iter().zip(&mut self.services[place].1) {
-            let found = match *measure {
-                "request_availability" => row.found(measure).complement(),
-                _ => row.found(measure),
-            };
+            let found = found(&row, measure);
             let found = [found.estimate, found.low, found.high].map(|number| number as f32);
             samples.push(Sample {
                 point: point as u32,
@@ -216,6 +232,10 @@ impl<'a> Samples<'a> {
         path.map_or(0, |path| self.study.places(sample.point())[path] as usize)
     }
 
+    fn name(&self, path: usize) -> String {
+        settings::name(self.path(path), Language::English)
+    }
+
     fn path(&self, path: usize) -> &str {
         self.study.paths().nth(path).unwrap_or_default()
     }
@@ -242,24 +262,9 @@ impl<'a> Samples<'a> {
         }
     }
 
-    /// A value after as many last words of its path as tell that from the others.
+    /// A value with the name of its setting.
     fn named(&self, path: usize, place: usize) -> String {
-        let whole = self.path(path);
-        let mut ends = whole.rmatch_indices('.').map(|(dot, _)| &whole[dot + 1..]);
-        let is_own = |end: &&str| {
-            *end != "mean"
-                && self
-                    .study
-                    .paths()
-                    .filter(|other| other.ends_with(end))
-                    .count()
-                    == 1
-        };
-        format!(
-            "{} {}",
-            ends.find(is_own).unwrap_or(whole),
-            self.value(path, place)
-        )
+        settings::with_value(self.path(path), self.value(path, place), Language::English)
     }
 
     fn groups(&self, path: Option<usize>) -> Vec<String> {
@@ -282,8 +287,8 @@ impl<'a> Samples<'a> {
             return (places, Unit::Names(names));
         };
         let unit = match &values[0] {
-            _ if values.len() <= FEW => {
-                Unit::Levels(amounts.iter().copied().zip(values.clone()).collect())
+            _ if values.len() <= FEW && !values.iter().any(|one| settings::is_sampled(one)) => {
+                Unit::Levels(amounts.iter().copied().zip(labels(values)).collect())
             }
             first if first.parse::<f64>().is_ok() => Unit::Number,
             first if first.ends_with('%') => Unit::Share,
@@ -293,13 +298,25 @@ impl<'a> Samples<'a> {
     }
 }
 
+/// A cost with its unit, in whole units unless it is small.
+fn cost(amount: f64, unit: &str) -> String {
+    let amount = match amount >= 100.0 {
+        true => grouped(amount.round() as u64),
+        false => significant(amount, 3),
+    };
+    match unit {
+        "" => format!("cost {amount}"),
+        _ => format!("{amount} {unit}"),
+    }
+}
+
 /// One figure of one service.
 struct View<'a> {
     all: &'a Samples<'a>,
     spec: &'a FigureSpec,
     first: &'a Row,
     shown: Vec<Sample>,
-    /// Points that have no value of the measure, such as a failover where none was seen.
+    /// Points that have no value of the measure, such as a failover time without failovers.
     without: usize,
 }
 
@@ -308,10 +325,16 @@ impl View<'_> {
         let mut caption = caption(format!("{}: {title}", self.first.service()), self.first);
         caption.subtitle += &format!(" · {}", counted(self.shown.len(), "point"));
         if self.without > 0 {
-            caption.subtitle += &format!(", {} more without a value", grouped(self.without as u64));
+            caption.subtitle += &format!(
+                ", {} more with too little data",
+                grouped(self.without as u64)
+            );
         }
         for (path, value) in &self.spec.at {
             caption.subtitle += &format!(" · {}", self.all.named(*path, *value as usize));
+        }
+        if self.spec.measure.starts_with("failover") {
+            caption.subtitle += " · caution: covers only the faults that fail over, however few";
         }
         caption
     }
@@ -359,7 +382,7 @@ impl View<'_> {
         let (all, (amounts, unit)) = (self.all, self.all.axis(x));
         let at = |sample: &Sample| amounts[all.place(sample, Some(x))];
         Some(
-            self.over((all.path(x), unit), &at, panels, !all.study.is_sampled)?
+            self.over((&all.name(x), unit), &at, panels, !all.study.is_sampled)?
                 .chart(),
         )
     }
@@ -392,10 +415,27 @@ impl View<'_> {
                 .collect();
             panels.front.push((
                 dot(sample),
-                format!("point {}: {}", sample.point() + 1, values.join(", ")),
+                format!(
+                    "point {}: {}; {}; {}",
+                    sample.point() + 1,
+                    values.join(", "),
+                    cost(costs[sample.point()], unit),
+                    self.result(sample)
+                ),
             ));
         }
         Some(panels.chart())
+    }
+
+    /// The measure at a sample, with the digits that its interval supports.
+    fn result(&self, sample: &Sample) -> String {
+        let found = sample.estimate();
+        match described(self.spec.measure).1 {
+            Unit::Nines => format!("{} nines", digits::nines(&found)),
+            Unit::Seconds => digits::duration(&found),
+            Unit::Share => digits::percent(&found),
+            _ => digits::number(&found),
+        }
     }
 
     /// Main effects: they need no point in the middle, which samples and conditions may lack.
@@ -412,7 +452,7 @@ impl View<'_> {
             .collect();
         let (words, unit) = described(self.spec.measure);
         let tornado = Tornado {
-            caption: self.caption(&format!("what moves the {words}")),
+            caption: self.caption(&format!("sensitivity of the {words}")),
             scale: Scale::new(words, unit, &ends)?,
             middle: self.mean(&self.shown),
             more_is_better: direction(self.spec.measure) > 0.0,
@@ -435,9 +475,9 @@ impl View<'_> {
         let place = |sample: &Sample| all.place(sample, Some(path));
         let mut order: Vec<usize> = (0..amounts.len()).collect();
         order.sort_by(|a, b| amounts[*a].total_cmp(&amounts[*b]));
-        let count = match unit {
-            Unit::Levels(_) | Unit::Names(_) => order.len(),
-            _ => GROUPS,
+        let count = match order.len() <= FEW || matches!(unit, Unit::Names(_)) {
+            true => order.len(),
+            false => GROUPS,
         };
         let mut group = vec![0; order.len()];
         for (rank, value) in order.iter().enumerate() {
@@ -447,12 +487,12 @@ impl View<'_> {
         sorted.sort_by(|a, b| amounts[place(a)].total_cmp(&amounts[place(b)]));
         let mut means = Vec::new();
         for members in sorted.chunk_by(|a, b| group[place(a)] == group[place(b)]) {
-            let [from, to] =
-                [members.first()?, members.last()?].map(|one| all.value(path, place(one)));
+            let [from, to] = [members.first()?, members.last()?]
+                .map(|one| settings::value(all.value(path, place(one))));
             means.push((
                 self.mean(members),
                 if from == to {
-                    from.to_owned()
+                    from
                 } else {
                     format!("{from} to {to}")
                 },
@@ -463,7 +503,7 @@ impl View<'_> {
             return None;
         };
         Some(Swing {
-            path: all.path(path).to_owned(),
+            path: all.name(path),
             ends: [least.clone(), most.clone()],
         })
     }
@@ -492,10 +532,10 @@ impl View<'_> {
         let map = |(number, map): (usize, ServiceLine)| {
             let (title, name) = match self.spec.by {
                 Some(_) => (
-                    format!("nines with {}", map.service),
+                    format!("availability with {}", map.service),
                     format!("{name}-{number}"),
                 ),
-                None => ("nines".to_owned(), name.to_owned()),
+                None => ("availability".to_owned(), name.to_owned()),
             };
             let [rows, columns] = [y, x].map(|path| swept(all.path(path), &all.values[path]));
             let heat = Heat {

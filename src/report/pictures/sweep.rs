@@ -1,10 +1,12 @@
 //! The figures of a sweep: lines over one swept path, heat maps over two.
 
+use crate::diagnostic::Language;
 use crate::report::files::sweep::Row;
 use crate::report::pictures::plot::{Caption, Chart, Heat, LinePoint, Lines, ServiceLine, Swept};
+use crate::report::settings;
 use crate::report::text::numbers;
 use crate::scenario::units;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The figures with the names of their files; none for more than two paths.
 pub fn all(paths: &[String], values: &[Vec<String>], rows: &[&Row]) -> Vec<(String, Chart)> {
@@ -16,15 +18,16 @@ pub fn all(paths: &[String], values: &[Vec<String>], rows: &[&Row]) -> Vec<(Stri
         .zip(values)
         .map(|(path, values)| swept(path, values))
         .collect();
+    let services = by_service(values, rows);
     match axes.as_slice() {
         [axis] => {
-            let chart = lines(axis, first, rows).chart();
+            let chart = lines(axis, first, services).chart();
             chart
                 .map(|chart| ("sweep".to_owned(), chart))
                 .into_iter()
                 .collect()
         }
-        [down, across] => heats(down, across, first, rows),
+        [down, across] => heats(down, across, first, services),
         _ => Vec::new(),
     }
 }
@@ -36,9 +39,18 @@ pub(super) fn swept(path: &str, values: &[String]) -> Swept {
     let shares: Option<Vec<f64>> =
         all(|text| text.strip_suffix('%').and_then(|n| n.trim().parse().ok()));
     Swept {
-        name: path.to_owned(),
-        labels: values.iter().map(|v| plain(v).to_owned()).collect(),
+        name: settings::name(path, Language::English),
+        labels: labels(values),
         numbers: numbers.or(times).or(shares),
+    }
+}
+
+/// Values for people; as they were written if rounding would make two of them the same.
+pub(super) fn labels(values: &[String]) -> Vec<String> {
+    let rounded: Vec<String> = values.iter().map(|v| settings::value(plain(v))).collect();
+    match rounded.iter().collect::<BTreeSet<_>>().len() == values.len() {
+        true => rounded,
+        false => values.iter().map(|v| plain(v).to_owned()).collect(),
     }
 }
 
@@ -55,31 +67,25 @@ pub(crate) fn caption(title: String, first: &Row) -> Caption {
         "" => number("replications"),
         _ => 0,
     };
-    let mut caption = Caption::new(
+    let caption = Caption::new(
         &title,
         first.made("engine"),
         (first.made("engine") != "solve").then(|| number("seed")),
         replications,
     );
-    let years = first.made("horizon_years").parse().unwrap_or(0.0);
-    if replications > 0 && first.made("engine") != "replay" {
-        caption.subtitle += &format!(" of {} a point", numbers::years(years));
+    let mut caption = caption.of_years(first.made("horizon_years").parse().unwrap_or(0.0));
+    if replications > 0 {
+        caption.subtitle = caption.subtitle.replacen(" · seed", " per point · seed", 1);
     }
     caption
 }
 
 /// What was found, by service in the order of their first appearance; points are
 /// counted in the order of the grid.
-fn by_service(axes: &[&Swept], values: &[&[String]], rows: &[&Row]) -> Vec<ServiceLine> {
+fn by_service(values: &[Vec<String>], rows: &[&Row]) -> Vec<ServiceLine> {
     let places: Vec<BTreeMap<&str, usize>> = values
         .iter()
-        .map(|values| {
-            values
-                .iter()
-                .zip(0..)
-                .map(|(v, i)| (v.as_str(), i))
-                .collect()
-        })
+        .map(|values| values.iter().zip(0..).map(|(v, i)| (plain(v), i)).collect())
         .collect();
     // Where time availability hides failed requests, these get a line of their own.
     let mut overloaded: Vec<&str> = Vec::new();
@@ -90,13 +96,13 @@ fn by_service(axes: &[&Swept], values: &[&[String]], rows: &[&Row]) -> Vec<Servi
     }
     let mut lines: Vec<ServiceLine> = Vec::new();
     for row in rows {
-        let index =
-            row.values()
-                .zip(&places)
-                .zip(axes)
-                .try_fold(0, |index, ((value, places), axis)| {
-                    Some(index * axis.labels.len() + places.get(plain(value))?)
-                });
+        let index = row
+            .values()
+            .zip(&places)
+            .zip(values)
+            .try_fold(0, |index, ((value, places), all)| {
+                Some(index * all.len() + places.get(plain(value))?)
+            });
         let Some(value) = index else {
             continue;
         };
@@ -123,9 +129,8 @@ fn by_service(axes: &[&Swept], values: &[&[String]], rows: &[&Row]) -> Vec<Servi
     lines
 }
 
-fn lines(axis: &Swept, first: &Row, rows: &[&Row]) -> Lines {
+fn lines(axis: &Swept, first: &Row, lines: Vec<ServiceLine>) -> Lines {
     let title = format!("{}: availability by {}", first.scenario(), axis.name);
-    let lines = by_service(&[axis], &[&axis.labels], rows);
     Lines {
         caption: caption(title, first),
         interval: interval(first),
@@ -155,19 +160,23 @@ pub(super) fn scale(services: &[ServiceLine]) -> (f64, f64) {
             false => found.high,
         })
         .filter(|u| *u > 0.0 && *u <= 1.0)
-        .map(|u| -u.log10());
+        .map(|u| -libm::log10(u));
     nines.fold((f64::INFINITY, f64::NEG_INFINITY), |(low, high), n| {
         (low.min(n), high.max(n))
     })
 }
 
-fn heats(down: &Swept, across: &Swept, first: &Row, rows: &[&Row]) -> Vec<(String, Chart)> {
-    let services = by_service(&[down, across], &[&down.labels, &across.labels], rows);
+fn heats(
+    down: &Swept,
+    across: &Swept,
+    first: &Row,
+    services: Vec<ServiceLine>,
+) -> Vec<(String, Chart)> {
     let scale = scale(&services);
     services
         .into_iter()
         .filter_map(|line| {
-            let title = format!("{}: nines of {}", first.scenario(), line.service);
+            let title = format!("{}: availability of {}", first.scenario(), line.service);
             let heat = Heat {
                 caption: caption(title, first),
                 rows: down.clone(),

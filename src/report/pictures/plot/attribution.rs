@@ -9,11 +9,13 @@ use super::designs::Designs;
 use super::designs::in_order;
 use super::duration;
 use super::font;
-use super::frame::{self, BODY_TOP, MARGIN, USUAL_HEIGHT, WIDTH};
+use super::frame::Page;
 use super::key::{Key, Picture};
 use super::palette::{self, AXIS, Colour, FAINT_INK, GRID, OTHER, PAPER};
 use super::rows::{Row, Rows};
 use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use crate::report::failovers::FEWEST;
+use crate::report::text::numbers::counted;
 
 /// One cause and the downtime it is charged with.
 #[derive(Clone, Debug, PartialEq)]
@@ -124,11 +126,11 @@ impl<'a> Ranking<'a> {
     fn key(&self) -> Key {
         let mut key = Key::default();
         for (i, name) in self.named.iter().enumerate() {
-            key.add(Picture::Swatch(palette::fill(i)), *name);
+            key.add(Picture::Lettered(letter(i), palette::fill(i)), *name);
         }
         if self.others > 0 {
             key.add(
-                Picture::Swatch(OTHER),
+                Picture::Lettered(letter(self.named.len()), OTHER),
                 format!("{} other causes", self.others),
             );
         }
@@ -136,38 +138,87 @@ impl<'a> Ranking<'a> {
     }
 }
 
-const TOTAL_NAME: &str = "downtime per year";
+/// The letter that names a cause in bars and key, so that colour is not needed.
+fn letter(rank: usize) -> char {
+    char::from(b'A' + rank as u8)
+}
+
+const TOTAL_NAME: [&str; 2] = ["downtime", "per year"];
+
+/// What is known of the downtime that a row divides among causes.
+#[derive(Clone, Debug)]
+pub(crate) struct Basis {
+    /// Downtime per year, with the digits that its interval supports.
+    pub downtime: String,
+    /// The number of simulated outages; none if the shares were computed.
+    pub outages: Option<u64>,
+}
+
+impl Basis {
+    /// The number of outages, if there were some but too few for shares.
+    fn handful(&self) -> Option<u64> {
+        self.outages.filter(|count| (1..FEWEST).contains(count))
+    }
+}
 
 impl Attribution {
     /// Lays the chart out; `None` without rows.
     pub fn chart(&self) -> Option<Chart> {
+        let basis = |row: &AttributionRow| Basis {
+            downtime: duration::rough(row.total()),
+            outages: None,
+        };
+        self.clone().chart_on(self.rows.iter().map(basis).collect())
+    }
+
+    /// The same with the basis of each row. A handful of outages gives no bar.
+    pub(crate) fn chart_on(mut self, bases: Vec<Basis>) -> Option<Chart> {
         if self.rows.is_empty() {
             return None;
         }
-        let ranking = Ranking::of(&self.rows);
-        let key = ranking.key();
-        let top = BODY_TOP + 32.0;
-        let room = USUAL_HEIGHT - top - 90.0 - key.height();
-        // Colours stand for something else here.
-        let rows = Rows::arrange(&self.rows, room, &Designs::default());
-        let bottom = top + rows.height;
-        let key_top = bottom + 58.0;
-        let mut scene = Scene::new(WIDTH, key_top + key.height() + MARGIN);
-        frame::heading(&mut scene, &self.caption);
-        let left = rows.data_left();
-        let right = WIDTH - MARGIN - font::width(TOTAL_NAME, TEXT_PX, true) - 32.0;
-        rows.draw_names(&mut scene, top, WIDTH - MARGIN, false);
-        draw_axis(&mut scene, (left, top), (right, bottom));
-        for place in &rows.places {
-            let y = top + place.middle;
-            let half = (0.41 * rows.pitch).min(12.0);
-            let segments = ranking.segments(place.row);
-            draw_bar(&mut scene, (left, y - half), (right, y + half), &segments);
-            let total = duration::text(place.row.total());
-            scene.text(Label::new(total, WIDTH - MARGIN, y + 5.0).anchor(Anchor::End));
+        for (row, basis) in self.rows.iter_mut().zip(&bases) {
+            if basis.handful().is_some() {
+                row.causes.clear();
+            }
         }
-        key.draw(&mut scene, key_top);
-        Some(Chart::new(&self.caption, scene))
+        let caption = self.caption.clone();
+        Some(Chart::new(&caption, move |page| self.scene(page, &bases)))
+    }
+
+    fn scene(&self, page: Page, bases: &[Basis]) -> Scene {
+        let (mut scene, top) = page.begin(&self.caption);
+        let ranking = Ranking::of(&self.rows);
+        let top = top + 30.0;
+        // Colours stand for something else here.
+        let rows = Rows::arrange(&self.rows, page, &Designs::default());
+        let bottom = top + rows.height;
+        let left = rows.data_left();
+        let right = page.right() - font::width(TOTAL_NAME[0], TEXT_PX, true) - 12.0;
+        rows.draw_names(&mut scene, top, false);
+        draw_axis(&mut scene, (left, top), (right, bottom));
+        rows.draw_services(&mut scene, top);
+        for (name, above) in TOTAL_NAME.into_iter().zip([24.0, 6.0]) {
+            let name = Label::new(name, page.right(), top - above).bold();
+            scene.text(name.anchor(Anchor::End));
+        }
+        for place in &rows.places {
+            let (y, basis) = (top + place.middle, &bases[place.index]);
+            let half = (0.43 * rows.pitch).min(12.0);
+            if place.row.total() > 0.0 {
+                let segments = ranking.segments(place.row);
+                draw_bar(&mut scene, (left, y - half), (right, y + half), &segments);
+            } else {
+                let why = match basis.handful() {
+                    Some(count) => format!("too few: {}", counted(count as usize, "outage")),
+                    None if basis.outages == Some(0) => "no downtime observed".to_owned(),
+                    None => "no causes recorded".to_owned(),
+                };
+                scene.text(Label::new(why, left + 6.0, y + 5.0).colour(FAINT_INK));
+            }
+            let total = Label::new(&basis.downtime, page.right(), y + 5.0);
+            scene.text(total.anchor(Anchor::End));
+        }
+        page.finish(scene, &ranking.key(), bottom + 58.0)
     }
 }
 
@@ -179,13 +230,8 @@ fn draw_axis(scene: &mut Scene, (left, top): (f64, f64), (right, bottom): (f64, 
         scene.text(label.anchor(Anchor::Middle));
     }
     scene.path(vec![(left, bottom), (right, bottom)], 1.0, AXIS);
-    scene.text(Label::new(
-        "share of each row's downtime",
-        left,
-        bottom + 44.0,
-    ));
-    let total = Label::new(TOTAL_NAME, WIDTH - MARGIN, top - 10.0).bold();
-    scene.text(total.anchor(Anchor::End));
+    let name = Label::new("share of the downtime", (left + right) / 2.0, bottom + 44.0);
+    scene.text(name.anchor(Anchor::Middle));
 }
 
 fn draw_bar(
@@ -195,25 +241,25 @@ fn draw_bar(
     segments: &[(f64, Colour)],
 ) {
     let baseline = (top + bottom) / 2.0 + 5.0;
-    if segments.iter().all(|(share, _)| *share == 0.0) {
-        scene.text(Label::new("no downtime", left + 6.0, baseline).colour(FAINT_INK));
-        return;
-    }
     let mut from = left;
-    for (share, colour) in segments.iter().filter(|(share, _)| *share > 0.0) {
+    for (rank, (share, colour)) in segments.iter().enumerate() {
         let to = from + share * (right - left);
-        scene.rectangle((from, top), (to, bottom), *colour);
-        if to < right - 0.5 && to - from > 2.0 {
-            scene.path(vec![(to, top), (to, bottom)], 1.0, PAPER);
+        if to - from < 0.25 {
+            continue;
         }
-        let text = format!("{:.0}%", 100.0 * share);
-        if font::width(&text, TEXT_PX, false) + 10.0 < to - from {
-            let label = Label::new(text, (from + to) / 2.0, baseline);
-            scene.text(
-                label
-                    .anchor(Anchor::Middle)
-                    .colour(palette::ink_on(*colour)),
-            );
+        scene.rectangle((from, top), (to, bottom), *colour);
+        if from > left && to - from > 2.0 {
+            scene.path(vec![(from, top), (from, bottom)], 1.0, PAPER);
+        }
+        let percent = match *share {
+            0.995..0.999_999 => "> 99%".to_owned(),
+            _ => format!("{:.0}%", 100.0 * share),
+        };
+        let texts = [format!("{} {percent}", letter(rank)), letter(rank).into()];
+        let fits = |text: &String| font::width(text, TEXT_PX, false) + 4.0 < to - from;
+        if let Some(text) = texts.into_iter().find(fits) {
+            let label = Label::new(text, (from + to) / 2.0, baseline).anchor(Anchor::Middle);
+            scene.text(label.colour(palette::ink_on(*colour)));
         }
         from = to;
     }

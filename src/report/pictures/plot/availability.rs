@@ -5,13 +5,15 @@ use super::chart::Chart;
 use super::designs::Designs;
 use super::duration::{self, SECONDS_PER_YEAR};
 use super::font;
-use super::frame::{self, BODY_TOP, MARGIN, USUAL_HEIGHT, WIDTH};
+use super::frame::{MARGIN, Page};
 use super::key::{Key, Picture};
+use super::lines::BOUND;
 use super::nines::{self, NinesAxis};
 use super::palette::{AXIS, FAINT_INK, GRID, INK};
 use super::rows::{Place, Row, Rows};
 use super::scene::{Anchor, Label, Scene, TEXT_PX};
 use super::style::Style;
+use crate::report::text::digits;
 
 /// Estimated unavailability of one service in one design.
 #[derive(Clone, Debug, PartialEq)]
@@ -30,7 +32,7 @@ pub struct AvailabilityRow {
     pub high: f64,
 }
 
-/// A value that somebody claims, drawn as a vertical line.
+/// A claimed value, drawn as a vertical line.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Claim {
     /// What to call it, for example `claimed 99.999999%`.
@@ -85,29 +87,26 @@ impl AvailabilityRow {
         if !self.is_estimate() {
             return ["no estimate".to_owned(), "–".to_owned()];
         }
-        let percent = nines::percent(self.marked());
-        let downtime = duration::text(self.marked() * SECONDS_PER_YEAR);
-        match (self.is_bound(), self.marked() > 0.0) {
-            (false, _) => [percent, downtime],
-            (true, true) => [format!("≥ {percent}"), format!("≤ {downtime}")],
-            (true, false) => ["no downtime seen".to_owned(), "–".to_owned()],
+        if self.marked() == 0.0 {
+            return ["unknown".to_owned(), "none observed".to_owned()];
         }
+        let found = duration::estimate(self.unavailability, self.low, self.high);
+        [digits::availability(&found), duration::yearly(found)]
     }
 }
 
 /// Length of the arrow at an upper bound, in pixels.
 const ARROW: f64 = 32.0;
-/// Distance between the two lines of percentages in pixels.
-const PERCENT_LINE: f64 = 18.0;
-const CELL_GAP: f64 = 24.0;
-const COLUMN_NAMES: [&str; 2] = ["availability", "downtime per year"];
+const CELL_GAP: f64 = 20.0;
+/// The names of the columns of numbers, in two lines.
+const COLUMN_NAMES: [[&str; 2]; 2] = [["", "availability"], ["downtime", "per year"]];
 
 /// Horizontal and vertical positions shared by all parts of the chart.
 struct Layout<'a> {
     rows: Rows<'a, AvailabilityRow>,
     cells: Vec<[String; 2]>,
-    /// Right ends of the two columns of numbers.
-    columns: [f64; 2],
+    /// The columns of numbers that have room, each with its index and its right end.
+    columns: Vec<(usize, f64)>,
     axis: NinesAxis,
     top: f64,
     bottom: f64,
@@ -126,30 +125,31 @@ impl Availability {
         if self.rows.is_empty() {
             return None;
         }
-        let layout = self.layout(designs);
-        let mut key = self.key();
-        if designs.has_claim() {
-            key.add(
-                Picture::Claim,
-                "arithmetic: only nodes fail, and nothing has to react",
-            );
-        }
-        let key_top = layout.bottom + 80.0 + layout.second_line();
-        let mut scene = Scene::new(WIDTH, key_top + key.height() + MARGIN);
-        frame::heading(&mut scene, &self.caption);
-        layout
-            .rows
-            .draw_names(&mut scene, layout.rows_top, layout.columns[1], true);
-        layout.draw_axis(&mut scene);
+        let (data, designs) = (self.clone(), designs.clone());
+        Some(Chart::new(&self.caption, move |page| {
+            data.scene(page, &designs)
+        }))
+    }
+
+    fn scene(&self, page: Page, designs: &Designs) -> Scene {
+        let (mut scene, top) = page.begin(&self.caption);
+        let layout = self.layout(page, top + 44.0, designs);
+        layout.rows.draw_names(&mut scene, layout.rows_top, true);
+        let key_top = layout.draw_axis(&mut scene, page);
         if let Some(claim) = self.valid_claim() {
             layout.draw_claim(&mut scene, claim);
         }
+        layout.rows.draw_services(&mut scene, layout.rows_top);
         for (place, cells) in layout.rows.places.iter().zip(&layout.cells) {
             layout.draw_row(&mut scene, place);
             layout.draw_cells(&mut scene, place, cells);
         }
-        key.draw(&mut scene, key_top);
-        Some(Chart::new(&self.caption, scene))
+        let mut key = self.key();
+        if designs.has_claim() {
+            let text = "static k-of-n model: only nodes fail, and failover takes no time";
+            key.add(Picture::Marker(Style::claim()), text);
+        }
+        page.finish(scene, &key, key_top)
     }
 
     fn valid_claim(&self) -> Option<&Claim> {
@@ -157,27 +157,28 @@ impl Availability {
         (claim.unavailability > 0.0 && claim.unavailability <= 1.0).then_some(claim)
     }
 
-    fn layout(&self, designs: &Designs) -> Layout<'_> {
-        let top = BODY_TOP + 52.0;
+    fn layout(&self, page: Page, top: f64, designs: &Designs) -> Layout<'_> {
         let rows_top = top
             + if self.valid_claim().is_some() {
                 26.0
             } else {
                 0.0
             };
-        let rows = Rows::arrange(&self.rows, USUAL_HEIGHT - rows_top - 130.0, designs);
+        let rows = Rows::arrange(&self.rows, page, designs);
         let cells: Vec<[String; 2]> = rows.places.iter().map(|p| p.row.cells()).collect();
-        let columns = columns(&cells);
-        let second = WIDTH - MARGIN;
-        let first = second - columns[1] - CELL_GAP;
+        let (mut columns, mut right) = (Vec::new(), page.right());
+        for column in (usize::from(page.is_narrow())..COLUMN_NAMES.len()).rev() {
+            columns.push((column, right));
+            right -= column_width(&cells, column) + CELL_GAP;
+        }
         // Axis labels stand half their width beyond the data area.
-        let right = first - columns[0] - CELL_GAP - 36.0;
-        let axis = self.axis(rows.data_left() + 24.0, right);
+        let beyond = if page.is_narrow() { 4.0 } else { 24.0 };
+        let axis = self.axis(rows.data_left() + beyond, right - beyond);
         let bottom = rows_top + rows.height;
         Layout {
             rows,
             cells,
-            columns: [first, second],
+            columns,
             axis,
             top,
             bottom,
@@ -219,7 +220,7 @@ impl Availability {
             key.add(Picture::Estimate, text);
         }
         if self.estimates().any(AvailabilityRow::is_bound) {
-            key.add(Picture::Bound, "no downtime seen: at least this good");
+            key.add(Picture::Bound, BOUND);
         }
         if let Some(claim) = self.valid_claim() {
             key.add(Picture::Dashed(INK), claim.label.as_str());
@@ -228,67 +229,67 @@ impl Availability {
     }
 }
 
-/// Widths of the two columns of numbers.
-fn columns(cells: &[[String; 2]]) -> [f64; 2] {
-    [0, 1].map(|i| {
-        let heading = font::width(COLUMN_NAMES[i], TEXT_PX, true);
-        let widths = cells
-            .iter()
-            .map(|cell| font::width(&cell[i], TEXT_PX, false));
-        widths.fold(heading, f64::max)
-    })
+fn column_width(cells: &[[String; 2]], column: usize) -> f64 {
+    let names = COLUMN_NAMES[column].map(|name| font::width(name, TEXT_PX, true));
+    let widths = cells
+        .iter()
+        .map(|cell| font::width(&cell[column], TEXT_PX, false));
+    widths.chain(names).fold(0.0, f64::max)
 }
 
 impl Layout<'_> {
-    /// Height in pixels of the second line of percentages, 0 if there is none.
-    fn second_line(&self) -> f64 {
-        let lines = self.axis.ticks().into_iter().map(|tick| tick.percent_line);
-        PERCENT_LINE * lines.max().unwrap_or(0) as f64
-    }
-
-    fn draw_axis(&self, scene: &mut Scene) {
+    /// Returns the first free position below the axis.
+    fn draw_axis(&self, scene: &mut Scene, page: Page) -> f64 {
         let (left, right) = (self.axis.left, self.axis.right);
+        for (column, x) in &self.columns {
+            for (name, above) in COLUMN_NAMES[*column].into_iter().zip([29.0, 11.0]) {
+                let name = Label::new(name, *x, self.top - above).bold();
+                scene.text(name.anchor(Anchor::End));
+            }
+        }
         if self.axis.high - self.axis.low <= 2 {
             for x in self.axis.minor_lines() {
                 scene.path(vec![(x, self.top), (x, self.bottom)], 1.0, GRID);
             }
         }
-        for tick in self.axis.ticks() {
-            let x = tick.x;
+        let has_words = self.axis.pitch() >= font::width("12 nines", TEXT_PX, false) + 10.0;
+        let apart = if has_words { 56.0 } else { 28.0 };
+        for tick in self.axis.ticks(apart) {
+            let x = tick.at;
             scene.path(vec![(x, self.top - 5.0), (x, self.bottom + 5.0)], 1.0, GRID);
             let middle = |text: String, y: f64| Label::new(text, x, y).anchor(Anchor::Middle);
-            let percent_line = self.bottom + 41.0 + PERCENT_LINE * tick.percent_line as f64;
-            scene.text(middle(tick.percent, percent_line));
-            if !tick.nines.is_empty() {
-                let downtime = duration::text(tick.unavailability * SECONDS_PER_YEAR);
-                scene.text(middle(downtime, self.top - 11.0).colour(FAINT_INK));
-                scene.text(middle(tick.nines, self.bottom + 22.0).colour(FAINT_INK));
+            let nines = match tick.nines {
+                Some(nines) if !has_words => nines.to_string(),
+                _ => tick.nines_text(),
+            };
+            scene.text(middle(nines, self.bottom + 22.0));
+            let downtime = duration::rough(tick.unavailability * SECONDS_PER_YEAR);
+            scene.text_if_free(middle(downtime, self.top - 11.0).colour(FAINT_INK));
+            if has_words {
+                scene.text_if_free(middle(tick.percent, self.bottom + 41.0).colour(FAINT_INK));
             }
         }
         for y in [self.top, self.bottom] {
             scene.path(vec![(left, y), (right, y)], 1.0, AXIS);
         }
-        let below =
-            "availability (logarithmic in unavailability: each nine is ten times less downtime)";
-        scene.text(Label::new(
-            below,
-            left - 24.0,
-            self.bottom + 66.0 + self.second_line(),
-        ));
-        let above = Label::new("downtime per year", left - 24.0, self.top - 32.0);
-        scene.text(above.colour(FAINT_INK));
-        for (name, x) in COLUMN_NAMES.into_iter().zip(self.columns) {
-            let name = Label::new(name, x, self.top - 11.0).bold();
-            scene.text(name.anchor(Anchor::End));
-        }
+        let middle = (left + right) / 2.0;
+        let above = Label::new("downtime per year", middle, self.top - 32.0);
+        scene.text_if_free(above.anchor(Anchor::Middle).colour(FAINT_INK));
+        let name = match page.is_narrow() {
+            true => "availability in nines",
+            false => "availability (log scale: each nine is ten times less downtime)",
+        };
+        let y = self.bottom + if has_words { 66.0 } else { 44.0 };
+        scene.text(Label::new(name, middle, y).anchor(Anchor::Middle));
+        y + 14.0
     }
 
     fn draw_claim(&self, scene: &mut Scene, claim: &Claim) {
         let x = self.axis.x(claim.unavailability);
         scene.dashed_vertical(x, self.top, self.bottom, INK);
         // On the side of the line where there is more room.
-        let toward_left = x - self.axis.left > self.axis.right - x;
-        let room = (x - self.axis.left).max(self.axis.right - x) - 8.0;
+        let toward_left = x > scene.width / 2.0;
+        let room = x.max(scene.width - x) - MARGIN - 8.0;
         let text = font::clip(&claim.label, TEXT_PX, true, room);
         let label = match toward_left {
             true => Label::new(text, x - 8.0, self.top + 19.0).anchor(Anchor::End),
@@ -334,8 +335,8 @@ impl Layout<'_> {
 
     fn draw_cells(&self, scene: &mut Scene, place: &Place<AvailabilityRow>, cells: &[String; 2]) {
         let baseline = self.rows_top + place.middle + 5.0;
-        for (text, x) in cells.iter().zip(self.columns) {
-            scene.text(Label::new(text.as_str(), x, baseline).anchor(Anchor::End));
+        for (column, x) in &self.columns {
+            scene.text(Label::new(&cells[*column], *x, baseline).anchor(Anchor::End));
         }
     }
 }

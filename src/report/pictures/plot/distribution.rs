@@ -8,6 +8,8 @@
 pub struct Distribution {
     /// Distinct finite times, ascending, with the share (0 to 1) at or below each.
     steps: Vec<(f64, f64)>,
+    /// The number of observations, infinite ones included.
+    count: u64,
 }
 
 impl Distribution {
@@ -39,7 +41,22 @@ impl Distribution {
                 _ => steps.push((seconds, share)),
             }
         }
-        Some(Distribution { steps })
+        let count = u64::try_from(total).unwrap_or(u64::MAX);
+        Some(Distribution { steps, count })
+    }
+
+    /// From points of the cumulative curve of `finite` observations, in any order, among `count`
+    /// observations in all. `None` when `count` is 0.
+    pub(crate) fn from_curve(mut points: Vec<(f64, f64)>, finite: u64, count: u64) -> Option<Self> {
+        points.sort_by(|a, b| a.0.total_cmp(&b.0).then(b.1.total_cmp(&a.1)));
+        points.dedup_by(|later, kept| later.1 <= kept.1);
+        let share = finite as f64 / count as f64;
+        let steps = points.into_iter().map(|(s, p)| (s, p * share)).collect();
+        (count > 0).then_some(Distribution { steps, count })
+    }
+
+    pub(super) fn count(&self) -> u64 {
+        self.count
     }
 
     /// Distinct finite times, ascending, with the share (0 to 1) at or below each.

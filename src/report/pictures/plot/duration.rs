@@ -1,6 +1,9 @@
-//! Durations as people say them: one unit, three significant digits.
+//! Durations in one unit, with two or three significant digits.
 
-/// Seconds in the year that "downtime per year" is counted in: 365 days, 8 760 hours.
+use crate::estimate::Estimate;
+use crate::report::text::digits;
+
+/// Seconds in the year that "downtime per year" is counted in: 365.25 days, 8,766 hours.
 pub const SECONDS_PER_YEAR: f64 = 365.25 * 86_400.0;
 
 const UNITS: [(f64, &str); 7] = [
@@ -15,14 +18,44 @@ const UNITS: [(f64, &str); 7] = [
 
 /// `seconds` in the largest unit that it fills, for example `52.6 min`.
 pub(super) fn text(seconds: f64) -> String {
+    in_unit(seconds, three_digits)
+}
+
+/// The same with two digits, for example `53 min`.
+pub(super) fn rough(seconds: f64) -> String {
+    if seconds == SECONDS_PER_YEAR {
+        return "1 y".to_owned();
+    }
+    in_unit(seconds, |value| {
+        three_digits(format!("{value:.1e}").parse().unwrap_or(value))
+    })
+}
+
+/// An estimate of downtime per year from one of the unavailability, with the digits that its
+/// interval supports.
+pub(super) fn yearly(unavailability: Estimate) -> String {
+    digits::duration(&unavailability.scaled(SECONDS_PER_YEAR))
+}
+
+/// An estimate whose confidence level the chart states elsewhere.
+pub(super) fn estimate(estimate: f64, low: f64, high: f64) -> Estimate {
+    Estimate {
+        estimate,
+        low,
+        high,
+        confidence: f64::NAN,
+    }
+}
+
+fn in_unit(seconds: f64, number: fn(f64) -> String) -> String {
     if seconds == 0.0 {
         return "0 s".to_owned();
     }
     let unit = UNITS.iter().find(|(from, _)| seconds >= *from);
     match unit {
-        Some((_, "y")) => format!("{} y", three_digits(seconds / SECONDS_PER_YEAR)),
-        Some((size, name)) => format!("{} {name}", three_digits(seconds / size)),
-        None => format!("{} ns", three_digits(seconds * 1e9)),
+        Some((_, "y")) => format!("{} y", number(seconds / SECONDS_PER_YEAR)),
+        Some((size, name)) => format!("{} {name}", number(seconds / size)),
+        None => format!("{} ns", number(seconds * 1e9)),
     }
 }
 

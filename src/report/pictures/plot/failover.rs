@@ -1,26 +1,25 @@
-//! Distributions of durations, one panel to a service and one curve to a design: the
-//! share of failovers finished within x, and the share of outages over after x.
+//! Distributions of durations, one panel to a service and one curve to a design: the share of
+//! faults that have failed over within a time, and the share of outages that have ended.
 
 use super::caption::Caption;
 use super::chart::Chart;
 use super::designs::{Designs, in_order};
 use super::distribution::Distribution;
 use super::duration;
-use super::frame::{self, BODY_TOP, MARGIN, WIDTH};
 use super::key::{Key, Picture};
-use super::scene::Scene;
-use super::step_panels::{Curve, LEFT, Panel, RIGHT, StepPanels};
+use super::step_panels::{Curve, Panel, StepPanels};
 use super::style::Style;
-use super::time_axis::TimeAxis;
+use crate::report::failovers::{FEWEST, Failovers, supports};
+use crate::report::text::numbers::grouped;
 
-/// Failover latencies, or lengths of outages, of one service in one design.
+/// Failover times, or outage durations, of one service in one design.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FailoverLatency {
     /// Name of the design.
     pub design: String,
     /// Name of the service.
     pub service: String,
-    /// In seconds; infinite ones are failovers that never finished.
+    /// In seconds; infinite ones are faults that did not end in a failover.
     pub latency: Distribution,
 }
 
@@ -33,7 +32,7 @@ pub enum DurationsOf {
     Outages,
 }
 
-/// Input of the charts "failover latency" and "outage length".
+/// Input of the charts "failover time" and "outage duration".
 #[derive(Clone, Debug, PartialEq)]
 pub struct Failover {
     /// Title and origin of the numbers.
@@ -44,35 +43,8 @@ pub struct Failover {
     pub latencies: Vec<FailoverLatency>,
 }
 
-impl DurationsOf {
-    fn time_name(self) -> &'static str {
-        match self {
-            DurationsOf::Failovers => "time from failure to service restored",
-            DurationsOf::Outages => "length of an outage",
-        }
-    }
-
-    fn share_name(self) -> &'static str {
-        match self {
-            DurationsOf::Failovers => "share of failovers finished",
-            DurationsOf::Outages => "share of outages that are over",
-        }
-    }
-
-    /// What the markers of the median and the 99th percentile mean.
-    fn markers(self) -> [&'static str; 2] {
-        match self {
-            DurationsOf::Failovers => [
-                "p50: half of the failovers are done",
-                "p99: all but one in a hundred are done",
-            ],
-            DurationsOf::Outages => [
-                "p50: half of the outages are shorter",
-                "p99: all but one in a hundred are shorter",
-            ],
-        }
-    }
-}
+const QUANTILES: [f64; 2] = [0.5, 0.99];
+const NOT_SHOWN: &str = "–";
 
 impl Failover {
     /// Lays the chart out; `None` without distributions.
@@ -88,67 +60,155 @@ impl Failover {
             return None;
         }
         let panels = self.panels(all);
-        let mut key = Key::default();
-        let [half, most] = self.of.markers();
-        key.add(Picture::Filled, half);
-        key.add(Picture::Open, most);
-        let below = key.height() + MARGIN;
-        let top = BODY_TOP + 20.0;
-        let height = panels.scene_height(top, below);
-        let mut scene = Scene::new(WIDTH, height);
-        frame::heading(&mut scene, &self.caption);
-        panels.draw(&mut scene, top, below);
-        key.draw(&mut scene, height - below);
-        Some(Chart::new(&self.caption, scene))
+        let (time_name, share_name, columns) = match self.of {
+            DurationsOf::Failovers => (
+                "time since the fault",
+                "share of faults that have failed over",
+                vec!["faults", "fail over", "p50", "p99"],
+            ),
+            DurationsOf::Outages => (
+                "time since the outage began",
+                "share of outages that have ended",
+                vec!["outages", "p50", "p99"],
+            ),
+        };
+        let panels = StepPanels {
+            is_always_logarithmic: false,
+            time_name,
+            share_name,
+            columns,
+            key: self.key(&panels),
+            panels,
+        };
+        Some(panels.chart(&self.caption))
     }
 
-    fn panels(&self, all: &Designs) -> StepPanels {
-        let steps = self.latencies.iter().flat_map(|l| l.latency.steps());
-        let axis = TimeAxis::fitting(steps.map(|(seconds, _)| *seconds), LEFT, RIGHT);
+    fn panels(&self, all: &Designs) -> Vec<Panel> {
         let designs = in_order(self.latencies.iter().map(|l| l.design.as_str()));
         let services = in_order(self.latencies.iter().map(|l| l.service.as_str()));
-        let panel = |service: &str| Panel {
-            name: service.to_owned(),
-            curves: designs
-                .iter()
-                .flat_map(|design| self.curves(service, design, all.style(design)))
-                .collect(),
+        let panel = |service: &str| {
+            let mut own: Vec<_> = self.latencies.iter().collect();
+            own.retain(|l| l.service == service);
+            own.sort_by_key(|l| designs.iter().position(|design| *design == l.design));
+            let curve = |l: &&FailoverLatency| curve(l, self.of, all.style(&l.design));
+            Panel {
+                name: service.to_owned(),
+                curves: own.iter().map(curve).collect(),
+            }
         };
-        StepPanels {
-            axis,
-            time_name: self.of.time_name(),
-            share_name: self.of.share_name(),
-            columns: vec!["p50", "p99"],
-            panels: services.into_iter().map(panel).collect(),
-        }
+        services.into_iter().map(panel).collect()
     }
 
-    fn curves(&self, service: &str, design: &str, style: Style) -> impl Iterator<Item = Curve> {
-        self.latencies
-            .iter()
-            .filter(move |l| l.service == service && l.design == design)
-            .map(move |l| curve(l, style))
+    fn key(&self, panels: &[Panel]) -> Key {
+        let mut key = Key::default();
+        let curves = || panels.iter().flat_map(|panel| &panel.curves);
+        let of = match self.of {
+            DurationsOf::Failovers => "failover time",
+            DurationsOf::Outages => "outage duration",
+        };
+        if curves().any(|curve| !curve.filled.is_empty()) {
+            key.add(Picture::Filled, format!("p50 (median) {of}"));
+        }
+        if curves().any(|curve| !curve.open.is_empty()) {
+            key.add(Picture::Open, format!("p99 {of}"));
+        }
+        if self.of == DurationsOf::Failovers {
+            let note = "Only faults that interrupt the service count. A curve ends at the share \
+                        that fails over; the rest wait for a repair, a restart or an operator.";
+            key.add_line(Picture::Note, note);
+        }
+        if curves().any(|curve| curve.open.is_empty()) {
+            let for_p99 = (FEWEST..).find(|count| supports(*count, QUANTILES[1]));
+            let rare = match self.of {
+                DurationsOf::Failovers => "fewer than half of the faults fail over, or ",
+                DurationsOf::Outages => "",
+            };
+            let note = format!(
+                "{NOT_SHOWN} not shown: {rare}too few samples ({FEWEST} for a curve or p50, {} for p99).",
+                for_p99.unwrap_or_default()
+            );
+            key.add_line(Picture::Note, note);
+        }
+        key
     }
 }
 
-fn curve(failover: &FailoverLatency, style: Style) -> Curve {
-    let quantiles = [0.5, 0.99].map(|p| (failover.latency.quantile(p), p));
-    let cell = |(seconds, _): (f64, f64)| match seconds.is_finite() {
-        true => duration::text(seconds),
-        false => "never".to_owned(),
+fn curve(one: &FailoverLatency, of: DurationsOf, style: Style) -> Curve {
+    let (times, all) = (&one.latency, one.latency.count());
+    let mut cells = vec![grouped(all)];
+    // Percentiles of failovers are those of the faults that failed over.
+    let (reach, shown) = match of {
+        DurationsOf::Failovers => {
+            let share = times.share_up_to(f64::MAX);
+            let count = (share * all as f64).round() as u64;
+            let found = Failovers::new(
+                all,
+                count,
+                QUANTILES.map(|p| Some(times.quantile(p * share))),
+            );
+            cells.extend(found.map(|found| found.share_text()));
+            (
+                share,
+                found.map_or([None; 2], |found| [found.p50, found.p99]),
+            )
+        }
+        DurationsOf::Outages => {
+            let shown = QUANTILES.map(|p| supports(all, p).then(|| times.quantile(p)));
+            (1.0, shown.map(|seconds| seconds.filter(|s| s.is_finite())))
+        }
     };
-    let marker = |(seconds, p): (f64, f64)| seconds.is_finite().then_some((seconds, p));
-    // Failovers that take no time at all are done at the left end of the axis.
-    let mut steps = vec![(0.0, failover.latency.share_up_to(0.0))];
-    let later = failover.latency.steps().iter().filter(|(s, _)| *s > 0.0);
-    steps.extend(later);
+    cells.extend(shown.map(|seconds| seconds.map_or(NOT_SHOWN.to_owned(), duration::rough)));
+    let marker = |i: usize| shown[i].map(|seconds| (seconds, QUANTILES[i] * reach));
+    let mut steps = Vec::new();
+    if all >= FEWEST {
+        // Failovers that take no time at all are done at the left end of the axis.
+        steps.push((0.0, times.share_up_to(0.0)));
+        steps.extend(times.steps().iter().filter(|(s, _)| *s > 0.0));
+    }
     Curve {
         style,
-        name: failover.design.clone(),
-        cells: quantiles.map(cell).to_vec(),
-        notes: Vec::new(),
+        name: one.design.clone(),
+        cells,
         steps,
-        filled: marker(quantiles[0]).into_iter().collect(),
-        open: marker(quantiles[1]).into_iter().collect(),
+        filled: marker(0).into_iter().collect(),
+        open: marker(1).into_iter().collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn drawn(failovers: u64, others: u64) -> Curve {
+        let counts = [(0.2, failovers), (f64::INFINITY, others)];
+        let one = FailoverLatency {
+            design: "d".to_owned(),
+            service: "s".to_owned(),
+            latency: Distribution::from_counts(counts).unwrap(),
+        };
+        curve(&one, DurationsOf::Failovers, Style::of(0))
+    }
+
+    #[test]
+    fn a_design_that_cannot_fail_over_stays_at_the_bottom_without_percentiles() {
+        let curve = drawn(2, 26_998);
+        assert_eq!(curve.cells, ["27,000", "< 0.1%", "–", "–"]);
+        assert!(curve.steps.iter().all(|(_, share)| *share < 1e-4));
+        assert!(curve.filled.is_empty() && curve.open.is_empty());
+    }
+
+    #[test]
+    fn a_curve_ends_at_the_share_that_fails_over() {
+        let curve = drawn(80, 20);
+        assert_eq!(curve.cells, ["100", "80%", "200 ms", "–"]);
+        assert_eq!(curve.steps.last(), Some(&(0.2, 0.8)));
+        assert_eq!(curve.filled, [(0.2, 0.4)]);
+    }
+
+    #[test]
+    fn a_handful_of_faults_gives_no_curve() {
+        let curve = drawn(3, 2);
+        assert_eq!(curve.cells, ["5", "3/5", "–", "–"]);
+        assert!(curve.steps.is_empty());
     }
 }

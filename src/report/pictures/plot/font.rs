@@ -83,9 +83,39 @@ pub(super) fn clip(text: &str, px: f64, bold: bool, max_width: f64) -> String {
     String::new()
 }
 
+/// `text` in lines of at most `max_width` pixels, broken at spaces. What does not fit is clipped.
+pub(super) fn wrap(text: &str, px: f64, bold: bool, max_width: f64) -> Vec<String> {
+    const MOST_LINES: usize = 5;
+    let mut lines: Vec<String> = Vec::new();
+    // A bound stays with its number.
+    let text = text.replace("> ", ">\u{a0}").replace("< ", "<\u{a0}");
+    for word in text.split(' ') {
+        let is_last = lines.len() == MOST_LINES;
+        match lines.last_mut() {
+            Some(line) if is_last || width(&format!("{line} {word}"), px, bold) <= max_width => {
+                line.push(' ');
+                line.push_str(word);
+            }
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    let plain = lines.iter().map(|line| line.replace('\u{a0}', " "));
+    let clipped = plain.map(|line| clip(&line, px, bold, max_width));
+    clipped.collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn wrap_breaks_at_spaces() {
+        let room = width("one two", 14.0, false);
+        assert_eq!(
+            wrap("one two three", 14.0, false, room),
+            ["one two", "three"]
+        );
+    }
 
     #[test]
     fn both_embedded_fonts_are_accepted() {

@@ -1,28 +1,79 @@
-//! What all charts share: page width, margins, title and subtitle.
+//! What all charts share: the page, its margins, the heading and the key.
 
 use super::caption::Caption;
 use super::font;
+use super::key::Key;
 use super::palette::FAINT_INK;
-use super::scene::{Label, Scene};
+use super::scene::{Label, Scene, TEXT_PX};
 
-/// Width of every chart in pixels.
-pub(super) const WIDTH: f64 = 1200.0;
-/// Height in pixels that charts fill when their data allow.
-pub(super) const USUAL_HEIGHT: f64 = 700.0;
 /// Free space in pixels at all four edges.
 pub(super) const MARGIN: f64 = 24.0;
-/// First vertical position in pixels below title and subtitle.
-pub(super) const BODY_TOP: f64 = 92.0;
 
-/// Writes title and subtitle, shortened to the page if need be.
-pub(super) fn heading(scene: &mut Scene, caption: &Caption) {
-    let room = WIDTH - 2.0 * MARGIN;
-    let title = font::clip(&caption.title, 24.0, true, room);
-    scene.text(Label::new(title, MARGIN, 42.0).px(24.0).bold());
-    let subtitle = font::clip(&caption.subtitle, 15.0, false, room);
-    scene.text(
-        Label::new(subtitle, MARGIN, 68.0)
-            .px(15.0)
-            .colour(FAINT_INK),
-    );
+/// The room in which a chart is laid out. Text has the same size on every page.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Page {
+    /// In pixels, from [`Page::NARROWEST`] to that of [`Page::DEFAULT`].
+    pub(super) width: f64,
+    /// The factor by which data areas are taller than usual.
+    pub(super) stretch: f64,
+}
+
+impl Page {
+    pub(super) const DEFAULT: Page = Page {
+        width: 1200.0,
+        stretch: 1.0,
+    };
+    /// The least width for which every chart has a layout.
+    pub(super) const NARROWEST: f64 = 520.0;
+
+    /// Whether there is no room for anything beside the data.
+    pub(super) fn is_narrow(self) -> bool {
+        self.width < 900.0
+    }
+
+    /// The right margin.
+    pub(super) fn right(self) -> f64 {
+        self.width - MARGIN
+    }
+
+    /// The width between the margins.
+    pub(super) fn room(self) -> f64 {
+        self.width - 2.0 * MARGIN
+    }
+
+    /// The height of a data area that is `usual` pixels tall on the default page.
+    pub(super) fn flexible(self, usual: f64, least: f64) -> f64 {
+        let narrowed = (self.width / Page::DEFAULT.width).sqrt();
+        (usual * narrowed * self.stretch).max(least)
+    }
+
+    /// A scene with title and subtitle, and the first free position below them.
+    pub(super) fn begin(self, caption: &Caption) -> (Scene, f64) {
+        let (title_px, subtitle_px) = match self.is_narrow() {
+            true => (17.0, TEXT_PX),
+            false => (22.0, 15.0),
+        };
+        let mut scene = Scene::new(self.width, 0.0);
+        let mut y = 12.0;
+        for line in font::wrap(&caption.title, title_px, true, self.room()) {
+            y += title_px + 6.0;
+            scene.text(Label::new(line, MARGIN, y).px(title_px).bold());
+        }
+        y += 4.0;
+        for line in font::wrap(&caption.subtitle, subtitle_px, false, self.room()) {
+            y += subtitle_px + 5.0;
+            scene.text(
+                Label::new(line, MARGIN, y)
+                    .px(subtitle_px)
+                    .colour(FAINT_INK),
+            );
+        }
+        (scene, y + 22.0)
+    }
+
+    /// Draws the key from `top` on, and ends the scene below it.
+    pub(super) fn finish(self, mut scene: Scene, key: &Key, top: f64) -> Scene {
+        scene.height = (key.draw(&mut scene, top) + 16.0).ceil();
+        scene
+    }
 }

@@ -1,29 +1,17 @@
-//! What money buys: designs by their cost and their availability, with the least that is asked.
+//! Designs by their cost and their availability, with the target.
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::duration::{self, SECONDS_PER_YEAR};
-use super::font;
-use super::frame::{self, BODY_TOP, MARGIN, WIDTH};
+use super::duration;
+use super::frame::Page;
 use super::key::{Key, Picture};
-use super::lines::{self, Area};
-use super::nines::{NinesAxis, percent};
-use super::palette::{AXIS, FAINT_INK, INK};
-use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use super::lines::{Area, BOUND};
+use super::palette::INK;
+use super::scale::{Scale, Unit};
+use super::scene::{Anchor, Label, Scene};
 use super::style::Style;
-use super::swept::{Swept, spread};
+use crate::report::text::digits;
 use crate::report::text::numbers::{grouped, trimmed_percent};
-
-const AREA: Area = Area {
-    left: MARGIN + 128.0,
-    right: 640.0,
-    top: BODY_TOP + 40.0,
-    bottom: 590.0,
-};
-/// Where the names in the legend begin.
-const NAMES: f64 = 800.0;
-const LEGEND_LINE: f64 = 20.0;
-const LEGEND_GAP: f64 = 10.0;
 
 /// One design.
 #[derive(Clone, Debug, PartialEq)]
@@ -40,7 +28,7 @@ pub struct FrontPoint {
     pub high: f64,
 }
 
-/// Input of the chart "availability for the money".
+/// Input of the chart "availability by cost".
 #[derive(Clone, Debug, PartialEq)]
 pub struct Front {
     /// Title and origin of the numbers.
@@ -72,106 +60,84 @@ impl FrontPoint {
 impl Front {
     /// Lays the chart out; `None` without a design.
     pub fn chart(&self) -> Option<Chart> {
-        let points: Vec<&FrontPoint> = self.points.iter().filter(|p| p.is_sound()).collect();
-        if points.is_empty() {
-            return None;
-        }
-        let key = self.key();
-        let legend_end = AREA.top + (2.0 * LEGEND_LINE + LEGEND_GAP) * points.len() as f64;
-        let key_top = (AREA.bottom + 66.0).max(legend_end);
-        let mut scene = Scene::new(WIDTH, key_top + key.height() + MARGIN);
-        frame::heading(&mut scene, &self.caption);
-        let least = points
-            .iter()
-            .map(|p| p.marked())
-            .fold(self.target, f64::min);
-        let ends = points
+        let mut data = self.clone();
+        data.points.retain(FrontPoint::is_sound);
+        let costs: Vec<f64> = data.points.iter().map(|point| point.cost).collect();
+        let name = format!("cost in {} per year", self.currency);
+        let costs = Scale::new(&name, Unit::Number, &costs)?;
+        Some(Chart::new(&self.caption, move |page| {
+            data.scene(page, &costs)
+        }))
+    }
+
+    fn scene(&self, page: Page, costs: &Scale) -> Scene {
+        let (mut scene, top) = page.begin(&self.caption);
+        let marked = || {
+            self.points
+                .iter()
+                .map(FrontPoint::marked)
+                .chain([self.target])
+        };
+        let least = marked().fold(1.0, f64::min);
+        let ends = self
+            .points
             .iter()
             .flat_map(|p| [p.high.min(1.0), p.low.max(least / 10.0)]);
-        let marked = points.iter().map(|p| p.marked());
-        let all = ends.chain(marked).chain([self.target]);
-        let axis = NinesAxis::enclosing(all, AREA.bottom, AREA.top);
-        lines::draw_rungs(&mut scene, &axis, &AREA);
-        let places = self.draw_costs(&mut scene, &points);
-        self.draw_target(&mut scene, &axis);
-        for (index, (point, x)) in points.iter().zip(places).enumerate() {
-            let style = Style::of(index);
+        let area = Area::enclosing(ends.chain(marked()), page, top);
+        let (across, axis) = ((area.left, area.right), &area.axis);
+        area.draw(&mut scene);
+        costs.draw_across(&mut scene, across, area.top, area.bottom);
+        let name = Label::new(
+            costs.title(page.room()),
+            page.width / 2.0,
+            area.bottom + 46.0,
+        );
+        scene.text(name.anchor(Anchor::Middle).bold());
+        let y = axis.x(self.target);
+        scene.dashed(&[(area.left, y), (area.right, y)], &[8.0, 6.0], 1.5, INK);
+        let mut key = self.key();
+        for (index, point) in self.points.iter().enumerate() {
+            let (style, x) = (Style::of(index), costs.place(point.cost, across));
             let ends = [point.low, point.high].map(|u| (x, axis.x(u.min(1.0))));
             scene.path(ends.to_vec(), 2.0, style.colour);
-            let at = (x, axis.x(point.marked()));
+            let y = axis.x(point.marked());
             match point.unavailability > 0.0 {
-                true => style.filled(&mut scene, at),
-                false => style.open(&mut scene, at),
+                true => style.filled(&mut scene, (x, y)),
+                false => style.open(&mut scene, (x, y)),
             }
-            self.draw_name(&mut scene, index, point);
+            let number = (index + 1).to_string();
+            let left = Label::new(&number, x - 9.0, y - 6.0).anchor(Anchor::End);
+            if !scene.text_if_free(left.bold()) {
+                scene.text_if_free(Label::new(&number, x + 9.0, y + 16.0).bold());
+            }
+            key.add_line(
+                Picture::Marker(style),
+                format!("({number}) {}", self.described(point)),
+            );
         }
-        key.draw(&mut scene, key_top);
-        Some(Chart::new(&self.caption, scene))
+        page.finish(scene, &key, area.bottom + 60.0)
     }
 
-    /// The axis of costs; gives the horizontal position of each point.
-    fn draw_costs(&self, scene: &mut Scene, points: &[&FrontPoint]) -> Vec<f64> {
-        let costs: Vec<f64> = points.iter().map(|point| point.cost).collect();
-        let swept = Swept {
-            name: format!("cost in {} a year", self.currency),
-            labels: costs.iter().map(|cost| money(*cost)).collect(),
-            numbers: Some(costs),
-        };
-        let places = swept.places(AREA.left, AREA.right);
-        let ends = vec![(AREA.left, AREA.bottom), (AREA.right, AREA.bottom)];
-        scene.path(ends, 1.0, AXIS);
-        for x in &places {
-            scene.path(vec![(*x, AREA.bottom), (*x, AREA.bottom + 5.0)], 1.0, AXIS);
-        }
-        let room = swept.room(AREA.left, AREA.right);
-        for (x, label) in spread(&swept.labels, &places, room) {
-            scene.text(Label::new(label, x, AREA.bottom + 22.0).anchor(Anchor::Middle));
-        }
-        let middle = (AREA.left + AREA.right) / 2.0;
-        let name = Label::new(swept.title(), middle, AREA.bottom + 46.0);
-        scene.text(name.anchor(Anchor::Middle).bold());
-        places
-    }
-
-    fn draw_target(&self, scene: &mut Scene, axis: &NinesAxis) {
-        let y = axis.x(self.target);
-        let mut x = AREA.left;
-        while x < AREA.right {
-            let end = (x + 8.0).min(AREA.right);
-            scene.path(vec![(x, y), (end, y)], 2.0, INK);
-            x += 13.0;
-        }
-    }
-
-    fn draw_name(&self, scene: &mut Scene, index: usize, point: &FrontPoint) {
-        let top = AREA.top + (2.0 * LEGEND_LINE + LEGEND_GAP) * index as f64;
-        let middle = top + LEGEND_LINE / 2.0;
-        Style::of(index).filled(scene, (NAMES - 18.0, middle));
-        let room = WIDTH - MARGIN - NAMES;
-        let name = font::clip(&point.name, TEXT_PX, true, room);
-        scene.text(Label::new(name, NAMES, middle + 5.0).bold());
-        let bound = if point.unavailability > 0.0 {
-            ""
-        } else {
-            "at least "
-        };
-        let numbers = format!(
-            "{} {} a year, {bound}{}, {} down",
+    fn described(&self, point: &FrontPoint) -> String {
+        let found = duration::estimate(point.unavailability, point.low, point.high);
+        format!(
+            "{}: {} {} per year, availability {}, downtime {} per year",
+            point.name,
             money(point.cost),
             self.currency,
-            percent(point.marked()),
-            duration::text(point.marked() * SECONDS_PER_YEAR),
-        );
-        let numbers = font::clip(&numbers, TEXT_PX, false, room);
-        let numbers = Label::new(numbers, NAMES, middle + 5.0 + LEGEND_LINE);
-        scene.text(numbers.colour(FAINT_INK));
+            digits::availability(&found),
+            duration::yearly(found),
+        )
     }
 
     fn key(&self) -> Key {
         let mut key = Key::default();
-        key.add(Picture::Filled, format!("estimate; bar: {}", self.interval));
+        key.add(
+            Picture::Estimate,
+            format!("estimate with {}", self.interval),
+        );
         if self.points.iter().any(|p| p.unavailability == 0.0) {
-            key.add(Picture::Open, "no downtime seen: at least this good");
+            key.add(Picture::Open, BOUND);
         }
         key.add(
             Picture::Dashes,

@@ -2,9 +2,9 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::duration::{self, SECONDS_PER_YEAR};
+use super::duration;
 use super::font;
-use super::frame::{self, BODY_TOP, MARGIN, WIDTH};
+use super::frame::{MARGIN, Page};
 use super::key::{Key, Picture};
 use super::lines::LinePoint;
 use super::nines::nines;
@@ -12,10 +12,8 @@ use super::palette::{AXIS, Colour, FAINT_GRID, FAINT_INK, ink_on, sequential};
 use super::scene::{Anchor, Label, Scene, TEXT_PX};
 use super::swept::{Swept, spread};
 
-const TOP: f64 = BODY_TOP + 40.0;
-const RIGHT: f64 = 1030.0;
-/// The colour bar.
-const BAR: (f64, f64) = (1070.0, 1094.0);
+/// Width in pixels of the colour bar with its labels.
+const BAR: f64 = 76.0;
 const BAR_STRIPS: usize = 90;
 /// Height in pixels that the cells fill where they may.
 const ROOM: f64 = 470.0;
@@ -44,6 +42,8 @@ pub struct Heat {
 /// Positions that all parts share.
 struct Layout {
     left: f64,
+    right: f64,
+    top: f64,
     width: f64,
     height: f64,
     bottom: f64,
@@ -65,34 +65,40 @@ impl Heat {
         if !drawable || !self.cells.iter().any(LinePoint::is_sound) {
             return None;
         }
-        let layout = self.layout();
-        let key = self.key();
-        let key_top = layout.bottom + 60.0;
-        let mut scene = Scene::new(WIDTH, key_top + key.height() + MARGIN);
-        frame::heading(&mut scene, &self.caption);
+        let data = self.clone();
+        Some(Chart::new(&self.caption, move |page| data.scene(page)))
+    }
+
+    fn scene(&self, page: Page) -> Scene {
+        let (mut scene, top) = page.begin(&self.caption);
+        let layout = self.layout(page, top + 28.0);
         // Points that were not computed stay pale.
-        let corner = (RIGHT, layout.bottom);
-        scene.rectangle((layout.left, TOP), corner, FAINT_GRID);
+        let corner = (layout.right, layout.bottom);
+        scene.rectangle((layout.left, layout.top), corner, FAINT_GRID);
         for found in self.cells.iter().filter(|found| found.is_sound()) {
             self.draw_cell(&mut scene, &layout, found);
         }
         self.draw_names(&mut scene, &layout);
-        layout.scale.draw(&mut scene, layout.bottom);
-        key.draw(&mut scene, key_top);
-        Some(Chart::new(&self.caption, scene))
+        layout.scale.draw(&mut scene, &layout);
+        page.finish(scene, &self.key(), layout.bottom + 60.0)
     }
 
-    fn layout(&self) -> Layout {
-        let label = |text: &String| font::width(text, TEXT_PX, false).min(WIDEST_LABEL);
+    fn layout(&self, page: Page, top: f64) -> Layout {
+        let label = |text: &String| {
+            font::width(text, TEXT_PX, false).min(WIDEST_LABEL.min(0.25 * page.width))
+        };
         let widest = self.rows.labels.iter().map(label).fold(0.0, f64::max);
         let left = MARGIN + widest + 16.0;
         let count = self.rows.labels.len() as f64;
-        let height = (ROOM / count).clamp(8.0, TALLEST);
+        let height = page.flexible((ROOM / count).clamp(8.0, TALLEST), (60.0 / count).max(3.0));
+        let right = page.right() - BAR;
         Layout {
             left,
-            width: (RIGHT - left) / self.columns.labels.len() as f64,
+            right,
+            top,
+            width: (right - left) / self.columns.labels.len() as f64,
             height,
-            bottom: TOP + height * count,
+            bottom: top + height * count,
             scale: Scale::around(self.scale),
         }
     }
@@ -101,7 +107,7 @@ impl Heat {
         let columns = self.columns.labels.len();
         let (row, column) = (found.value / columns, found.value % columns);
         let left = layout.left + layout.width * column as f64;
-        let top = TOP + layout.height * row as f64;
+        let top = layout.top + layout.height * row as f64;
         let fill = layout.scale.colour(nines(found.marked()));
         // A thin gap lets the eye find the rows.
         let gap = if layout.height > 16.0 { 1.0 } else { 0.0 };
@@ -112,25 +118,28 @@ impl Heat {
     }
 
     fn draw_names(&self, scene: &mut Scene, layout: &Layout) {
-        let legend = Label::new(self.legend(), RIGHT, TOP - 14.0).anchor(Anchor::End);
-        let room = legend.extent().0 - MARGIN - 20.0;
-        scene.text(legend.colour(FAINT_INK));
+        let room = layout.right - MARGIN;
         let name = font::clip(&self.rows.name, TEXT_PX, true, room);
-        scene.text(Label::new(name, MARGIN, TOP - 14.0).bold());
+        scene.text(Label::new(name, MARGIN, layout.top - 14.0).bold());
         // Every so many rows have a label where not all have room.
         let every = (20.0 / layout.height).ceil() as usize;
         for (i, label) in self.rows.labels.iter().enumerate().step_by(every.max(1)) {
-            let y = TOP + layout.height * (i as f64 + 0.5) + 5.0;
-            let label = font::clip(label, TEXT_PX, false, WIDEST_LABEL);
+            let y = layout.top + layout.height * (i as f64 + 0.5) + 5.0;
+            let label = font::clip(label, TEXT_PX, false, layout.left - MARGIN - 15.0);
             scene.text(Label::new(label, layout.left - 10.0, y).anchor(Anchor::End));
         }
-        let places = self.columns.middles(layout.left, RIGHT);
+        let places = self.columns.middles(layout.left, layout.right);
         let widest = (layout.width - 12.0).max(60.0);
         for (x, label) in spread(&self.columns.labels, &places, widest) {
-            scene.text(Label::new(label, x, layout.bottom + 22.0).anchor(Anchor::Middle));
+            scene.text_if_free(Label::new(label, x, layout.bottom + 22.0).anchor(Anchor::Middle));
         }
-        let middle = (layout.left + RIGHT) / 2.0;
-        let name = font::clip(&self.columns.name, TEXT_PX, true, RIGHT - layout.left);
+        let middle = scene.width / 2.0;
+        let name = font::clip(
+            &self.columns.name,
+            TEXT_PX,
+            true,
+            scene.width - 2.0 * MARGIN,
+        );
         let name = Label::new(name, middle, layout.bottom + 46.0);
         scene.text(name.anchor(Anchor::Middle).bold());
     }
@@ -141,15 +150,12 @@ impl Heat {
         if computed < self.rows.labels.len() * self.columns.labels.len() {
             key.add(Picture::Swatch(FAINT_GRID), "not computed");
         }
-        key
-    }
-
-    /// What the cells say, for above their right end.
-    fn legend(&self) -> &'static str {
-        match self.cells.iter().any(LinePoint::is_bound) {
-            true => "nines, and downtime per year; ≥ no downtime seen: at least this good",
-            false => "nines, and downtime per year",
+        let mut note = "Cells show nines of availability, and downtime per year.".to_owned();
+        if self.cells.iter().any(LinePoint::is_bound) {
+            note += " > and < mark bounds: no downtime was observed.";
         }
+        key.add_line(Picture::Note, note);
+        key
     }
 }
 
@@ -161,15 +167,17 @@ fn draw_numbers(
     (width, height): (f64, f64),
     fill: Colour,
 ) {
-    let (least, most) = match found.is_bound() {
-        true => ("≥ ", "≤ "),
-        false => ("", ""),
-    };
-    // Rounded down: 3.996 nines are not yet four.
-    let shown = (100.0 * nines(found.marked()) + 1e-6).floor() / 100.0;
-    let number = format!("{least}{shown:.2}");
-    let downtime = duration::text(found.marked() * SECONDS_PER_YEAR);
-    let downtime = format!("{most}{downtime}");
+    // Rounded down: 3.996 nines are not yet four. A second decimal needs an interval of 0.04 nines.
+    let is_precise = !found.is_bound() && found.high <= 1.1 * found.low;
+    let (decimals, steps) = if is_precise { (2, 100.0) } else { (1, 10.0) };
+    let shown = (steps * nines(found.marked()) + 1e-6).floor() / steps;
+    let least = if found.is_bound() { "> " } else { "" };
+    let number = format!("{least}{shown:.decimals$}");
+    let downtime = duration::yearly(duration::estimate(
+        found.unavailability,
+        found.low,
+        found.high,
+    ));
     let fits = |text: &str, px: f64| font::width(text, px, false) + 8.0 <= width;
     let both = height >= 46.0 && fits(&downtime, TEXT_PX);
     let label = |text: String, y: f64| {
@@ -207,25 +215,25 @@ impl Scale {
         sequential(self.share(nines))
     }
 
-    fn draw(&self, scene: &mut Scene, bottom: f64) {
-        // Few rows make a low chart; the bar needs room for its labels all the same.
-        let bottom = bottom.max(TOP + 60.0);
-        let strip = (bottom - TOP) / BAR_STRIPS as f64;
+    fn draw(&self, scene: &mut Scene, layout: &Layout) {
+        let (top, bottom) = (layout.top, layout.bottom);
+        let bar = (layout.right + 16.0, layout.right + 36.0);
+        let strip = (bottom - top) / BAR_STRIPS as f64;
         for i in 0..BAR_STRIPS {
             let share = (i as f64 + 0.5) / BAR_STRIPS as f64;
             let low = bottom - strip * i as f64;
-            let corners = ((BAR.0, low - strip - 0.3), (BAR.1, low));
+            let corners = ((bar.0, low - strip - 0.3), (bar.1, low));
             scene.rectangle(corners.0, corners.1, sequential(share));
         }
-        let name = Label::new("nines", BAR.0, TOP - 14.0).colour(FAINT_INK);
+        let name = Label::new("nines", bar.0, top - 14.0).colour(FAINT_INK);
         scene.text(name);
         let count = ((self.high - self.low) / self.step).round() as usize;
-        let pitch = (bottom - TOP) / count.max(1) as f64;
+        let pitch = (bottom - top) / count.max(1) as f64;
         let every = (20.0 / pitch).ceil().max(1.0) as usize;
         for i in (0..=count).step_by(every) {
             let value = self.low + self.step * i as f64;
-            let y = bottom - self.share(value) * (bottom - TOP);
-            scene.path(vec![(BAR.1, y), (BAR.1 + 5.0, y)], 1.0, AXIS);
+            let y = bottom - self.share(value) * (bottom - top);
+            scene.path(vec![(bar.1, y), (bar.1 + 5.0, y)], 1.0, AXIS);
             let decimals = match self.step {
                 s if s < 0.1 => 2,
                 s if s < 1.0 => 1,
@@ -233,7 +241,7 @@ impl Scale {
             };
             scene.text(Label::new(
                 format!("{value:.decimals$}"),
-                BAR.1 + 10.0,
+                bar.1 + 10.0,
                 y + 5.0,
             ));
         }

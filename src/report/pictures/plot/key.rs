@@ -1,13 +1,14 @@
 //! The key under a chart: small pictures with their meaning, flowing over lines.
 
 use super::font;
-use super::frame::{MARGIN, WIDTH};
-use super::palette::{Colour, FAINT_INK, INK, PAPER};
-use super::scene::{Label, Scene, TEXT_PX};
+use super::frame::MARGIN;
+use super::palette::{Colour, FAINT_INK, INK, PAPER, ink_on};
+use super::scene::{Anchor, Label, Scene, TEXT_PX};
 use super::style::Style;
 
-/// Height in pixels of one line of the key.
+/// Height in pixels of one line of the key, and of each further line of a wrapped text.
 const LINE: f64 = 24.0;
+const WRAPPED_LINE: f64 = 19.0;
 /// Width in pixels reserved for the picture.
 const PICTURE: f64 = 36.0;
 const GAP: f64 = 28.0;
@@ -17,6 +18,12 @@ const GAP: f64 = 28.0;
 pub(super) enum Picture {
     /// A filled square.
     Swatch(Colour),
+    /// A striped square.
+    Hatched(Colour),
+    /// A filled square with a letter.
+    Lettered(char, Colour),
+    /// A letter alone.
+    Letter(char),
     /// A filled marker on an error bar.
     Estimate,
     /// An open marker with an arrow to the right.
@@ -33,61 +40,79 @@ pub(super) enum Picture {
     Open,
     /// The marker of a series.
     Marker(Style),
-    /// The marker of a claim.
-    Claim,
+    /// No picture: the text is a footnote.
+    Note,
+}
+
+#[derive(Clone, Debug)]
+struct Item {
+    picture: Picture,
+    text: String,
+    is_alone: bool,
 }
 
 /// Explanations in the order in which they are shown.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Key {
-    items: Vec<(Picture, String)>,
+    items: Vec<Item>,
 }
 
 impl Key {
     pub(super) fn add(&mut self, picture: Picture, text: impl Into<String>) {
-        let room = WIDTH - 2.0 * MARGIN - PICTURE;
-        let text = font::clip(&text.into(), TEXT_PX, false, room);
-        self.items.push((picture, text));
+        self.push(picture, text.into(), false);
     }
 
-    /// Left and top of every item relative to the key, and the key's height.
-    fn layout(&self) -> (Vec<(f64, f64)>, f64) {
-        let (mut x, mut y) = (0.0, 0.0);
-        let mut places = Vec::new();
-        for (_, text) in &self.items {
-            let width = PICTURE + font::width(text, TEXT_PX, false);
-            if x > 0.0 && x + width > WIDTH - 2.0 * MARGIN {
-                (x, y) = (0.0, y + LINE);
+    /// Adds an explanation on a line of its own.
+    pub(super) fn add_line(&mut self, picture: Picture, text: impl Into<String>) {
+        self.push(picture, text.into(), true);
+    }
+
+    fn push(&mut self, picture: Picture, text: String, is_alone: bool) {
+        self.items.push(Item {
+            picture,
+            text,
+            is_alone,
+        });
+    }
+
+    /// Draws the key with its upper edge at `top`, and returns its lower edge.
+    pub(super) fn draw(&self, scene: &mut Scene, top: f64) -> f64 {
+        let right = scene.width - MARGIN;
+        let (mut x, mut bottom) = (right, top);
+        for item in &self.items {
+            let (indent, colour) = match item.picture {
+                Picture::Note => (0.0, FAINT_INK),
+                _ => (PICTURE, INK),
+            };
+            let width = indent + font::width(&item.text, TEXT_PX, false);
+            if item.is_alone || x + width > right {
+                (x, bottom) = (MARGIN, bottom + LINE);
             }
-            places.push((x, y));
-            x += width + GAP;
+            item.picture.draw(scene, x, bottom - LINE / 2.0);
+            let lines = font::wrap(&item.text, TEXT_PX, false, right - x - indent + 0.01);
+            for (number, line) in lines.into_iter().enumerate() {
+                bottom += if number > 0 { WRAPPED_LINE } else { 0.0 };
+                scene.text(Label::new(line, x + indent, bottom - 7.0).colour(colour));
+            }
+            x += if item.is_alone { right } else { width + GAP };
         }
-        (places, if self.items.is_empty() { 0.0 } else { y + LINE })
-    }
-
-    /// Height in pixels, 0 if there is nothing to explain.
-    pub(super) fn height(&self) -> f64 {
-        self.layout().1
-    }
-
-    /// Draws the key with its upper edge at `top`.
-    pub(super) fn draw(&self, scene: &mut Scene, top: f64) {
-        let (places, _) = self.layout();
-        for ((picture, text), (x, y)) in self.items.iter().zip(places) {
-            let (x, middle) = (MARGIN + x, top + y + LINE / 2.0);
-            picture.draw(scene, x, middle);
-            scene.text(Label::new(text.as_str(), x + PICTURE, middle + 5.0));
-        }
+        bottom
     }
 }
 
 impl Picture {
     fn draw(self, scene: &mut Scene, x: f64, y: f64) {
         let centre = (x + PICTURE / 2.0 - 4.0, y);
+        let square = ((x + 10.0, y - 9.0), (x + 28.0, y + 9.0));
+        let letter = |letter: char| Label::new(letter, x + 19.0, y + 5.0).anchor(Anchor::Middle);
         match self {
-            Picture::Swatch(colour) => {
-                scene.rectangle((x + 12.0, y - 8.0), (x + 28.0, y + 8.0), colour);
+            Picture::Swatch(colour) => scene.rectangle(square.0, square.1, colour),
+            Picture::Hatched(colour) => scene.hatched(square.0, square.1, colour),
+            Picture::Lettered(name, colour) => {
+                scene.rectangle(square.0, square.1, colour);
+                scene.text(letter(name).colour(ink_on(colour)));
             }
+            Picture::Letter(name) => scene.text(letter(name).bold()),
             Picture::Estimate => {
                 scene.path(vec![(x, y), (x + 28.0, y)], 2.0, FAINT_INK);
                 scene.disc(centre, 6.0, FAINT_INK);
@@ -106,12 +131,12 @@ impl Picture {
             }
             Picture::Line => scene.path(vec![(x, y), (x + 28.0, y)], 1.5, INK),
             Picture::Marker(style) => style.filled(scene, centre),
-            Picture::Claim => Style::claim().filled(scene, centre),
             Picture::Filled => scene.disc(centre, 6.0, FAINT_INK),
             Picture::Open => {
                 scene.disc(centre, 7.0, FAINT_INK);
                 scene.disc(centre, 4.0, PAPER);
             }
+            Picture::Note => {}
         }
     }
 }

@@ -5,38 +5,29 @@ use super::caption::Caption;
 use super::chart::Chart;
 use super::duration::{self, SECONDS_PER_YEAR};
 use super::font;
-use super::frame::{self, BODY_TOP, MARGIN, WIDTH};
+use super::frame::{MARGIN, Page};
 use super::key::{Key, Picture};
-use super::nines::{NinesAxis, Rung};
+use super::nines::NinesAxis;
 use super::palette::{AXIS, FAINT_GRID, FAINT_INK, GRID};
 use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
 use super::style::Style;
 use super::swept::{Swept, spread};
 
-/// Where data are drawn, in pixels.
+/// Where data are drawn, in pixels, with an upright axis of nines.
 pub(super) struct Area {
     pub(super) left: f64,
     pub(super) right: f64,
     pub(super) top: f64,
     pub(super) bottom: f64,
+    pub(super) axis: NinesAxis,
 }
 
-const LEFT: f64 = MARGIN + 128.0;
-const RIGHT: f64 = 850.0;
-const TOP: f64 = BODY_TOP + 40.0;
-const BOTTOM: f64 = 590.0;
-const AREA: Area = Area {
-    left: LEFT,
-    right: RIGHT,
-    top: TOP,
-    bottom: BOTTOM,
-};
-/// Where the names in the legend begin.
-const NAMES: f64 = 990.0;
-const LEGEND_LINE: f64 = 24.0;
+/// The key's text for an open marker.
+pub(super) const BOUND: &str = "no downtime observed: lower bound on availability";
 const LINE: f64 = 2.5;
 const ARROW: f64 = 30.0;
-const MOST_MARKERS: usize = 40;
+/// The least distance between the markers of a line in pixels: more would hide it.
+const MARKER_PITCH: f64 = 20.0;
 /// More values than this are closer together than a line is wide.
 const MOST_VALUES: usize = 500;
 
@@ -106,27 +97,26 @@ impl Lines {
         if self.points().next().is_none() || self.swept.labels.len() > MOST_VALUES {
             return None;
         }
-        let key = self.key();
-        let key_top = BOTTOM + 66.0;
-        let legend_end = TOP + LEGEND_LINE * self.lines.len() as f64;
-        let height = (key_top + key.height()).max(legend_end) + MARGIN;
-        let mut scene = Scene::new(WIDTH, height);
-        frame::heading(&mut scene, &self.caption);
-        let axis = self.axis();
-        draw_rungs(&mut scene, &axis, &AREA);
-        self.draw_values(&mut scene);
-        let placed: Vec<Vec<Placed>> = (0..self.lines.len()).map(|i| self.placed(i)).collect();
+        let data = self.clone();
+        Some(Chart::new(&self.caption, move |page| data.scene(page)))
+    }
+
+    fn scene(&self, page: Page) -> Scene {
+        let (mut scene, top) = page.begin(&self.caption);
+        let area = Area::enclosing(self.shown(), page, top);
+        area.draw(&mut scene);
+        self.draw_values(&mut scene, &area);
+        let lines = 0..self.lines.len();
+        let placed: Vec<Vec<Placed>> = lines.map(|i| self.placed(i, &area)).collect();
         // All intervals, then all lines, then all markers: none hides another kind.
         for draw in [draw_intervals, draw_line, draw_markers] {
             for (i, points) in placed.iter().enumerate() {
                 for run in self.runs(points) {
-                    draw(&mut scene, &axis, run, Style::of(i));
+                    draw(&mut scene, &area.axis, run, Style::of(i));
                 }
             }
         }
-        self.draw_legend(&mut scene);
-        key.draw(&mut scene, key_top);
-        Some(Chart::new(&self.caption, scene))
+        page.finish(scene, &self.key(), area.bottom + 60.0)
     }
 
     fn points(&self) -> impl Iterator<Item = &LinePoint> {
@@ -134,17 +124,17 @@ impl Lines {
         points.filter(|found| found.is_sound())
     }
 
-    /// The axis from bottom to top. An interval that reaches down to almost nothing
+    /// What the axis must hold. An interval that reaches down to almost nothing
     /// does not stretch it: at most one nine beyond the estimates is shown.
-    fn axis(&self) -> NinesAxis {
+    fn shown(&self) -> impl Iterator<Item = f64> {
         let least = self.points().map(LinePoint::marked).fold(1.0, f64::min);
-        let shown = |found: &LinePoint| match found.is_bound() {
+        let shown = move |found: &LinePoint| match found.is_bound() {
             // Room for the arrow.
             true => [found.marked(), found.marked() / 2.0],
             false => [found.high.min(1.0), found.low.max(least / 10.0)],
         };
         let marked = self.points().map(LinePoint::marked);
-        NinesAxis::enclosing(self.points().flat_map(shown).chain(marked), BOTTOM, TOP)
+        self.points().flat_map(shown).chain(marked)
     }
 
     /// Neighbours between which a line makes sense: not across a bound, and not
@@ -157,9 +147,9 @@ impl Lines {
     }
 
     /// The points of a line; services stand side by side so that equal ones are seen.
-    fn placed(&self, line: usize) -> Vec<Placed> {
-        let places = self.swept.places(LEFT, RIGHT);
-        let room = 0.7 * (RIGHT - LEFT) / places.len().max(1) as f64;
+    fn placed(&self, line: usize, area: &Area) -> Vec<Placed> {
+        let places = self.swept.places(area.left, area.right);
+        let room = 0.7 * (area.right - area.left) / places.len().max(1) as f64;
         let most = match self.swept.is_continuous() {
             true => 8.0,
             false => 18.0,
@@ -179,82 +169,98 @@ impl Lines {
         placed
     }
 
-    fn draw_values(&self, scene: &mut Scene) {
-        let places = self.swept.places(LEFT, RIGHT);
-        scene.path(vec![(LEFT, BOTTOM), (RIGHT, BOTTOM)], 1.0, AXIS);
+    fn draw_values(&self, scene: &mut Scene, area: &Area) {
+        let places = self.swept.places(area.left, area.right);
+        scene.path(
+            vec![(area.left, area.bottom), (area.right, area.bottom)],
+            1.0,
+            AXIS,
+        );
         for x in &places {
-            scene.path(vec![(*x, BOTTOM), (*x, BOTTOM + 5.0)], 1.0, AXIS);
+            scene.path(vec![(*x, area.bottom), (*x, area.bottom + 5.0)], 1.0, AXIS);
         }
-        for (x, label) in spread(&self.swept.labels, &places, self.swept.room(LEFT, RIGHT)) {
-            scene.text(Label::new(label, x, BOTTOM + 22.0).anchor(Anchor::Middle));
+        for (x, label) in spread(
+            &self.swept.labels,
+            &places,
+            self.swept.room(area.left, area.right),
+        ) {
+            scene.text_if_free(Label::new(label, x, area.bottom + 22.0).anchor(Anchor::Middle));
         }
-        let name = font::clip(&self.swept.title(), TEXT_PX, true, RIGHT - LEFT);
-        let name = Label::new(name, (LEFT + RIGHT) / 2.0, BOTTOM + 46.0);
+        let name = font::clip(
+            &self.swept.title(),
+            TEXT_PX,
+            true,
+            scene.width - 2.0 * MARGIN,
+        );
+        let name = Label::new(name, scene.width / 2.0, area.bottom + 46.0);
         scene.text(name.anchor(Anchor::Middle).bold());
-    }
-
-    fn draw_legend(&self, scene: &mut Scene) {
-        for (i, line) in self.lines.iter().enumerate() {
-            let middle = TOP + LEGEND_LINE * (i as f64 + 0.5);
-            let style = Style::of(i);
-            if self.swept.is_continuous() {
-                let ends = vec![(NAMES - 36.0, middle), (NAMES - 12.0, middle)];
-                scene.path(ends, LINE, style.colour);
-            }
-            style.filled(scene, (NAMES - 24.0, middle));
-            let name = font::clip(&line.service, TEXT_PX, false, WIDTH - MARGIN - NAMES);
-            scene.text(Label::new(name, NAMES, middle + 5.0));
-        }
     }
 
     fn key(&self) -> Key {
         let mut key = Key::default();
+        for (i, line) in self.lines.iter().enumerate() {
+            key.add(Picture::Marker(Style::of(i)), &line.service);
+        }
         if self.points().any(|found| !found.is_bound()) {
             let shape = match self.swept.is_continuous() {
-                true => "band (bar where a point stands alone)",
+                true => "band or bar",
                 false => "bar",
             };
-            key.add(
-                Picture::Filled,
+            key.add_line(
+                Picture::Estimate,
                 format!("estimate; {shape}: {}", self.interval),
             );
         }
         if self.points().any(LinePoint::is_bound) {
-            key.add(Picture::Open, "no downtime seen: at least this good");
+            key.add(Picture::Open, BOUND);
         }
         key
     }
 }
 
-/// The upright axis of nines with its grid, and the downtime to the right of it.
-pub(super) fn draw_rungs(scene: &mut Scene, axis: &NinesAxis, area: &Area) {
-    let Area {
-        left, right, top, ..
-    } = *area;
-    if axis.high - axis.low <= 2 {
-        for y in axis.minor_lines() {
-            scene.path(vec![(left, y), (right, y)], 1.0, FAINT_GRID);
+impl Area {
+    /// The area below `top` whose axis holds these unavailabilities.
+    pub(super) fn enclosing(values: impl Iterator<Item = f64>, page: Page, top: f64) -> Area {
+        let top = top + 34.0;
+        let bottom = top + page.flexible(450.0, 150.0);
+        let axis = NinesAxis::enclosing(values, bottom, top);
+        let rungs = axis.rungs();
+        let labels = rungs
+            .iter()
+            .flat_map(|rung| [rung.percent.clone(), rung.nines_text()]);
+        let widest = labels
+            .map(|label| font::width(&label, TEXT_PX, false))
+            .fold(0.0, f64::max);
+        Area {
+            left: MARGIN + widest + 10.0,
+            right: page.right() - 62.0,
+            top,
+            bottom,
+            axis,
         }
     }
-    for Rung {
-        unavailability,
-        at: y,
-        nines,
-        percent,
-    } in axis.rungs()
-    {
-        scene.path(vec![(left - 5.0, y), (right + 5.0, y)], 1.0, GRID);
-        let beside = |text: String, y: f64| Label::new(text, left - 10.0, y).anchor(Anchor::End);
-        let percent = font::clip(&percent, TEXT_PX, false, left - 14.0);
-        scene.text(beside(percent, y + 5.0));
-        scene.text(beside(nines, y + 21.0).colour(FAINT_INK));
-        let downtime = duration::text(unavailability * SECONDS_PER_YEAR);
-        scene.text(Label::new(downtime, right + 10.0, y + 5.0).colour(FAINT_INK));
+
+    /// Draws the axis of nines with its grid, and the downtime to the right of it.
+    pub(super) fn draw(&self, scene: &mut Scene) {
+        let (left, right, axis) = (self.left, self.right, &self.axis);
+        if axis.high - axis.low <= 2 {
+            for y in axis.minor_lines() {
+                scene.path(vec![(left, y), (right, y)], 1.0, FAINT_GRID);
+            }
+        }
+        for rung in axis.rungs() {
+            let y = rung.at;
+            scene.path(vec![(left - 5.0, y), (right + 5.0, y)], 1.0, GRID);
+            let beside = |text: String, y| Label::new(text, left - 10.0, y).anchor(Anchor::End);
+            scene.text(beside(rung.nines_text(), y + 21.0).colour(FAINT_INK));
+            scene.text(beside(rung.percent, y + 5.0));
+            let downtime = duration::rough(rung.unavailability * SECONDS_PER_YEAR);
+            scene.text(Label::new(downtime, right + 10.0, y + 5.0).colour(FAINT_INK));
+        }
+        scene.text(Label::new("availability", MARGIN, self.top - 18.0).bold());
+        let downtime = Label::new("downtime per year", scene.width - MARGIN, self.top - 18.0);
+        scene.text(downtime.anchor(Anchor::End).colour(FAINT_INK));
     }
-    let name = Label::new("availability", left - 10.0, top - 18.0);
-    scene.text(name.anchor(Anchor::End));
-    let downtime = Label::new("downtime per year", right + 10.0, top - 18.0);
-    scene.text(downtime.colour(FAINT_INK));
 }
 
 /// A band, or a bar where a point stands alone.
@@ -281,11 +287,12 @@ fn draw_line(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) 
 }
 
 fn draw_markers(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
-    // Where markers would cover the line, the line alone says more.
-    if run.len() > MOST_MARKERS {
-        return;
-    }
+    let mut last = f64::NEG_INFINITY;
     for Placed { x, found } in run {
+        if x - last < MARKER_PITCH {
+            continue;
+        }
+        last = *x;
         let at = (*x, axis.x(found.marked()));
         if found.is_bound() {
             scene.arrow_up(at, ARROW, style.colour);

@@ -1,24 +1,20 @@
-//! Load over the number of lost nodes: the model beside what a document says.
+//! Load over the number of lost nodes: the model beside the claimed values.
 
 use super::caption::Caption;
 use super::chart::Chart;
 use super::font;
-use super::frame::{self, BODY_TOP, MARGIN, WIDTH};
+use super::frame::{MARGIN, Page};
 use super::key::{Key, Picture};
 use super::palette::{AXIS, Colour, FAINT_INK, GRID, INK, OTHER, PAPER, fill};
 use super::scene::{Anchor, Label, Scene, TEXT_PX};
 
-const TOP: f64 = BODY_TOP + 44.0;
-const BOTTOM: f64 = 560.0;
 const LEFT: f64 = MARGIN + 52.0;
 /// Between two panels.
 const GAP: f64 = 84.0;
 /// The widest bar in pixels.
-const WIDEST: f64 = 46.0;
+const WIDEST: f64 = 48.0;
 /// More rows than this are too narrow to tell bars apart.
 const MOST: usize = 64;
-/// Bars narrower than this have no figures over them.
-const ROOM_FOR_FIGURES: f64 = 38.0;
 const MEAN: usize = 0;
 const WORST: usize = 1;
 
@@ -33,7 +29,7 @@ pub struct LoadPoint {
     pub worst: f64,
     /// The same two in the busiest hour of the day.
     pub peak: [f64; 2],
-    /// What a document says.
+    /// The claimed utilisation.
     pub documented: Option<f64>,
 }
 
@@ -55,7 +51,7 @@ pub struct Load {
     pub limit: f64,
     /// That in words.
     pub limit_name: String,
-    /// Side by side.
+    /// Side by side, or on a narrow page one above the other.
     pub panels: Vec<LoadPanel>,
 }
 
@@ -63,12 +59,14 @@ pub struct Load {
 struct Frame {
     left: f64,
     right: f64,
+    top: f64,
+    bottom: f64,
     most: f64,
 }
 
 impl Frame {
     fn y(&self, utilisation: f64) -> f64 {
-        BOTTOM - (BOTTOM - TOP) * (utilisation / self.most).min(1.0)
+        self.bottom - (self.bottom - self.top) * (utilisation / self.most).min(1.0)
     }
 }
 
@@ -80,19 +78,31 @@ impl Load {
         if rows == 0 || rows > MOST || most <= 0.0 || !most.is_finite() {
             return None;
         }
-        let key = self.key();
-        let key_top = BOTTOM + 66.0;
-        let mut scene = Scene::new(WIDTH, key_top + key.height() + MARGIN);
-        frame::heading(&mut scene, &self.caption);
-        let count = self.panels.len() as f64;
-        let width = (WIDTH - MARGIN - LEFT - GAP * (count - 1.0)) / count;
+        let data = self.clone();
+        Some(Chart::new(&self.caption, move |page| data.scene(page)))
+    }
+
+    fn scene(&self, page: Page) -> Scene {
+        let (mut scene, mut top) = page.begin(&self.caption);
+        let columns = if page.is_narrow() {
+            1
+        } else {
+            self.panels.len()
+        };
+        let width = (page.right() - LEFT + GAP) / columns as f64 - GAP;
+        let height = page.flexible(if page.is_narrow() { 320.0 } else { 420.0 }, 170.0);
         for (index, panel) in self.panels.iter().enumerate() {
-            let left = LEFT + (width + GAP) * index as f64;
+            let left = LEFT + (width + GAP) * (index % columns) as f64;
             let frame = Frame {
                 left,
                 right: left + width,
-                most: (1.12 * most).max(1.1),
+                top: top + 34.0,
+                bottom: top + 34.0 + height,
+                most: (1.12 * self.most()).max(1.1),
             };
+            if (index + 1) % columns == 0 {
+                top = frame.bottom + 60.0;
+            }
             self.draw_axis(&mut scene, &frame, panel);
             for point in &panel.points {
                 draw_point(&mut scene, &frame, panel.points.len(), point);
@@ -102,8 +112,7 @@ impl Load {
                 draw_documented(&mut scene, &frame, panel.points.len(), point);
             }
         }
-        key.draw(&mut scene, key_top);
-        Some(Chart::new(&self.caption, scene))
+        page.finish(scene, &self.key(), top)
     }
 
     fn points(&self) -> impl Iterator<Item = &LoadPoint> {
@@ -126,45 +135,41 @@ impl Load {
             scene.text(label.anchor(Anchor::End));
             at += step;
         }
-        let ends = vec![(frame.left, BOTTOM), (frame.right, BOTTOM)];
+        let ends = vec![(frame.left, frame.bottom), (frame.right, frame.bottom)];
         scene.path(ends, 1.0, AXIS);
-        let name = format!("{}, utilisation", panel.name);
-        scene.text(Label::new(name, frame.left - 44.0, TOP - 18.0).bold());
+        let name = format!("{} utilisation", panel.name);
+        scene.text(Label::new(name, frame.left - 52.0, frame.top - 18.0).bold());
         let middle = (frame.left + frame.right) / 2.0;
-        let label = Label::new("lost nodes", middle, BOTTOM + 46.0);
+        let label = Label::new("failed nodes", middle, frame.bottom + 46.0);
         scene.text(label.anchor(Anchor::Middle).bold());
     }
 
-    /// The limit and all that a node has, over the bars.
+    /// The limit and the full capacity, over the bars.
     fn draw_limits(&self, scene: &mut Scene, frame: &Frame) {
         let y = frame.y(1.0);
         scene.path(vec![(frame.left, y), (frame.right, y)], 1.5, INK);
         if self.limit < 1.0 {
             let y = frame.y(self.limit);
-            let mut x = frame.left;
-            while x < frame.right {
-                let end = (x + 8.0).min(frame.right);
-                scene.path(vec![(x, y), (end, y)], 1.5, FAINT_INK);
-                x += 13.0;
-            }
+            let ends = [(frame.left, y), (frame.right, y)];
+            scene.dashed(&ends, &[8.0, 5.0], 1.5, FAINT_INK);
         }
     }
 
     fn key(&self) -> Key {
         let mut key = Key::default();
         let has_peak = self.points().any(|p| p.peak[WORST] > p.worst);
-        key.add(Picture::Swatch(fill(MEAN)), "model: mean of the nodes left");
-        key.add(Picture::Swatch(fill(WORST)), "model: busiest node");
+        key.add(Picture::Swatch(fill(MEAN)), "mean of the remaining nodes");
+        key.add(Picture::Hatched(fill(WORST)), "busiest node");
         if has_peak {
-            key.add(Picture::Swatch(OTHER), "in the busiest hour");
+            key.add(Picture::Swatch(OTHER), "peak hour");
         }
         if self.points().any(|p| p.documented.is_some()) {
-            key.add(Picture::Open, "as the document prints it");
+            key.add(Picture::Open, "claimed value");
         }
         if self.limit < 1.0 {
             key.add(Picture::Dashes, self.limit_name.clone());
         }
-        key.add(Picture::Line, "all that a node has");
+        key.add(Picture::Line, "full capacity");
         key
     }
 }
@@ -192,20 +197,24 @@ fn draw_point(scene: &mut Scene, frame: &Frame, count: usize, point: &LoadPoint)
         if peak > now {
             scene.rectangle((from, frame.y(peak)), (to, frame.y(now)), OTHER);
         }
-        scene.rectangle((from, frame.y(now)), (to, BOTTOM), fill(colour));
-        if width >= ROOM_FOR_FIGURES {
+        let corners = ((from, frame.y(now)), (to, frame.bottom));
+        match colour {
+            MEAN => scene.rectangle(corners.0, corners.1, fill(colour)),
+            _ => scene.hatched(corners.0, corners.1, fill(colour)),
+        }
+        if width >= font::width(&percent(peak.max(now)), TEXT_PX, false) {
             let y = frame.y(peak.max(now)) - 6.0;
             figure(scene, percent(peak.max(now)), x, y, colour_of(colour));
         }
     }
     let every = (24.0 / part).ceil().max(1.0) as usize;
     if point.lost.is_multiple_of(every) {
-        let label = Label::new(point.lost.to_string(), middle, BOTTOM + 22.0);
+        let label = Label::new(point.lost.to_string(), middle, frame.bottom + 22.0);
         scene.text(label.anchor(Anchor::Middle));
     }
 }
 
-/// What a document says, left of the mean, which it is to be compared with.
+/// The claimed value, left of the mean, which it is to be compared with.
 fn draw_documented(scene: &mut Scene, frame: &Frame, count: usize, point: &LoadPoint) {
     let part = (frame.right - frame.left) / count as f64;
     let middle = frame.left + part * (point.lost as f64 + 0.5);
@@ -217,7 +226,7 @@ fn draw_documented(scene: &mut Scene, frame: &Frame, count: usize, point: &LoadP
 }
 
 fn bar_width(part: f64) -> f64 {
-    (0.35 * part).min(WIDEST)
+    (0.39 * part).min(WIDEST)
 }
 
 /// A figure over a bar, on paper, so that lines behind it do not cross it out.
@@ -271,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_to_bear_is_nothing_to_draw() {
+    fn no_load_is_nothing_to_draw() {
         assert!(load(Vec::new()).chart().is_none());
         let idle = LoadPoint {
             lost: 0,

@@ -2,7 +2,8 @@
 //!
 //! Each chart is a plain struct of data with a `chart` method that lays it out;
 //! `None` means that there is nothing to draw. A [`Chart`] gives SVG text or PNG
-//! bytes, or writes both files. Layout and SVG do not depend on installed fonts or on the time.
+//! bytes, or writes both files. Layout and SVG do not depend on installed fonts, the platform or the
+//! time. A chart can be laid out again for another page, down to the width of a journal column.
 //!
 //! Text is drawn in the embedded DejaVu Sans. Letters that it lacks, such as Korean ones, the SVG
 //! leaves to the reader's fonts, and the PNG takes from those of this machine.
@@ -32,6 +33,7 @@ mod raster;
 mod rows;
 mod scale;
 mod scene;
+mod size;
 mod step_panels;
 mod style;
 mod svg;
@@ -46,6 +48,7 @@ crate::compat::old_names!(report_pictures_plot);
 #[cfg(test)]
 mod tests;
 
+pub(crate) use attribution::Basis;
 pub use attribution::{Attribution, AttributionRow, Cause};
 pub use availability::{Availability, AvailabilityRow, Claim};
 pub use caption::Caption;
@@ -62,6 +65,8 @@ pub use load::{Load, LoadPanel, LoadPoint};
 pub use panels::{Dot, Panels};
 pub use planned::{Downtime, Planned, PlannedRow};
 pub use scale::{Scale, Unit};
+#[cfg(feature = "terminal")]
+pub(crate) use size::{Length, Size};
 pub use swept::Swept;
 pub use tornado::{Swing, Tornado};
 pub use yearly::{YearlyDowntime, YearlyDowntimes};

@@ -1,27 +1,18 @@
 //! The axis of nines: logarithmic in unavailability, better to the right.
 
-use super::font;
-use super::scene::TEXT_PX;
 use crate::report::text::numbers::{MAX_DECIMALS, percent_up};
 
-/// Intervals between the labels of an upright axis at most.
-const MAX_RUNGS: f64 = 10.0;
+/// The least distance in pixels between the labels of an upright axis, which have two lines.
+const RUNG_PITCH: f64 = 36.0;
 
 /// Number of nines of an unavailability: 2 for 0.01, 3 for 0.001.
 pub(super) fn nines(unavailability: f64) -> f64 {
-    -unavailability.log10()
+    -libm::log10(unavailability)
 }
 
-/// An unavailability as an availability in percent, with two digits after the last nine.
-pub(super) fn percent(unavailability: f64) -> String {
-    if unavailability <= 0.0 {
-        return format!("> {}%", percent_up(0.0, MAX_DECIMALS));
-    }
-    let decimals = (1.0 - (100.0 * unavailability).log10().floor()).max(0.0) as usize;
-    if decimals > MAX_DECIMALS {
-        return format!("{:.1} nines", nines(unavailability));
-    }
-    format!("{}%", percent_up(unavailability, decimals))
+/// The unavailability of so many nines.
+fn power(nines: i32) -> f64 {
+    libm::exp10(-f64::from(nines))
 }
 
 /// The percentage at a tick; empty where it has too many decimals to be read.
@@ -48,24 +39,23 @@ pub(super) struct NinesAxis {
 /// A labelled position on the axis.
 pub(super) struct NinesTick {
     pub(super) unavailability: f64,
-    pub(super) x: f64,
-    /// "4 nines"; empty between whole nines or where there is no room.
-    pub(super) nines: String,
-    /// "99.99%"; empty where there is no room.
-    pub(super) percent: String,
-    /// On which of two lines the percentage has room.
-    pub(super) percent_line: usize,
-}
-
-/// A labelled position on an axis that stands upright.
-pub(super) struct Rung {
-    pub(super) unavailability: f64,
     /// Position in pixels.
     pub(super) at: f64,
-    /// "4 nines"; empty between whole nines.
-    pub(super) nines: String,
-    /// "99.99%".
+    /// None between whole nines.
+    pub(super) nines: Option<i32>,
+    /// "99.99%"; empty if it has too many decimals.
     pub(super) percent: String,
+}
+
+impl NinesTick {
+    /// "4 nines"; empty between whole nines.
+    pub(super) fn nines_text(&self) -> String {
+        match self.nines {
+            None => String::new(),
+            Some(1) => "1 nine".to_owned(),
+            Some(n) => format!("{n} nines"),
+        }
+    }
 }
 
 impl NinesAxis {
@@ -104,95 +94,41 @@ impl NinesAxis {
         f64::from(self.high - self.low)
     }
 
-    /// Whole nines, and on short axes the fifths and halves between them.
-    pub(super) fn ticks(&self) -> Vec<NinesTick> {
-        let pitch = (self.right - self.left) / self.span();
-        let every = (font::width("12 nines", TEXT_PX, false) + 8.0) / pitch;
-        let every = (every.ceil() as i32).max(1);
-        let mut ticks: Vec<NinesTick> = (self.low..=self.high)
-            .map(|n| self.whole(n, (n - self.low) % every == 0))
-            .collect();
-        if self.span() <= 2.0 {
+    /// Pixels for each nine.
+    pub(super) fn pitch(&self) -> f64 {
+        (self.right - self.left).abs() / self.span()
+    }
+
+    /// Whole nines at least `apart` pixels apart, then on short axes the fifths and halves between.
+    pub(super) fn ticks(&self, apart: f64) -> Vec<NinesTick> {
+        let tick = |unavailability: f64, nines, decimals| NinesTick {
+            unavailability,
+            at: self.x(unavailability),
+            nines,
+            percent: tick_percent(unavailability, decimals),
+        };
+        let every = ((apart / self.pitch()).ceil() as usize).max(1);
+        let whole = (self.low..=self.high).step_by(every);
+        let mut ticks: Vec<NinesTick> = whole.map(|n| tick(power(n), Some(n), n - 2)).collect();
+        // A half is 0.3 nines away from a whole nine.
+        if self.span() <= 2.0 && 0.3 * self.pitch() >= apart {
             let between = (self.low..self.high).flat_map(|n| [5.0, 2.0].map(|m| (m, n)));
-            ticks.extend(between.map(|(m, n)| self.between(m, n)));
+            ticks.extend(between.map(|(m, n)| tick(m * power(n + 1), None, n - 1)));
         }
-        drop_crowded_percents(&mut ticks);
-        ticks.sort_by(|a, b| a.x.total_cmp(&b.x));
         ticks
     }
 
-    fn whole(&self, n: i32, labelled: bool) -> NinesTick {
-        let unavailability = 10_f64.powi(-n);
-        NinesTick {
-            unavailability,
-            x: self.x(unavailability),
-            nines: match (labelled, n) {
-                (false, _) => String::new(),
-                (true, 1) => "1 nine".to_owned(),
-                (true, n) => format!("{n} nines"),
-            },
-            percent: tick_percent(unavailability, n - 2),
-            percent_line: 0,
-        }
-    }
-
-    /// The tick at `mantissa` times the unavailability of `n + 1` nines.
-    fn between(&self, mantissa: f64, n: i32) -> NinesTick {
-        let unavailability = mantissa * 10_f64.powi(-n - 1);
-        NinesTick {
-            unavailability,
-            x: self.x(unavailability),
-            nines: String::new(),
-            percent: tick_percent(unavailability, n - 1),
-            percent_line: 0,
-        }
-    }
-
-    /// Labels for an axis whose `left` is its lower end and `right` its upper one:
-    /// there is room for a percentage at each.
-    pub(super) fn rungs(&self) -> Vec<Rung> {
-        let every = (self.span() / MAX_RUNGS).ceil() as usize;
-        let mut ticks: Vec<NinesTick> = (self.low..=self.high)
-            .step_by(every)
-            .map(|n| self.whole(n, true))
-            .collect();
-        if self.span() <= 2.0 {
-            let between = (self.low..self.high).flat_map(|n| [5.0, 2.0].map(|m| (m, n)));
-            ticks.extend(between.map(|(m, n)| self.between(m, n)));
-        }
-        let rung = |tick: NinesTick| Rung {
-            unavailability: tick.unavailability,
-            at: tick.x,
-            nines: tick.nines,
-            percent: tick.percent,
-        };
-        ticks.into_iter().map(rung).collect()
+    /// The ticks of an axis whose `left` is its lower end and `right` its upper one.
+    pub(super) fn rungs(&self) -> Vec<NinesTick> {
+        self.ticks(RUNG_PITCH)
     }
 
     /// Positions of the unlabelled grid lines at 2, 3, ... 9 times a power of ten.
     pub(super) fn minor_lines(&self) -> Vec<f64> {
         (self.low..self.high)
-            .flat_map(|n| (2..10).map(move |m| f64::from(m) * 10_f64.powi(-n - 1)))
+            .flat_map(|n| (2..10).map(move |m| f64::from(m) * power(n + 1)))
             .map(|u| self.x(u))
             .collect()
-    }
-}
-
-/// Spreads percentages over two lines and empties those that would still touch one
-/// placed before; whole nines come first.
-fn drop_crowded_percents(ticks: &mut [NinesTick]) {
-    let mut taken: [Vec<(f64, f64)>; 2] = Default::default();
-    for tick in ticks {
-        let half = font::width(&tick.percent, TEXT_PX, false) / 2.0 + 4.0;
-        let (from, to) = (tick.x - half, tick.x + half);
-        let is_free = |line: &Vec<(f64, f64)>| line.iter().all(|(a, b)| to <= *a || *b <= from);
-        match taken.iter().position(is_free) {
-            Some(line) => {
-                taken[line].push((from, to));
-                tick.percent_line = line;
-            }
-            None => tick.percent.clear(),
-        }
     }
 }
 
@@ -205,17 +141,15 @@ mod tests {
     }
 
     #[test]
-    fn percentages_show_two_digits_after_the_nines() {
-        assert_eq!(percent(0.012), "98.8%");
-        assert_eq!(percent(4.7e-5), "99.9953%");
-        assert_eq!(percent(1.0), "0%");
-        assert_eq!(percent(0.0), "> 99.9999999999%");
-        assert_eq!(percent(1e-15), "15.0 nines");
+    fn a_short_axis_leaves_ticks_out() {
+        let short = NinesAxis::enclosing([1e-1, 1e-9].into_iter(), 0.0, 100.0);
+        let nines: Vec<_> = short.ticks(25.0).iter().filter_map(|t| t.nines).collect();
+        assert_eq!(nines, [1, 3, 5, 7, 9]);
     }
 
     #[test]
     fn labels_are_exact_where_plotters_own_are_not() {
-        let label = |nines: i32| tick_percent(10_f64.powi(-nines), nines - 2);
+        let label = |nines: i32| tick_percent(power(nines), nines - 2);
         let labels: Vec<String> = (0..=9).map(label).collect();
         let expected = "0% 90% 99% 99.9% 99.99% 99.999% 99.9999% 99.99999% 99.999999% 99.9999999%";
         assert_eq!(labels.join(" "), expected);
@@ -233,7 +167,7 @@ mod tests {
     fn one_decade_and_no_value_still_make_an_axis() {
         let narrow = axis(&[2e-3, 3e-3]);
         assert_eq!((narrow.low, narrow.high), (2, 3));
-        assert!(narrow.ticks().iter().any(|t| t.percent == "99.5%"));
+        assert!(narrow.ticks(60.0).iter().any(|t| t.percent == "99.5%"));
         let exact = axis(&[1e-3]);
         assert_eq!((exact.low, exact.high), (3, 4));
         assert_eq!(axis(&[0.0]).low, 0);

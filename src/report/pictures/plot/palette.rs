@@ -59,7 +59,7 @@ pub(super) fn sequential(share: f64) -> Colour {
 /// Black or white, whichever is readable on `background`.
 pub(super) fn ink_on(background: Colour) -> Colour {
     // Relative luminance; at 0.2 both have about the same contrast.
-    let linear = |channel: u8| (f64::from(channel) / 255.0).powf(2.2);
+    let linear = |channel: u8| libm::pow(f64::from(channel) / 255.0, 2.2);
     let Colour(r, g, b) = background;
     let luminance = 0.2126 * linear(r) + 0.7152 * linear(g) + 0.0722 * linear(b);
     if luminance > 0.2 { INK } else { PAPER }

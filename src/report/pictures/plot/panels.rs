@@ -1,25 +1,24 @@
 //! Small multiples: one quantity over another in panels with the same axes, as lines or as a cloud of
-//! samples, perhaps with the front of those that no other one beats.
+//! samples, perhaps with their Pareto front.
 
 use super::caption::Caption;
 use super::chart::Chart;
 use super::font;
-use super::frame::{self, BODY_TOP, MARGIN, WIDTH};
+use super::frame::{MARGIN, Page};
 use super::key::{Key, Picture};
-use super::palette::{FAINT_INK, GRID, INK};
+use super::lines::BOUND;
+use super::palette::{FAINT_INK, GRID, INK, PAPER};
 use super::scale::Scale;
 use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
 use super::style::Style;
 use std::collections::HashSet;
 
-const LEFT: f64 = MARGIN + 76.0;
-const GAP: f64 = 44.0;
-/// More markers than this in a line would hide it.
-const MOST_MARKERS: usize = 30;
+const GAP: f64 = 36.0;
+/// The least distance between the markers of a line in pixels: more would hide it.
+const MARKER_PITCH: f64 = 20.0;
 /// Designs of a front that are named, and how far apart they are at least.
 const MOST_NAMED: usize = 10;
 const APART: f64 = 30.0;
-const LINE: f64 = 22.0;
 
 /// An estimate over a value.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -28,7 +27,7 @@ pub struct Dot {
     pub y: f64,
     pub low: f64,
     pub high: f64,
-    /// Nothing was seen, and it is at least this.
+    /// No downtime was observed, so this is a lower bound.
     pub is_bound: bool,
 }
 
@@ -60,32 +59,36 @@ struct Ends {
 impl Panels {
     /// Lays the chart out.
     pub fn chart(&self) -> Chart {
+        let data = self.clone();
+        Chart::new(&self.caption, move |page| data.scene(page))
+    }
+
+    fn scene(&self, page: Page) -> Scene {
+        let (mut scene, top) = page.begin(&self.caption);
         let count = self.panels.len().max(1);
-        let columns = if count == 4 { 2 } else { count.min(3) };
-        let height = if count > columns { 250.0 } else { 440.0 };
-        let width = (WIDTH - 2.0 * MARGIN - LEFT + GAP) / columns as f64 - GAP;
-        let first_top = BODY_TOP + if count > 1 { 52.0 } else { 28.0 };
+        let columns = match (page.is_narrow(), self.x.is_continuous()) {
+            (true, false) => 1,
+            (false, _) if count != 4 => count.min(3),
+            _ => count.min(2),
+        };
+        let height = page.flexible(if count > columns { 250.0 } else { 440.0 }, 130.0);
+        let labels = self.y.ticks((0.0, height)).into_iter();
+        let widest = labels.map(|(_, label)| font::width(&label, TEXT_PX, false));
+        let first_left = MARGIN + widest.fold(16.0, f64::max) + 8.0;
+        let width = (page.right() - first_left + GAP) / columns as f64 - GAP;
+        let first_top = top + if count > 1 { 52.0 } else { 28.0 };
         let ends = |place: usize| {
-            let left = LEFT + (place % columns) as f64 * (width + GAP);
+            let left = first_left + (place % columns) as f64 * (width + GAP);
             let top = first_top + (place / columns) as f64 * (height + 66.0);
             Ends {
                 across: (left, left + width),
                 up: (top + height, top),
             }
         };
-        let (key, named) = (self.key(), self.named(ends(0)));
-        let key_top = ends(count - 1).up.0 + 64.0;
-        let names_top = key_top + key.height() + 4.0;
-        let mut scene = Scene::new(WIDTH, names_top + LINE * named.len() as f64 + MARGIN);
-        frame::heading(&mut scene, &self.caption);
-        let room = WIDTH - 2.0 * LEFT;
-        scene.text(Label::new(self.y.title(room), MARGIN, BODY_TOP + 14.0).bold());
-        let middle = (LEFT + WIDTH) / 2.0 - MARGIN;
-        scene.text(
-            Label::new(self.x.title(room), middle, key_top - 16.0)
-                .anchor(Anchor::Middle)
-                .bold(),
-        );
+        let key_top = ends(count - 1).up.0 + 62.0;
+        scene.text(Label::new(self.y.title(page.room()), MARGIN, top + 12.0).bold());
+        let name = Label::new(self.x.title(page.room()), page.width / 2.0, key_top - 16.0);
+        scene.text(name.anchor(Anchor::Middle).bold());
         for (place, (title, series)) in self.panels.iter().enumerate() {
             self.draw_frame(&mut scene, ends(place), title, place % columns == 0);
             for (number, dots) in series.iter().enumerate() {
@@ -95,9 +98,9 @@ impl Panels {
                 }
             }
         }
-        self.draw_front(&mut scene, ends(0), &named, names_top);
-        key.draw(&mut scene, key_top);
-        Chart::new(&self.caption, scene)
+        let mut key = self.key();
+        self.draw_front(&mut scene, ends(0), &mut key);
+        page.finish(scene, &key, key_top)
     }
 
     fn at(&self, ends: Ends, x: f64, y: f64) -> Point {
@@ -130,7 +133,7 @@ impl Panels {
         for (y, label) in self.y.ticks(up) {
             scene.path(vec![(across.0, y), (across.1, y)], 1.0, GRID);
             if is_first {
-                scene.text(Label::new(label, across.0 - 8.0, y + 5.0).anchor(Anchor::End));
+                scene.text_if_free(Label::new(label, across.0 - 8.0, y + 5.0).anchor(Anchor::End));
             }
         }
         self.x.draw_across(scene, across, up.1, up.0);
@@ -159,9 +162,9 @@ impl Panels {
             for pair in run.windows(2) {
                 scene.slanted(middle(&pair[0]), middle(&pair[1]), 2.5, style.colour);
             }
-            if run.len() <= MOST_MARKERS {
-                run.iter().for_each(|dot| style.filled(scene, middle(dot)));
-            }
+            let mut markers: Vec<Point> = run.iter().map(middle).collect();
+            markers.dedup_by(|next, kept| next.0 - kept.0 < MARKER_PITCH);
+            markers.into_iter().for_each(|at| style.filled(scene, at));
         }
     }
 
@@ -177,7 +180,7 @@ impl Panels {
             ) {
                 (false, _) => {}
                 (true, true) => style.open(scene, (x, y)),
-                (true, false) => scene.disc((x, y), 3.0, style.colour),
+                (true, false) => style.small(scene, (x, y)),
             }
         }
     }
@@ -200,12 +203,12 @@ impl Panels {
         named
     }
 
-    fn draw_front(&self, scene: &mut Scene, ends: Ends, named: &[&(Dot, String)], top: f64) {
+    fn draw_front(&self, scene: &mut Scene, ends: Ends, key: &mut Key) {
         for pair in self.front.windows(2) {
             let [from, to] = [pair[0].0, pair[1].0].map(|dot| self.at(ends, dot.x, dot.y));
             scene.path(vec![from, (to.0, from.1), to], 1.5, INK);
         }
-        for (line, (letter, (dot, name))) in ('A'..).zip(named).enumerate() {
+        for (letter, (dot, name)) in ('A'..).zip(self.named(ends)) {
             let (x, y) = self.at(ends, dot.x, dot.y);
             if !dot.is_bound {
                 scene.path(
@@ -216,16 +219,13 @@ impl Panels {
                     FAINT_INK,
                 );
             }
-            scene.disc((x, y), 5.0, FAINT_INK);
-            scene.text(
-                Label::new(letter, x - 7.0, y - 7.0)
-                    .anchor(Anchor::End)
-                    .bold(),
-            );
-            let baseline = top + LINE * (line + 1) as f64;
-            scene.text(Label::new(letter, MARGIN + 10.0, baseline).bold());
-            let name = font::clip(name, TEXT_PX, false, WIDTH - 2.0 * MARGIN - 36.0);
-            scene.text(Label::new(name, MARGIN + 36.0, baseline));
+            scene.disc((x, y), 6.5, PAPER);
+            scene.disc((x, y), 5.0, INK);
+            let above = Label::new(letter, x - 7.0, y - 7.0).anchor(Anchor::End);
+            if !scene.text_if_free(above.bold()) {
+                scene.text_if_free(Label::new(letter, x + 8.0, y + 16.0).bold());
+            }
+            key.add_line(Picture::Letter(letter), name);
         }
     }
 
@@ -237,25 +237,17 @@ impl Panels {
             .enumerate()
             .filter(|(_, name)| !name.is_empty())
         {
-            let style = Style::of(number);
-            key.add(
-                if self.joined {
-                    Picture::Marker(style)
-                } else {
-                    Picture::Swatch(style.colour)
-                },
-                name,
-            );
+            key.add(Picture::Marker(Style::of(number)), name);
         }
         if self.joined {
             key.add(
-                Picture::Filled,
+                Picture::Estimate,
                 format!("estimate; band or bar: {}", self.interval),
             );
         } else if self.front.is_empty() {
-            key.add(Picture::Filled, "the estimate of a design");
+            key.add_line(Picture::Note, "Each marker is the estimate of one design.");
         } else {
-            key.add(Picture::Line, "no cheaper design has a better estimate");
+            key.add(Picture::Line, "Pareto front of the estimates");
             key.add(Picture::Estimate, &self.interval);
         }
         if self
@@ -265,7 +257,7 @@ impl Panels {
             .flatten()
             .any(|dot| dot.is_bound)
         {
-            key.add(Picture::Open, "no downtime seen: at least this good");
+            key.add(Picture::Open, BOUND);
         }
         key
     }

@@ -6,12 +6,14 @@ use super::chart::Chart;
 use super::designs::Designs;
 use super::duration;
 use super::font;
-use super::frame::{self, BODY_TOP, MARGIN, USUAL_HEIGHT, WIDTH};
+use super::frame::Page;
 use super::key::{Key, Picture};
-use super::palette::{self, AXIS, Colour, GRID};
+use super::palette::{AXIS, GRID};
 use super::rows::{Row, Rows};
 use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use super::style::Style;
 use super::time_axis::TimeAxis;
+use crate::report::text::digits;
 
 /// An estimate in seconds per year, with its interval; all 0 where nothing was seen.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -31,7 +33,7 @@ pub struct PlannedRow {
     pub design: String,
     /// Name of the service.
     pub service: String,
-    /// What maintenance brought about while nothing was wrong.
+    /// Downtime caused by maintenance while there was no fault.
     pub planned: Downtime,
     /// Everything else.
     pub unplanned: Downtime,
@@ -64,21 +66,19 @@ impl Downtime {
     }
 
     fn text(&self) -> String {
-        match self.seen() {
-            true => duration::text(self.estimate),
+        match self.seen() || self.high > 0.0 {
+            true => digits::duration(&duration::estimate(self.estimate, self.low, self.high)),
             false => "none".to_owned(),
         }
     }
 }
 
 const NAMES: [&str; 2] = ["planned", "unplanned"];
-/// Half the side of a mark in pixels.
-const HALF: f64 = 5.0;
-const GAP: f64 = 28.0;
+const GAP: f64 = 14.0;
 
-/// The colours of planned and unplanned downtime.
-fn colours() -> [Colour; 2] {
-    [palette::fill(1), palette::fill(0)]
+/// The markers of planned and unplanned downtime.
+fn styles() -> [Style; 2] {
+    [Style::of(1), Style::of(0)]
 }
 
 impl PlannedRow {
@@ -93,46 +93,48 @@ impl Planned {
         if self.rows.is_empty() {
             return None;
         }
+        let data = self.clone();
+        Some(Chart::new(&self.caption, move |page| data.scene(page)))
+    }
+
+    fn scene(&self, page: Page) -> Scene {
         let mut key = Key::default();
         let explanations = [
-            "planned: maintenance, while nothing was wrong",
-            "unplanned: everything else",
+            "planned: maintenance without a fault",
+            "unplanned: all other downtime",
         ];
-        for (colour, text) in colours().into_iter().zip(explanations) {
-            key.add(Picture::Swatch(colour), text);
+        for (style, text) in styles().into_iter().zip(explanations) {
+            key.add(Picture::Marker(style), text);
         }
         key.add(Picture::Line, self.interval.as_str());
-        let top = BODY_TOP + 32.0;
-        let room = USUAL_HEIGHT - top - 90.0 - key.height();
+        let (mut scene, top) = page.begin(&self.caption);
+        let top = top + 24.0;
         // Colours stand for something else here.
-        let rows = Rows::arrange(&self.rows, room, &Designs::default());
+        let rows = Rows::arrange(&self.rows, page, &Designs::default());
         let bottom = top + rows.height;
-        let key_top = bottom + 58.0;
-        let mut scene = Scene::new(WIDTH, key_top + key.height() + MARGIN);
-        frame::heading(&mut scene, &self.caption);
-        let columns = self.columns();
-        let left = rows.data_left() + 24.0;
-        let right = columns[0] - self.width_of(0) - GAP - 24.0;
+        let columns = self.columns(page);
+        let left = rows.data_left();
+        let right = columns[0] - self.width_of(0) - GAP;
         let seen = self.rows.iter().flat_map(PlannedRow::both);
         let seconds = seen.filter(Downtime::seen).map(|d| d.estimate);
         let axis = TimeAxis::logarithmic(seconds, left, right);
-        rows.draw_names(&mut scene, top, WIDTH - MARGIN, false);
+        rows.draw_names(&mut scene, top, false);
         draw_axis(&mut scene, &axis, top, bottom);
+        rows.draw_services(&mut scene, top);
         for (name, x) in NAMES.into_iter().zip(columns) {
             let label = Label::new(name, x, top - 10.0).bold();
             scene.text(label.anchor(Anchor::End));
         }
         for place in &rows.places {
             let y = top + place.middle;
-            let marks = place.row.both().into_iter().zip(colours()).zip(columns);
-            for ((downtime, colour), x) in marks {
-                draw_mark(&mut scene, &axis, downtime, y, colour);
+            let marks = place.row.both().into_iter().zip(styles()).zip(columns);
+            for ((downtime, style), x) in marks {
+                draw_mark(&mut scene, &axis, downtime, y, style);
                 let label = Label::new(downtime.text(), x, y + 5.0);
                 scene.text(label.anchor(Anchor::End));
             }
         }
-        key.draw(&mut scene, key_top);
-        Some(Chart::new(&self.caption, scene))
+        page.finish(scene, &key, bottom + 58.0)
     }
 
     /// Width of a column of numbers in pixels.
@@ -145,8 +147,8 @@ impl Planned {
     }
 
     /// Right ends of the two columns of numbers.
-    fn columns(&self) -> [f64; 2] {
-        let second = WIDTH - MARGIN;
+    fn columns(&self, page: Page) -> [f64; 2] {
+        let second = page.right();
         [second - self.width_of(1) - GAP, second]
     }
 }
@@ -159,16 +161,16 @@ fn draw_axis(scene: &mut Scene, axis: &TimeAxis, top: f64, bottom: f64) {
     }
     let ends = vec![(axis.left(), bottom), (axis.right(), bottom)];
     scene.path(ends, 1.0, AXIS);
-    let below = "downtime per year (logarithmic)";
-    scene.text(Label::new(below, axis.left(), bottom + 44.0));
+    let below = "downtime per year (log scale)";
+    let middle = (axis.left() + axis.right()) / 2.0;
+    scene.text(Label::new(below, middle, bottom + 44.0).anchor(Anchor::Middle));
 }
 
-fn draw_mark(scene: &mut Scene, axis: &TimeAxis, downtime: Downtime, y: f64, colour: Colour) {
+fn draw_mark(scene: &mut Scene, axis: &TimeAxis, downtime: Downtime, y: f64, style: Style) {
     if !downtime.seen() {
         return;
     }
     let ends = [downtime.low, downtime.high].map(|seconds| (axis.x(seconds), y));
-    scene.path(ends.to_vec(), 2.0, colour);
-    let x = axis.x(downtime.estimate);
-    scene.rectangle((x - HALF, y - HALF), (x + HALF, y + HALF), colour);
+    scene.path(ends.to_vec(), 2.0, style.colour);
+    style.filled(scene, (axis.x(downtime.estimate), y));
 }

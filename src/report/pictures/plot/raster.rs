@@ -7,21 +7,38 @@ use tiny_skia::{
 use super::error::PlotError;
 use super::palette::{Colour, PAPER};
 use super::scene::{Mark, Point, Scene, VEIL_OPACITY};
+use super::size::Size;
 use super::text;
 
-/// The scene as the bytes of a PNG file, one pixel for each of the scene's.
-pub(super) fn png(scene: &Scene) -> Result<Vec<u8>, PlotError> {
-    let encoded = pixels(scene)?.encode_png();
-    encoded.map_err(|error| PlotError::Drawing(error.to_string()))
+/// The scene as the bytes of a PNG file that states its resolution.
+pub(super) fn png(scene: &Scene, size: Size) -> Result<Vec<u8>, PlotError> {
+    /// The signature and the header chunk, which must come first.
+    const HEADER: usize = 33;
+    let encoded = pixels(scene, size.scale)?.encode_png();
+    let mut file = encoded.map_err(|error| PlotError::Drawing(error.to_string()))?;
+    file.splice(HEADER..HEADER, resolution_chunk(size.dpi));
+    Ok(file)
 }
 
-fn pixels(scene: &Scene) -> Result<Pixmap, PlotError> {
-    let (width, height) = (scene.width as u32, scene.height as u32);
+/// A `pHYs` chunk, which tiny-skia does not write.
+fn resolution_chunk(dpi: f64) -> Vec<u8> {
+    const METRE: u8 = 1;
+    let per_metre = ((dpi / 0.0254).round() as u32).to_be_bytes();
+    let body = [&b"pHYs"[..], &per_metre, &per_metre, &[METRE]].concat();
+    let crc = !body.iter().fold(u32::MAX, |crc, byte| {
+        let bit = |crc: u32, _| (crc >> 1) ^ (0xedb8_8320 * (crc & 1));
+        (0..8).fold(crc ^ u32::from(*byte), bit)
+    });
+    [&9_u32.to_be_bytes()[..], &body, &crc.to_be_bytes()].concat()
+}
+
+fn pixels(scene: &Scene, scale: f64) -> Result<Pixmap, PlotError> {
+    let [width, height] = [scene.width, scene.height].map(|side| (side * scale).round() as u32);
     let mut canvas = Pixmap::new(width, height)
         .ok_or_else(|| PlotError::Drawing(format!("invalid size {width} x {height}")))?;
     canvas.fill(opaque(PAPER));
     for mark in &scene.marks {
-        let (colour, shape) = filled_shape(mark);
+        let (colour, shape) = filled_shape(mark, scale);
         // A mark without area has no shape.
         let Some(shape) = shape else { continue };
         let mut paint = Paint::default();
@@ -37,21 +54,30 @@ fn pixels(scene: &Scene) -> Result<Pixmap, PlotError> {
     Ok(canvas)
 }
 
-fn filled_shape(mark: &Mark) -> (Color, Option<Path>) {
+/// The colour of a mark, and its outline in pixels of the picture.
+fn filled_shape(mark: &Mark, scale: f64) -> (Color, Option<Path>) {
+    let at = |(x, y): &Point| (x * scale, y * scale);
     match mark {
-        Mark::Rectangle(from, to, colour) => (opaque(*colour), rectangle(*from, *to)),
-        Mark::Polygon(corners, colour) => (opaque(*colour), polyline(corners.iter().copied())),
+        Mark::Rectangle(from, to, colour) => (opaque(*colour), rectangle(at(from), at(to))),
+        Mark::Polygon(corners, colour) => (opaque(*colour), polyline(corners.iter().map(at))),
         Mark::Veil(corners, colour) => {
             let mut colour = opaque(*colour);
             colour.set_alpha(VEIL_OPACITY as f32);
-            (colour, polyline(corners.iter().copied()))
+            (colour, polyline(corners.iter().map(at)))
         }
-        Mark::Disc((x, y), radius, colour) => {
-            let disc = PathBuilder::from_circle(*x as f32, *y as f32, *radius as f32);
+        Mark::Disc(centre, radius, colour) => {
+            let (x, y) = at(centre);
+            let disc = PathBuilder::from_circle(x as f32, y as f32, (radius * scale) as f32);
             (opaque(*colour), disc)
         }
-        Mark::Path(points, width, colour) => (opaque(*colour), line(points, *width)),
-        Mark::Text(label) => (opaque(label.colour), text::outline(label)),
+        Mark::Path(points, width, colour) => {
+            (opaque(*colour), line(points.iter().map(at), width * scale))
+        }
+        Mark::Text(label) => {
+            let scaled = Transform::from_scale(scale as f32, scale as f32);
+            let outline = text::outline(label).and_then(|path| path.transform(scaled));
+            (opaque(label.colour), outline)
+        }
     }
 }
 
@@ -65,14 +91,14 @@ fn rectangle(from: Point, to: Point) -> Option<Path> {
 }
 
 /// The outline of a line. Axes and grid lines run through pixel centres, which keeps them sharp.
-fn line(points: &[Point], width: f64) -> Option<Path> {
+fn line(points: impl Iterator<Item = Point>, width: f64) -> Option<Path> {
     let snap = |at: f64| if width <= 1.0 { at.floor() + 0.5 } else { at };
     let stroke = Stroke {
         width: width as f32,
         line_cap: LineCap::Square,
         ..Stroke::default()
     };
-    polyline(points.iter().map(|(x, y)| (snap(*x), snap(*y))))?.stroke(&stroke, 1.0)
+    polyline(points.map(|(x, y)| (snap(x), snap(y))))?.stroke(&stroke, 1.0)
 }
 
 fn polyline(mut points: impl Iterator<Item = Point>) -> Option<Path> {
@@ -97,7 +123,7 @@ mod tests {
 
     /// The first row of the scene's PNG file, decoded.
     fn first_row(scene: &Scene) -> Vec<Colour> {
-        let image = Pixmap::decode_png(&png(scene).unwrap()).unwrap();
+        let image = Pixmap::decode_png(&png(scene, Size::DEFAULT).unwrap()).unwrap();
         assert_eq!(image.height(), scene.height as u32);
         let row = image.pixels()[..image.width() as usize].iter();
         row.map(|pixel| Colour(pixel.red(), pixel.green(), pixel.blue()))
@@ -127,15 +153,21 @@ mod tests {
     }
 
     #[test]
+    fn the_resolution_chunk_is_that_of_other_encoders() {
+        let at_72_dpi = b"\0\0\0\x09pHYs\0\0\x0b\x13\0\0\x0b\x13\x01\0\x9a\x9c\x18";
+        assert_eq!(resolution_chunk(72.0), at_72_dpi);
+    }
+
+    #[test]
     fn a_blank_page_is_small() {
-        let file = png(&Scene::new(1200.0, 700.0)).unwrap();
+        let file = png(&Scene::new(1200.0, 700.0), Size::DEFAULT).unwrap();
         assert!(file.len() < 20_000, "{} bytes", file.len());
     }
 
     #[test]
     fn an_empty_scene_is_an_error() {
         assert!(matches!(
-            png(&Scene::new(0.0, 0.0)),
+            png(&Scene::new(0.0, 0.0), Size::DEFAULT),
             Err(PlotError::Drawing(_))
         ));
     }

@@ -2,8 +2,8 @@
 
 use super::designs::{Designs, in_order};
 use super::font;
-use super::frame::MARGIN;
-use super::palette::FAINT_GRID;
+use super::frame::{MARGIN, Page};
+use super::palette::{FAINT_GRID, PAPER};
 use super::scene::{Label, Scene, TEXT_PX};
 use super::style::Style;
 
@@ -18,6 +18,8 @@ const GROUP_NAME: f64 = 26.0;
 const GROUP_GAP: f64 = 10.0;
 const LEAST_PITCH: f64 = 22.0;
 const MOST_PITCH: f64 = 34.0;
+/// Height in pixels that the rows fill where they may.
+const ROOM: f64 = 440.0;
 
 /// A row of a chart that belongs to a design and a service.
 pub(super) trait Row {
@@ -28,6 +30,8 @@ pub(super) trait Row {
 /// Where one row is drawn.
 pub(super) struct Place<'a, T> {
     pub(super) row: &'a T,
+    /// Its position among the rows that were given.
+    pub(super) index: usize,
     /// Colour and marker of the design.
     pub(super) style: Style,
     /// Vertical middle in pixels, relative to the top of all rows.
@@ -43,24 +47,27 @@ pub(super) struct Rows<'a, T> {
     pub(super) pitch: f64,
     /// Total height in pixels.
     pub(super) height: f64,
+    page: Page,
 }
 
 impl<'a, T: Row> Rows<'a, T> {
-    /// Spreads the rows over about `room` pixels, more if they need it.
-    pub(super) fn arrange(rows: &'a [T], room: f64, designs: &Designs) -> Self {
+    pub(super) fn arrange(rows: &'a [T], page: Page, designs: &Designs) -> Self {
         let order = in_order(rows.iter().map(Row::design));
         let services = in_order(rows.iter().map(Row::service));
         let overhead = services.len() as f64 * (GROUP_NAME + GROUP_GAP);
-        let pitch = ((room - overhead) / rows.len() as f64).clamp(LEAST_PITCH, MOST_PITCH);
+        let usual = ((ROOM - overhead) / rows.len() as f64).clamp(LEAST_PITCH, MOST_PITCH);
+        let pitch = page.flexible(usual, LEAST_PITCH - 3.0);
         let (mut places, mut groups, mut y) = (Vec::new(), Vec::new(), GROUP_GAP / 2.0);
         for service in services {
             groups.push((service, y));
             y += GROUP_NAME;
-            let mut members: Vec<&T> = rows.iter().filter(|r| r.service() == service).collect();
-            members.sort_by_key(|row| order.iter().position(|design| *design == row.design()));
-            for row in members {
+            let mut members: Vec<(usize, &T)> = rows.iter().enumerate().collect();
+            members.retain(|(_, row)| row.service() == service);
+            members.sort_by_key(|(_, row)| order.iter().position(|design| *design == row.design()));
+            for (index, row) in members {
                 places.push(Place {
                     row,
+                    index,
                     style: designs.style(row.design()),
                     middle: y + pitch / 2.0,
                 });
@@ -74,38 +81,49 @@ impl<'a, T: Row> Rows<'a, T> {
             groups,
             pitch,
             height,
+            page,
         }
     }
 
     /// Where the data area begins: right of the longest name.
     pub(super) fn data_left(&self) -> f64 {
         let design = |place: &Place<T>| font::width(place.row.design(), TEXT_PX, false);
-        let service = |(name, _): &(&str, f64)| font::width(name, SERVICE_PX, true) - INDENT;
-        let designs = self.places.iter().map(design);
-        let widest = designs.chain(self.groups.iter().map(service));
-        MARGIN + INDENT + widest.fold(0.0, f64::max).min(WIDEST_NAME) + 18.0
+        let widest = self.places.iter().map(design).fold(0.0, f64::max);
+        MARGIN + INDENT + widest.min(self.name_room()) + 18.0
     }
 
-    /// Writes service and design names, with each design's marker if `marked`, and
-    /// shades every second row as a guide for the eye up to `right`.
-    pub(super) fn draw_names(&self, scene: &mut Scene, top: f64, right: f64, marked: bool) {
+    fn name_room(&self) -> f64 {
+        WIDEST_NAME.min(0.27 * self.page.width)
+    }
+
+    /// Writes design names, with each design's marker if `marked`, and shades every second row as
+    /// a guide for the eye.
+    pub(super) fn draw_names(&self, scene: &mut Scene, top: f64, marked: bool) {
         for (i, place) in self.places.iter().enumerate() {
             let middle = top + place.middle;
             if i % 2 == 0 {
                 let half = self.pitch / 2.0;
-                let corners = ((MARGIN, middle - half), (right, middle + half));
+                let corners = ((MARGIN, middle - half), (self.page.right(), middle + half));
                 scene.rectangle(corners.0, corners.1, FAINT_GRID);
             }
             if marked {
                 place.style.filled(scene, (MARGIN + 14.0, middle));
             }
-            let name = font::clip(place.row.design(), TEXT_PX, false, WIDEST_NAME);
+            let name = font::clip(place.row.design(), TEXT_PX, false, self.name_room());
             scene.text(Label::new(name, MARGIN + INDENT, middle + 5.0));
         }
+    }
+
+    /// Writes service names. They may reach into the data area, so they come after its grid.
+    pub(super) fn draw_services(&self, scene: &mut Scene, top: f64) {
         for (service, y) in &self.groups {
-            let name = font::clip(service, SERVICE_PX, true, INDENT + WIDEST_NAME);
-            let label = Label::new(name, MARGIN, top + y + 19.0);
-            scene.text(label.px(SERVICE_PX).bold());
+            let name = font::clip(service, SERVICE_PX, true, self.page.room());
+            let label = Label::new(name, MARGIN, top + y + 19.0)
+                .px(SERVICE_PX)
+                .bold();
+            let corner = (label.extent().1 + 4.0, label.baseline + 5.0);
+            scene.rectangle((MARGIN, label.baseline - SERVICE_PX), corner, PAPER);
+            scene.text(label);
         }
     }
 }

@@ -66,7 +66,7 @@ impl Scale {
 
     pub(super) fn title(&self, room: f64) -> String {
         let note = if self.is_logarithmic {
-            " (logarithmic)"
+            " (log scale)"
         } else {
             ""
         };
@@ -170,7 +170,7 @@ impl Scale {
             false => (ends.1 - ends.0) * 0.88 / places.len() as f64 - 10.0,
         };
         for (x, label) in spread(&labels, &places, room.max(60.0)) {
-            scene.text(Label::new(label, x, bottom + 22.0).anchor(Anchor::Middle));
+            scene.text_if_free(Label::new(label, x, bottom + 22.0).anchor(Anchor::Middle));
         }
     }
 }

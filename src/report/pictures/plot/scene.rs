@@ -5,7 +5,7 @@
 //! the layout (no text over text, nothing outside) without decoding an image.
 
 use super::font;
-use super::palette::{Colour, INK};
+use super::palette::{Colour, INK, PAPER};
 
 /// A point in pixels, x to the right and y downwards from the upper left corner.
 pub(super) type Point = (f64, f64);
@@ -125,6 +125,68 @@ impl Scene {
         }
     }
 
+    /// Writes a label unless it would leave the page or touch another; returns whether it did.
+    pub(super) fn text_if_free(&mut self, label: Label) -> bool {
+        const GAP: f64 = 8.0;
+        let (left, right) = label.extent();
+        let touches = |mark: &Mark| match mark {
+            Mark::Text(other)
+                if (other.baseline - label.baseline).abs() < other.px.max(label.px) =>
+            {
+                let (from, to) = other.extent();
+                left < to + GAP && from < right + GAP
+            }
+            _ => false,
+        };
+        let is_free = left >= 0.0 && right <= self.width && !self.marks.iter().any(touches);
+        if is_free {
+            self.text(label);
+        }
+        is_free
+    }
+
+    /// A rectangle with stripes, which differs from a plain one without colour.
+    pub(super) fn hatched(&mut self, from: Point, to: Point, colour: Colour) {
+        const PITCH: f64 = 6.0;
+        self.rectangle(from, to, colour);
+        let mut y = from.1 + PITCH - 2.0;
+        while y + 4.0 <= to.1 {
+            self.rectangle((from.0, y), (to.0, y + 2.0), PAPER);
+            y += PITCH;
+        }
+    }
+
+    /// A line of horizontal and vertical pieces; `pattern` has the lengths of dashes and gaps in
+    /// turn, and is empty for a solid line.
+    pub(super) fn dashed(&mut self, points: &[Point], pattern: &[f64], width: f64, colour: Colour) {
+        let Some(first) = points.first() else { return };
+        let (mut piece, mut dash) = (0, vec![*first]);
+        let mut rest = pattern.first().copied().unwrap_or(f64::INFINITY);
+        for pair in points.windows(2) {
+            let (mut from, to) = (pair[0], pair[1]);
+            let mut length = (to.0 - from.0).abs() + (to.1 - from.1).abs();
+            while length > rest {
+                let part = rest / length;
+                from = (
+                    from.0 + part * (to.0 - from.0),
+                    from.1 + part * (to.1 - from.1),
+                );
+                dash.push(from);
+                let ended = std::mem::replace(&mut dash, vec![from]);
+                if piece % 2 == 0 {
+                    self.path(ended, width, colour);
+                }
+                piece += 1;
+                (length, rest) = (length - rest, pattern[piece % pattern.len()]);
+            }
+            rest -= length;
+            dash.push(to);
+        }
+        if piece % 2 == 0 {
+            self.path(dash, width, colour);
+        }
+    }
+
     pub(super) fn rectangle(&mut self, from: Point, to: Point, colour: Colour) {
         self.marks.push(Mark::Rectangle(from, to, colour));
     }
@@ -141,7 +203,7 @@ impl Scene {
     /// lines badly.
     pub(super) fn slanted(&mut self, from: Point, to: Point, width: f64, colour: Colour) {
         let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-        let length = dx.hypot(dy);
+        let length = libm::hypot(dx, dy);
         if length < 1e-9 {
             return;
         }
@@ -178,15 +240,9 @@ impl Scene {
         self.marks.push(Mark::Path(points, width, colour));
     }
 
-    /// A vertical dashed line, drawn as separate strokes because backends have no dashes.
+    /// A vertical dashed line.
     pub(super) fn dashed_vertical(&mut self, x: f64, top: f64, bottom: f64, colour: Colour) {
-        const DASH: f64 = 7.0;
-        const GAP: f64 = 5.0;
-        let mut y = top;
-        while y < bottom {
-            self.path(vec![(x, y), (x, (y + DASH).min(bottom))], 2.0, colour);
-            y += DASH + GAP;
-        }
+        self.dashed(&[(x, top), (x, bottom)], &[7.0, 5.0], 2.0, colour);
     }
 
     /// An arrow of `length` pixels pointing right from `from`: "or better than this".

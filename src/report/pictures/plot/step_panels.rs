@@ -1,25 +1,26 @@
-//! Step curves of shares over time, in one or several panels above one another,
-//! each with its legend to the right of the data.
+//! Step curves of shares over time, in one or several panels above one another. Each has a table
+//! as its legend: beside the data, or on a narrow page below them.
 
+use super::caption::Caption;
+use super::chart::Chart;
 use super::font;
-use super::frame::{MARGIN, USUAL_HEIGHT, WIDTH};
+use super::frame::{MARGIN, Page};
+use super::key::Key;
 use super::palette::{AXIS, FAINT_INK, GRID};
 use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
 use super::style::Style;
 use super::time_axis::TimeAxis;
 
-/// Left and right end of the data area in pixels.
-pub(super) const LEFT: f64 = MARGIN + 56.0;
-pub(super) const RIGHT: f64 = 770.0;
-/// Where legends begin, and where the names in them do.
-const LEGEND: f64 = RIGHT + 30.0;
-const NAMES: f64 = LEGEND + 32.0;
-
-const PANEL_NAME: f64 = 36.0;
-const PANEL_GAP: f64 = 20.0;
+/// Left end of the data area in pixels.
+const LEFT: f64 = MARGIN + 52.0;
+/// Width of the piece of a curve that a legend shows, and of that with the gap after it.
+const SAMPLE: f64 = 52.0;
+const NAMES: f64 = SAMPLE + 8.0;
+const WIDEST_NAME: f64 = 190.0;
+const COLUMN_GAP: f64 = 14.0;
 const LEGEND_LINE: f64 = 21.0;
-const NOTE_LINE: f64 = 19.0;
-const ENTRY_GAP: f64 = 8.0;
+/// A change of a share that is too small to see, and so does not stretch the time axis.
+const INVISIBLE: f64 = 0.002;
 
 /// One curve and its entry in the legend.
 pub(super) struct Curve {
@@ -27,10 +28,8 @@ pub(super) struct Curve {
     pub(super) name: String,
     /// Numbers in the columns of the legend, as many as there are column names.
     pub(super) cells: Vec<String>,
-    /// Further lines under the name.
-    pub(super) notes: Vec<String>,
     /// (seconds, share from there on), ascending in time; the first share holds
-    /// from the left end of the axis.
+    /// from the left end of the axis. Empty if no curve is drawn.
     pub(super) steps: Vec<(f64, f64)>,
     /// (seconds, share) of filled markers.
     pub(super) filled: Vec<(f64, f64)>,
@@ -47,12 +46,13 @@ pub(super) struct Panel {
 
 /// All panels over one time axis.
 pub(super) struct StepPanels {
-    pub(super) axis: TimeAxis,
+    pub(super) is_always_logarithmic: bool,
     pub(super) time_name: &'static str,
     pub(super) share_name: &'static str,
     /// Names of the columns of numbers in every legend.
     pub(super) columns: Vec<&'static str>,
     pub(super) panels: Vec<Panel>,
+    pub(super) key: Key,
 }
 
 /// Vertical extent of one data area.
@@ -68,185 +68,188 @@ impl Area {
     }
 }
 
+/// Horizontal positions in all legends.
+struct Legend {
+    left: f64,
+    name_room: f64,
+    /// Right ends of the columns of numbers.
+    columns: Vec<f64>,
+}
+
 impl StepPanels {
-    /// Places the panels from `top` on; `below` pixels are needed under the time axis.
-    fn areas(&self, top: f64, below: f64) -> Vec<Area> {
-        let count = self.panels.len() as f64;
-        let name = self.name_height();
-        let room = (USUAL_HEIGHT - top - below - (count - 1.0) * PANEL_GAP) / count - name;
-        let mut y = top;
-        let place = |panel: &Panel| {
-            let height = room.max(self.legend_height(panel)).max(120.0);
-            let area = Area {
-                top: y + name,
-                bottom: y + name + height,
-            };
-            y = area.bottom + PANEL_GAP;
-            area
+    pub(super) fn chart(self, caption: &Caption) -> Chart {
+        let heading = caption.clone();
+        Chart::new(caption, move |page| self.scene(page, &heading))
+    }
+
+    fn curves(&self) -> impl Iterator<Item = &Curve> + Clone {
+        self.panels.iter().flat_map(|panel| &panel.curves)
+    }
+
+    fn scene(&self, page: Page, caption: &Caption) -> Scene {
+        let (mut scene, mut y) = page.begin(caption);
+        let legend = self.legend(page);
+        let right = match page.is_narrow() {
+            true => page.right() - 12.0,
+            false => legend.left - 36.0,
         };
-        self.panels.iter().map(place).collect()
-    }
-
-    fn name_height(&self) -> f64 {
-        let named = self.panels.iter().any(|p| !p.name.is_empty());
-        if named || !self.columns.is_empty() {
-            PANEL_NAME
-        } else {
-            8.0
-        }
-    }
-
-    fn legend_height(&self, panel: &Panel) -> f64 {
-        panel.curves.iter().map(entry_height).sum()
-    }
-
-    /// Height of the whole scene with `below` pixels under the names of the time axis.
-    pub(super) fn scene_height(&self, top: f64, below: f64) -> f64 {
-        let areas = self.areas(top, below + TIME_AXIS);
-        areas.last().map_or(top, |area| area.bottom) + TIME_AXIS + below
-    }
-
-    /// Draws everything from `top` on; the share's name is written just above.
-    pub(super) fn draw(&self, scene: &mut Scene, top: f64, below: f64) {
-        scene.text(Label::new(self.share_name, MARGIN, top - 6.0).colour(FAINT_INK));
-        let areas = self.areas(top, below + TIME_AXIS);
-        for (panel, area) in self.panels.iter().zip(&areas) {
-            self.draw_grid(scene, *area);
-            let name = font::clip(&panel.name, 15.0, true, RIGHT - MARGIN);
-            scene.text(Label::new(name, MARGIN, area.top - 17.0).px(15.0).bold());
-            self.draw_curves(scene, panel, *area);
-            self.draw_legend(scene, panel, *area);
-        }
-        if let Some(last) = areas.last() {
-            self.draw_time_labels(scene, last.bottom);
-        }
-    }
-
-    fn draw_grid(&self, scene: &mut Scene, area: Area) {
-        let tall = area.bottom - area.top > 200.0;
-        for percent in (0..=100).step_by(if tall { 25 } else { 50 }) {
-            let y = area.y(f64::from(percent) / 100.0);
-            scene.path(vec![(LEFT - 5.0, y), (RIGHT, y)], 1.0, GRID);
-            let label = Label::new(format!("{percent}%"), LEFT - 10.0, y + 5.0);
-            scene.text(label.anchor(Anchor::End));
-        }
-        for tick in self.axis.ticks() {
-            scene.path(
-                vec![(tick.x, area.top), (tick.x, area.bottom + 5.0)],
-                1.0,
-                GRID,
-            );
-        }
-        let corner = vec![(LEFT, area.top), (LEFT, area.bottom), (RIGHT, area.bottom)];
-        scene.path(corner, 1.0, AXIS);
-    }
-
-    fn draw_time_labels(&self, scene: &mut Scene, bottom: f64) {
-        for tick in self.axis.ticks() {
-            scene.text(Label::new(tick.label, tick.x, bottom + 22.0).anchor(Anchor::Middle));
-        }
-        scene.text(Label::new(self.time_name, LEFT, bottom + 45.0));
-    }
-
-    fn draw_curves(&self, scene: &mut Scene, panel: &Panel, area: Area) {
-        let count = panel.curves.len();
-        for (i, curve) in panel.curves.iter().enumerate() {
-            // Earlier curves are thicker and stay visible under identical later ones.
-            let width = 1.8 + 1.6 * (count - 1 - i) as f64 / count as f64;
-            let points = self.staircase(&curve.steps, area);
-            scene.path(points, width, curve.style.colour);
-        }
-        for curve in &panel.curves {
-            let at = |(seconds, share): &(f64, f64)| (self.axis.x(*seconds), area.y(*share));
-            for point in &curve.filled {
-                curve.style.filled(scene, at(point));
+        let axis = self.axis(right);
+        scene.text(Label::new(self.share_name, MARGIN, y + 8.0).colour(FAINT_INK));
+        y += 14.0;
+        let height = page.flexible((480.0 / self.panels.len() as f64).max(130.0), 70.0);
+        for (number, panel) in (1..).zip(&self.panels) {
+            let name = font::clip(&panel.name, 15.0, true, right - MARGIN);
+            scene.text(Label::new(name, MARGIN, y + 18.0).px(15.0).bold());
+            let top = y + if panel.name.is_empty() { 14.0 } else { 36.0 };
+            let lines = LEGEND_LINE * panel.curves.len() as f64;
+            let bottom = top + height.max(if page.is_narrow() { 0.0 } else { lines });
+            let area = Area { top, bottom };
+            draw_grid(&mut scene, &axis, area);
+            draw_curves(&mut scene, &axis, panel, area);
+            y = bottom + 30.0;
+            if number == self.panels.len() || page.is_narrow() {
+                let scale = if axis.is_logarithmic() {
+                    " (log scale)"
+                } else {
+                    ""
+                };
+                let name = Label::new(
+                    format!("{}{scale}", self.time_name),
+                    (LEFT + right) / 2.0,
+                    y + 14.0,
+                );
+                scene.text(name.anchor(Anchor::Middle));
+                y += 26.0;
             }
-            for point in &curve.open {
-                curve.style.open(scene, at(point));
+            if page.is_narrow() {
+                self.draw_legend(&mut scene, &legend, panel, y + 20.0);
+                y += lines + 28.0;
+            } else {
+                self.draw_legend(&mut scene, &legend, panel, top);
             }
         }
+        page.finish(scene, &self.key, y)
     }
 
-    /// The steps as a line of horizontal and vertical pieces, without steps too
-    /// small to see.
-    fn staircase(&self, steps: &[(f64, f64)], area: Area) -> Vec<Point> {
-        const LEAST_STEP: f64 = 0.5;
-        let mut y = area.y(steps.first().map_or(0.0, |(_, share)| *share));
-        let mut points = match steps.first() {
-            // A curve that begins at nothing is drawn from its first step on.
-            Some((_, 0.0)) if steps.len() > 1 => Vec::new(),
-            _ => vec![(self.axis.left(), y)],
+    fn axis(&self, right: f64) -> TimeAxis {
+        let times = self.curves().flat_map(|curve| {
+            let start = curve.steps.first().map_or(0.0, |(_, share)| *share);
+            let steps = curve.steps.iter();
+            let visible = steps.filter(move |(_, share)| (share - start).abs() >= INVISIBLE);
+            visible.map(|(seconds, _)| *seconds)
+        });
+        match self.is_always_logarithmic {
+            true => TimeAxis::logarithmic(times, LEFT, right),
+            false => TimeAxis::fitting(times, LEFT, right),
+        }
+    }
+
+    fn legend(&self, page: Page) -> Legend {
+        let width = |text: &str| font::width(text, TEXT_PX, false);
+        let mut columns = vec![0.0; self.columns.len()];
+        let mut x = page.right();
+        for (i, name) in self.columns.iter().enumerate().rev() {
+            columns[i] = x;
+            let cells = self.curves().map(|curve| width(&curve.cells[i]));
+            x -= cells.fold(width(name), f64::max) + COLUMN_GAP;
+        }
+        let names = self.curves().map(|curve| width(&curve.name));
+        let widest = names.fold(0.0, f64::max).min(WIDEST_NAME) + 1.0;
+        let left = match page.is_narrow() {
+            true => MARGIN,
+            false => x - widest - NAMES,
         };
-        let mut last_x = self.axis.left();
-        for (i, (seconds, share)) in steps.iter().enumerate().skip(1) {
-            let x = self.axis.x(*seconds);
-            let next = steps.get(i + 1).map(|(s, _)| self.axis.x(*s));
-            let crowded = next.is_some_and(|next| next - last_x < LEAST_STEP);
-            let new_y = area.y(*share);
-            if crowded || new_y == y {
-                continue;
-            }
-            points.extend([(x, y), (x, new_y)]);
-            (last_x, y) = (x, new_y);
+        Legend {
+            left,
+            name_room: x - left - NAMES,
+            columns,
         }
-        let is_complete = steps.last().is_some_and(|(_, s)| *s == 0.0 || *s == 1.0);
-        // Nothing can happen after the last step unless some never ends.
-        if !is_complete || steps.len() == 1 {
-            points.push((self.axis.right(), y));
-        }
-        points
     }
 
-    fn draw_legend(&self, scene: &mut Scene, panel: &Panel, area: Area) {
-        let columns = self.legend_columns();
-        for (name, x) in self.columns.iter().zip(&columns) {
-            let name = Label::new(*name, *x, area.top - 10.0).colour(FAINT_INK);
+    /// The names of the columns stand above `top`.
+    fn draw_legend(&self, scene: &mut Scene, legend: &Legend, panel: &Panel, top: f64) {
+        for (name, x) in self.columns.iter().zip(&legend.columns) {
+            let name = Label::new(*name, *x, top - 6.0).colour(FAINT_INK);
             scene.text(name.anchor(Anchor::End));
         }
-        let names_end = columns.first().map_or(WIDTH - MARGIN, |x| x - COLUMN);
-        let mut y = area.top;
-        for curve in &panel.curves {
-            let middle = y + LEGEND_LINE / 2.0;
-            scene.path(
-                vec![(LEGEND, middle), (LEGEND + 24.0, middle)],
-                3.0,
-                curve.style.colour,
-            );
-            if !curve.filled.is_empty() || !curve.open.is_empty() {
-                curve.style.filled(scene, (LEGEND + 12.0, middle));
+        for (line, curve) in panel.curves.iter().enumerate() {
+            let middle = top + LEGEND_LINE * (line as f64 + 0.5);
+            if !curve.steps.is_empty() {
+                let ends = [(legend.left, middle), (legend.left + SAMPLE - 12.0, middle)];
+                curve.style.line(scene, &ends, 2.2);
+                curve
+                    .style
+                    .filled(scene, (legend.left + SAMPLE - 6.0, middle));
             }
-            let name = font::clip(&curve.name, TEXT_PX, false, names_end - NAMES - 6.0);
-            scene.text(Label::new(name, NAMES, middle + 5.0));
-            for (cell, x) in curve.cells.iter().zip(&columns) {
+            let name = font::clip(&curve.name, TEXT_PX, false, legend.name_room);
+            scene.text(Label::new(name, legend.left + NAMES, middle + 5.0));
+            for (cell, x) in curve.cells.iter().zip(&legend.columns) {
                 let cell = Label::new(cell.as_str(), *x, middle + 5.0);
                 scene.text(cell.anchor(Anchor::End));
             }
-            for (i, note) in curve.notes.iter().enumerate() {
-                let note = font::clip(note, TEXT_PX, false, WIDTH - MARGIN - NAMES);
-                let baseline = middle + 5.0 + NOTE_LINE * (i + 1) as f64;
-                scene.text(Label::new(note, NAMES, baseline).colour(FAINT_INK));
-            }
-            y += entry_height(curve);
         }
-    }
-
-    /// Right ends of the legend's columns of numbers.
-    fn legend_columns(&self) -> Vec<f64> {
-        let count = self.columns.len();
-        (0..count)
-            .map(|i| WIDTH - MARGIN - COLUMN * (count - 1 - i) as f64)
-            .collect()
     }
 }
 
-/// Width in pixels of a column of numbers in the legend.
-const COLUMN: f64 = 78.0;
-/// Height in pixels of the labels and the name of the time axis.
-const TIME_AXIS: f64 = 54.0;
-
-fn entry_height(curve: &Curve) -> f64 {
-    match curve.notes.len() {
-        0 => LEGEND_LINE,
-        notes => LEGEND_LINE + NOTE_LINE * notes as f64 + ENTRY_GAP,
+fn draw_grid(scene: &mut Scene, axis: &TimeAxis, area: Area) {
+    let tall = area.bottom - area.top > 200.0;
+    for percent in (0..=100).step_by(if tall { 25 } else { 50 }) {
+        let y = area.y(f64::from(percent) / 100.0);
+        scene.path(vec![(LEFT - 5.0, y), (axis.right(), y)], 1.0, GRID);
+        let label = Label::new(format!("{percent}%"), LEFT - 10.0, y + 5.0);
+        scene.text(label.anchor(Anchor::End));
     }
+    for tick in axis.ticks() {
+        let ends = vec![(tick.x, area.top), (tick.x, area.bottom + 5.0)];
+        scene.path(ends, 1.0, GRID);
+        scene.text(Label::new(tick.label, tick.x, area.bottom + 22.0).anchor(Anchor::Middle));
+    }
+    let corner = [
+        (LEFT, area.top),
+        (LEFT, area.bottom),
+        (axis.right(), area.bottom),
+    ];
+    scene.path(corner.into(), 1.0, AXIS);
+}
+
+fn draw_curves(scene: &mut Scene, axis: &TimeAxis, panel: &Panel, area: Area) {
+    let count = panel.curves.len();
+    for (i, curve) in panel.curves.iter().enumerate() {
+        // Earlier curves are thicker and stay visible under identical later ones.
+        let width = 1.8 + 1.2 * (count - 1 - i) as f64 / count as f64;
+        let points = staircase(axis, &curve.steps, area);
+        curve.style.line(scene, &points, width);
+    }
+    for curve in &panel.curves {
+        let at = |(seconds, share): &(f64, f64)| (axis.x(*seconds), area.y(*share));
+        for point in &curve.filled {
+            curve.style.filled(scene, at(point));
+        }
+        for point in &curve.open {
+            curve.style.open(scene, at(point));
+        }
+    }
+}
+
+/// The steps as a line of horizontal and vertical pieces, without steps too small to see.
+fn staircase(axis: &TimeAxis, steps: &[(f64, f64)], area: Area) -> Vec<Point> {
+    const LEAST_STEP: f64 = 0.5;
+    let Some((_, first)) = steps.first() else {
+        return Vec::new();
+    };
+    let (mut last_x, mut y) = (axis.left(), area.y(*first));
+    let mut points = vec![(last_x, y)];
+    for (i, (seconds, share)) in steps.iter().enumerate().skip(1) {
+        let x = axis.x(*seconds);
+        let next = steps.get(i + 1).map(|(s, _)| axis.x(*s));
+        let crowded = next.is_some_and(|next| next - last_x < LEAST_STEP);
+        let new_y = area.y(*share);
+        if crowded || new_y == y {
+            continue;
+        }
+        points.extend([(x, y), (x, new_y)]);
+        (last_x, y) = (x, new_y);
+    }
+    points.push((axis.right(), y));
+    points
 }

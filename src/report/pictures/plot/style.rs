@@ -26,11 +26,21 @@ const SHAPES: [Shape; 6] = [
     Shape::Plus,
 ];
 
-/// Colour and marker of one design, see [`Designs`](super::Designs).
+/// Dashes and gaps of curves.
+const DASHES: [&[f64]; 5] = [
+    &[],
+    &[10.0, 7.0],
+    &[2.0, 6.0],
+    &[12.0, 6.0, 2.0, 6.0],
+    &[22.0, 7.0],
+];
+
+/// Colour, marker and dashes of one design, see [`Designs`](super::Designs).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Style {
     pub(super) colour: Colour,
     shape: Shape,
+    dashes: &'static [f64],
 }
 
 impl Style {
@@ -39,6 +49,7 @@ impl Style {
         Style {
             colour: OKABE_ITO[index % (FILLS - 1)],
             shape: SHAPES[index % SHAPES.len()],
+            dashes: DASHES[index % DASHES.len()],
         }
     }
 
@@ -47,6 +58,7 @@ impl Style {
         Style {
             colour: AXIS,
             shape: Shape::Cross,
+            dashes: DASHES[DASHES.len() - 1],
         }
     }
 
@@ -55,6 +67,16 @@ impl Style {
         // The white rim keeps markers apart where they overlap.
         self.draw(scene, at, 7.5, PAPER);
         self.draw(scene, at, 6.0, self.colour);
+    }
+
+    /// A small marker: one of a cloud.
+    pub(super) fn small(self, scene: &mut Scene, at: Point) {
+        self.draw(scene, at, 3.8, self.colour);
+    }
+
+    /// A curve of horizontal and vertical pieces.
+    pub(super) fn line(self, scene: &mut Scene, points: &[Point], width: f64) {
+        scene.dashed(points, self.dashes, width, self.colour);
     }
 
     /// An open marker: a bound, or the second of two quantiles.
@@ -116,6 +138,18 @@ impl Style {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_first_designs_differ_without_colour() {
+        let styles: Vec<Style> = (0..30).map(Style::of).collect();
+        for (i, a) in styles.iter().enumerate() {
+            assert!(
+                styles[..i]
+                    .iter()
+                    .all(|b| a.dashes != b.dashes || a.shape != b.shape)
+            );
+        }
+    }
 
     #[test]
     fn no_two_of_the_first_designs_share_colour_and_shape() {

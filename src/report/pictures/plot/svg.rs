@@ -11,6 +11,7 @@ use super::error::PlotError;
 use super::font;
 use super::palette::{Colour, PAPER};
 use super::scene::{Anchor, Label, Mark, Point, Scene, VEIL_OPACITY};
+use super::size::Size;
 
 /// SVG user units per scene pixel: plotters draws at integer coordinates only.
 const UNITS_PER_PX: f64 = 4.0;
@@ -19,18 +20,18 @@ type Area<'a> = DrawingArea<SVGBackend<'a>, Shift>;
 type Drawn = Result<(), DrawingAreaErrorKind<std::io::Error>>;
 
 /// The scene as an SVG document, labelled with `title` for screen readers.
-pub(super) fn document(scene: &Scene, title: &str) -> Result<String, PlotError> {
+pub(super) fn document(scene: &Scene, title: &str, shown: Size) -> Result<String, PlotError> {
     let size = (length(scene.width), length(scene.height));
     let mut text = String::new();
     let area = SVGBackend::with_string(&mut text, size).into_drawing_area();
     paint(scene, &area).map_err(|error| PlotError::Drawing(error.to_string()))?;
     drop(area);
-    // The view box keeps the fine units; the document is shown at the size of the scene.
+    // The view box keeps the fine units; the document is shown at the chosen size.
     let drawn = format!("width=\"{}\" height=\"{}\"", size.0, size.1);
     let shown = format!(
         "width=\"{}\" height=\"{}\" role=\"img\" aria-label=\"{}\"",
-        scene.width,
-        scene.height,
+        shown.shown(scene.width),
+        shown.shown(scene.height),
         escaped(title)
     );
     Ok(text.replacen(&drawn, &shown, 1))
@@ -119,7 +120,7 @@ mod tests {
 
     #[test]
     fn svg_is_shown_at_scene_size_and_names_its_title_safely() {
-        let text = document(&Scene::new(10.0, 6.0), "a < \"b\"").unwrap();
+        let text = document(&Scene::new(10.0, 6.0), "a < \"b\"", Size::DEFAULT).unwrap();
         assert!(text.starts_with(
             "<svg width=\"10\" height=\"6\" role=\"img\" aria-label=\"a &lt; &quot;b&quot;\" viewBox=\"0 0 40 24\""
         ));

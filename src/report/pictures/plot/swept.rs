@@ -12,9 +12,9 @@ const INSET: f64 = 36.0;
 /// A swept path and its values.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Swept {
-    /// The path.
+    /// What is swept, in words.
     pub name: String,
-    /// The values as they were written.
+    /// The values as they are shown.
     pub labels: Vec<String>,
     /// The values as numbers of one unit; `None` if they are not all that.
     pub numbers: Option<Vec<f64>>,
@@ -29,7 +29,7 @@ impl Swept {
     /// Name for under the axis, with what the eye cannot see.
     pub(super) fn title(&self) -> String {
         match self.is_logarithmic() {
-            true => format!("{} (logarithmic)", self.name),
+            true => format!("{} (log scale)", self.name),
             false => self.name.clone(),
         }
     }
@@ -61,7 +61,9 @@ impl Swept {
     /// Horizontal position of every value between `left` and `right`.
     pub(super) fn places(&self, left: f64, right: f64) -> Vec<f64> {
         let scaled: Vec<f64> = match &self.numbers {
-            Some(numbers) if self.is_logarithmic() => numbers.iter().map(|n| n.ln()).collect(),
+            Some(numbers) if self.is_logarithmic() => {
+                numbers.iter().map(|n| libm::log(*n)).collect()
+            }
             Some(numbers) => numbers.clone(),
             None => return self.middles(left, right),
         };
@@ -122,7 +124,7 @@ mod tests {
         assert_eq!(swept(Some(vec![2.0, 4.0, 6.0])).places(0.0, 1000.0), even);
         let wide = swept(Some(vec![1.0, 10.0, 100.0]));
         assert!((wide.places(0.0, 1000.0)[1] - 500.0).abs() < 1e-9);
-        assert!(wide.title().ends_with("(logarithmic)"));
+        assert!(wide.title().ends_with("(log scale)"));
         assert_eq!(swept(Some(vec![3.0; 3])).places(0.0, 10.0), [5.0; 3]);
     }
 

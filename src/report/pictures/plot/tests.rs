@@ -5,6 +5,7 @@
 use std::path::PathBuf;
 
 use super::scene::{Mark, Scene};
+use super::size::{Length, Size};
 use super::style::Style;
 use super::*;
 
@@ -42,7 +43,7 @@ fn noise(index: usize) -> f64 {
 }
 
 fn caption(title: &str) -> Caption {
-    Caption::new(title, "event simulation", Some(20_261_120), 1_000_000)
+    Caption::new(title, "simulate", Some(20_261_120), 1_000_000)
 }
 
 fn cells(designs: usize, services: usize) -> impl Iterator<Item = (usize, usize)> {
@@ -447,6 +448,32 @@ fn gallery() -> Vec<(&'static str, Chart)> {
         .collect()
 }
 
+fn size(width: &str, height: &str) -> Size {
+    Size::new(Length::parse(width), Length::parse(height), None).unwrap()
+}
+
+/// The gallery at the default size, in one and two journal columns, and as low as it gets.
+fn scenes() -> impl Iterator<Item = (String, Scene)> {
+    gallery().into_iter().flat_map(|(name, chart)| {
+        [("", ""), ("85mm", ""), ("170mm", ""), ("85mm", "1mm")].map(|(width, height)| {
+            (
+                format!("{name} {width} {height}"),
+                chart.scene_at(size(width, height)),
+            )
+        })
+    })
+}
+
+#[test]
+fn a_chosen_height_is_met_unless_the_rows_need_more() {
+    let few = availability(2, 1, false).chart().unwrap();
+    assert_eq!(few.scene_at(size("800", "600")).height, 600.0);
+    let curves = lines(&counted(6), true, 3).chart().unwrap();
+    assert_eq!(curves.scene_at(size("800", "450")).height, 450.0);
+    let many = availability(6, 4, true).chart().unwrap();
+    assert!(many.scene_at(size("800", "450")).height > 450.0);
+}
+
 /// Text with its box: left, top, right, bottom.
 fn boxes(scene: &Scene) -> Vec<(String, [f64; 4])> {
     let text_box = |mark: &Mark| match mark {
@@ -466,24 +493,30 @@ fn boxes(scene: &Scene) -> Vec<(String, [f64; 4])> {
 
 #[test]
 fn every_text_lies_on_the_page_and_on_no_other() {
-    for (name, chart) in gallery() {
-        let boxes = boxes(&chart.scene);
+    let mut faults = Vec::new();
+    for (name, scene) in scenes() {
+        let boxes = boxes(&scene);
         for (i, (text, b)) in boxes.iter().enumerate() {
             let inside = b[0] >= 0.0 && b[1] >= 0.0;
-            let inside = inside && b[2] <= chart.scene.width && b[3] <= chart.scene.height;
-            assert!(inside, "{name}: {text:?} leaves the page: {b:?}");
+            let inside = inside && b[2] <= scene.width && b[3] <= scene.height;
+            if !inside {
+                faults.push(format!("{name}: {text:?} leaves the page: {b:?}"));
+            }
             for (other, o) in &boxes[..i] {
                 let apart = b[2] <= o[0] || o[2] <= b[0] || b[3] <= o[1] || o[3] <= b[1];
-                assert!(apart, "{name}: {text:?} lies on {other:?}");
+                if !apart {
+                    faults.push(format!("{name}: {text:?} lies on {other:?}"));
+                }
             }
         }
     }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
 }
 
 #[test]
 fn text_is_never_smaller_than_fourteen_pixels() {
-    for (name, chart) in gallery() {
-        for mark in &chart.scene.marks {
+    for (name, scene) in scenes() {
+        for mark in &scene.marks {
             if let Mark::Text(label) = mark {
                 assert!(label.px >= 14.0, "{name}: {:?}", label.text);
             }
@@ -560,6 +593,10 @@ fn the_whole_gallery_can_be_written() {
         if kept.is_some() || !name.contains('-') {
             let written = chart.write(&dir, name).unwrap();
             assert!(std::fs::metadata(written.png).unwrap().len() > 5_000);
+        }
+        if kept.is_some() {
+            let name = format!("{name}-85mm");
+            chart.write_at(&dir, &name, size("85mm", "")).unwrap();
         }
     }
     if kept.is_none() {

@@ -129,10 +129,14 @@ impl TimeAxis {
     /// Position of a time, held inside the axis.
     pub(super) fn x(&self, seconds: f64) -> f64 {
         let share = match self.logarithmic {
-            true => (seconds / self.low).ln() / (self.high / self.low).ln(),
+            true => libm::log(seconds / self.low) / libm::log(self.high / self.low),
             false => (seconds - self.low) / (self.high - self.low),
         };
         self.left + share.clamp(0.0, 1.0) * (self.right - self.left)
+    }
+
+    pub(super) fn is_logarithmic(&self) -> bool {
+        self.logarithmic
     }
 
     /// Left end in pixels.
@@ -219,7 +223,7 @@ fn linear_step(most: f64) -> f64 {
         _ => 1.0,
     };
     let rough = most / unit / 6.0;
-    let power = 10_f64.powf(rough.log10().floor());
+    let power = libm::exp10(libm::log10(rough).floor());
     let round = [1.0, 2.0, 5.0, 10.0];
     let mantissa = round.iter().find(|m| rough <= **m * power * (1.0 + 1e-9));
     mantissa.unwrap_or(&10.0) * power * unit

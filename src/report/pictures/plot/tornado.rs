@@ -1,9 +1,9 @@
-//! What matters most: a bar for each path, from its value with the least result to that with the most.
+//! Sensitivity: a bar for each setting, from its value with the lowest result to that with the highest.
 
 use super::caption::Caption;
 use super::chart::Chart;
 use super::font;
-use super::frame::{self, BODY_TOP, MARGIN, WIDTH};
+use super::frame::{MARGIN, Page};
 use super::key::{Key, Picture};
 use super::palette::INK;
 use super::scale::Scale;
@@ -11,11 +11,11 @@ use super::scene::{Anchor, Label, Scene, TEXT_PX};
 use super::style::Style;
 
 const ROW: f64 = 48.0;
-/// Room for the name of a path, and for a value at each end of its bar.
+/// Room for the name of a setting, and for a value at each end of its bar.
 const NAME: f64 = 280.0;
-const VALUE: f64 = 180.0;
+const VALUE: f64 = 160.0;
 
-/// A path, and the mean result at two of its values, the lesser first.
+/// A setting, and the mean result at two of its values, the lesser first.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Swing {
     pub path: String,
@@ -37,55 +37,73 @@ pub struct Tornado {
 impl Tornado {
     /// Lays the chart out.
     pub fn chart(&self) -> Chart {
+        let data = self.clone();
+        Chart::new(&self.caption, move |page| data.scene(page))
+    }
+
+    fn scene(&self, page: Page) -> Scene {
+        let (mut scene, top) = page.begin(&self.caption);
         let (better, worse) = (Style::of(0).colour, Style::of(1).colour);
         let mut key = Key::default();
         key.add(
-            Picture::Swatch(worse),
-            "mean of the designs with its worst value",
+            Picture::Hatched(worse),
+            "mean of the designs with the worst value",
         );
-        key.add(Picture::Swatch(better), "with its best value");
+        key.add(Picture::Swatch(better), "with the best value");
         key.add(Picture::Dashed(INK), "mean of all designs");
-        let colours = if self.more_is_better {
-            [worse, better]
-        } else {
-            [better, worse]
+        // On a narrow page a name stands above its bar.
+        let (above, beside, name_room) = match page.is_narrow() {
+            true => (20.0, 0.0, page.room()),
+            false => (0.0, NAME + 12.0, NAME),
         };
-        let bottom = BODY_TOP + ROW * self.swings.len() as f64;
-        let mut scene = Scene::new(WIDTH, bottom + 64.0 + key.height() + MARGIN);
-        frame::heading(&mut scene, &self.caption);
-        let across = (MARGIN + NAME + VALUE - 20.0, WIDTH - MARGIN - VALUE + 20.0);
+        let pitch = above + page.flexible(ROW, 26.0);
+        let half = (0.3 * (pitch - above)).clamp(9.0, 20.0);
+        let bottom = top + pitch * self.swings.len() as f64;
+        let values = self.swings.iter().flat_map(|swing| &swing.ends);
+        let widest = values
+            .map(|(_, value)| font::width(value, TEXT_PX, false))
+            .fold(0.0, f64::max);
+        let value_room = widest.min(VALUE).min(0.25 * page.width) + 1.0;
+        let across = (MARGIN + beside + value_room, page.right() - value_room);
         self.scale.draw_across(&mut scene, across, bottom, bottom);
         let middle = self.scale.place(self.middle, across);
         for (row, swing) in self.swings.iter().enumerate() {
-            let y = BODY_TOP + ROW * (row as f64 + 0.5);
-            scene.text(
-                Label::new(
-                    font::clip(&swing.path, TEXT_PX, true, NAME),
-                    MARGIN,
-                    y + 5.0,
-                )
-                .bold(),
+            let (from, to) = (
+                top + pitch * row as f64 + above,
+                top + pitch * (row + 1) as f64,
             );
-            let sides = [(Anchor::End, -8.0), (Anchor::Start, 8.0)];
-            for (((mean, value), colour), (anchor, gap)) in
-                swing.ends.iter().zip(colours).zip(sides)
-            {
+            let y = (from + to) / 2.0;
+            let baseline = if page.is_narrow() {
+                from - 3.0
+            } else {
+                y + 5.0
+            };
+            let name = font::clip(&swing.path, TEXT_PX, true, name_room);
+            scene.text(Label::new(name, MARGIN, baseline).bold());
+            let sides = [
+                (Anchor::End, -8.0, self.more_is_better),
+                (Anchor::Start, 8.0, !self.more_is_better),
+            ];
+            for ((mean, value), (anchor, gap, is_worst)) in swing.ends.iter().zip(sides) {
                 let x = self.scale.place(*mean, across);
-                scene.rectangle((x.min(middle), y - 14.0), (x.max(middle), y + 14.0), colour);
-                scene.text(
-                    Label::new(font::clip(value, TEXT_PX, false, VALUE), x + gap, y + 5.0)
-                        .anchor(anchor),
-                );
+                let (left, right) = (x.min(middle), x.max(middle));
+                match is_worst {
+                    true => scene.hatched((left, y - half), (right, y + half), worse),
+                    false => scene.rectangle((left, y - half), (right, y + half), better),
+                }
+                let value = font::clip(value, TEXT_PX, false, value_room);
+                let end = if gap < 0.0 { left } else { right };
+                scene.text(Label::new(value, end + gap, y + 5.0).anchor(anchor));
             }
+            scene.dashed_vertical(middle, from + 2.0, to - 2.0, INK);
         }
-        scene.dashed_vertical(middle, BODY_TOP, bottom, INK);
+        let room = page.room() - beside;
         let title = Label::new(
-            self.scale.title(across.1 - across.0),
+            self.scale.title(room),
             (across.0 + across.1) / 2.0,
             bottom + 48.0,
         );
         scene.text(title.anchor(Anchor::Middle).bold());
-        key.draw(&mut scene, bottom + 64.0);
-        Chart::new(&self.caption, scene)
+        page.finish(scene, &key, bottom + 62.0)
     }
 }

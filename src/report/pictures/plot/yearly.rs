@@ -5,11 +5,14 @@ use super::chart::Chart;
 use super::designs::Designs;
 use super::distribution::Distribution;
 use super::duration;
-use super::frame::{self, BODY_TOP, MARGIN, WIDTH};
-use super::scene::Scene;
-use super::step_panels::{Curve, LEFT, Panel, RIGHT, StepPanels};
+use super::key::{Key, Picture};
+use super::step_panels::{Curve, Panel, StepPanels};
 use super::style::Style;
-use super::time_axis::TimeAxis;
+use crate::report::failovers::{FEWEST, supports};
+use crate::report::text::numbers::grouped;
+
+const QUANTILES: [f64; 2] = [0.5, 0.99];
+const NOT_SHOWN: &str = "–";
 
 /// Downtime of one design in each simulated year.
 #[derive(Clone, Debug, PartialEq)]
@@ -42,64 +45,64 @@ impl YearlyDowntimes {
         if self.designs.is_empty() {
             return None;
         }
-        let times = self.designs.iter().flat_map(|d| d.downtime.steps());
-        let axis = TimeAxis::logarithmic(times.map(|(seconds, _)| *seconds), LEFT, RIGHT);
-        let curves = self
-            .designs
-            .iter()
-            .map(|design| curve(design, all.style(&design.design)));
+        let curve = |design: &YearlyDowntime| curve(design, all.style(&design.design));
+        let mut key = Key::default();
+        key.add(Picture::Filled, "p50: the median year");
+        key.add(Picture::Open, "p99: 1 year in 100 is worse");
+        key.add_line(Picture::Note, "no outage: share of years without downtime.");
+        let is_short = |design: &YearlyDowntime| !supports(design.downtime.count(), QUANTILES[1]);
+        if self.designs.iter().any(is_short) {
+            let for_p99 = (FEWEST..).find(|count| supports(*count, QUANTILES[1]));
+            let note = format!(
+                "{NOT_SHOWN} not shown: too few simulated years ({FEWEST} for a curve or p50, {} for p99).",
+                for_p99.unwrap_or_default()
+            );
+            key.add_line(Picture::Note, note);
+        }
         let panels = StepPanels {
-            axis,
-            time_name: "downtime in a year (logarithmic)",
+            is_always_logarithmic: true,
+            time_name: "downtime in a year",
             share_name: "share of years with more downtime than this",
-            columns: Vec::new(),
+            columns: vec!["years", "no outage", "p50", "p99"],
             panels: vec![Panel {
                 name: String::new(),
-                curves: curves.collect(),
+                curves: self.designs.iter().map(curve).collect(),
             }],
+            key,
         };
-        let top = BODY_TOP + 20.0;
-        let mut scene = Scene::new(WIDTH, panels.scene_height(top, MARGIN));
-        frame::heading(&mut scene, &self.caption);
-        panels.draw(&mut scene, top, MARGIN);
-        Some(Chart::new(&self.caption, scene))
+        Some(panels.chart(&self.caption))
     }
 }
 
 fn curve(design: &YearlyDowntime, style: Style) -> Curve {
-    let downtime = &design.downtime;
+    let (downtime, years) = (&design.downtime, design.downtime.count());
     let none = downtime.share_up_to(0.0);
-    let mut steps = vec![(0.0, 1.0 - none)];
-    let positive = downtime
-        .steps()
-        .iter()
-        .filter(|(seconds, _)| *seconds > 0.0);
-    steps.extend(positive.map(|(seconds, share)| (*seconds, 1.0 - share)));
-    let notes = match none {
-        n if n >= 1.0 => vec!["no downtime in any year".to_owned()],
-        n if n <= 0.0 => vec!["downtime in every year".to_owned(), worst(downtime)],
-        n => vec![
-            format!("no downtime in {} of years", share(n)),
-            worst(downtime),
-        ],
-    };
+    let mut cells = vec![grouped(years)];
+    let mut steps = Vec::new();
+    if years >= FEWEST {
+        cells.push(share(none));
+        steps.push((0.0, 1.0 - none));
+        let positive = downtime.steps().iter().filter(|(s, _)| *s > 0.0);
+        steps.extend(positive.map(|(seconds, share)| (*seconds, 1.0 - share)));
+    } else {
+        cells.push(format!("{:.0}/{years}", none * years as f64));
+    }
+    let shown = |p: f64| Some(downtime.quantile(p)).filter(|s| s.is_finite() && supports(years, p));
+    cells.extend(QUANTILES.map(|p| shown(p).map_or(NOT_SHOWN.to_owned(), duration::rough)));
+    let [filled, open] = QUANTILES.map(|p| {
+        let on_axis = shown(p).filter(|seconds| *seconds > 0.0);
+        on_axis
+            .map(|seconds| (seconds, 1.0 - p))
+            .into_iter()
+            .collect()
+    });
     Curve {
         style,
         name: design.design.clone(),
-        cells: Vec::new(),
-        notes,
+        cells,
         steps,
-        filled: Vec::new(),
-        open: Vec::new(),
-    }
-}
-
-/// How bad a bad year is, in words.
-fn worst(downtime: &Distribution) -> String {
-    match (downtime.quantile(0.99), downtime.quantile(1.0)) {
-        (0.0, most) if most.is_finite() => format!("worst year seen: {}", duration::text(most)),
-        (q, _) if q.is_finite() => format!("1 year in 100 worse than {}", duration::text(q)),
-        _ => "some downtime without end".to_owned(),
+        filled,
+        open,
     }
 }
 
@@ -107,11 +110,10 @@ fn worst(downtime: &Distribution) -> String {
 fn share(share: f64) -> String {
     match 100.0 * share {
         p if p <= 0.0 => "0%".to_owned(),
-        p if p < 0.1 => "less than 0.1%".to_owned(),
-        p if p < 9.95 => format!("{p:.1}%"),
-        p if p < 99.0 => format!("{p:.0}%"),
-        p if p < 99.9 => format!("{p:.1}%"),
-        _ => "more than 99.9%".to_owned(),
+        p if p < 1.0 => "< 1%".to_owned(),
+        p if p < 99.5 => format!("{p:.0}%"),
+        p if p < 100.0 => "> 99%".to_owned(),
+        _ => "100%".to_owned(),
     }
 }
 
@@ -119,32 +121,34 @@ fn share(share: f64) -> String {
 mod tests {
     use super::*;
 
-    fn notes(samples: &[f64]) -> Vec<String> {
-        let downtime = Distribution::from_samples(samples.iter().copied()).unwrap();
+    fn drawn(samples: &[f64], times: usize) -> Curve {
+        let downtime = Distribution::from_samples(samples.repeat(times)).unwrap();
         let design = YearlyDowntime {
             design: "d".to_owned(),
             downtime,
         };
-        curve(&design, Style::of(0)).notes
+        curve(&design, Style::of(0))
     }
 
     #[test]
     fn years_without_downtime_are_told_in_the_legend() {
-        let some = notes(&[0.0, 60.0, 120.0, 3600.0]);
-        assert_eq!(
-            some,
-            [
-                "no downtime in 25% of years",
-                "1 year in 100 worse than 1 h"
-            ]
-        );
-        assert_eq!(notes(&[0.0, 0.0]), ["no downtime in any year"]);
+        let some = drawn(&[0.0, 60.0, 120.0, 3600.0], 100);
+        assert_eq!(some.cells, ["400", "25%", "1 min", "1 h"]);
+        assert_eq!(drawn(&[0.0], 400).cells, ["400", "100%", "0 s", "0 s"]);
+    }
+
+    #[test]
+    fn few_years_give_no_p99_and_a_handful_no_curve() {
+        assert_eq!(drawn(&[60.0], 50).cells, ["50", "0%", "1 min", "–"]);
+        let handful = drawn(&[0.0, 60.0], 2);
+        assert_eq!(handful.cells, ["4", "2/4", "–", "–"]);
+        assert!(handful.steps.is_empty());
     }
 
     #[test]
     fn shares_never_round_to_certainty() {
-        assert_eq!(share(0.9996), "more than 99.9%");
-        assert_eq!(share(0.0004), "less than 0.1%");
+        assert_eq!(share(0.9996), "> 99%");
+        assert_eq!(share(0.0004), "< 1%");
         assert_eq!(share(0.37), "37%");
     }
 }

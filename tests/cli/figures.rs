@@ -1,0 +1,146 @@
+//! Figures: what they say about failovers, their words, and their size.
+
+use crate::support::program::{folder, run, succeeds};
+use serde_json::Value;
+use std::path::Path;
+
+const PAIR: &str = "scenarios/textbook/two-of-three.toml";
+const QUICK: [&str; 4] = ["--replications", "10", "--horizon", "1y"];
+
+fn with_out(command: &[&str], out: &Path, more: &[&str]) -> String {
+    let out = ["--out", out.to_str().expect("a path")];
+    succeeds(&[command, &out, more].concat())
+}
+
+fn read(path: &Path) -> String {
+    std::fs::read_to_string(path).expect("a text file")
+}
+
+/// The texts of an SVG file, in order.
+fn texts(path: &Path) -> Vec<String> {
+    let svg = read(path);
+    let document = roxmltree::Document::parse(&svg).expect("XML");
+    let texts = document
+        .descendants()
+        .filter(|node| node.has_tag_name("text"));
+    texts
+        .map(|node| node.text().unwrap_or_default().trim().to_owned())
+        .collect()
+}
+
+/// Width and height in pixels, and the resolution in dots per inch.
+fn png_size(path: &Path) -> (u32, u32, u32) {
+    let file = std::fs::read(path).expect("a PNG file");
+    let number = |at: usize| u32::from_be_bytes(file[at..at + 4].try_into().expect("four bytes"));
+    assert_eq!(&file[37..41], b"pHYs");
+    let dpi = (f64::from(number(41)) * 0.0254).round() as u32;
+    (number(16), number(20), dpi)
+}
+
+#[test]
+fn a_design_that_cannot_fail_over_shows_its_share_and_no_failover_time() {
+    let out = folder("figures-failover");
+    let designs = ["compare", "@full-copy/2-node", "@full-copy/3-node"];
+    let more = [&QUICK[..], &["--service", "database_write"]].concat();
+    with_out(&designs, &out, &more);
+
+    let compared: Value = serde_json::from_str(&read(&out.join("compare.json"))).expect("JSON");
+    let service = &compared["designs"][1]["services"]["database_write"];
+    let [failovers, faults, outages] = [
+        &service["failover_s"]["count"],
+        &service["outages_after_fault"],
+        &service["outage_s"]["count"],
+    ]
+    .map(|count| count.as_f64().expect("a count"));
+    // A member that rejoins interrupts writes too, but that is no fault.
+    assert!(0.9 * faults < failovers && failovers <= faults && 2.0 * faults < outages);
+
+    let texts = texts(&out.join("failover.svg"));
+    let row = |design: &str| {
+        let at = texts.iter().position(|text| text == design).expect(design);
+        &texts[at + 2..at + 5]
+    };
+    assert_eq!(row("2-node"), ["0%", "–", "–"]);
+    // Some 260 failovers support a median, but no 99th percentile.
+    assert_eq!(row("3-node")[1..], ["6.2 s", "–"]);
+}
+
+#[test]
+fn a_sweep_names_its_axis_in_words() {
+    let out = folder("figures-words");
+    let sweep = [
+        "sweep",
+        "studies/shop-cluster.toml",
+        "--set",
+        "node.db.repair.mean=2h,44.54h",
+    ];
+    with_out(
+        &sweep,
+        &out,
+        &[&QUICK[..], &["--figure-width", "800"]].concat(),
+    );
+    let texts = texts(&out.join("sweep.svg"));
+    for words in ["shop: availability by MTTR of db", "2 h", "45 h"] {
+        assert!(texts.iter().any(|text| text == words), "{words}: {texts:?}");
+    }
+    assert_eq!(png_size(&out.join("sweep.png")).0, 800);
+}
+
+#[test]
+fn size_and_resolution_reach_the_files_but_not_the_result() {
+    let [usual, column] = ["figures-usual", "figures-column"].map(folder);
+    let command = [&["run", PAIR][..], &QUICK].concat();
+    with_out(&command, &usual, &[]);
+    let size = [
+        "--figure-width",
+        "85mm",
+        "--figure-height",
+        "3in",
+        "--dpi",
+        "200",
+    ];
+    with_out(&command, &column, &size);
+    let (width, _, dpi) = png_size(&usual.join("availability.png"));
+    assert_eq!((width, dpi), (1200, 96));
+    assert_eq!(png_size(&column.join("availability.png")), (669, 600, 200));
+    let svg = read(&column.join("availability.svg"));
+    assert!(
+        svg.starts_with("<svg width=\"85mm\" height=\"76.2mm\""),
+        "{svg:.80}"
+    );
+    assert_eq!(
+        read(&usual.join("run.json")),
+        read(&column.join("run.json"))
+    );
+}
+
+#[test]
+fn a_size_that_cannot_be_met_is_refused_or_reported() {
+    let out = folder("figures-refused").join("out");
+    let out = out.to_str().expect("a path");
+    for (options, code, message) in [
+        (
+            &["--out", out, "--figure-width", "40mm"][..],
+            2,
+            "--figure-width 79mm or more",
+        ),
+        (
+            &["--out", out, "--figure-width", "300"],
+            2,
+            "needs at least 520",
+        ),
+        (&["--out", out, "--figure-width", "wide"], 2, "e.g. 85mm"),
+        (&["--out", out, "--dpi", "2400"], 2, "at most 10,000 pixels"),
+        (&["--dpi", "300"], 0, "--dpi has no effect"),
+        (
+            &["--out", out, "--figure-height", "50"],
+            0,
+            "does not fit in --figure-height",
+        ),
+    ] {
+        assert!(!Path::new(out).exists());
+        let ran = run(&[&["run", PAIR][..], &QUICK, options].concat());
+        assert_eq!(ran.code, Some(code), "{options:?}: {}", ran.stderr);
+        assert!(ran.stderr.contains(message), "{options:?}: {}", ran.stderr);
+    }
+}
