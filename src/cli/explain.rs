@@ -1,45 +1,47 @@
 //! `quorate explain`: why a service is down, or the timeline of one outage.
 
 use super::level::LevelOptions;
+use super::next::Next;
 use super::options::{self, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, say};
-use crate::api::{self, Design, ExplainOptions, Nanos, OutageOptions};
+use super::{Ending, Outcome, presentation, say};
+use crate::api::{self, Design, ExplainOptions, Explanation, Nanos, OutageOptions};
 use crate::diagnostic::Diagnosed;
 use crate::report::files::markdown::code_block;
 use crate::report::files::trace;
-use crate::report::text;
+use crate::report::text::{self, summary};
 use clap::Args;
 use std::path::PathBuf;
 
 /// Arguments of `quorate explain`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct ExplainArguments {
     /// The scenario (TOML)
     scenario: PathBuf,
     #[command(flatten)]
     change: ScenarioOptions,
-    /// The service whose outage is told [default: the first of the scenario]
+    /// The service to explain [default: the first in the scenario]
     #[arg(long, value_name = "NAME")]
     service: Option<String>,
-    /// Tell this outage, counted from 1 through the replications of the run, instead of the
-    /// reasons of all downtime
+    /// Show the timeline of the Nth outage, counted across all simulation runs, instead of the
+    /// causes of all downtime
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(OutageOptions::OUTAGE))]
     outage: Option<u64>,
-    /// With --outage: pass over outages that are shorter than this, e.g. 1min
+    /// With --outage: skip outages shorter than this, e.g. 1min
     #[arg(long, value_name = "TIME", requires = "outage", value_parser = options::duration)]
     at_least: Option<Nanos>,
-    /// Seed of all random streams [default: the scenario's, or 1]
+    /// Random seed [default: the scenario's, or 1]
     #[arg(long)]
     seed: Option<u64>,
-    /// Replications of each run for the reasons [default: the scenario's, at most 100]
+    /// Number of simulation runs for each variant of the design [default: the scenario's, at most 100]
     #[arg(long, value_name = "N", conflicts_with = "outage", value_parser = clap::value_parser!(u64).range(ExplainOptions::REPLICATIONS))]
     replications: Option<u64>,
     #[command(flatten)]
     level: LevelOptions,
-    /// With --outage: tell every signal, not only those that the service uses
+    /// With --outage: show every signal, not only those that the service uses
     #[arg(long)]
     all: bool,
     #[command(flatten)]
@@ -78,7 +80,11 @@ fn all_downtime(arguments: &ExplainArguments, design: &Design, output: Option<Ou
     let json = output::json(&explanation);
     explanation.reword(say::FLAGS);
     output::print(&match arguments.output.format {
-        Format::Human => text::explain::human(&explanation),
+        Format::Human => presentation::human(
+            |wording| summary::explain::of(&explanation, wording),
+            Some(next(arguments, &explanation)),
+            |_| text::explain::human(&explanation),
+        ),
         Format::Json => json.clone(),
         Format::Csv => text::explain::csv(&explanation),
         Format::Md => text::explain::markdown(&explanation),
@@ -90,6 +96,15 @@ fn all_downtime(arguments: &ExplainArguments, design: &Design, output: Option<Ou
         true => Ending::Interrupted,
         false => Ending::Ok,
     })
+}
+
+/// `advise` for a service with downtime; else `explore`, which finds the faults that would stop it.
+fn next(arguments: &ExplainArguments, explanation: &Explanation) -> Next {
+    let is_down = (explanation.downtime_s_per_year).is_some_and(|downtime| downtime.estimate > 0.0);
+    Next::new(if is_down { "advise" } else { "explore" })
+        .scenario(&arguments.scenario, &arguments.change)
+        .option("service", &explanation.service)
+        .keeping(&["lang"])
 }
 
 fn one_outage(

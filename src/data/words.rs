@@ -98,6 +98,7 @@ pub(crate) struct Words {
     pub conditions: Texts,
     pub names: Texts,
     pub single_points: Vec<SinglePoint>,
+    pub depends_on: Vec<String>,
     pub causes: Texts,
     pub subjects: Texts,
     pub phrases: Texts,

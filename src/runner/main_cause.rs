@@ -17,6 +17,9 @@ const WIDEST: usize = 170;
 /// Root causes that are the loss of one server.
 const ONE_SERVER: [&str; 3] = ["server_crash", "primary_crash", "active_crash"];
 
+/// Root causes after which a wait for the repair is obvious, so that the condition says more.
+const AWAIT_REPAIR: [&str; 3] = ["overlapping_crashes", "component", "shock"];
+
 /// What a result says about the largest root cause of a service. Shares are of all its downtime.
 pub(crate) struct Evidence<'a> {
     /// The display name of the service.
@@ -54,7 +57,10 @@ impl Evidence<'_> {
         let choices = [
             (condition, wait),
             (condition, short_wait),
-            (None, wait),
+            match AWAIT_REPAIR.contains(&self.kind) && condition.is_some() {
+                true => (condition, None),
+                false => (None, wait),
+            },
             (None, short_wait),
         ];
         let mut sentences = choices.into_iter().map(|(a, b)| compose(a, b));
@@ -78,15 +84,16 @@ impl Evidence<'_> {
             return Some(self.phrase("main_only_server", &[]));
         }
         self.certain_condition()?;
-        let (instance, signal) = cause.split_once('.')?;
-        let protocol = scenario.protocols.iter().find(|one| one.name == instance)?;
-        let words = words::of(&protocol.kind);
-        let point = (words.single_points.iter()).find(|one| applies(one, protocol, signal))?;
-        let is_set = |path: &String| protocol.parameters.is_own(path);
-        let is_any =
-            protocol.nodes.len() == scenario.nodes.len() && !point.limited_by.iter().any(is_set);
-        let system = words.names.get(protocol.parameters.preset());
-        let weakness = (point.text).with(&Vec::from_iter(system.map(|name| ("system", name))));
+        let own = weakness(scenario, cause);
+        // A weakness further upstream is the reason only if every server is part of it.
+        let inherited = || {
+            let (protocol, _) = protocol_of(scenario, cause)?;
+            let paths = words::of(&protocol.kind).depends_on.iter();
+            let signals = paths.filter_map(|path| protocol.parameters.text_if_any(path));
+            let mut found = signals.filter_map(|signal| weakness(scenario, signal.trim()));
+            found.find(|(_, is_any)| *is_any)
+        };
+        let (weakness, is_any) = own.or_else(inherited)?;
         let key = match is_any {
             true => "main_any_server",
             false => "main_one_server",
@@ -99,6 +106,26 @@ impl Evidence<'_> {
         let own = [("service", &self.service), ("share", &share)];
         phrase(key, &[values, &own].concat())
     }
+}
+
+/// The protocol that has a signal, and the signal's name within it.
+fn protocol_of<'a>(scenario: &'a Scenario, signal: &'a str) -> Option<(&'a ProtocolSpec, &'a str)> {
+    let (instance, own) = signal.split_once('.')?;
+    let protocol = scenario.protocols.iter().find(|one| one.name == instance)?;
+    Some((protocol, own))
+}
+
+/// Why one lost server stops a signal, and whether that is true of every server of the scenario.
+fn weakness(scenario: &Scenario, signal: &str) -> Option<(Text, bool)> {
+    let (protocol, signal) = protocol_of(scenario, signal)?;
+    let words = words::of(&protocol.kind);
+    let point = (words.single_points.iter()).find(|one| applies(one, protocol, signal))?;
+    let is_set = |path: &String| protocol.parameters.is_own(path);
+    let is_any =
+        protocol.nodes.len() == scenario.nodes.len() && !point.limited_by.iter().any(is_set);
+    let system = words.names.get(conditions::system_of(protocol));
+    let values = Vec::from_iter(system.map(|name| ("system", name)));
+    Some((point.text.with(&values), is_any))
 }
 
 fn applies(point: &SinglePoint, protocol: &ProtocolSpec, signal: &str) -> bool {

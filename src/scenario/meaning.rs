@@ -207,3 +207,15 @@ pub(crate) fn of_text(text: &str) -> u64 {
     }
     meaning.hash()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::of_text;
+
+    #[test]
+    fn the_label_of_a_service_has_no_meaning() {
+        let plain = "[service.web]\nup = \"any(node.up)\"\n";
+        assert_eq!(of_text(plain), of_text(&format!("{plain}label = \"Shop\"")));
+        assert_ne!(of_text(plain), of_text(&format!("{plain}claimed = 0.9")));
+    }
+}

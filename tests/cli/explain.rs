@@ -2,6 +2,7 @@
 
 mod causes;
 mod spelling;
+mod words;
 
 use crate::support::program::{folder, run, succeeds};
 use prost::Message;
@@ -39,11 +40,9 @@ fn the_story_is_that_of_the_run() {
     ]
     .concat());
     assert_eq!(beyond.code, Some(2));
-    assert!(
-        beyond
-            .stderr
-            .contains(&format!("has {count} such outages in 1 replications"))
-    );
+    assert!(beyond.stderr.contains(&format!(
+        "has {count} matching outages in 1 simulation run;"
+    )));
     // The longest one can be asked for by its length.
     let at_least = format!("{}s", (longest * 1e3).floor() / 1e3);
     let found = story(&[&one[..], &["--outage", "1", "--at-least", &at_least]].concat());

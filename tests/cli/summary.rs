@@ -1,6 +1,7 @@
 //! The one-screen answers of the commands, and the checks that all of them must pass.
 
 mod compare;
+mod explain;
 mod run;
 mod sweep;
 

@@ -12,6 +12,7 @@ use crate::scenario::expression::{
     Comparison, Condition, CountExpression, Name, SetExpression, parse_condition, parse_set,
 };
 use signals::Signal;
+pub(super) use signals::system_of;
 
 /// A longer clause is replaced by a general one.
 const LONGEST: usize = 120;
@@ -236,7 +237,9 @@ impl Describer<'_> {
             }
             _ => None,
         };
-        let operands = operands(&definition.expression);
+        // The words must not depend on the order in which the operands are written.
+        let mut operands = operands(&definition.expression);
+        operands.sort_by_key(|operand| operand.to_string());
         let names: Vec<String> =
             (operands.iter().copied().map(signal_of)).collect::<Option<_>>()?;
         match operands.as_slice() {

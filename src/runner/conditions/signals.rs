@@ -11,6 +11,16 @@ const USUAL_ADDRESS: &str = "vip";
 /// Prefixes of signals that belong to no system, and are followed by a name of the scenario.
 const NAMED_PARTS: [&str; 4] = ["proc", "component", "load", "maintenance"];
 
+/// The product that a protocol stands for: its preset, or else the preset after which it is named.
+pub(in crate::runner) fn system_of(protocol: &ProtocolSpec) -> &str {
+    let preset = protocol.parameters.preset();
+    let is_product = words::of(&protocol.kind).names.contains_key(&protocol.name);
+    match preset == protocol.kind && is_product {
+        true => &protocol.name,
+        false => preset,
+    }
+}
+
 /// A signal with its texts.
 pub(super) struct Signal<'a> {
     words: &'static Words,
@@ -108,12 +118,12 @@ impl<'a> Signal<'a> {
             false => one.name == first,
         };
         let protocol = scenario.protocols.iter().find(is_owner)?;
-        let (words, system) = (words::of(&protocol.kind), protocol.parameters.preset());
+        let (words, system) = (words::of(&protocol.kind), system_of(protocol));
         let found = match rest.is_empty() {
             true => Signal::known(words, ADDRESS, "")?,
             false => Signal::of_system(words, system, rest)?,
         };
-        let is_alike = |one: &&ProtocolSpec| one.parameters.preset() == system;
+        let is_alike = |one: &&ProtocolSpec| system_of(one) == system;
         let has_siblings = scenario.protocols.iter().filter(is_alike).count() > 1;
         Some(Signal {
             instance: has_siblings.then_some(first),

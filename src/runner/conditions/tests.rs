@@ -2,18 +2,23 @@ use super::*;
 use crate::data::words;
 use crate::model::{build, with_width};
 use crate::protocol::{CATALOGUE, about};
+use crate::runner::testing;
 use crate::scenario::defaults::presets;
+use crate::scenario::library::{self, ShippedFiles};
+use crate::scenario::template::{Answers, FAILS_EVERY, REPAIR, TEMPLATES};
 use crate::scenario::{NoFiles, read};
 
 fn scenario(rest: &str) -> Scenario {
-    let text = format!("schema = 1\nname = \"t\"\n[[node]]\nname = \"n\"\ncount = 5\n{rest}");
-    let around = read::Surroundings {
-        files: &NoFiles,
-        catalogue: CATALOGUE,
-        profile: None,
-        overrides: &[],
-    };
-    read::scenario("t.toml", &text, &around).expect("a valid scenario")
+    testing::scenario(&format!(
+        "schema = 1\nname = \"t\"\n[[node]]\nname = \"n\"\ncount = 5\n{rest}"
+    ))
+}
+
+/// A scenario with one protocol, which is called `mine`.
+fn with_protocol(kind: &str) -> Scenario {
+    scenario(&format!(
+        "[protocol.mine]\nkind = \"{kind}\"\n[service.s]\nup = \"any(node.up)\"\n"
+    ))
 }
 
 /// The clauses of all causes of a service, apart from "every node down".
@@ -48,9 +53,7 @@ fn every_signal_of_every_kind_and_preset_has_words() {
         for system in presets(model).chain([*kind]) {
             let has_name = words.names.is_empty() || words.names.contains_key(system);
             assert!(has_name, "models/{kind}/words.toml does not name {system}");
-            let scenario = scenario(&format!(
-                "[protocol.mine]\nkind = \"{system}\"\n[service.s]\nup = \"any(node.up)\"\n"
-            ));
+            let scenario = with_protocol(system);
             for (key, name) in &keys {
                 assert!(words.members.contains_key(key), "{kind} lacks `{key}`");
                 let forms = ["#", "not any(#)", "count(#) >= 2", "all(#)"];
@@ -68,12 +71,62 @@ fn every_signal_of_every_kind_and_preset_has_words() {
 }
 
 #[test]
+fn every_cause_of_the_shipped_designs_and_templates_has_words() {
+    let designs = library::shipped_names().into_iter();
+    let designs = designs.map(|name| (name, library::shipped(name).expect("a text").to_owned()));
+    let templates = TEMPLATES.iter().map(|template| {
+        let answers = Answers {
+            name: template.name.to_owned(),
+            nodes: template.nodes,
+            fails_every: FAILS_EVERY.to_owned(),
+            availability: None,
+            repair: REPAIR.to_owned(),
+            sites: 1,
+        };
+        (template.name, template.render(&answers))
+    });
+    let mut count = 0;
+    for (name, text) in designs.chain(templates) {
+        let files = ShippedFiles(name.split('/').next().unwrap_or_default().to_owned());
+        let around = read::Surroundings {
+            files: &files,
+            catalogue: CATALOGUE,
+            profile: None,
+            overrides: &[],
+        };
+        let scenario = read::scenario(name, &text, &around).expect("a valid scenario");
+        let causes: Vec<(String, Vec<String>)> = with_width!(&scenario, W => {
+            let model = build::model::<W>(&scenario, &files).expect("a model");
+            let services = model.services().iter();
+            services.map(|one| (one.name.clone(), one.blame.causes().to_vec())).collect()
+        });
+        for (service, causes) in &causes {
+            for cause in causes {
+                let Text { en, ko } = describe(&scenario, service, cause);
+                let is_vague = en == phrase("not_met", &[]).en || en.contains("required state");
+                let leaks = |text: &str| {
+                    text.replace("...", "")
+                        .contains(['.', '{', '&', '|', '>', '<', '='])
+                };
+                assert!(!is_vague && !leaks(&en), "{name}, {cause}: {en}");
+                assert!(!ko.is_ascii() && !leaks(&ko), "{name}, {cause}: {ko}");
+                count += 1;
+            }
+        }
+    }
+    assert!(count > 1000, "only {count} causes were found");
+}
+
+#[test]
 fn single_points_name_signals_and_parameters_that_exist() {
     for (kind, words) in words::all() {
+        for path in &words.depends_on {
+            let scenario = with_protocol(kind);
+            let parameters = &scenario.protocols[0].parameters;
+            assert!(parameters.text_if_any(path).is_some(), "{kind}: {path}");
+        }
         for point in &words.single_points {
-            let scenario = scenario(&format!(
-                "[protocol.mine]\nkind = \"{kind}\"\n[service.s]\nup = \"any(node.up)\"\n"
-            ));
+            let scenario = with_protocol(kind);
             let parameters = &scenario.protocols[0].parameters;
             for path in [&point.empty, &point.unset, &point.limited_by]
                 .into_iter()
@@ -140,7 +193,7 @@ fn signals_of_the_scenario_are_explained_by_their_definition() {
     );
     assert_eq!(
         clauses(parts, "any(entry)"),
-        ["the process a is down or hangs, or clients cannot reach a working server"]
+        ["clients cannot reach a working server, or the process a is down or hangs"]
     );
     assert_eq!(
         clauses(parts, "any(odd)"),

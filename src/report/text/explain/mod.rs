@@ -2,8 +2,9 @@
 
 pub mod outage;
 
+use crate::diagnostic::Language;
 use crate::estimate::Estimate;
-use crate::report::causes::with_mechanism;
+use crate::report::causes::{condition, with_mechanism};
 use crate::report::escape::markdown_cell;
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::{layout, numbers};
@@ -30,7 +31,7 @@ pub fn human(explanation: &Explanation) -> String {
     );
     if let Some(down) = &explanation.downtime_s_per_year {
         let (value, interval) = numbers::duration(down);
-        let _ = write!(text, " {value} a year ({interval})");
+        let _ = write!(text, " {value} per year ({interval})");
     }
     text.push('\n');
     let down = explanation
@@ -46,7 +47,7 @@ pub fn human(explanation: &Explanation) -> String {
             vec![with_mechanism(root), numbers::percent(root.share), time]
         });
     text.push_str(&table(
-        &["root cause, and what makes it last", "share", "a year"],
+        &["root cause and longest wait", "share", "per year"],
         roots,
     ));
     let causes = explanation
@@ -55,25 +56,27 @@ pub fn human(explanation: &Explanation) -> String {
         .filter(|cause| cause.share > 0.0);
     let causes = causes.take(SHOWN).map(|cause| {
         let time = numbers::length(cause.share * down);
-        vec![cause.cause.clone(), numbers::percent(cause.share), time]
+        let words = condition(cause, Language::English);
+        vec![
+            format!("{}: {words}", cause.cause),
+            numbers::percent(cause.share),
+            time,
+        ]
     });
-    text.push_str(&table(&["what is missing", "share", "a year"], causes));
+    text.push_str(&table(&["failed condition", "share", "per year"], causes));
     let waited = explanation.waited_for.iter().take(SHOWN).map(|one| {
         let time = numbers::length(one.share.estimate * down);
         vec![waited_for(one), share(&one.share), time]
     });
-    text.push_str(&table(
-        &["while it is down it waits for", "share", "a year"],
-        waited,
-    ));
+    text.push_str(&table(&["recovery waits for", "share", "per year"], waited));
     let importance = explanation.importance.iter().take(SHOWN).map(|one| {
         let name = format!("{} ({})", one.component, one.kind);
         vec![name, share(&one.fussell_vesely), share(&one.birnbaum)]
     });
     let header = [
         "component",
-        "down with it (Fussell-Vesely)",
-        "makes it likelier by (Birnbaum)",
+        "Fussell-Vesely importance",
+        "Birnbaum importance",
     ];
     text.push_str(&table(&header, importance));
     let cuts = explanation
@@ -84,10 +87,7 @@ pub fn human(explanation: &Explanation) -> String {
         let stages: Vec<String> = cut.stages.iter().map(|stage| stage.join(" + ")).collect();
         vec![stages.join(", then "), share(&cut.share)]
     });
-    let header = [
-        "shortest sequence of faults that stops it",
-        "downtime with all of it",
-    ];
+    let header = ["minimal cut sequence", "share of the downtime"];
     text.push_str(&table(&header, cuts));
     let sensitivity = explanation.sensitivity.iter().take(SHOWN).map(|one| {
         let e = &one.elasticity;
@@ -96,7 +96,7 @@ pub fn human(explanation: &Explanation) -> String {
         vec![one.parameter.clone(), short(&one.value), interval]
     });
     text.push_str(&table(
-        &["time or quantity", "now", "elasticity of the downtime"],
+        &["setting", "current value", "elasticity of the downtime"],
         sensitivity,
     ));
     let flips = explanation.flips.iter().take(SHOWN).map(|one| {
@@ -109,14 +109,16 @@ pub fn human(explanation: &Explanation) -> String {
         ]
     });
     text.push_str(&table(
-        &["option or count", "another way", "downtime a year"],
+        &["option or count", "change", "downtime per year"],
         flips,
     ));
     let mut remarks = format!(
-        "{} other settings have no effect that could be told from chance.\n(Elasticity: +1 \
-         means that 1% more of the time is 1% more downtime. {} replications on the same random \
-         numbers. A component that is down for the same reason as the service counts as well. An \
-         option that saves downtime may cost safety, which is not in these numbers.)\n",
+        "Settings without a statistically significant effect: {}.\nElasticity: +1 means that a 1% \
+         higher value gives 1% more downtime ({} simulation runs with common random numbers).\n\
+         Fussell-Vesely: the share of the downtime during which the component was down too, even \
+         if only as a consequence. Birnbaum: how much more likely the service is to be down while \
+         the component is down.\nAn option that reduces downtime may risk data loss or a split \
+         brain, which these numbers do not show.\n",
         explanation.without_effect,
         numbers::grouped(explanation.replications)
     );
@@ -124,7 +126,7 @@ pub fn human(explanation: &Explanation) -> String {
         let _ = writeln!(remarks, "note: {note}");
     }
     if explanation.interrupted {
-        remarks.push_str("stopped: not every time was changed\n");
+        remarks.push_str("interrupted: not every setting was varied\n");
     }
     text.push_str(&folded(&remarks));
     text
@@ -134,7 +136,7 @@ pub fn human(explanation: &Explanation) -> String {
 fn waited_for(one: &Waited) -> String {
     match &one.rule {
         Some(rule) => rule.to_string(),
-        None => "(not over at the end of the replication)".to_owned(),
+        None => "(still down at the end of the simulation run)".to_owned(),
     }
 }
 
@@ -201,8 +203,9 @@ pub fn csv(explanation: &Explanation) -> String {
 
 /// The elasticities as a Markdown table.
 pub fn markdown(explanation: &Explanation) -> String {
-    let mut text =
-        String::from("| time | now | elasticity | low | high |\n| --- | --- | --- | --- | --- |\n");
+    let mut text = String::from(
+        "| setting | current value | elasticity | low | high |\n| --- | --- | --- | --- | --- |\n",
+    );
     for one in &explanation.sensitivity {
         let e = &one.elasticity;
         let _ = writeln!(

@@ -6,6 +6,7 @@
 pub(crate) mod claim;
 pub(crate) mod compare;
 mod design;
+pub(crate) mod explain;
 pub(crate) mod run;
 pub(crate) mod scores;
 mod screen;

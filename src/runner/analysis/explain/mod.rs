@@ -16,7 +16,8 @@ pub mod waits;
 use super::error::AnalysisError;
 use super::explore::{self, ShortCuts};
 use super::part::Read;
-use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
+use crate::data::words::Text;
+use crate::diagnostic::{Diagnosed, Diagnostic, Language, diagnosed};
 use crate::estimate::Estimate;
 use crate::runner::causes::Causes;
 use crate::runner::outcome::{CauseShare, SCHEMA};
@@ -42,7 +43,7 @@ pub(crate) fn run(
     let service = scenario.services[subject.index].name.as_str();
     let slice = &Read::downtime_of(service).with_causes().of(scenario, files);
 
-    progress.about("1 of 3, the downtime");
+    progress.about("1 of 3, downtime and root causes");
     let is_subject = |name: &str| name == service;
     let budget = &Budget::ALONE;
     let mut run = select::simulate_refined(slice, files, config, &is_subject, budget, progress)?;
@@ -126,6 +127,9 @@ pub struct Explanation {
     pub interrupted: bool,
     /// The service.
     pub service: String,
+    /// Its display name, if the scenario gives one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) label: Option<Text>,
     /// Its downtime in seconds per year.
     pub downtime_s_per_year: Option<Estimate>,
     /// Downtime by root cause and by mechanism.
@@ -157,6 +161,11 @@ pub struct Explanation {
 diagnosed!(Explanation, notes; listed as in RunOutcome);
 
 impl Explanation {
+    /// The display name of the service, or else its identifier.
+    pub(crate) fn label(&self, language: Language) -> &str {
+        (self.label.as_ref()).map_or(&self.service, |label| label.get(language))
+    }
+
     /// Combines the results of the three stages.
     pub(crate) fn of_stages(
         run: &RunOutcome,
@@ -177,6 +186,7 @@ impl Explanation {
             confidence: run.confidence,
             interrupted,
             service: service.to_owned(),
+            label: estimate.and_then(|service| service.label.clone()),
             downtime_s_per_year: estimate.map(|service| service.downtime_s_per_year),
             causes: estimate.map_or_else(Causes::default, |service| service.causes.clone()),
             attribution: estimate.map_or(Vec::new(), |service| service.attribution.clone()),
