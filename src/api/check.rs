@@ -5,10 +5,12 @@ use super::{
     Check, CheckedParameter, CheckedProtocol, Design, Diagnostic, Error, Progress, settings,
 };
 use crate::automaton::{Distribution, Timer};
+use crate::data;
 use crate::model::{build, with_width};
 use crate::runner::analysis::explore::{self, DeadEnd};
 use crate::scenario::ages::Ages;
-use crate::scenario::{ProtocolSpec, Scenario, refused, units};
+use crate::scenario::document::Value;
+use crate::scenario::{ProtocolSpec, Scenario, defaults, refused, units};
 use serde::{Deserialize, Serialize};
 
 /// Models with at most this many timers are searched for dead ends in a fraction of a second.
@@ -110,9 +112,12 @@ fn parameters(protocol: &ProtocolSpec) -> impl Iterator<Item = (String, CheckedP
         let origin = &parameter.item.origin;
         let from = match parameter.overridden {
             true => origin.line(),
-            false => parameter.source.clone(),
+            false => data::parameters::of(&protocol.kind).source(&parameter.source),
         };
-        let value = origin.written().to_owned();
+        let value = match parameter.item.value {
+            Value::Table(_) => defaults::on_one_line(&parameter.item),
+            _ => origin.written().to_owned(),
+        };
         (path.to_owned(), CheckedParameter { value, from })
     })
 }

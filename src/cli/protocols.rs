@@ -1,4 +1,4 @@
-//! `quorate protocols`: which systems there are, and what a scenario can say of them.
+//! `quorate protocols`: the supported systems, with their signals, actions and parameters.
 
 use super::options::Format;
 use super::{Ending, Outcome, output};
@@ -10,10 +10,10 @@ use clap::Args;
 /// Arguments of `quorate protocols`.
 #[derive(Clone, Debug, Args)]
 pub struct ProtocolsArguments {
-    /// A kind, e.g. galera: its signals, actions and parameters
+    /// Show the signals, actions and parameters of this protocol, e.g. galera [default: list all]
     #[arg(value_name = "KIND")]
     kind: Option<String>,
-    /// What is printed on stdout
+    /// Output format
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
 }

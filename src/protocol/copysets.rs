@@ -58,22 +58,22 @@ pub struct Copysets<const W: usize> {
 
 /// What users are told of this protocol.
 pub const ABOUT: About = About {
-    system: "Copies on many nodes",
+    system: "Replica placement on many nodes",
     version: "",
     models: "random replication, copysets, chains, mirrored pairs",
-    leaves_out: "copying to other nodes",
+    leaves_out: "re-replication to other nodes",
     evidence: "papers",
-    faults: "Loss of nodes.",
+    faults: "Node failure.",
     signals: &[(
         "NAME",
         &[
             (
                 "intact",
-                "All members while no copyset has lost too many copies.",
+                "All members, as long as every copyset has enough replicas.",
             ),
             (
                 "lost",
-                "Copysets that have lost too many, for `level(...)`.",
+                "Number of copysets with too few replicas, for `level(...)`.",
             ),
         ],
     )],

@@ -73,9 +73,9 @@ pub struct DynamicVoting<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// The copies that serve, all up to date.
+        /// Replicas that are serving; all of them are up to date.
         primary,
-        /// The copies that served last: a quorum of them may serve.
+        /// Replicas that served most recently. A quorum of them is needed to serve.
         electorate,
     }
 }
@@ -85,13 +85,14 @@ pub const ABOUT: About = About {
     system: "Dynamic voting",
     version: "",
     models: "dynamic-linear, hybrid, available copies, primary components",
-    leaves_out: "time to agree or to copy, witnesses",
+    leaves_out: "agreement and copy times, witnesses",
     evidence: "papers",
-    faults: "Loss and `partition` of nodes.",
+    faults: "Node failure and `partition`.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[(
         "bootstrap",
-        "Where nobody serves, the largest group that is alive becomes the electorate; of equal ones the one with the first copy.",
+        "If no replica is serving, makes the largest live group the electorate. A tie goes to the \
+         group with the first replica.",
     )],
 };
 

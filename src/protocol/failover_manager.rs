@@ -86,23 +86,26 @@ struct Settings<const W: usize> {
 signals! {
     /// What scenarios may name, beside the signals of replication.
     struct Signals {
-        /// Managers that have given the primary up.
+        /// Managers that consider the primary down.
         suspecting,
-        /// Servers that run and do not follow the newest primary, or cannot: `rejoin` mends them.
+        /// Running servers that do not or cannot replicate from the newest primary; `rejoin`
+        /// repairs them.
         astray,
-        /// Primaries whose semi-synchronous commits have given up waiting.
+        /// Primaries whose semi-synchronous commits have timed out and no longer wait.
         unconfirmed,
     }
 }
 
 /// What users are told of this protocol.
 pub const ABOUT: About = About {
-    system: "A primary with replicas, promoted from outside",
+    system: "A primary with replicas and an external failover manager",
     version: "",
-    models: "asynchronous, semi-synchronous and quorum commits, detection, witnesses and locations, promotion, two writers, rejoining",
-    leaves_out: "priorities, hooks, cascades",
-    evidence: "documentation and source",
-    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and loss of nodes; whatever befalls the managers.",
+    models: "asynchronous, semi-synchronous and quorum commits, failure detection, witnesses and \
+             locations, promotion, split brain, rejoining",
+    leaves_out: "priorities, hooks, cascading replication",
+    evidence: "documentation and source code",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and node \
+             failure; any fault of the managers.",
     signals: &[
         ("NAME", streaming::Signals::MEANINGS),
         ("NAME", Signals::MEANINGS),
@@ -110,15 +113,18 @@ pub const ABOUT: About = About {
     actions: &[
         (
             "promote",
-            "Promotes the node named. Without one: the most advanced server that clients reach, unless that is the primary.",
+            "Promotes the named node. By default, promotes the most up-to-date server that \
+             clients can reach, unless it is already the primary.",
         ),
         (
             "switchover",
-            "The primary hands over to the replica named, or to any, and follows it.",
+            "Switches over to the named replica, or by default to any replica. The old primary \
+             becomes a replica.",
         ),
         (
             "rejoin",
-            "Points the nodes named, or all that are astray, at the newest primary; copies them anew where it takes that.",
+            "Points the named nodes, or by default all in `astray`, at the newest primary, and \
+             rebuilds them if necessary.",
         ),
     ],
 };

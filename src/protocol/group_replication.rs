@@ -93,21 +93,21 @@ struct Settings {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// The members of the group, dead ones included until they are expelled.
+        /// Members of the group, including failed ones until they are expelled.
         view,
-        /// Members that are ONLINE and see a majority.
+        /// Members that are ONLINE and can reach a majority.
         online,
-        /// Those of them that are a primary: what MySQL Router looks for.
+        /// Online members in the primary role, to which MySQL Router sends writes.
         primary,
-        /// Primaries on which a COMMIT completes now.
+        /// Primaries on which a COMMIT completes.
         writable,
-        /// Servers that answer queries, however old their data.
+        /// Servers that answer queries, even with stale data.
         readable,
-        /// Members that fetch what they have missed.
+        /// Members that are catching up on missed transactions.
         recovering,
-        /// Members that see no majority.
+        /// Members that cannot reach a majority.
         blocked,
-        /// Servers that run outside of the group and have given up joining it.
+        /// Running servers that are outside the group and have stopped trying to join it.
         outside,
     }
 }
@@ -116,25 +116,33 @@ signals! {
 pub const ABOUT: About = About {
     system: "MySQL Group Replication",
     version: "9.6.0",
-    models: "one primary or several, expulsion, a majority that shrinks, auto-rejoin, exit actions, consistency levels, forced membership",
-    leaves_out: "conflicts, flow control, ClusterSet",
-    evidence: "lab (single losses); documentation",
-    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and loss of nodes.",
+    models: "single-primary and multi-primary modes, expulsion, shrinking majorities, \
+             auto-rejoin, exit actions, consistency levels, forced membership",
+    leaves_out: "certification conflicts, flow control, ClusterSet",
+    evidence: "lab (single failures); documentation",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and node \
+             failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[
         (
             "force_members",
-            "group_replication_force_members: the blocked members named, or the most advanced and those in its reach, are the group.",
+            "Sets group_replication_force_members to the named blocked members, or by default to \
+             the most up-to-date member and those that it can reach.",
         ),
         (
             "bootstrap",
-            "Where no group has a majority: a new one, from the most advanced of the servers named or of all that run.",
+            "If no group has a majority, bootstraps a new one from the most up-to-date of the \
+             named servers, or by default of all running servers.",
         ),
         (
             "rejoin",
-            "START GROUP_REPLICATION on the servers named, or on all outside.",
+            "Runs START GROUP_REPLICATION on the named servers, or by default on all in \
+             `outside`.",
         ),
-        ("recover", "Whichever of these three it takes."),
+        (
+            "recover",
+            "Performs `force_members`, `bootstrap` or `rejoin`, whichever is needed.",
+        ),
     ],
 };
 

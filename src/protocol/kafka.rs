@@ -51,29 +51,31 @@ pub struct Kafka<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// The leader as the controller has it, dead or alive.
+        /// The leader according to the controller, even if it has failed.
         leader,
-        /// The in-sync replicas, likewise.
+        /// The in-sync replicas according to the controller, including failed ones.
         isr,
-        /// Brokers that the controller has given up.
+        /// Brokers that the controller has fenced.
         fenced,
         /// The leader, while it acknowledges writes.
         writable,
         /// The leader, while it serves consumers.
         readable,
-        /// Deposed leaders that acknowledge writes: these are lost.
+        /// Deposed leaders that still acknowledge writes, which will be lost.
         stale,
     }
 }
 
 /// What users are told of this protocol.
 pub const ABOUT: About = About {
-    system: "A partition of Kafka",
+    system: "One partition of Kafka",
     version: "3.9",
-    models: "fencing of brokers, in-sync replicas, acks, min.insync.replicas, unclean elections, life without a controller",
+    models: "broker fencing, in-sync replicas, acks, min.insync.replicas, unclean elections, \
+             operation without a controller",
     leaves_out: "unflushed data, eligible leader replicas, preferred leaders",
-    evidence: "source",
-    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and loss of nodes; whatever befalls the controllers.",
+    evidence: "source code",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and node \
+             failure; any fault of the controllers.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[],
 };

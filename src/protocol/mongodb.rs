@@ -48,14 +48,15 @@ pub struct Mongodb<const W: usize> {
 pub const ABOUT: About = About {
     system: "MongoDB replica set",
     version: "5.0",
-    models: "elections, priorities, arbiters, write concern, rollback, an oplog that runs over",
+    models: "elections, priorities, arbiters, write concern, rollback, oplog rollover",
     leaves_out: "split votes, chained replication, sharding",
     evidence: "documentation",
-    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and loss of nodes.",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and node \
+             failure.",
     signals: &[("NAME", streaming::Signals::MEANINGS)],
     actions: &[(
         "resync",
-        "An initial sync of the nodes named, else of those that are broken.",
+        "Runs an initial sync on the named nodes, or by default on all in `broken`.",
     )],
 };
 

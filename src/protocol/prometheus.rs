@@ -78,9 +78,9 @@ pub struct Prometheus<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Targets with a firing alert that people know of.
+        /// Targets with a firing alert of which operators have been notified.
         alert,
-        /// Servers that scrape and have a path to the people.
+        /// Servers that are scraping and can notify operators.
         working,
     }
 }
@@ -89,10 +89,12 @@ signals! {
 pub const ABOUT: About = About {
     system: "Prometheus, Alertmanager",
     version: "2.x",
-    models: "scrapes, rules, groups: who notices, and when",
+    models: "scrapes, alerting rules and alert grouping, which determine the time to notify \
+             operators",
     leaves_out: "silences, remote storage",
     evidence: "documentation",
-    faults: "`kill` and `stop` of `process`, and whatever changes `watches`; `cut` and loss of nodes.",
+    faults: "`kill` and `stop` of `process`, and any fault that changes `watches`; `cut` and node \
+             failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[],
 };

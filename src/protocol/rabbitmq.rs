@@ -37,9 +37,9 @@ pub struct Rabbitmq<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Nodes that take connections and run their queues.
+        /// Nodes that accept connections and run their queues.
         running,
-        /// Nodes that have paused.
+        /// Nodes that pause_minority has paused.
         paused,
     }
 }
@@ -48,10 +48,10 @@ signals! {
 pub const ABOUT: About = About {
     system: "RabbitMQ",
     version: "3.10",
-    models: "pause_minority, partial partitions; queues are of the kind quorum_queue",
+    models: "pause_minority, partial partitions; use the kind quorum_queue for queues",
     leaves_out: "autoheal, classic queues, Khepri",
-    evidence: "source; public reports",
-    faults: "`kill`, `stop` and `freeze` of `process`; `cut`, `partition` and loss of nodes.",
+    evidence: "source code; public reports",
+    faults: "`kill`, `stop` and `freeze` of `process`; `cut`, `partition` and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[],
 };

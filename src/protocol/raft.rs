@@ -75,14 +75,15 @@ pub struct Raft<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Members that believe that they lead. There can be two, of which one commits nothing.
+        /// Members that consider themselves the leader. If there are two, one of them cannot
+        /// commit.
         leader,
-        /// Members that lead a majority.
+        /// Leaders that are followed by a majority.
         committing,
-        /// Members through which a write is committed: the committing leader and those that
-        /// hear it.
+        /// Members through which a write can be committed: the committing leader and the followers
+        /// in contact with it.
         writable,
-        /// Members that ask for votes.
+        /// Members that are requesting votes.
         candidate,
     }
 }
@@ -91,10 +92,11 @@ signals! {
 pub const ABOUT: About = About {
     system: "Raft (etcd)",
     version: "3.5",
-    models: "elections, split votes, pre-vote, check quorum, logs that are behind",
-    leaves_out: "membership changes, snapshots, catching up",
-    evidence: "papers and source",
-    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and loss of nodes.",
+    models: "elections, split votes, pre-vote, check quorum, lagging logs",
+    leaves_out: "membership changes, snapshots, catch-up time",
+    evidence: "papers and source code",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and node \
+             failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[],
 };

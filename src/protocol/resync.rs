@@ -54,29 +54,29 @@ pub struct Resync<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Nodes with a current copy.
+        /// Nodes with up-to-date data.
         current,
-        /// Nodes to which the data are being copied.
+        /// Nodes that are being resynchronised.
         copying,
-        /// As many nodes with a current copy, the first ones, as are being copied.
+        /// Donors: one up-to-date node for each node that is being resynchronised, in node order.
         donating,
-        /// All members, once the data are lost.
+        /// All members, once the data is lost.
         lost,
     }
 }
 
 /// What users are told of this protocol.
 pub const ABOUT: About = About {
-    system: "Data that are copied anew",
+    system: "Resynchronisation after a repair",
     version: "",
-    models: "two-phase repair, the loss of data",
-    leaves_out: "copies that slow each other down",
+    models: "two-phase repair, data loss",
+    leaves_out: "contention between concurrent resynchronisations",
     evidence: "textbooks",
-    faults: "Loss of nodes and components.",
+    faults: "Failure of nodes and components.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[(
         "restore",
-        "Brings the data back from a backup: all that are alive are current.",
+        "Restores the data from a backup, which makes all live nodes up to date.",
     )],
 };
 

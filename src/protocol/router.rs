@@ -49,26 +49,27 @@ pub struct Router<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Servers to which a router that clients reach sends writes. A service says
+        /// Servers that receive writes from a router that clients can reach. In a service, use
         /// `any(NAME.target & db.writable)`.
         target,
-        /// Routers that have such a server.
+        /// Routers that have a server to send writes to.
         connected,
-        /// Routers to which any server answers, primary or not.
+        /// Routers that get a response from any server, primary or not.
         serving,
-        /// Routers that wait for a server that has gone silent.
+        /// Routers that are waiting for an unresponsive server.
         hanging,
     }
 }
 
 /// What users are told of this protocol.
 pub const ABOUT: About = About {
-    system: "Clients and proxies that follow a primary",
+    system: "Clients and proxies that route to a primary",
     version: "",
-    models: "connections to a silent server, lists of hosts, monitors, retries, two primaries",
-    leaves_out: "single connections of a pool, waiting queries",
-    evidence: "default files and source",
-    faults: "`kill`, `stop` and `freeze` of `process` and `server_process`; `cut`, `partition` and loss of nodes.",
+    models: "connections to an unresponsive server, host lists, monitors, retries, split brain",
+    leaves_out: "individual connections of a pool, queued queries",
+    evidence: "default configuration files and source code",
+    faults: "`kill`, `stop` and `freeze` of `process` and `server_process`; `cut`, `partition` \
+             and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[],
 };

@@ -48,23 +48,23 @@ pub struct Standby<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Nodes that work.
+        /// Active nodes.
         active,
-        /// Spares that were called and do not work yet.
+        /// Spares that are being activated.
         starting,
-        /// Nodes that could stand in.
+        /// Spares that are available to replace an active node.
         spare,
     }
 }
 
 /// What users are told of this protocol.
 pub const ABOUT: About = About {
-    system: "Spares for active nodes",
+    system: "Active nodes with standby spares",
     version: "",
-    models: "k of n, hot, warm and cold, failures on demand",
-    leaves_out: "spares that fail unseen",
+    models: "k-of-n redundancy; hot, warm and cold standby; failure on demand",
+    leaves_out: "undetected failures of spares",
     evidence: "textbooks",
-    faults: "Loss of nodes.",
+    faults: "Node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[],
 };

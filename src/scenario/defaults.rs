@@ -65,6 +65,21 @@ pub fn presets(model: &str) -> impl Iterator<Item = &str> {
     headings.filter_map(|heading| heading.strip_prefix(PRESET))
 }
 
+/// A value as TOML on one line. A table under a heading of its own is written inline.
+pub(crate) fn on_one_line(item: &Item) -> String {
+    let written = item.origin.written();
+    match &item.value {
+        Value::Table(table) if !written.starts_with('{') => {
+            let entries = table.entries.iter();
+            let entries: Vec<String> = entries
+                .map(|entry| format!("{} = {}", entry.key, on_one_line(&entry.item)))
+                .collect();
+            format!("{{ {} }}", entries.join(", "))
+        }
+        _ => written.split_whitespace().collect::<Vec<_>>().join(" "),
+    }
+}
+
 /// All parameters of a model file by their path.
 pub fn read(model: &Item) -> Result<BTreeMap<String, Parameter>> {
     let mut values = BTreeMap::new();

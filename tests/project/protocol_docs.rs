@@ -61,6 +61,61 @@ fn the_command_explains_every_kind() {
 }
 
 #[test]
+fn parameters_are_shown_with_values_descriptions_and_readable_sources() {
+    let all = protocols::all().expect("sound models");
+    let parameter = |kind: &str, name: &str| {
+        let protocol = all.iter().find(|one| one.kind == kind).expect(kind);
+        let found = protocol.parameters.iter().find(|one| one.name == name);
+        found.expect(name)
+    };
+    let convert = &parameter("redis_sentinel", "convert.time").default;
+    assert!(convert.starts_with("{ dist = \"mixture\", "), "{convert}");
+    let fencing = parameter("pacemaker", "stonith.NAME.targets");
+    assert!(fencing.says.contains("can fence"), "{}", fencing.says);
+    assert_eq!(fencing.source, "all members by default");
+    assert_eq!(
+        parameter("drbd", "protocol").source,
+        "drbd.conf-9.0(5) protocol"
+    );
+    for one in all.iter().flat_map(|protocol| &protocol.parameters) {
+        let line = format!("value = {}", one.default);
+        assert!(line.parse::<toml::Table>().is_ok(), "{}: {line}", one.name);
+    }
+}
+
+/// A text whose key matches nothing would silently never be shown.
+#[test]
+fn every_replacement_text_has_something_to_replace() {
+    for (one, (kind, model)) in protocols::all()
+        .expect("sound models")
+        .iter()
+        .zip(CATALOGUE)
+    {
+        let path = format!(
+            "{}/models/{kind}/parameters.toml",
+            env!("CARGO_MANIFEST_DIR")
+        );
+        let text = std::fs::read_to_string(path).unwrap_or_default();
+        let file: toml::Table = text.parse().expect("TOML");
+        let keys = |table: &str| {
+            let table = file.get(table).and_then(toml::Value::as_table);
+            table.into_iter().flat_map(toml::Table::keys)
+        };
+        for name in keys("descriptions") {
+            let is_known = one.parameters.iter().any(|known| known.name == *name);
+            assert!(is_known, "{kind} has no parameter `{name}`");
+        }
+        for name in keys("presets") {
+            assert!(one.kinds().any(|known| known == name), "{kind}: {name}");
+        }
+        for source in keys("sources") {
+            let written = format!("source = {source:?}");
+            assert!(model.contains(&written), "{kind} has no {written}");
+        }
+    }
+}
+
+#[test]
 fn presets_have_names_of_their_own_and_change_only_parameters_that_exist() {
     use quorate::scenario::{defaults, document, parameters::Parameters};
     let catalogue = quorate::protocol::CATALOGUE;

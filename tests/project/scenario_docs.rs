@@ -5,13 +5,9 @@ use crate::support::cases as scenarios;
 use quorate::automaton::Distribution;
 use quorate::engine::replay::Plan;
 use quorate::model::build;
+use quorate::protocol::CATALOGUE;
 use quorate::report::files::schema;
 use quorate::scenario::{Files, Hits, NoFiles, Scenario, faults, library, read};
-
-const CATALOGUE: read::Catalogue<'static> = &[(
-    "galera",
-    "[evs.suspect_timeout]\nvalue = \"5s\"\nsource = \"a test\"\n",
-)];
 
 /// Completes a scenario fragment. The added tables come last, because the fragment may start with
 /// top-level keys.
@@ -69,7 +65,10 @@ fn examples_in_the_documentation() {
         let (kind, rest) = block.split_once('\n').expect("a line");
         let text = rest.split("\n```").next().expect("an end");
         match kind.trim() {
-            "scenario" => drop(try_read(text, &NoFiles, None)),
+            "scenario" => {
+                let scenario = try_read(text, &NoFiles, None);
+                build::model::<1>(&scenario, &NoFiles).unwrap_or_else(|e| panic!("{e}\n{text}"));
+            }
             "part" => drop(try_read(&whole(text), &NoFiles, None)),
             "profile" => drop(try_read(
                 &whole(""),

@@ -118,19 +118,19 @@ struct Settings<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Hosts that management believes to be Up.
+        /// Hosts that the management server considers Up.
         agents,
-        /// Hosts in Alert: silent, with a heartbeat that still moves.
+        /// Hosts in the Alert state: unresponsive, but still updating their storage heartbeat.
         alert,
-        /// Hosts whose health checks fail.
+        /// Hosts that fail their health checks.
         suspect,
-        /// Hosts that were reset a short while ago.
+        /// Hosts that were recently reset.
         recovered,
-        /// Hosts that are being switched off.
+        /// Hosts that are being fenced (powered off).
         fencing,
-        /// Hosts that management has switched off.
+        /// Hosts that the management server has fenced.
         fenced,
-        /// Hosts whose machines are down and not yet given to others.
+        /// Hosts whose VMs are down and have not yet been reassigned.
         stranded,
     }
 }
@@ -145,28 +145,33 @@ struct Levels {
 pub const ABOUT: About = About {
     system: "CloudStack (Mold)",
     version: "4.19 to 4.22",
-    models: "host HA state machine, pings and investigation, restart, ha.tag, storage, machines by number",
-    leaves_out: "single machines, migration, system machines, zones, Mold's development branch",
-    evidence: "source and documentation",
-    faults: "Loss, `cut` and `freeze` of hosts; `stop` of a host is an orderly shutdown, which nobody investigates.",
+    models: "host HA state machine, pings and investigation, VM restart, ha.tag, storage, VM \
+             counts",
+    leaves_out: "individual VMs, migration, system VMs, zones, Mold's development branch",
+    evidence: "source code and documentation",
+    faults: "Node failure, `cut` and `freeze` of hosts. `stop` of a host is a graceful shutdown, \
+             which is not investigated.",
     signals: &[
         ("NAME", Signals::MEANINGS),
         (
             "NAME",
             &[
-                ("running", "Machines that work, for `level(...)`."),
-                ("waiting", "Machines to be restarted, for `level(...)`."),
+                ("running", "Number of running VMs, for `level(...)`."),
+                (
+                    "waiting",
+                    "Number of VMs waiting to be restarted, for `level(...)`.",
+                ),
             ],
         ),
     ],
     actions: &[
         (
             "down",
-            "Management is told that these hosts are down; their machines are restarted.",
+            "Declares these hosts down, so that their VMs are restarted.",
         ),
         (
             "power_on",
-            "Switches hosts on that were fenced; host HA is enabled again.",
+            "Powers on fenced hosts, and enables host HA again.",
         ),
     ],
 };

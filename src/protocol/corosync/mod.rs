@@ -87,19 +87,19 @@ pub struct Corosync<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Nodes where corosync runs and has a ring.
+        /// Nodes on which Corosync is running and has formed a ring.
         member,
-        /// Members whose ring has been told that it has quorum. In a partition with two_node that
-        /// are all.
+        /// Members that have been told that their ring has quorum. With two_node, both sides of a
+        /// partition are quorate.
         quorate,
-        /// Members whose ring has every member.
+        /// Members whose ring contains all nodes.
         complete,
-        /// Members whose ring has no other.
+        /// Members that are alone in their ring.
         alone,
-        /// Members whose ring stands still: its token is lost, it gathers, or it waits for the
-        /// quorum device, and no message is delivered.
+        /// Members whose ring delivers no messages, because it has lost its token, is gathering
+        /// members or is waiting for the quorum device.
         forming,
-        /// Nodes whose corosync has said good-bye.
+        /// Nodes on which Corosync has left the cluster gracefully.
         left,
     }
 }
@@ -108,19 +108,23 @@ signals! {
 pub const ABOUT: About = About {
     system: "Corosync, votequorum, qdevice",
     version: "3.1.7",
-    models: "token, consensus, rings, rejoin; two_node, wait_for_all, last_man_standing, auto_tie_breaker, ffsplit, lms, operators",
-    leaves_out: "link_mode, one-way cuts, changes at run time",
+    models: "token, consensus, rings, rejoin; two_node, wait_for_all, last_man_standing, \
+             auto_tie_breaker, ffsplit, lms, operator actions",
+    leaves_out: "link_mode, asymmetric partitions, runtime reconfiguration",
     evidence: "lab; the real votequorum.c",
-    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and loss of nodes.",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and node \
+             failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[
         (
             "expected_votes",
-            "corosync-quorumtool -e with the votes that are present: the ring of the named nodes is quorate; without nodes, the largest one.",
+            "Runs corosync-quorumtool -e with the votes present, which makes a ring quorate: that \
+             of the named nodes, or by default the largest.",
         ),
         (
             "cancel_wait_for_all",
-            "The ring of the named nodes no longer waits for all (by cmap); without nodes, the largest one.",
+            "Cancels wait_for_all through cmap in the ring of the named nodes, or by default in \
+             the largest.",
         ),
     ],
 };

@@ -86,27 +86,28 @@ pub struct Drbd<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Nodes that are primary.
+        /// Nodes in the Primary role.
         primary,
-        /// Primaries whose writes are done.
+        /// Primaries on which writes complete.
         writable,
-        /// Primaries whose writes wait.
+        /// Primaries on which writes are blocked.
         frozen,
-        /// Nodes whose data are current, as far as they know.
+        /// Nodes that consider their data up to date.
         up_to_date,
-        /// Nodes that can be made primary.
+        /// Nodes that can be promoted.
         promotable,
-        /// Nodes to which data are being copied.
+        /// Nodes that are the target of a resynchronisation.
         syncing,
-        /// Nodes that know that their data are old.
+        /// Nodes that know that their data is outdated.
         outdated,
-        /// Nodes that stand alone after a split brain.
+        /// Nodes that are StandAlone after a split brain.
         split,
-        /// Primaries whose latest writes exist once.
+        /// Primaries whose latest writes are not replicated.
         alone,
-        /// Primaries that lack acknowledged writes: lost, or lost until a disk returns.
+        /// Primaries that lack acknowledged writes, which are lost permanently or until a disk
+        /// returns.
         stale,
-        /// Nodes whose own acknowledged changes are being thrown away.
+        /// Nodes whose acknowledged writes are being discarded.
         discarding,
     }
 }
@@ -115,19 +116,23 @@ signals! {
 pub const ABOUT: About = About {
     system: "DRBD",
     version: "8.4, 9",
-    models: "protocols A, B, C, write freeze, resynchronisation, activity log, split brain and policies, fencing policies, quorum with tie-breakers, disks, init script",
-    leaves_out: "two primaries, stacking, proxies, the resync controller",
+    models: "protocols A, B and C, suspended writes, resynchronisation, activity log, split brain \
+             and its policies, fencing policies, quorum with tie-breakers, disk failures, init \
+             script",
+    leaves_out: "dual-primary mode, stacking, proxies, the resync controller",
     evidence: "documentation",
-    faults: "Loss, `cut` and `partition` of nodes. What `stopped` names has ended in good order.",
+    faults: "Node failure, `cut` and `partition`. Nodes in the set `stopped` count as shut down \
+             gracefully.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[
         (
             "discard",
-            "Throws away the changes of these nodes after a split brain; without nodes, those of the secondaries.",
+            "After a split brain, discards the changes on the named nodes, or by default on the \
+             secondaries.",
         ),
         (
             "force",
-            "primary --force: the data of these nodes count as current.",
+            "Runs primary --force, which declares the data on these nodes up to date.",
         ),
     ],
 };

@@ -122,18 +122,19 @@ pub struct Galera<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Members in a primary view that serve reads (`wsrep_ready` is ON).
+        /// Members of a Primary Component that serve reads (`wsrep_ready` is ON).
         primary,
-        /// Members on which a COMMIT completes now.
+        /// Members on which a COMMIT completes.
         writable,
-        /// Members without quorum: `SELECT 1` works, tables give error 1047.
+        /// Members without quorum: `SELECT 1` works, but queries on tables fail with error 1047.
         nonprimary,
-        /// Members that run and are neither `primary` nor `nonprimary`.
+        /// Running members that are neither `primary` nor `nonprimary`.
         joining,
-        /// Members that send a state transfer.
+        /// Members that are sending a state transfer.
         donor,
-        /// Members that have opened their client port: what systemd hears. A scenario with
-        /// `start_timeout` must allow for an SST, which the real unit extends by itself.
+        /// Members that have opened their client port and reported readiness to systemd. A
+        /// `start_timeout` in the scenario must allow for an SST, although the real unit extends
+        /// its timeout automatically.
         ready,
     }
 }
@@ -142,23 +143,27 @@ signals! {
 pub const ABOUT: About = About {
     system: "MariaDB Galera",
     version: "10.11, Galera 26.4.23",
-    models: "suspicion, views, quorum, weights, IST and SST, segments, flow control, bootstrap",
-    leaves_out: "conflicts, one-way cuts",
+    models: "failure detection, views, quorum, weights, IST and SST, segments, flow control, \
+             bootstrap",
+    leaves_out: "certification conflicts, asymmetric partitions",
     evidence: "lab",
-    faults: "`kill`, `stop`, `freeze` and `restart` of `process` and `arbitrators`; `cut`, `partition` and loss of nodes.",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process` and `arbitrators`; `cut`, \
+             `partition` and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[
         (
             "bootstrap",
-            "The cheapest thing that works: pc.bootstrap=YES on a running survivor, else as `force_bootstrap`. Who was not told where also starts what is stopped on running nodes.",
+            "Sets pc.bootstrap=YES on a running survivor, or otherwise acts like \
+             `force_bootstrap`. If no nodes are named, it also starts stopped members on running \
+             nodes.",
         ),
         (
             "new_cluster",
-            "galera_new_cluster, refused unless safe_to_bootstrap is 1.",
+            "Runs galera_new_cluster, which fails unless safe_to_bootstrap is 1.",
         ),
         (
             "force_bootstrap",
-            "The same, with safe_to_bootstrap set to 1 by hand first.",
+            "Sets safe_to_bootstrap to 1, and then runs galera_new_cluster.",
         ),
     ],
 };

@@ -111,28 +111,28 @@ pub struct Gluster<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Clients for which a write, create or rename completes now: quorum, and no stall.
+        /// Clients on which a write, create or rename completes: they have quorum and are not
+        /// stalled.
         writable,
-        /// Clients for which a lookup, open or `ls` completes now: the same rule, hence the same
-        /// nodes. A service that needs every file says `NAME.readable - NAME.split_brain`.
+        /// Clients on which a lookup, open or `ls` completes: the same nodes as `writable`. For a
+        /// service that needs every file, use `NAME.readable - NAME.split_brain`.
         readable,
-        /// Clients that read a file that is already open: quorum, and the local brick answers, or
-        /// no stall.
+        /// Clients that can read an already open file: they have quorum, and either their local
+        /// brick responds or they are not stalled.
         open_reads,
-        /// Clients with quorum, as they see it.
+        /// Clients that believe they have quorum.
         connected,
-        /// Clients that are connected and whose operations hang; a mount that is not connected
-        /// gets ENOTCONN.
+        /// Connected clients whose operations hang. A disconnected mount gets ENOTCONN instead.
         stalled,
-        /// Bricks that work.
+        /// Working bricks.
         bricks,
-        /// Bricks to which every connected client has a connection, as it believes.
+        /// Bricks to which every connected client believes it has a connection.
         seen,
-        /// Bricks that work with something to heal.
+        /// Working bricks with pending heals.
         healing,
-        /// Bricks that work with nothing to heal.
+        /// Working bricks without pending heals.
         healthy,
-        /// Bricks that accuse each other, and none is above suspicion.
+        /// Bricks in split brain: they blame each other, and none can be the source of a heal.
         split_brain,
     }
 }
@@ -142,13 +142,15 @@ pub const ABOUT: About = About {
     system: "GlusterFS",
     version: "10.3",
     models: "client quorum, arbiters, stalls, self-heal, split brain",
-    leaves_out: "thin arbiters, geo-replication, tiering; a distributed volume is several of these",
+    leaves_out: "thin arbiters, geo-replication, tiering; model a distributed volume as several \
+                 instances",
     evidence: "lab",
-    faults: "`kill`, `stop` and `freeze` of bricks (`process`) and mounts (`mount`); `cut`, `partition` and loss of nodes.",
+    faults: "`kill`, `stop` and `freeze` of bricks (`process`) and mounts (`mount`); `cut`, \
+             `partition` and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[(
         "resolve_split_brain",
-        "The copy on the node named, else on the first brick that works, is the right one: the others are healed from it.",
+        "Heals the other bricks from the named node, or by default from the first working brick.",
     )],
 };
 

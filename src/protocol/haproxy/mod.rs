@@ -107,20 +107,20 @@ pub struct Haproxy<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Servers that a working balancer believes UP and sends requests to.
+        /// Servers that a working load balancer considers UP and sends requests to.
         pool,
-        /// Servers of the pool where a request fails now: failed requests are their rate times
-        /// the integral of `count(NAME.failing) / count(NAME.pool)`.
+        /// Servers in the pool on which requests fail. The fraction of requests that fail is
+        /// `count(NAME.failing) / count(NAME.pool)`.
         failing,
-        /// Servers of the pool where a request is delayed, by `timeout.connect` or by retries.
+        /// Servers in the pool on which requests are delayed by `timeout.connect` or by retries.
         slow,
-        /// Servers with connections that clients keep, where `sessions = true`.
+        /// Servers with persistent client connections, if `sessions = true`.
         sessions,
-        /// Servers that hold such connections and do not answer them well.
+        /// Servers that hold persistent connections but do not respond to them correctly.
         stuck,
-        /// Nodes where HAProxy works.
+        /// Nodes on which HAProxy is working.
         balancers,
-        /// Balancers with at least one server that answers well.
+        /// Load balancers with at least one server that responds correctly.
         serving,
     }
 }
@@ -129,10 +129,12 @@ signals! {
 pub const ABOUT: About = About {
     system: "HAProxy",
     version: "2.6.12",
-    models: "checks, retries, redispatch, queues, black holes, backup servers, connections that clients keep",
+    models: "health checks, retries, redispatch, queues, black holes, backup servers, persistent \
+             connections",
     leaves_out: "stickiness, slow start, weights",
     evidence: "lab",
-    faults: "`kill`, `stop` and `freeze` of `process`, and whatever changes `check.ok`; `cut` and `partition` between balancers and servers.",
+    faults: "`kill`, `stop` and `freeze` of `process`, and any fault that changes `check.ok`; \
+             `cut` and `partition` between load balancers and servers.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[],
 };

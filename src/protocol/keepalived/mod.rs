@@ -98,13 +98,15 @@ pub struct Keepalived<const W: usize> {
 signals! {
     /// What scenarios may name, besides the address.
     struct Signals {
-        /// Nodes whose daemon believes that it is MASTER, a frozen one included.
+        /// Nodes whose daemon is in the MASTER state, even if it hangs.
         master,
-        /// Nodes whose daemon believes that it is BACKUP.
+        /// Nodes whose daemon is in the BACKUP state.
         backup,
-        /// Nodes whose daemon is in FAULT: no carrier, or a failed script without weight.
+        /// Nodes whose daemon is in the FAULT state, because the link is down or a script without
+        /// weight has failed.
         fault,
-        /// Nodes where nothing of its own keeps the daemon in FAULT: for the others of a sync group.
+        /// Nodes on which this instance has no fault of its own; used by the other instances of a
+        /// sync group.
         sound,
     }
 }
@@ -113,10 +115,12 @@ signals! {
 pub const ABOUT: About = About {
     system: "Keepalived",
     version: "2.2.7",
-    models: "VRRP elections, check scripts, tracked processes, sync groups, preemption, deaths of parent and child, ARP caches",
-    leaves_out: "a second holder under load",
+    models: "VRRP elections, check scripts, tracked processes, sync groups, preemption, crashes \
+             of the parent and child processes, ARP caches",
+    leaves_out: "a second holder of the virtual IP caused by overload",
     evidence: "lab",
-    faults: "`kill` of `process`, of its parent or its child alone, `stop` and `freeze`; `cut` with and without `carrier`; `freeze` and loss of nodes.",
+    faults: "`kill` of `process`, or of only its parent or child; `stop` and `freeze` of \
+             `process`; `cut` with and without `carrier`; `freeze` and failure of nodes.",
     signals: &[
         ("NAME", Signals::MEANINGS),
         ("NAME", &[("demoted", DEMOTED)]),
@@ -125,10 +129,11 @@ pub const ABOUT: About = About {
     actions: &[],
 };
 
-const ADDRESS: &str = "The parameter `address`: nodes that have it configured. Two are a split brain. In a service: \
-     those of them that clients reach, whose ARP caches may name another machine.";
-const DEMOTED: &str = "Nodes where the check script counts as failed: a lower priority, or FAULT \
-                       where it has no weight.";
+const ADDRESS: &str = "The virtual IP, named by the parameter `address`: nodes that hold it. Two \
+                       holders are a split brain. In a service, a holder counts only if clients \
+                       reach it, which a stale ARP cache can prevent.";
+const DEMOTED: &str = "Nodes whose check script has failed, which lowers their priority or, if \
+                       the script has no weight, puts them in FAULT.";
 
 variables! {
     /// What the daemons know.

@@ -65,17 +65,17 @@ pub struct Kubernetes<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// API servers that work, with their etcd: what a check of `/readyz` finds.
+        /// API servers that work and can use etcd, so that they pass a `/readyz` check.
         api,
-        /// Those of them that are behind the address.
+        /// API servers in `api` that are behind the control plane endpoint.
         reachable,
-        /// The node whose controllers hold the lease and act.
+        /// The node whose controllers hold the leader lease and are active.
         controller,
-        /// Nodes that the control plane calls Ready.
+        /// Nodes that the control plane considers Ready.
         ready,
-        /// Nodes that get no new pods, because they are being drained.
+        /// Nodes that receive no new pods because they are being drained.
         cordoned,
-        /// Those of them that have no pods left.
+        /// Cordoned nodes that have no pods left.
         drained,
     }
 }
@@ -86,8 +86,10 @@ pub const ABOUT: About = About {
     version: "1.31",
     models: "stacked and external etcd, leader election, node leases, eviction and its limits, Deployments, StatefulSets, volumes, anti-affinity, disruption budgets, drains",
     leaves_out: "zones, crashing pods, resources, DNS",
-    evidence: "flags and source",
-    faults: "`kill`, `stop` and `freeze` of `process`, `controller_process` and `kubelet_process`; `cut`, `partition` and loss of nodes; whatever befalls etcd and the address.",
+    evidence: "command-line flags and source code",
+    faults: "`kill`, `stop` and `freeze` of `process`, `controller_process` and \
+             `kubelet_process`; `cut`, `partition` and node failure; any fault of etcd or the \
+             control plane endpoint.",
     signals: &[
         ("NAME", Signals::MEANINGS),
         ("NAME.WORKLOAD", workload::Signals::MEANINGS),
@@ -96,15 +98,17 @@ pub const ABOUT: About = About {
     actions: &[
         (
             "drain",
-            "kubectl drain of the nodes named; a maintenance does it with `drain = \"NAME\"`.",
+            "Runs kubectl drain on the named nodes. A maintenance task does this with `drain = \
+             \"NAME\"`.",
         ),
         (
             "uncordon",
-            "kubectl uncordon of the nodes named, or of all.",
+            "Runs kubectl uncordon on the named nodes, or by default on all nodes.",
         ),
         (
             "out_of_service",
-            "The taint of this name on the nodes named, or on all that are NotReady: their pods and volumes are given up.",
+            "Applies the out-of-service taint to the named nodes, or by default to all NotReady \
+             nodes, which releases their pods and volumes.",
         ),
     ],
 };

@@ -54,9 +54,9 @@ pub struct Workload<const W: usize> {
 signals! {
     /// What scenarios may name.
     pub struct Signals {
-        /// Nodes with a pod that gets requests and answers them.
+        /// Nodes with a pod that receives and answers requests.
         serving = "",
-        /// Nodes with evicted pods that are not replaced elsewhere.
+        /// Nodes with evicted pods that cannot be replaced elsewhere.
         stuck,
     }
 }
@@ -64,11 +64,11 @@ signals! {
 pub const LEVELS: Meanings = &[
     (
         "available",
-        "Pods that get requests and answer them, for `level(...)`.",
+        "Number of pods that receive and answer requests, for `level(...)`.",
     ),
     (
         "endpoints",
-        "Pods that get requests, dead ones included, for `level(...)`.",
+        "Number of pods that receive requests, including failed ones, for `level(...)`.",
     ),
 ];
 

@@ -92,21 +92,21 @@ struct Settings {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Servers that are written to.
+        /// Servers that receive writes.
         written,
-        /// Client nodes that have a server.
+        /// Client nodes that are connected to a server.
         connected,
         /// Client nodes that can write.
         writing,
         /// Servers that lack acknowledged writes.
         behind,
-        /// Servers that are written to, and lack acknowledged writes of one that is down.
+        /// Servers that receive writes but lack acknowledged writes of a failed server.
         lost,
-        /// Replicas that follow their source.
+        /// Replicas that are replicating from their source.
         replicating,
         /// Replicas stopped by a conflict.
         stopped,
-        /// Servers whose rows differ for good.
+        /// Servers whose data has permanently diverged.
         diverged,
     }
 }
@@ -115,16 +115,20 @@ signals! {
 pub const ABOUT: About = About {
     system: "MariaDB replication, Connector/J",
     version: "10.11.19",
-    models: "two-way and chain, lost writes, semi-synchronous, reconnection, failover and return of clients, conflicts",
-    leaves_out: "relay logs, delay under load",
-    evidence: "lab (losses, conflicts), source (clients)",
-    faults: "`kill` and `stop` of `process`; `cut`, `partition` and loss of nodes.",
+    models: "two-way and chained replication, lost writes, semi-synchronous commits, \
+             reconnection, client failover and failback, conflicts",
+    leaves_out: "relay logs, replication lag under load",
+    evidence: "lab (lost writes, conflicts), source code (clients)",
+    faults: "`kill` and `stop` of `process`; `cut`, `partition` and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[
-        ("skip", "Stopped replicas go on."),
+        (
+            "skip",
+            "Skips the conflict, so that stopped replicas resume.",
+        ),
         (
             "rebuild",
-            "These nodes become copies again; without nodes, all but the first.",
+            "Rebuilds the named nodes as replicas; by default, all nodes but the first.",
         ),
     ],
 };

@@ -97,15 +97,15 @@ pub struct Pacemaker<const W: usize> {
 signals! {
     /// What scenarios may name, besides the resources.
     struct Signals {
-        /// Nodes that take part in the cluster.
+        /// Nodes that are online in the cluster.
         online,
-        /// Designated controllers. Two are two partitions.
+        /// Designated controllers (DC). Two of them mean that the cluster is partitioned.
         controller,
-        /// Nodes that wait to be shot.
+        /// Nodes that are waiting to be fenced.
         unclean,
-        /// Nodes that are being shot.
+        /// Nodes that are being fenced.
         fencing,
-        /// Nodes that were shot and have not been switched on again.
+        /// Fenced nodes that have not been powered on again.
         off,
     }
 }
@@ -114,28 +114,36 @@ signals! {
 pub const ABOUT: About = About {
     system: "Pacemaker",
     version: "2.1.5",
-    models: "scheduler scores, groups, constraints, promotable clones, monitors by role, time-outs, quorum policies, fencing and its race, fencing topology, SBD and watchdogs, maintenance, joining, dc-deadtime",
-    leaves_out: "rules, tickets, utilisation, optional orders, remote nodes",
+    models: "scheduler scores, groups, constraints, promotable clones, monitors by role, \
+             timeouts, quorum policies, fencing and fence races, fencing topology, SBD and \
+             watchdogs, maintenance, joining, dc-deadtime",
+    leaves_out: "rules, tickets, utilisation, optional order constraints, remote nodes",
     evidence: "lab",
-    faults: "`kill`, `stop` and `freeze` of a resource, named as `process`; those of `cluster`; loss of nodes, with or without the power of their fence device.",
+    faults: "`kill`, `stop` and `freeze` of a resource, named as `process`; the faults of the \
+             Corosync instance `cluster`; node failure, with or without loss of power to its \
+             fence device.",
     signals: &[
         ("NAME", Signals::MEANINGS),
         ("NAME.RESOURCE", resource::Signals::MEANINGS),
     ],
     actions: &[
-        ("confirm", "stonith_admin --confirm: these nodes are down."),
-        ("cleanup", "Forgets failures and blocks."),
-        ("standby", "These nodes run nothing."),
-        ("unstandby", "These nodes may run resources again."),
+        (
+            "confirm",
+            "Runs stonith_admin --confirm, which declares these nodes down.",
+        ),
+        ("cleanup", "Clears failures and unblocks resources."),
+        (
+            "standby",
+            "Puts these nodes in standby, so that they run no resources.",
+        ),
+        ("unstandby", "Lets these nodes run resources again."),
         (
             "maintenance",
-            "Nobody starts, stops, watches or shoots anything on these nodes.",
+            "Puts these nodes in maintenance mode: nothing on them is started, stopped, monitored \
+             or fenced.",
         ),
-        ("manage", "The end of `maintenance`."),
-        (
-            "power_on",
-            "Switches nodes on that a fence device left off.",
-        ),
+        ("manage", "Ends maintenance mode."),
+        ("power_on", "Powers on nodes that fencing left off."),
     ],
 };
 

@@ -92,14 +92,14 @@ pub struct Resource<const W: usize> {
 signals! {
     /// What is true of a resource and what is known of its failures.
     pub struct Signals {
-        /// Nodes on which the resource works. Two for a primitive are the disaster that fencing
-        /// prevents.
+        /// Nodes on which the resource is working. Two nodes for a primitive resource are the split
+        /// brain that fencing prevents.
         pub works = "",
-        /// Nodes on which it is promoted.
+        /// Nodes on which the resource is promoted.
         pub promoted,
-        /// Nodes on which it is known to have failed.
+        /// Nodes on which the resource is known to have failed.
         pub failed,
-        /// Nodes on which it could not be stopped.
+        /// Nodes on which the resource could not be stopped.
         pub blocked,
     }
 }

@@ -70,11 +70,12 @@ pub struct Patroni<const W: usize> {
 signals! {
     /// What scenarios may name, beside the signals of replication.
     struct Signals {
-        /// The member that the leader key names, dead or alive.
+        /// The member named in the leader key, even if it has failed.
         key,
-        /// Members on which `GET /primary` answers 200: for checks of HAProxy and Keepalived.
+        /// Members on which `GET /primary` returns 200; use it for HAProxy and Keepalived health
+        /// checks.
         leader,
-        /// Members on which `GET /replica` answers 200.
+        /// Members on which `GET /replica` returns 200.
         replica,
         /// Members that are more than `maximum_lag_on_failover` behind.
         lagging,
@@ -87,10 +88,12 @@ signals! {
 pub const ABOUT: About = About {
     system: "PostgreSQL with Patroni",
     version: "3.0.2",
-    models: "leader key, race, lag limit, synchronous and quorum modes, failsafe mode, watchdog, pause, tags, switchover, pg_rewind and rebuilds",
-    leaves_out: "cascades, check_timeline, failover_priority, a slow store",
-    evidence: "lab; source",
-    faults: "`kill`, `stop`, `freeze` and `restart` of `process` and `postgres_process`; `cut`, `partition` and loss of nodes; whatever befalls the store.",
+    models: "leader key, leader race, lag limit, synchronous and quorum modes, failsafe mode, \
+             watchdog, pause, tags, switchover, pg_rewind and rebuilds",
+    leaves_out: "cascading replication, check_timeline, failover_priority, a slow DCS",
+    evidence: "lab; source code",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process` and `postgres_process`; `cut`, \
+             `partition` and node failure; any fault of the DCS (`store`).",
     signals: &[
         ("NAME", streaming::Signals::MEANINGS),
         ("NAME", Signals::MEANINGS),
@@ -98,18 +101,19 @@ pub const ABOUT: About = About {
     actions: &[
         (
             "switchover",
-            "patronictl switchover, to the node named or the best replica.",
+            "Runs patronictl switchover to the named node, or by default to the best replica.",
         ),
         (
             "failover",
-            "patronictl failover: the same without a leader too, whatever lag and synchronous mode say.",
+            "Runs patronictl failover: like `switchover`, but it needs no leader and ignores lag \
+             and synchronous mode.",
         ),
         (
             "reinit",
-            "patronictl reinit of the nodes named, else of those that are broken.",
+            "Runs patronictl reinit on the named nodes, or by default on all in `broken`.",
         ),
-        ("pause", "patronictl pause."),
-        ("resume", "patronictl resume."),
+        ("pause", "Runs patronictl pause."),
+        ("resume", "Runs patronictl resume."),
     ],
 };
 

@@ -115,27 +115,28 @@ pub struct RedisCluster<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Nodes that own slots by the newest configuration, dead ones included.
+        /// Nodes that own slots in the newest configuration, including failed ones.
         owners,
-        /// Owners that run, all of whose slots are accepted there.
+        /// Running owners that accept requests for all their slots.
         serving,
-        /// Nodes with an instance, all of whose running ones say `cluster_state:ok`.
+        /// Nodes on which all running instances, at least one, report `cluster_state:ok`.
         ok,
-        /// Nodes with a running instance that believes that it owns slots.
+        /// Nodes with a running instance that believes it owns slots.
         masters,
-        /// Nodes with a replica in sync.
+        /// Nodes with a replica that is in sync.
         replicas,
-        /// Nodes from which every key can be reached for writing: state ok, and every owner runs,
-        /// is ok and within reach.
+        /// Nodes from which every key can be written: their state is ok, and every owner is
+        /// running, ok and reachable.
         whole,
-        /// The same for reads, with `cluster_allow_reads_when_down` or `replica_reads`.
+        /// Nodes from which every key can be read, taking `cluster_allow_reads_when_down` and
+        /// `replica_reads` into account.
         readable,
-        /// Nodes with an owner that takes writes although a running replica out of its reach has
-        /// or can get its slots.
+        /// Nodes with a master that still accepts writes, although a running replica that it cannot
+        /// reach has taken or can take its slots.
         accepting_stale,
-        /// Nodes for which some running instance has PFAIL.
+        /// Nodes that some running instance has marked PFAIL.
         suspected,
-        /// Nodes for which some running instance has FAIL.
+        /// Nodes that some running instance has marked FAIL.
         failed,
     }
 }
@@ -144,31 +145,38 @@ signals! {
 pub const ABOUT: About = About {
     system: "Redis Cluster",
     version: "7.0.15",
-    models: "failure reports, elections, replica migration, coverage, stale reads, lost writes",
-    leaves_out: "resharding by hand, persistence",
+    models: "failure reports, elections, replica migration, slot coverage, stale reads, lost \
+             writes",
+    leaves_out: "manual resharding, persistence",
     evidence: "lab",
-    faults: "`kill`, `stop` and `freeze` of each `process`; `cut`, `partition` and loss of nodes.",
+    faults: "`kill`, `stop` and `freeze` of each `process`; `cut`, `partition` and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[
         (
             "failover",
-            "CLUSTER FAILOVER on the replicas of the named nodes; without nodes, wherever the first master of a shard now is its replica.",
+            "Runs CLUSTER FAILOVER on the replicas of the named nodes. By default, fails back \
+             every shard whose original master is now a replica.",
         ),
         (
             "spread",
-            "The same on replicas of nodes without a master, where their master shares its node with another: what a script would do after a failover, so that no node takes a majority of the masters with it.",
+            "Rebalances masters after a failover, so that no node holds a majority of them. Runs \
+             CLUSTER FAILOVER on each replica whose node has no master, and whose master shares a \
+             node with another master.",
         ),
         (
             "failover_force",
-            "The same without a limit to the age of the data where the master is gone; a majority must still vote.",
+            "Like `failover`, but if the master has failed, there is no limit on the age of the \
+             replica's data. A majority must still vote.",
         ),
         (
             "takeover",
-            "CLUSTER FAILOVER TAKEOVER: replicas of unreachable masters take over with their data and without votes, also where the majority of masters is gone.",
+            "Runs CLUSTER FAILOVER TAKEOVER, which promotes the replicas of unreachable masters \
+             without a vote, even if most masters have failed.",
         ),
         (
             "fix",
-            "redis-cli --cluster fix --cluster-fix-with-unreachable-masters: shards of unreachable masters go to reachable ones, and the data on the old owners are lost.",
+            "Runs redis-cli --cluster fix --cluster-fix-with-unreachable-masters, which moves the \
+             slots of unreachable masters to reachable ones. Their data is lost.",
         ),
     ],
 };

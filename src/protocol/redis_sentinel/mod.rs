@@ -72,16 +72,16 @@ pub struct RedisSentinel<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Nodes that run and believe to be master: clients that have not asked a sentinel may
-        /// write there.
+        /// Running nodes that consider themselves the master. Clients that have not asked a
+        /// Sentinel may write to them.
         master,
-        /// The master that the newest configuration names, while it runs.
+        /// The master in the newest configuration, while it is running.
         writable,
-        /// Other running masters: what they accept is lost.
+        /// Other running masters. The writes that they accept will be lost.
         stale,
-        /// Replicas that run and are in sync.
+        /// Replicas that are running and in sync.
         replicas,
-        /// Nodes whose sentinel takes the master for down.
+        /// Nodes whose Sentinel considers the master down.
         suspecting,
     }
 }
@@ -90,12 +90,13 @@ signals! {
 pub const ABOUT: About = About {
     system: "Redis Sentinel",
     version: "7.0.15",
-    models: "subjective and objective failure, elections, failover",
-    leaves_out: "scripts, several masters",
+    models: "subjective and objective failure (SDOWN, ODOWN), elections, failover",
+    leaves_out: "scripts, multiple masters",
     evidence: "lab",
-    faults: "`kill`, `stop` and `freeze` of `process` and `sentinel_process`; `cut`, `partition` and loss of nodes.",
+    faults: "`kill`, `stop` and `freeze` of `process` and `sentinel_process`; `cut`, `partition` \
+             and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
-    actions: &[("failover", "SENTINEL FAILOVER, which needs no votes.")],
+    actions: &[("failover", "Runs SENTINEL FAILOVER, which needs no votes.")],
 };
 
 const ACTIONS: [&str; 1] = names(ABOUT.actions);

@@ -115,29 +115,29 @@ pub struct Slurm<const W: usize> {
 signals! {
     /// What scenarios may name.
     struct Signals {
-        /// Controllers that act and answer. Two are a split brain.
+        /// Controllers that are active and responding. Two of them are a split brain.
         controller,
-        /// Controllers that wait for the silence of the one that acts.
+        /// Backup controllers that are monitoring the active one.
         standby,
-        /// Controllers on the way to control.
+        /// Controllers that are becoming active.
         taking_over,
-        /// Controllers that hang while they give control back: the next failure of the primary
-        /// has no take-over, until somebody restarts them.
+        /// Controllers that hang while handing control back. Until an operator restarts them, there
+        /// is no failover if the primary fails again.
         hung,
-        /// Controllers that act on an empty state: waiting jobs are forgotten.
+        /// Controllers that are active with an empty state, so that queued jobs are lost.
         forgetful,
-        /// Members from which a command is answered, also one that has waited since the trouble
-        /// began.
+        /// Members on which a command gets a response, including a command that has been waiting
+        /// since the fault.
         responding,
-        /// Members from which a command hangs.
+        /// Members on which a command hangs.
         hanging,
-        /// Compute nodes whose slurmd works and that are in service.
+        /// Compute nodes that are in service and have a working slurmd.
         compute,
-        /// Compute nodes that are set DOWN.
+        /// Compute nodes in the DOWN state.
         down,
-        /// Compute nodes whose jobs a forgetful controller has killed.
+        /// Compute nodes whose jobs were killed by a controller with an empty state.
         jobs_killed,
-        /// Controllers without accounting: they queue their records.
+        /// Controllers that queue their accounting records because accounting is unavailable.
         queueing,
     }
 }
@@ -146,19 +146,21 @@ signals! {
 pub const ABOUT: About = About {
     system: "Slurm",
     version: "22.05.8",
-    models: "take-over, heartbeat file, give-back that hangs, clients, slurmd",
+    models: "failover, heartbeat file, hangs during failback, clients, slurmd",
     leaves_out: "jobs and queues, federations",
     evidence: "lab",
-    faults: "`kill`, `stop` and `freeze` of `process`, `slurmd` and `slurmdbd`; loss of the state folder (`state`); `cut` and loss of nodes.",
+    faults: "`kill`, `stop` and `freeze` of `process`, `slurmd` and `slurmdbd`; loss of the state \
+             directory (`state`); `cut` and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
     actions: &[
         (
             "resume",
-            "scontrol update state=resume on the compute nodes that answer.",
+            "Runs scontrol update state=resume on the compute nodes that respond.",
         ),
         (
             "restart",
-            "Restarts the slurmctld that hang, or that act behind an earlier one.",
+            "Restarts each slurmctld that hangs, or that is active although a higher-priority \
+             controller is active too.",
         ),
     ],
 };

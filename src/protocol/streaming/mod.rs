@@ -58,19 +58,19 @@ pub struct Streaming<const W: usize> {
 signals! {
     /// What scenarios may name.
     pub struct Signals {
-        /// Servers that run as a primary. Two are a split brain.
+        /// Servers running as a primary. Two of them are a split brain.
         pub primary,
-        /// The primary that was promoted last, while its commits are acknowledged.
+        /// The most recently promoted primary, while it acknowledges commits.
         pub writable,
-        /// Other primaries whose commits are acknowledged: these are lost.
+        /// Other primaries that acknowledge commits, which will be lost.
         pub stale,
-        /// Servers that answer queries, however old their data.
+        /// Servers that answer queries, even with stale data.
         pub readable,
-        /// Replicas that have caught up and get the log.
+        /// Replicas that have caught up and are streaming the log.
         pub streaming,
-        /// Replicas that had the last commit when it was acknowledged.
+        /// Replicas that had the latest commit when it was acknowledged.
         pub synchronous,
-        /// Replicas that cannot follow until somebody rebuilds them.
+        /// Replicas that cannot replicate until an operator rebuilds them.
         pub broken,
     }
 }

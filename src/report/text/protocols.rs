@@ -1,15 +1,14 @@
-//! The protocols for those who write scenarios: `quorate protocols`, and the tables of
-//! docs/protocols.md.
+//! The reference of all protocols: `quorate protocols`, and the tables of docs/protocols.md.
 
 use crate::automaton::variables::full_name;
+use crate::data::parameters::{self, Description};
 use crate::protocol::{self, About, CATALOGUE};
 use crate::report::escape::{csv_cell, markdown_cell};
 use crate::report::files::csv::Rows;
 use crate::report::text::layout;
-use crate::scenario::defaults::{PRESET, presets};
-use crate::scenario::document::{self, Item};
+use crate::scenario::defaults::{PRESET, on_one_line, presets};
+use crate::scenario::document;
 use crate::scenario::error::Result;
-use crate::scenario::limits::Limit;
 use crate::scenario::parameters::{Parameter, Parameters};
 use crate::scenario::release::Release;
 use serde::Serialize;
@@ -85,7 +84,7 @@ pub struct Protocol {
 pub fn all() -> Result<Vec<Protocol>> {
     let described = CATALOGUE.iter().filter_map(|(kind, model)| {
         let about = protocol::about(kind)?;
-        Some(describe(kind, about, model))
+        Some(describe(kind, about, model, parameters::of(kind)))
     });
     described.collect()
 }
@@ -94,7 +93,8 @@ pub fn all() -> Result<Vec<Protocol>> {
 pub fn named(name: &str) -> Result<Option<Protocol>> {
     let found = CATALOGUE.iter().find_map(|(rules, model)| {
         let kind = presets(model).chain([*rules]).find(|kind| *kind == name)?;
-        Some(describe(kind, protocol::about(rules)?, model))
+        let about = protocol::about(rules)?;
+        Some(describe(kind, about, model, parameters::of(rules)))
     });
     found.transpose()
 }
@@ -108,14 +108,20 @@ impl Protocol {
     }
 }
 
-fn describe(kind: &'static str, about: &About, model: &str) -> Result<Protocol> {
+fn describe(
+    kind: &'static str,
+    about: &About,
+    model: &str,
+    texts: &Description,
+) -> Result<Protocol> {
     let defaults = document::parse(&format!("models/{kind}.toml"), model)?;
     let nothing = document::parse(kind, "")?;
     let parameters = Parameters::new(kind, &defaults, &nothing)?;
     let in_force = Parameters::of_preset(kind, &defaults, kind, &nothing)?;
-    let preset = |name| {
+    let preset = |name: &str| {
         let heading = model.find(&format!("[{PRESET}{name}]")).unwrap_or(0);
-        entry(name, &comment_before(model, heading + 1))
+        let comment = comment_before(model, heading + 1);
+        entry(name, texts.presets.get(name).unwrap_or(&comment))
     };
     let signals = about.signals.iter().flat_map(|(before, signals)| {
         let entry = |(name, says)| entry(&full_name(before, name), says);
@@ -123,7 +129,7 @@ fn describe(kind: &'static str, about: &About, model: &str) -> Result<Protocol> 
     });
     let all = parameters.templates().chain(parameters.iter());
     let mut found: Vec<(usize, Default)> = all
-        .map(|(path, one)| default(path, one, in_force.get(path).unwrap_or(one)))
+        .map(|(path, one)| default(path, one, in_force.get(path).unwrap_or(one), texts))
         .collect();
     // In the order of the file, which puts together what belongs together.
     found.sort_by_key(|(place, _)| *place);
@@ -155,30 +161,34 @@ fn entry(name: &str, says: &str) -> Entry {
 }
 
 /// A parameter with its place in the file of the model, where comments say what it is.
-fn default(path: &str, declared: &Parameter, parameter: &Parameter) -> (usize, Default) {
+fn default(
+    path: &str,
+    declared: &Parameter,
+    parameter: &Parameter,
+    texts: &Description,
+) -> (usize, Default) {
     let origin = &declared.item.origin;
     let text = &origin.source.text;
     let later = parameter.later.iter().map(|later| Later {
         since: later.since.clone(),
-        default: as_written(&later.item),
-        source: later.source.clone(),
+        default: on_one_line(&later.item),
+        source: texts.source(&later.source),
     });
+    let name = path.replace('*', "NAME");
+    let described = texts.descriptions.get(&name).cloned();
+    let limits = parameter.limits.iter();
     let default = Default {
-        name: path.replace('*', "NAME"),
+        name,
         also: parameter.also.clone(),
-        default: as_written(&parameter.item),
-        says: comment_before(text, origin.span.start),
-        source: parameter.source.clone(),
-        limits: parameter.limits.iter().map(Limit::to_string).collect(),
+        default: on_one_line(&parameter.item),
+        says: described.unwrap_or_else(|| comment_before(text, origin.span.start)),
+        source: texts.source(&parameter.source),
+        limits: limits
+            .map(|limit| texts.source(&limit.to_string()))
+            .collect(),
         later: later.collect(),
     };
     (origin.span.start, default)
-}
-
-/// A value in one line.
-fn as_written(item: &Item) -> String {
-    let words: Vec<&str> = item.origin.written().split_whitespace().collect();
-    words.join(" ")
 }
 
 /// The lines of comment directly above the parameter whose value begins here.
@@ -212,7 +222,7 @@ pub fn list(protocols: &[Protocol]) -> String {
     if let Some(one) = protocols.first() {
         let _ = writeln!(
             text,
-            "quorate protocols KIND explains signals, actions and parameters, e.g. quorate protocols {}",
+            "For signals, actions and parameters, run quorate protocols KIND, e.g. quorate protocols {}",
             one.kind
         );
     }
@@ -233,8 +243,8 @@ pub fn detail(one: &Protocol) -> String {
     line(0, &format!("{}: {}", one.kind, full(one)));
     line(2, &format!("modelled: {}", one.models));
     line(2, &format!("not modelled: {}", one.leaves_out));
-    line(2, &format!("facts from: {}", one.evidence));
-    line(2, &format!("faults: {}", one.faults));
+    line(2, &format!("based on: {}", one.evidence));
+    line(2, &format!("supported faults: {}", one.faults));
     let mut part = |title: &str, entries: &[(String, Vec<String>)]| {
         if !entries.is_empty() {
             line(0, "");
@@ -250,26 +260,26 @@ pub fn detail(one: &Protocol) -> String {
         entries.iter().map(line).collect()
     };
     part(
-        "Kinds with these rules and defaults of their own",
+        "Presets: kinds that use this model with other defaults",
         &named(&one.presets),
     );
     part(
-        "Signals, for expressions such as any(NAME.SIGNAL); NAME is that of [protocol.NAME]",
+        "Signals, for expressions such as any(NAME.SIGNAL); NAME comes from [protocol.NAME]",
         &named(&one.signals),
     );
     part(
-        "What operators and fault scripts can do",
+        "Actions for operators and fault scripts",
         &named(&one.actions),
     );
     let parameters = one.parameters.iter().map(|one| {
-        let more = [one.says.clone(), one.source.clone()].into_iter();
+        let more = [one.says.clone(), format!("source: {}", one.source)].into_iter();
         let later = (one.later.iter()).map(|later| {
             format!(
                 "since {}: {} ({})",
                 later.since, later.default, later.source
             )
         });
-        let also = one.also.iter().map(|name| format!("also written {name}"));
+        let also = one.also.iter().map(|name| format!("alias: {name}"));
         let more = more
             .chain(also)
             .chain(later)
@@ -278,7 +288,7 @@ pub fn detail(one: &Protocol) -> String {
         (format!("{} = {}", one.name, one.default), more.collect())
     });
     part(
-        "Parameters with their defaults, and where these come from",
+        "Parameters and their defaults (lab: measured by this project on the real software)",
         &parameters.collect::<Vec<_>>(),
     );
     text
@@ -313,7 +323,7 @@ pub fn csv(protocols: &[Protocol]) -> String {
 /// All signals and actions as tables of Markdown.
 pub fn markdown(protocols: &[Protocol]) -> String {
     let cell = markdown_cell;
-    let mut text = "| kind | system | version | modelled | not modelled | facts from |\n\
+    let mut text = "| kind | system | version | modelled | not modelled | based on |\n\
                     | --- | --- | --- | --- | --- | --- |\n"
         .to_owned();
     for one in protocols {
@@ -329,19 +339,19 @@ pub fn markdown(protocols: &[Protocol]) -> String {
     }
     for one in protocols {
         let _ = write!(text, "\n### {}\n\n{}.\n\n", one.kind, full(one));
-        let _ = write!(text, "Faults: {}\n\n", one.faults);
-        text += "| signal | what it says |\n| --- | --- |\n";
+        let _ = write!(text, "Supported faults: {}\n\n", one.faults);
+        text += "| signal | meaning |\n| --- | --- |\n";
         for signal in &one.signals {
             let _ = writeln!(text, "| `{}` | {} |", signal.name, cell(&signal.says));
         }
         if !one.actions.is_empty() {
-            text += "\n| action | what it does |\n| --- | --- |\n";
+            text += "\n| action | effect |\n| --- | --- |\n";
             for action in &one.actions {
                 let _ = writeln!(text, "| `{}` | {} |", action.name, cell(&action.says));
             }
         }
         if !one.presets.is_empty() {
-            text += "\n| `kind` with these rules | its defaults are those of |\n| --- | --- |\n";
+            text += "\n| preset (`kind`) | has the defaults of |\n| --- | --- |\n";
             for preset in &one.presets {
                 let _ = writeln!(text, "| `{}` | {} |", preset.name, cell(&preset.says));
             }
@@ -360,7 +370,7 @@ fn releases(one: &Protocol) -> String {
         return String::new();
     }
     changes.sort_by_key(|(later, _)| later.since.order());
-    let mut text = "\n| since release | parameter | default before | from then on | source |\n\
+    let mut text = "\n| since release | parameter | old default | new default | source |\n\
                     | --- | --- | --- | --- | --- |\n"
         .to_owned();
     for (later, parameter) in changes {

@@ -48,10 +48,7 @@ fn every_parameter_has_the_type_that_its_protocol_reads() {
                     format!("extends = 'x'\n[protocol.p]\nkind = '{kind}'\n{name} = {value}");
                 valid(&validator, &file).is_empty()
             };
-            let default = match parameter.default.ends_with(".value]") {
-                true => EXPONENTIAL,
-                false => &parameter.default,
-            };
+            let default = parameter.default.as_str();
             assert!(fits(default) && !fits("[[true]]"), "{kind} {name}");
             let family = name.split_once(".NAME").map(|(family, _)| family);
             let member = family.and_then(|family| instance.parameters.names(family).first());

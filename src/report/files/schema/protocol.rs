@@ -115,7 +115,6 @@ fn of_default(parameter: &Parameter) -> Value {
         Ok(toml::Value::Float(_)) => values(&Kind::Share),
         Ok(toml::Value::String(_)) => values(&Kind::Text),
         Ok(toml::Value::Array(_)) => json!({ "type": "array", "items": values(&Kind::Text) }),
-        // An inline table, or the header of a table of its own.
         _ => values(&Kind::Distribution),
     }
 }
