@@ -198,7 +198,7 @@ fn audit_input(
     Ok(result)
 }
 
-fn is_scenario(path: &Path) -> bool {
+pub(crate) fn is_scenario(path: &Path) -> bool {
     path.extension().is_some_and(|end| end == "toml") || path.to_string_lossy().starts_with('@')
 }
 
@@ -217,6 +217,7 @@ fn check_files(
         gathered,
         imported,
         mut diagnostics,
+        ..
     } = Cluster::read(files, options.profile.as_deref(), None, progress)?;
     let findings = findings(&gathered.site, &Rules::built_in()?)?;
     let mut costs = Costs::default();

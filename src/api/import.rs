@@ -4,6 +4,7 @@ pub(crate) mod sources;
 
 use super::{Design, Diagnostic, Error, ImportReport, Progress, Settings};
 use crate::configuration::audit::{Rules, findings};
+use crate::configuration::draft::guesses::Guesses;
 use crate::configuration::listing;
 use crate::configuration::site::{Host, Site};
 use crate::diagnostic::{Diagnosed, diagnosed};
@@ -56,7 +57,7 @@ pub struct Import {
     /// at the top level.
     #[serde(flatten)]
     pub report: ImportReport,
-    /// The number of machines in the scenario.
+    /// The number of nodes in the scenario.
     pub machines: usize,
     /// The files of each host, and the systems without a model.
     pub notes: Vec<String>,
@@ -66,6 +67,9 @@ pub struct Import {
     pub diagnostics: Vec<Diagnostic>,
     /// The files and options that were given.
     pub settings: Settings,
+    #[serde(skip)]
+    #[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+    pub(crate) guesses: Guesses,
 }
 
 diagnosed!(Import, notes, warnings);
@@ -99,6 +103,7 @@ pub fn import(
     let Cluster {
         gathered,
         imported,
+        guesses,
         mut diagnostics,
     } = Cluster::read(files, profile.as_deref(), options.name.as_deref(), progress)?;
     let site = &gathered.site;
@@ -137,6 +142,7 @@ pub fn import(
         warnings: Vec::new(),
         diagnostics: Vec::new(),
         settings,
+        guesses,
     };
     result.diagnose(diagnostics);
     Ok(result)

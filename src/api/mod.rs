@@ -45,7 +45,7 @@ pub use source::Source;
 
 // Configuration files: import, audit.
 #[cfg(feature = "files")]
-mod audit;
+pub(crate) mod audit;
 #[cfg(feature = "files")]
 pub(crate) mod import;
 

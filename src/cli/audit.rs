@@ -1,23 +1,26 @@
-//! `quorate audit`: what the configuration of a cluster costs, rule by rule.
+//! `quorate audit`: the problems in the configuration of a cluster, and the downtime that each causes.
 
 use super::import::SourceOptions;
+use super::next::Next;
 use super::options::EffortOptions;
 use super::progress::Progress;
-use super::{Ending, Outcome, invocation, output};
-use crate::api::{self, AuditOptions, FindingSeverity};
+use super::{Ending, Outcome, invocation, output, presentation};
+use crate::api::audit::is_scenario;
+use crate::api::{self, Audit, AuditOptions, FindingSeverity};
 use crate::report::text::audit as report;
+use crate::report::text::summary;
 use clap::{Args, ValueEnum};
 
 /// How findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum AuditFormat {
-    /// As a compiler says it
+    /// A summary; with --details, every finding with its source line
     Human,
-    /// Everything, with stable names
+    /// All findings, with stable keys
     Json,
-    /// For code review (SARIF 2.1)
+    /// SARIF 2.1, for code review tools
     Sarif,
-    /// A row for each finding
+    /// One row for each finding
     Csv,
     /// A Markdown table
     Md,
@@ -43,24 +46,25 @@ impl Level {
 
 /// Arguments of `quorate audit`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct AuditArguments {
     #[command(flatten)]
     source: SourceOptions,
-    /// Tell a rule: what it is about, who says so, and a fault script that shows it
+    /// Describe a rule: what it checks, its source, and a fault script that demonstrates it
     #[arg(long, value_name = "CODE", conflicts_with_all = ["paths", "hosts"])]
     explain: Option<String>,
-    /// End with exit code 1 if there is a finding as bad as this
+    /// Exit with code 1 if a finding has this severity or a higher one
     #[arg(long, value_enum, value_name = "SEVERITY")]
     fail_on: Option<Level>,
-    /// Only read: do not play what each finding costs
+    /// Do not simulate the downtime that each finding causes
     #[arg(long)]
     no_cost: bool,
     #[command(flatten)]
     effort: EffortOptions,
-    /// What is printed on stdout
+    /// Output format
     #[arg(long, value_enum, default_value = "human")]
     format: AuditFormat,
-    /// No progress bar (there is none anyway when stderr is no terminal)
+    /// Hide the progress bar (it is shown only in a terminal)
     #[arg(long)]
     no_progress: bool,
 }
@@ -82,7 +86,11 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
     let has_costs = audit.report.findings.iter().any(|one| one.cost.is_some());
     progress.finish(arguments.effort.level_in_force().filter(|_| has_costs));
     output::print(&match arguments.format {
-        AuditFormat::Human => report::human(&audit.report),
+        AuditFormat::Human => presentation::human(
+            |wording| summary::audit::of(&audit.report, &audit.diagnostics, wording),
+            next(&audit, &arguments.source),
+            |_| report::human(&audit.report),
+        ),
         AuditFormat::Json => output::json(&audit),
         // Without settings: SARIF allows no other key at the top.
         AuditFormat::Sarif => format!("{:#}\n", audit.sarif()?),
@@ -93,6 +101,20 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
         true => Ending::Refuted,
         false => Ending::Ok,
     })
+}
+
+/// The rule behind the first finding; without findings, the next step towards an availability figure.
+fn next(audit: &Audit, source: &SourceOptions) -> Option<Next> {
+    if let Some(first) = summary::audit::first_finding(&audit.report) {
+        return Some(Next::new("audit").option("explain", &first.code));
+    }
+    let has = |code: &str| audit.diagnostics.iter().any(|one| one.is(code));
+    let command = match &source.paths[..] {
+        [path] if is_scenario(path) && source.hosts.is_empty() => "advise",
+        _ if has("audit-costs-of-import") => "import",
+        _ => return None,
+    };
+    Some(source.command(command))
 }
 
 fn explain_rule(code: &str) -> Outcome {

@@ -1,33 +1,36 @@
-//! `quorate check`: is a scenario sound? Nothing is simulated.
+//! `quorate check`: is a scenario valid? Nothing is simulated.
 
+use super::next::Next;
 use super::options::{Format, ScenarioOptions};
 use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, output};
-use crate::api::{self, CheckOptions};
+use super::{Ending, Outcome, output, presentation};
+use crate::api::{self, Check, CheckOptions};
 use crate::report::files::{json, markdown};
 use crate::report::text::check::human;
+use crate::report::text::summary;
 use clap::Args;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Arguments of `quorate check`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct CheckArguments {
-    /// The scenarios (TOML)
+    /// Scenario files (TOML)
     #[arg(required = true)]
     scenarios: Vec<PathBuf>,
     #[command(flatten)]
     change: ScenarioOptions,
-    /// List the signals that expressions can use, and the timers behind them
+    /// List the signals that expressions can use, and the model's timers
     #[arg(long)]
     signals: bool,
     /// List the parameters of all protocols with their values and sources
     #[arg(long)]
     parameters: bool,
-    /// Refuse what the real software refuses, instead of warning
+    /// Fail, instead of warning, on a value that the real software would reject
     #[arg(long)]
     strict: bool,
-    /// What is printed on stdout; csv is as human, md the same in a code block
+    /// Output format; csv is the text of --details, md the same in a code block
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
     #[command(flatten)]
@@ -52,6 +55,15 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
         match arguments.format {
             Format::Json => checks.push(check),
             Format::Md => output::print(&markdown::code_block(&human(&check)))?,
+            Format::Human if !options.signals && !options.parameters => {
+                let text = presentation::human(
+                    |wording| summary::check::of(&check, wording),
+                    arguments.next(path, &check),
+                    |_| human(&check),
+                );
+                // Without blank lines, the findings stay with their file in a list of many.
+                output::print(&text.replace("\n\n", "\n"))?;
+            }
             Format::Human | Format::Csv => output::print(&human(&check))?,
         }
     }
@@ -59,4 +71,24 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
         output::print(&json::indented(&serde_json::json!({ "scenarios": checks })))?;
     }
     Ok(Ending::Ok)
+}
+
+impl CheckArguments {
+    /// What to do with a single scenario that can be simulated.
+    fn next(&self, path: &Path, check: &Check) -> Option<Next> {
+        let has = |code: &str| check.diagnostics.iter().any(|one| one.is(code));
+        if self.scenarios.len() > 1 || has("check-no-service") {
+            return None;
+        }
+        let command = if has("check-dead-end") {
+            "explore"
+        } else {
+            "run"
+        };
+        Some(
+            Next::new(command)
+                .scenario(path, &self.change)
+                .keeping(&["lang"]),
+        )
+    }
 }

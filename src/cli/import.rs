@@ -1,25 +1,27 @@
-//! `quorate import`: a scenario out of the configuration files of a cluster.
+//! `quorate import`: a scenario from the configuration files of a cluster.
 
+use super::next::Next;
 use super::progress::Progress;
-use super::{Ending, Failure, Outcome, invocation, output, say};
+use super::{Ending, Failure, Outcome, invocation, output, presentation, say};
 use crate::api::import::sources::DEFAULT_PROFILE;
-use crate::api::{self, ConfigurationFiles, ImportOptions};
-use crate::report::escape::shell_word;
+use crate::api::{self, ConfigurationFiles, Import, ImportOptions};
+use crate::report::escape::terminal;
 use crate::report::files::replace::replace;
 use crate::report::text::numbers::counted;
+use crate::report::text::summary::import::{self as summary, Imported};
 use clap::{Args, ValueEnum};
 use std::path::{Path, PathBuf};
 
 /// Where configuration files are.
 #[derive(Clone, Debug, Args)]
 pub struct SourceOptions {
-    /// Folders with a copy of each host's /etc, one host's own, or single files
+    /// Configuration files, a host's /etc, or a folder with a copy of each host's /etc
     #[arg(value_name = "PATH")]
     pub paths: Vec<PathBuf>,
-    /// Files or a folder of one host, e.g. db1=copies/galera.cnf (repeatable)
+    /// A file or folder that belongs to one host, e.g. db1=copies/galera.cnf (repeatable)
     #[arg(long = "host", value_name = "NAME=PATH", value_parser = name_and_path)]
     pub hosts: Vec<(String, PathBuf)>,
-    /// The failure profile in the scenario: a built-in name or a TOML file
+    /// Failure profile of the scenario: a built-in name or a TOML file
     #[arg(long, value_name = "NAME|FILE", default_value = DEFAULT_PROFILE)]
     pub profile: String,
 }
@@ -27,24 +29,25 @@ pub struct SourceOptions {
 /// How the result is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum ImportFormat {
-    /// The scenario
+    /// The scenario and a summary
     Human,
-    /// Every setting with its place and what became of it, findings, and the scenario
+    /// Every setting with its location and use, the audit findings, and the scenario
     Json,
 }
 
 /// Arguments of `quorate import`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct ImportArguments {
     #[command(flatten)]
     source: SourceOptions,
-    /// The name of the design in reports [default: that of the folder]
+    /// Name of the design in reports [default: the folder name]
     #[arg(long, value_name = "TEXT")]
     name: Option<String>,
-    /// Write the scenario into this file, and not to stdout
+    /// Write the scenario to this file instead of stdout
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
-    /// What is printed
+    /// Output format
     #[arg(long, value_enum, default_value = "human")]
     format: ImportFormat,
 }
@@ -66,6 +69,15 @@ impl SourceOptions {
         }
     }
 
+    /// Another command on the same files.
+    pub(super) fn command(&self, name: &str) -> Next {
+        let next = (self.paths.iter()).fold(Next::new(name), |next, path| next.path(path));
+        let next = self.hosts.iter().fold(next, |next, (name, path)| {
+            next.option("host", format!("{name}={}", path.display()))
+        });
+        next.keeping(&["profile", "lang"])
+    }
+
     /// The profile, unless it was left at its default.
     pub(super) fn chosen_profile(&self) -> Option<String> {
         let is_chosen = self.profile != DEFAULT_PROFILE || invocation::is_typed("profile");
@@ -85,41 +97,93 @@ pub fn import(arguments: &ImportArguments) -> Outcome {
     if arguments.format == ImportFormat::Json {
         if arguments.output.is_some() {
             eprintln!(
-                "warning: --output has no effect: --format json prints the scenario as a part of the JSON"
+                "warning: --output has no effect: --format json includes the scenario in the JSON"
             );
         }
         output::print(&output::json(&import))?;
         return Ok(Ending::Ok);
     }
     let scenario = import.scenario()?;
-    import.notes.iter().for_each(|note| say::note(note));
-    for warning in &import.warnings {
-        eprintln!("warning: {warning}");
+    for warning in &import.diagnostics {
+        if warning.is("import-scenario-invalid") {
+            say::diagnostic(warning);
+        }
     }
     match &arguments.output {
-        None => output::print(scenario.trim_end())?,
-        Some(file) => save(file, scenario, import.machines)?,
+        None => output::print(&format!("{}\n", scenario.trim_end()))?,
+        Some(file) => save(file, scenario)?,
+    }
+    match presentation::wants_details() {
+        true => print_details(&import, arguments),
+        false => print_summary(&import, arguments)?,
     }
     Ok(Ending::Ok)
 }
 
+impl ImportArguments {
+    fn next(&self, can_run: bool) -> Next {
+        match &self.output {
+            Some(file) => {
+                let command = if can_run { "run" } else { "check" };
+                Next::new(command).path(file).keeping(&["lang"])
+            }
+            None => self.source.command("audit"),
+        }
+    }
+}
+
+/// The summary goes to stderr if the scenario is on stdout.
+fn print_summary(import: &Import, arguments: &ImportArguments) -> Result<(), Failure> {
+    let design = import.design().ok();
+    let imported = Imported {
+        report: &import.report,
+        guesses: &import.guesses,
+        diagnostics: &import.diagnostics,
+        scenario: design.as_ref().map(|design| design.scenario()),
+        file: (arguments.output.as_ref()).map(|file| file.display().to_string()),
+    };
+    let can_run = imported
+        .scenario
+        .is_some_and(|one| !one.services.is_empty());
+    let next = arguments.next(can_run).to_string();
+    let summary = summary::of(&imported, presentation::wording());
+    if arguments.output.is_none() {
+        let has_colour = presentation::has_colour(&std::io::stderr());
+        say::note(&format!(
+            "\n{}",
+            summary.render(Some(&next), has_colour).trim_end()
+        ));
+    } else if !say::is_quiet() {
+        let has_colour = presentation::has_colour(&std::io::stdout());
+        output::print(&summary.render(Some(&next), has_colour))?;
+    }
+    Ok(())
+}
+
+/// Every file that was read and every assumption, on stderr.
+fn print_details(import: &Import, arguments: &ImportArguments) {
+    let lines = import.notes.iter().cloned();
+    let assumed = import.report.assumed.iter();
+    for line in lines.chain(assumed.map(|text| format!("Assumed: {text}."))) {
+        say::note(&terminal(&line));
+    }
+    if let Some(file) = &arguments.output {
+        let nodes = counted(import.machines, "node");
+        let next = arguments.next(import.warnings.is_empty());
+        say::note(&format!("{} has {nodes}.\nNext: {next}", file.display()));
+    }
+}
+
 /// Never replaces a different file: the user may have edited an earlier import.
-fn save(file: &Path, scenario: &str, machines: usize) -> Result<(), Failure> {
+fn save(file: &Path, scenario: &str) -> Result<(), Failure> {
     if std::fs::read(file).is_ok_and(|old| old != scenario.as_bytes()) {
         return Err(Failure::Other(format!(
-            "{} exists already: name another file, or remove it first",
+            "{} already exists: choose another file, or remove it first",
             file.display()
         )));
     }
     replace(file, scenario.as_bytes())
-        .map_err(|error| format!("cannot write {}: {error}", file.display()))?;
-    let file = file.to_string_lossy();
-    let file = shell_word(&file);
-    say::note(&format!(
-        "{file} has {} and lists what was assumed; next: quorate run {file}",
-        counted(machines, "machine")
-    ));
-    Ok(())
+        .map_err(|error| format!("cannot write {}: {error}", file.display()).into())
 }
 
 crate::compat::old_names!(cli_import);

@@ -1,5 +1,4 @@
-//! What makes the program at home on a machine: completions for shells, manual pages, and a schema
-//! for editors.
+//! Shell completions, manual pages, and a schema for editors.
 
 use super::{Arguments, Ending, Outcome, output, say};
 use crate::report::files::json;
@@ -19,7 +18,7 @@ pub struct CompletionsArguments {
 /// Arguments of `quorate man`.
 #[derive(Clone, Debug, Args)]
 pub struct ManArguments {
-    /// The folder, e.g. ~/.local/share/man/man1; it is made if it is missing
+    /// Target folder, e.g. ~/.local/share/man/man1; created if it does not exist
     #[arg(value_name = "DIR")]
     folder: PathBuf,
 }
@@ -44,7 +43,7 @@ pub fn man(arguments: &ManArguments) -> Outcome {
     std::fs::create_dir_all(folder).map_err(failed)?;
     clap_mangen::generate_to(Arguments::command(), folder).map_err(failed)?;
     say::note(&format!(
-        "the pages are in {}; man quorate shows the first",
+        "Wrote the manual pages to {}; start with: man quorate",
         folder.display()
     ));
     Ok(Ending::Ok)

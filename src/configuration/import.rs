@@ -1,5 +1,6 @@
 //! A scenario out of the files of a cluster.
 
+use super::draft::guesses::Guesses;
 use super::draft::{Catalogue, Draft};
 use super::machines::Machines;
 use super::site::Site;
@@ -21,7 +22,7 @@ pub struct Imported {
 /// Writes the scenario of a cluster; `catalogue` has the defaults of the models.
 pub fn import(site: &Site, title: &str, profile: &str, catalogue: Catalogue<'_>) -> Imported {
     let text = library::profile(profile).unwrap_or_default();
-    import_with(site, title, (profile, text), catalogue)
+    import_with(site, title, (profile, text), catalogue).0
 }
 
 /// The same with a profile that need not be built in: its name or path, and its text.
@@ -30,18 +31,20 @@ pub(crate) fn import_with(
     title: &str,
     (profile, profile_text): (&str, &str),
     catalogue: Catalogue<'_>,
-) -> Imported {
+) -> (Imported, Guesses) {
     let mut draft = Draft::new(site, catalogue);
+    draft.assume_about("failure-rates", profile);
     systems::write(&mut draft);
-    draft.assumed.insert(0, "how often machines fail, and how soon they are back: `profile`, or `failure` and `repair` of a [[node]]".to_owned());
     let machines = draft.machine_count();
     let scenario = (machines > 0).then(|| draft.write_with(title, profile, profile_text));
-    Imported {
+    let guesses = draft.guesses();
+    let imported = Imported {
         scenario,
         assumed: draft.assumed,
         unknown: draft.unknown,
         machines,
-    }
+    };
+    (imported, guesses)
 }
 
 // These constructors are here, above the systems, because the systems depend on both types.

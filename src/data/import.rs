@@ -1,5 +1,6 @@
 //! What import and audit know about the files of each system: `models/*/import.toml`.
 
+use super::words::Text;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -17,6 +18,7 @@ pub(crate) struct ImportData {
     pub printable: Printable,
     pub secrets: Secrets,
     format: BTreeMap<String, Format>,
+    assumption: BTreeMap<String, Text>,
     milliseconds: BTreeMap<String, Vec<String>>,
 }
 
@@ -57,6 +59,12 @@ pub(crate) fn all() -> impl Iterator<Item = &'static ImportData> {
 
 fn format(name: &str) -> Option<&'static Format> {
     all().find_map(|data| data.format.get(name))
+}
+
+/// The sentence of an assumption of an importer.
+pub(crate) fn assumption(key: &str) -> &'static Text {
+    let text = all().find_map(|data| data.assumption.get(key));
+    text.expect("a test checks the keys that importers use")
 }
 
 /// Whether a container image with the name of this format runs its daemon.

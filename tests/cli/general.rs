@@ -49,7 +49,7 @@ fn fault_script(name: &str) -> PathBuf {
 #[test]
 fn success_is_zero() {
     let text = succeeds(&["check", TWO, THREE]);
-    assert_eq!(text.lines().filter(|l| l.contains(": sound; ")).count(), 2);
+    assert_eq!(text.lines().filter(|l| l.contains(" is valid")).count(), 2);
     succeeds(&["--help"]);
     assert!(succeeds(&["--version"]).contains(env!("CARGO_PKG_VERSION")));
 }

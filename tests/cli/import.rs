@@ -88,7 +88,10 @@ fn databases_and_pods_fail_over_in_the_times_of_their_files() {
             &format!("do = 'power_off'\nnodes = [{nodes}]"),
         );
         assert_within(&found, low, high);
-        for words in [["import", "--format", "json"], ["audit", "--no-cost", "-q"]] {
+        for words in [
+            ["import", "--format", "json"],
+            ["audit", "--no-cost", "--details"],
+        ] {
             let told = succeeds(&[&words[..], &[&cluster(name)]].concat());
             assert!(!told.contains("hunter2"), "{name}: {told}");
         }
@@ -126,7 +129,8 @@ fn what_is_secret_is_nowhere() {
         let scenario = std::fs::read_to_string(imported(name)).expect("text");
         let json = succeeds(&["import", &cluster(name), "--format", "json"]);
         let audit = succeeds(&["audit", &cluster(name), "--no-cost"]);
-        for text in [&scenario, &json, &audit] {
+        let details = succeeds(&["audit", &cluster(name), "--no-cost", "--details"]);
+        for text in [&scenario, &json, &audit, &details] {
             for secret in ["hunter22", "ops@", "example.org"] {
                 assert!(!text.contains(secret), "{name} tells {secret}");
             }
@@ -212,9 +216,9 @@ fn odd_files_are_skipped_with_a_line_each() {
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
     for (name, why) in [
         ("image.bin", "a binary file"),
-        ("long.cfg", "longer than 8 MiB"),
-        ("loop", "a link that leads back"),
-        ("socket", "no file"),
+        ("long.cfg", "larger than 8 MiB"),
+        ("loop", "forms a cycle"),
+        ("socket", "not a regular file"),
         ("keepalived.conf:", "is not closed"),
     ] {
         let told = ran
@@ -232,7 +236,7 @@ fn what_is_missing_is_said_in_a_sentence() {
     let ran = run(&["import", &path]);
     assert_eq!(ran.code, Some(2));
     assert!(
-        ran.stderr.contains("there is no file that could be read"),
+        ran.stderr.contains("no readable file was found"),
         "{}",
         ran.stderr
     );
@@ -241,7 +245,7 @@ fn what_is_missing_is_said_in_a_sentence() {
     let ran = run(&["import", &path]);
     assert_eq!(ran.code, Some(2));
     assert!(
-        ran.stderr.contains("do not say what runs"),
+        ran.stderr.contains("they describe monitoring"),
         "{}",
         ran.stderr
     );

@@ -137,12 +137,18 @@ fn shipped_designs_are_known_from_anywhere() {
     let folder = empty_folder("new-shipped");
     // A file of that name in the working folder is another one.
     std::fs::write(folder.join("4-node.toml"), "nonsense").expect("a file");
-    let shipped = succeeds(&folder, &["check", "@full-copy/4-node-repaired"]);
+    let shipped = succeeds(
+        &folder,
+        &["check", "@full-copy/4-node-repaired", "--details"],
+    );
     succeeds(
         &folder,
         &["new", "full-copy/4-node-repaired", "-o", "mine.toml"],
     );
-    assert_eq!(succeeds(&folder, &["check", "mine.toml"]), shipped);
+    assert_eq!(
+        succeeds(&folder, &["check", "mine.toml", "--details"]),
+        shipped
+    );
     let unknown = quorate(&folder, &["check", "@full-copy/5-node"]);
     assert!(String::from_utf8_lossy(&unknown.stderr).contains("quorate new --list"));
 }

@@ -1,7 +1,10 @@
 //! The one-screen answers of the commands, and the checks that all of them must pass.
 
+mod audit;
+mod check;
 mod compare;
 mod explain;
+mod import;
 mod run;
 mod sweep;
 

@@ -267,24 +267,24 @@ fn a_check_says_what_a_constant_life_means() {
         );
         std::fs::write(&path, text).expect("a scenario is written");
         let checked = std::process::Command::new(env!("CARGO_BIN_EXE_quorate"))
-            .args(["check".as_ref(), path.as_os_str()])
+            .args(["check".as_ref(), path.as_os_str(), "--details".as_ref()])
             .output()
             .expect("runs");
         let text = String::from_utf8(checked.stdout).expect("a text");
         text.lines().skip(1).map(str::to_owned).collect::<Vec<_>>()
     };
-    let by_chance = "for random failures write failure = { dist = \"exponential\", mean = \"2y\" }";
-    let constant = "  db: a plain duration means a constant lifetime, and";
+    let by_chance = "for random failures write mtbf = \"2y\"";
+    let constant = "  db: a plain duration as `failure` is a fixed lifetime, and";
     assert_eq!(
         lines(""),
         [format!(
-            "{constant} each begins at a random age; {by_chance}"
+            "{constant} each starts at a random age; {by_chance}"
         )]
     );
     assert_eq!(
         lines("ages = 'new'"),
         [format!(
-            "{constant} all begin new, so that they fail at the same instant; {by_chance}"
+            "{constant} all start new, so they fail at the same instant; {by_chance}"
         )]
     );
 }

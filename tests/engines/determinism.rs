@@ -85,7 +85,13 @@ fn more_replications_begin_with_the_same_ones() {
 fn set_changes_one_thing() {
     let nodes = |count: &str| {
         let set = format!("nodes={count}");
-        let text = succeeds(&["check", "scenarios/full-copy/textbook.toml", "--set", &set]);
+        let text = succeeds(&[
+            "check",
+            "scenarios/full-copy/textbook.toml",
+            "--set",
+            &set,
+            "--details",
+        ]);
         text.split("; ")
             .nth(1)
             .and_then(|t| t.split(" node").next().map(str::to_owned))

@@ -26,7 +26,7 @@ pub(super) fn findings(design: &Design, rules: &Rules) -> Result<Vec<(Finding, P
                 code: rule.code.clone(),
                 severity: rule.severity,
                 place: table_of(&source, &rule.format),
-                message: format!("a change that may reduce downtime: {}", proposal.text),
+                message: format!("possible improvement: {}", proposal.text),
                 write: proposal.text.clone(),
                 mended_by: Some(Mended::Change(proposal.id.clone())),
                 about_data: rule.about_data,

@@ -3,7 +3,7 @@
 
 use crate::api::{Design, Diagnostic, Error, Progress, Settings, Source, settings};
 use crate::configuration::discovery::{Gathered, Skipped, gather};
-use crate::configuration::draft::UNUSED_REPAIR_HOURS;
+use crate::configuration::draft::guesses::Guesses;
 use crate::configuration::formats::FORMATS;
 use crate::configuration::site::Site;
 use crate::configuration::{Imported, import_with};
@@ -96,13 +96,13 @@ impl ConfigurationFiles {
         Error::Failed(match archive {
             Some(path) => format!("{} is an archive: unpack it first", path.display()),
             None if others == 0 => {
-                "there is no file that could be read; name a folder with a copy of /etc".to_owned()
+                "no readable file was found; name a folder with a copy of /etc".to_owned()
             }
             None => {
                 let mut known: Vec<&str> = FORMATS.iter().map(|format| format.says).collect();
                 known.sort_unstable();
                 format!(
-                    "{} and none of a daemon that is known here; there are {}",
+                    "no supported configuration file was found in {}. Supported formats: {}",
                     counted(others, "file"),
                     known.join(", ")
                 )
@@ -115,6 +115,7 @@ impl ConfigurationFiles {
 pub(crate) struct Cluster {
     pub gathered: Gathered,
     pub imported: Imported,
+    pub guesses: Guesses,
     /// Remarks about the input. The observer has already received them.
     pub diagnostics: Vec<Diagnostic>,
 }
@@ -131,7 +132,7 @@ impl Cluster {
         let profile_text = profile_text(profile)?;
         if let Some(path) = files.all_paths().find(|path| !path.exists()) {
             let path = path.display().to_string();
-            let message = format!("there is no {path}");
+            let message = format!("{path} does not exist");
             return Err(Error::File { path, message });
         }
         let gathered = gather(&files.paths, &files.hosts);
@@ -143,8 +144,10 @@ impl Cluster {
             return Err(files.nothing_found(gathered.others));
         }
         let title = name.map_or_else(|| files.title(&gathered.site), str::to_owned);
-        let imported = import_with(&gathered.site, &title, (profile, &profile_text), CATALOGUE);
-        if imported.assumed.iter().any(|a| a == UNUSED_REPAIR_HOURS) {
+        let (imported, guesses) =
+            import_with(&gathered.site, &title, (profile, &profile_text), CATALOGUE);
+        let mut assumptions = guesses.assumptions.iter();
+        if assumptions.any(|one| one.key == "shared-host-repair-hours") {
             let unused = Diagnostic::warning("import-repair-hours-unused");
             progress.diagnostic(&unused);
             diagnostics.push(unused);
@@ -152,6 +155,7 @@ impl Cluster {
         Ok(Cluster {
             gathered,
             imported,
+            guesses,
             diagnostics,
         })
     }

@@ -85,11 +85,11 @@ impl Look<'_> {
                 continue;
             }
             if let Some(meant) = self.misspelt(word(item)) {
-                let message = format!("there is no `{}`", word(item));
+                let message = format!("unknown keyword `{}`", word(item));
                 let refuses = self.language.refuses_words;
                 found.push(self.finding(MISSPELT, item, refuses, message, meant));
             } else if let Some(takes) = self.unfit(section, item) {
-                let message = format!("`{}` does not fit here", item.value);
+                let message = format!("invalid value `{}`", item.value);
                 let refuses = self.language.refuses_values;
                 found.push(self.finding(UNFIT, item, refuses, message, &takes));
             }
@@ -141,7 +141,7 @@ impl Look<'_> {
     ) -> Finding {
         let (severity, does) = match refuses {
             true => (Severity::Error, "does not start"),
-            false => (Severity::Warning, "passes over this line"),
+            false => (Severity::Warning, "ignores this line"),
         };
         Finding {
             code: code.to_owned(),

@@ -294,19 +294,17 @@ impl Rules {
     pub fn tell(&self, code: &str) -> Option<String> {
         if code.eq_ignore_ascii_case(BROKEN) {
             return Some(format!(
-                "{BROKEN}, error\n\nA file breaks off or has a line that its daemon does not understand.\n"
+                "{BROKEN}, error\n\nA file is truncated or has a line that its daemon cannot parse.\n"
             ));
         }
         if code.eq_ignore_ascii_case(MISSPELT) {
             return Some(format!(
-                "{MISSPELT}, error or warning\n\nA keyword differs from one of models/*/keywords.toml by a slip of the \
-                 finger.\nHAProxy and DRBD do not start with it; keepalived and Corosync pass over the line.\n"
+                "{MISSPELT}, error or warning\n\nA keyword looks like a misspelling of one in models/*/keywords.toml.\nHAProxy and DRBD refuse to start; keepalived and Corosync ignore the line.\n"
             ));
         }
         if code.eq_ignore_ascii_case(UNFIT) {
             return Some(format!(
-                "{UNFIT}, error or warning\n\nA value is no time, no number in the range, or none of the words that \
-                 the daemon takes.\nSource: models/*/keywords.toml\n"
+                "{UNFIT}, error or warning\n\nA value is not a valid duration, is out of range, or is not one of the allowed keywords.\nSource: models/*/keywords.toml\n"
             ));
         }
         let agreement = self
@@ -327,7 +325,7 @@ impl Rules {
             };
             let (code, severity, text) = (&one.code, one.severity.name(), &one.text);
             return Some(format!(
-                "{code}, {severity} ({})\n\nBetween hosts {must}: {}; {text}.\nSource: {}\n",
+                "{code}, {severity} ({})\n\nThese settings {must} across hosts: {}; {text}.\nSource: {}\n",
                 one.format,
                 keys.join(", "),
                 one.source
@@ -356,7 +354,7 @@ impl Rules {
         if let Some(story) = self.story(rule) {
             let name = rule.shows.as_deref().unwrap_or_default();
             text.push_str(&format!(
-                "\n{}\nSave this as {name}.toml, and play it with: quorate replay {} {name}.toml\n\n{}",
+                "\n{}\nSave this as {name}.toml, and simulate it with: quorate replay {} {name}.toml\n\n{}",
                 story.text,
                 story.design,
                 story.script.trim_start()

@@ -14,7 +14,7 @@ impl Draft<'_> {
             table.put("name", quoted(&self.machines.get(*machine).name), "");
             if let Some((_, outer)) = self.inside.iter().find(|(inner, _)| inner == machine) {
                 hosts.insert(*outer);
-                table.put("failure", quoted("never"), "it fails with its host");
+                table.put("failure", quoted("never"), "fails only with its host");
             }
             self.add(Part::Machines, table);
         }
@@ -36,7 +36,7 @@ impl Draft<'_> {
         let mut table = Table::element("component");
         table
             .remark(
-                "All of these are on one machine. To simulate each as a machine of its own, remove",
+                "These nodes share one physical host. To simulate them as independent servers, remove",
             )
             .remark("this table and their `failure = \"never\"`.")
             .put("name", quoted(&name), "")
@@ -57,12 +57,10 @@ impl Draft<'_> {
             table.put("repair", quoted("0s"), "the profile has none");
         }
         self.add(Part::Machines, table);
-        self.assume(
-            "how a shared host fails: like a machine of the profile; the profile's shocks and \
-             partitions treat each node on it as a machine",
-        );
+        self.assume_that("shared-host");
         if node.contains_key("repair_hours") {
-            self.assume(UNUSED_REPAIR_HOURS);
+            // A component has no working hours, so the host's downtime is too short.
+            self.assume_that("shared-host-repair-hours");
         }
     }
 }
@@ -75,7 +73,3 @@ fn as_mean_time<'v>(key: &str, value: &'v toml::Value) -> Option<(&'static str, 
     let is_exponential = value.get("dist")?.as_str()? == "exponential";
     Some((time.key, value.get("mean").filter(|_| is_exponential)?))
 }
-
-/// A component has no working hours, so the host's downtime is too short under such a profile.
-pub(crate) const UNUSED_REPAIR_HOURS: &str = "when a shared host is repaired: at any hour, because \
-    the profile's `repair_hours` apply to nodes only; lengthen the `repair` of its [[component]]";

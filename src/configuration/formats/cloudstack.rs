@@ -6,7 +6,7 @@ use crate::configuration::syntax::options::{self, Dialect};
 
 pub const FORMAT: Format = Format {
     name: "cloudstack",
-    says: "db.properties of CloudStack",
+    says: "CloudStack db.properties",
     is: |looks| looks.any(&["db.cloud.host", "cluster.node.IP", "db.cloud.username"]),
     read: |source| options::read(source, &PROPERTIES),
     apart: true,

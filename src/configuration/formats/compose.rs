@@ -38,7 +38,7 @@ fn compose(source: &Arc<Source>) -> Reading {
     for services in items.iter_mut().filter(|item| item.key == "services") {
         if let Some(first) = services.items.get(room) {
             let why = format!(
-                "a Compose file may have {MAX_SERVICES} services; this one and those after it are not read"
+                "a Compose file may have at most {MAX_SERVICES} services; this one and later ones are ignored"
             );
             problems.push(Problem::new(first.place.clone(), why));
             services.items.truncate(room);

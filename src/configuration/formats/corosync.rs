@@ -63,7 +63,7 @@ fn items(statements: &[Statement], source: &Arc<Source>, problems: &mut Vec<Prob
         let written = statement.rest(0, source);
         if !written.contains(':') {
             let place = Place::new(source, statement.span());
-            problems.push(Problem::new(place, "neither a section nor `key: value`"));
+            problems.push(Problem::new(place, "expected a section or `key: value`"));
         }
         let (key, value) = written.split_once(':').unwrap_or((written, ""));
         Item::new(key.trim(), value.trim(), source, statement.span())

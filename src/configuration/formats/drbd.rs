@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
     name: "drbd",
-    says: "resources of DRBD",
+    says: "DRBD resources",
     is,
     read,
     apart: false,

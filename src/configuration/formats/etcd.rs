@@ -7,7 +7,7 @@ use crate::configuration::syntax::yaml;
 
 pub const YAML: Format = Format {
     name: "etcd",
-    says: "configuration of etcd",
+    says: "etcd configuration",
     is: |looks: &Looks<'_>| {
         let own = [
             "initial-cluster",
@@ -26,7 +26,7 @@ pub const YAML: Format = Format {
 
 pub const ENVIRONMENT: Format = Format {
     name: "etcd",
-    says: "environment of etcd",
+    says: "etcd environment file",
     is: |looks| looks.any(&["ETCD_NAME", "ETCD_INITIAL_CLUSTER", "ETCD_DATA_DIR"]),
     read: environment,
     apart: true,

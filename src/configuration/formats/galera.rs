@@ -5,7 +5,7 @@ use super::plain::environment;
 
 pub const GARB: Format = Format {
     name: "garb",
-    says: "arbitrator of Galera",
+    says: "Galera arbitrator configuration",
     is: |looks| looks.any(&["GALERA_NODES", "GALERA_GROUP"]),
     read: environment,
     apart: true,

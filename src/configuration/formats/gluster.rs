@@ -39,7 +39,7 @@ fn read(source: &Arc<Source>) -> Reading {
         }
         let Some(volume) = volumes.last_mut() else {
             let place = Place::new(source, span);
-            problems.push(Problem::new(place, "this belongs to no volume"));
+            problems.push(Problem::new(place, "this line is outside any volume"));
             continue;
         };
         match key.strip_prefix("Brick").or(key.strip_prefix("brick")) {

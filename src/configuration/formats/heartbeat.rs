@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
     name: "heartbeat",
-    says: "ha.cf and haresources of Heartbeat",
+    says: "Heartbeat ha.cf and haresources",
     is,
     read,
     apart: false,

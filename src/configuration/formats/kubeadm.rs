@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
     name: "kubeadm",
-    says: "configuration of kubeadm",
+    says: "kubeadm configuration",
     is: |looks: &Looks<'_>| {
         looks.all(&["apiVersion", "kind"]) && looks.text.contains("kubeadm.k8s.io/")
     },

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
     name: "maxscale",
-    says: "configuration of MaxScale",
+    says: "MaxScale configuration",
     is: |looks: &Looks<'_>| {
         let is_object = |line: &str| {
             [

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
     name: "mysql",
-    says: "option file of MariaDB or MySQL",
+    says: "MariaDB or MySQL option file",
     is,
     read,
     apart: false,

@@ -6,7 +6,7 @@ use crate::configuration::syntax::yaml;
 
 pub const FORMAT: Format = Format {
     name: "patroni",
-    says: "configuration of Patroni",
+    says: "Patroni configuration",
     is: |looks: &Looks<'_>| {
         looks.any(&["scope", "name"])
             && looks.any(&["postgresql"])

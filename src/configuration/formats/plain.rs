@@ -28,7 +28,7 @@ pub fn environment(source: &Arc<Source>) -> Reading {
 
 pub const HOSTS: Format = Format {
     name: "hosts",
-    says: "names of hosts",
+    says: "hosts file",
     is: |looks: &Looks<'_>| looks.name == "hosts" && has_addresses(looks.text),
     read: hosts,
     apart: false,
@@ -59,7 +59,7 @@ fn hosts(source: &Arc<Source>) -> Reading {
 
 pub const FSTAB: Format = Format {
     name: "fstab",
-    says: "file systems that are mounted at boot",
+    says: "fstab",
     is: |looks: &Looks<'_>| looks.name == "fstab",
     read: mounts,
     apart: false,
@@ -79,7 +79,7 @@ fn mounts(source: &Arc<Source>) -> Reading {
 
 pub const SYSCTL: Format = Format {
     name: "sysctl",
-    says: "settings of the kernel",
+    says: "sysctl settings",
     // One without settings tells something, too: that the defaults hold.
     is: |looks: &Looks<'_>| {
         looks.name == "sysctl.conf"

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 pub const SERVER: Format = Format {
     name: "postgresql",
-    says: "configuration of PostgreSQL",
+    says: "PostgreSQL configuration",
     is: |looks: &Looks<'_>| {
         let own = [
             "listen_addresses",
@@ -37,7 +37,7 @@ pub const SERVER: Format = Format {
 
 pub const REPMGR: Format = Format {
     name: "repmgr",
-    says: "configuration of repmgr",
+    says: "repmgr configuration",
     is: |looks: &Looks<'_>| looks.all(&["node_id", "conninfo"]),
     read,
     apart: true,

@@ -6,7 +6,7 @@ use crate::configuration::syntax::yaml;
 
 pub const FORMAT: Format = Format {
     name: "prometheus",
-    says: "configuration or rules of Prometheus or Alertmanager",
+    says: "Prometheus or Alertmanager configuration and rules",
     is: |looks: &Looks<'_>| {
         looks.any(&["scrape_configs", "rule_files"])
             || looks.any(&["groups"]) && looks.text.contains("expr:")

@@ -109,7 +109,7 @@ fn read(source: &Arc<Source>) -> Reading {
                 }
                 None => problems.push(Problem::new(
                     Place::new(source, span),
-                    "this closes nothing",
+                    "unmatched closing bracket",
                 )),
             },
             Token::Word(word) => {
@@ -129,7 +129,7 @@ fn read(source: &Arc<Source>) -> Reading {
         }
     }
     while let Some((item, _)) = open.pop() {
-        let message = "what begins here is not closed: is the file cut off?";
+        let message = "this block is not closed: is the file truncated?";
         problems.push(Problem::new(item.place.clone(), message));
         open.last_mut()
             .map_or(&mut found, |(item, _)| &mut item.items)

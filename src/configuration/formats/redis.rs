@@ -77,7 +77,7 @@ fn read(source: &Arc<Source>) -> Reading {
             .find(|word| word.text.starts_with('#'));
         if let Some(word) = comment {
             let place = Place::new(source, word.span.clone());
-            let message = "no comment, but one more argument: Redis does not start with it";
+            let message = "Redis reads a trailing comment as an extra argument, and does not start";
             problems.push(Problem::new(place, message));
         }
         if statement.word(0).eq_ignore_ascii_case("sentinel") {

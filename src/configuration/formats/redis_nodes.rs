@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
     name: "cluster-nodes",
-    says: "nodes of a Redis Cluster",
+    says: "Redis Cluster node list",
     is,
     read,
     apart: true,
@@ -40,12 +40,12 @@ fn read(source: &Arc<Source>) -> Reading {
         let is_whole = words >= 7 || words >= 3 && !statement.word(2).contains("slave");
         if !is_id(statement.word(0)) || !is_whole {
             let place = Place::new(source, statement.span());
-            problems.push(Problem::new(place, "this is no line of `cluster nodes`"));
+            problems.push(Problem::new(place, "not a valid line of `cluster nodes`"));
             continue;
         }
         let node = node(statement, source);
         if node.text("replica-of") == Some(&node.name) {
-            let message = "a replica of itself: no real cluster has that";
+            let message = "a node cannot be its own replica";
             problems.push(Problem::new(node.place.clone(), message));
         }
         items.push(node);

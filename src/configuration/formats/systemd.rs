@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
     name: "systemd",
-    says: "unit of systemd",
+    says: "systemd unit",
     is: |looks: &Looks<'_>| {
         let service = ["ExecStart", "Restart", "RestartSec", "ExecStartPre", "Type"];
         looks.any(&["[Service]"]) || looks.any(&["[Unit]"]) && looks.any(&service)

@@ -37,7 +37,7 @@ pub fn read(source: &Arc<Source>, dialect: &Dialect) -> (Vec<Item>, Vec<Problem>
         if let Some(name) = line.strip_prefix('[') {
             let Some((name, _)) = name.split_once(']') else {
                 let place = Place::new(source, at..at + line.len());
-                problems.push(Problem::new(place, "a section whose `]` is missing"));
+                problems.push(Problem::new(place, "the section header lacks its `]`"));
                 continue;
             };
             found.push(Item::new(name.trim(), "", source, at..at + line.len()));

@@ -11,7 +11,7 @@ use winnow::stream::LocatingSlice;
 use winnow::token::{any, none_of, one_of, take, take_till, take_while};
 
 /// What is missing behind this place nobody knows.
-pub const CUT_OFF: &str = "the block that begins here is not closed: is the file cut off?";
+pub const CUT_OFF: &str = "this block is not closed: is the file truncated?";
 
 /// Blocks inside blocks at most.
 const MAX_DEPTH: usize = 64;
@@ -261,14 +261,14 @@ impl Reader<'_> {
             Kind::JoinedOver => {
                 self.wrong(
                     span,
-                    "a comment behind the backslash: the line does not go on",
+                    "a comment after the backslash prevents the line continuation",
                 );
             }
             Kind::End => self.end(),
             Kind::Open => self.open(span),
             Kind::Close => {
                 if let Some(last) = self.words.last().filter(|_| dialect.semicolons) {
-                    self.wrong(last.span.clone(), "no `;` behind this");
+                    self.wrong(last.span.clone(), "missing `;`");
                 }
                 self.end();
                 match self.open.pop() {
@@ -277,7 +277,7 @@ impl Reader<'_> {
                         let block = Some(block);
                         self.found.push(Statement { words, block });
                     }
-                    None => self.wrong(span, "a `}` that closes nothing"),
+                    None => self.wrong(span, "unmatched `}`"),
                 }
             }
             Kind::Word | Kind::Unclosed => {
@@ -300,7 +300,7 @@ impl Reader<'_> {
     fn open(&mut self, span: Range<usize>) {
         if self.open.len() >= MAX_DEPTH {
             // Its statements are taken for those of the block around it.
-            self.wrong(span, "too many blocks inside each other");
+            self.wrong(span, "blocks are nested too deeply");
             return self.end();
         }
         let mut words = std::mem::take(&mut self.words);

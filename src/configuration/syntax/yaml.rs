@@ -42,7 +42,7 @@ pub fn read(source: &Arc<Source>) -> (Vec<Item>, Vec<Problem>) {
         if let Err((at, why)) = taken {
             let at = at.min(source.text.trim_end().len());
             let place = Place::new(source, at..at);
-            problems.push(Problem::new(place, format!("from here on no YAML: {why}")));
+            problems.push(Problem::new(place, format!("invalid YAML: {why}")));
             break;
         }
     }
@@ -170,7 +170,7 @@ impl Reader<'_> {
         }
         match self.size > MAX_BYTES {
             true => Err(format!(
-                "more than {} MiB with its aliases written out",
+                "more than {} MiB after expanding aliases",
                 MAX_BYTES >> 20
             )),
             false => Ok(()),
@@ -184,7 +184,7 @@ impl Reader<'_> {
             if text != "<<" && !open.keys.insert(text.to_owned()) {
                 let place = Place::new(self.source, span.clone());
                 let why = format!(
-                    "`{text}` stands twice in this section: the last one counts, or the file is refused"
+                    "duplicate key `{text}`: either the last one wins or the file is rejected"
                 );
                 self.twice.push(Problem::new(place, why));
             }
@@ -217,7 +217,7 @@ impl Reader<'_> {
     fn begin(&mut self, is_list: bool, span: Range<usize>, anchor: usize) -> Result<(), String> {
         self.count(1, self.path())?;
         if self.open.len() >= MAX_DEPTH {
-            return Err("too many levels".to_owned());
+            return Err("nested too deeply".to_owned());
         }
         let (key, from) = self.key(&span);
         let item = Item::new(&key, "", self.source, from.clone());

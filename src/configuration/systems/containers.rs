@@ -77,15 +77,9 @@ fn leave_out(draft: &mut Draft<'_>) {
     }
     if !others.is_empty() {
         let named = others.len().min(8);
-        let more = if others.len() > named {
-            " and others"
-        } else {
-            ""
-        };
+        let more = if others.len() > named { ", ..." } else { "" };
         let others = others[..named].join(", ");
-        draft.assume(format!(
-            "which part these containers have: none ({others}{more})"
-        ));
+        draft.assume_about("containers-left-out", format!("{others}{more}"));
     }
 }
 

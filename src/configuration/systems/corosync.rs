@@ -67,7 +67,7 @@ pub fn machines(draft: &mut Draft<'_>, named: &[&str]) -> Vec<usize> {
     found.sort_unstable();
     found.dedup();
     if found.len() == 1 {
-        draft.assume("which other nodes the cluster has: one more (no file lists them)");
+        draft.assume_that("corosync-peer");
         found.push(draft.machines.invent("node2"));
     }
     found
@@ -143,7 +143,7 @@ pub fn write(draft: &mut Draft<'_>, machines: &[usize]) -> String {
         protocol.put(
             "quorum.two_node",
             "true",
-            "assumed: two nodes without a section `quorum`",
+            "assumed: two nodes without a `quorum` section",
         );
     }
     if let Some(quorum) = quorum {
@@ -179,7 +179,7 @@ fn write_device(draft: &mut Draft<'_>, protocol: &mut Protocol, device: &Item, m
             protocol.put(
                 "qdevice.algorithm",
                 quoted(suits),
-                "the algorithm that suits so many nodes",
+                "the usual algorithm for this number of nodes",
             )
         }
     };

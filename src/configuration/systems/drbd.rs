@@ -138,7 +138,7 @@ fn alone(draft: &mut Draft<'_>) {
         first.into_iter().for_each(|item| {
             item.used(format!("protocol.{name}.primary"));
         });
-        draft.assume("who makes disks of DRBD primary: the first host, and nobody the other one when that is lost (with Pacemaker, add what `pcs config` or `crm configure show` prints)");
+        draft.assume_that("drbd-no-failover");
         draft.services.push((
             format!("disk_{name}"),
             format!("any({name}.writable & net.clients)"),

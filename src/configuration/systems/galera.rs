@@ -71,7 +71,7 @@ fn write(draft: &mut Draft<'_>) {
         }
     }
     if machines.len() < 2 {
-        draft.assume("who the other members of Galera are: one machine alone (wsrep_cluster_address names none)");
+        draft.assume_that("galera-single-node");
     }
     machines.sort_unstable();
     let arbitrators: Vec<usize> = (site.with("garb"))
@@ -85,14 +85,18 @@ fn write(draft: &mut Draft<'_>) {
         (
             "ready",
             quoted(&format!("{name}.ready")),
-            "it opens its port in a Primary Component",
+            "opens its port only in a Primary Component",
         ),
         ("heeds_stop", quoted(&format!("{name}.ready")), ""),
     ]);
     let mut protocol = draft.protocol(&name, "galera", &machines);
     if !arbitrators.is_empty() {
         draft.process("garbd", &arbitrators);
-        protocol.put("arbitrators", quoted("garbd"), "votes without data");
+        protocol.put(
+            "arbitrators",
+            quoted("garbd"),
+            "arbitrator: votes, but has no data",
+        );
     }
     if let Some(options) = option(host, "wsrep_provider_options") {
         for key in TIMES {
@@ -135,7 +139,7 @@ fn write(draft: &mut Draft<'_>) {
 fn write_operator(draft: &mut Draft<'_>, name: &str, machines: &[usize]) {
     let all = draft.set(machines);
     let mut table = Table::new("operator.dba");
-    table.remark("After a loss of quorum somebody has to run galera_new_cluster.");
+    table.remark("After a loss of quorum, an operator has to run galera_new_cluster.");
     table.put(
         "when",
         quoted(&format!("any(node.up & {all}) and not any({name}.primary)")),
@@ -143,7 +147,7 @@ fn write_operator(draft: &mut Draft<'_>, name: &str, machines: &[usize]) {
     );
     table.person(name, "bootstrap");
     draft.add(Part::People, table);
-    draft.assume("who helps a database without quorum, and how soon: [operator.dba]");
+    draft.assume_that("galera-operator");
 }
 
 /// `300M` as scenarios write it.

@@ -75,7 +75,11 @@ fn write_volume(draft: &mut Draft<'_>, volume: &Item, host: usize) {
         let name = draft.name(&wanted);
         let mut protocol = draft.protocol(&name, "gluster", &machines);
         if set.iter().any(|brick| brick.key == "arbiter") {
-            protocol.put("arbiter", "true", "the last brick has names and no data");
+            protocol.put(
+                "arbiter",
+                "true",
+                "the last brick is an arbiter: metadata only",
+            );
         }
         protocol.time("network.ping_timeout", volume.get("network.ping-timeout"));
         protocol.time("cluster.heal_timeout", volume.get("cluster.heal-timeout"));
@@ -114,7 +118,7 @@ fn write_dispersed(
     }
     draft.process("glusterfsd", &machines);
     let needed = needed.min(machines.len());
-    draft.assume("how long clients of a dispersed volume hang when a server dies: not at all (in truth for network.ping-timeout, 42 s by default)");
+    draft.assume_that("gluster-no-hang");
     let set = draft.set(&machines);
     let name = draft.name(&format!("files_{}", volume.name));
     let up = format!("count(proc.glusterfsd & {set} & net.clients) >= {needed}");

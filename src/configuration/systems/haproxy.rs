@@ -108,9 +108,7 @@ fn write_balancers(draft: &mut Draft<'_>, hosts: &[usize]) {
             .map(|(_, name)| name.clone());
         if same.is_none() && known.len() == MOST {
             let name = &pool.name;
-            draft.assume(format!(
-                "how `{name}` and what follows it in haproxy.cfg is balanced: left out"
-            ));
+            draft.assume_about("haproxy-backends-left-out", name);
             break;
         }
         let name = same.clone().unwrap_or_else(|| {
@@ -319,7 +317,7 @@ fn write_pool(protocol: &mut Protocol, pool: &Pool<'_>, servers: &Servers, work:
         &pool.section.place.to_string(),
     );
     if servers.backups.len() == servers.all.len() && pool.option("allbackups").is_none() {
-        let why = "all servers are `backup`: one takes everything";
+        let why = "all servers are `backup`: one takes all traffic";
         protocol.table.put("balance", quoted("first"), why);
     } else {
         if !servers.backups.is_empty() {
@@ -382,7 +380,7 @@ fn write_check(protocol: &mut Protocol, pool: &Pool<'_>, work: &Backend) {
         protocol.put(
             "check.inter",
             quoted("1y"),
-            "no server has `check`: nobody looks",
+            "no server has `check`: no health checks",
         );
         return;
     };
@@ -409,7 +407,7 @@ fn write_check(protocol: &mut Protocol, pool: &Pool<'_>, work: &Backend) {
             protocol.put(
                 "check.layer",
                 quoted("tcp"),
-                "`check` alone: a connection is enough",
+                "plain `check`: a TCP connection is enough",
             );
         }
     }

@@ -48,7 +48,7 @@ fn write(draft: &mut Draft<'_>) {
         machines = hosts.iter().map(|at| draft.machines.of_host(*at)).collect();
     }
     if machines.len() == 1 {
-        draft.assume("which other node Heartbeat has: one more (no file lists it)");
+        draft.assume_that("heartbeat-peer");
         machines.push(draft.machines.invent("node2"));
     }
     draft.unknown.push("Heartbeat".to_owned());
@@ -74,7 +74,7 @@ fn write_group(draft: &mut Draft<'_>, group: &Item, host: usize, machines: &[usi
     let name = draft.name("heartbeat");
     let signal = draft.name("floating");
     let mut protocol = draft.protocol(&name, "keepalived", machines);
-    let remark = "Heartbeat has no model of its own; this is keepalived with its times.";
+    let remark = "Heartbeat is modelled as keepalived with Heartbeat's timeouts.";
     protocol.table.remark(remark);
     protocol.put("process", quoted("heartbeat"), "");
     protocol.put("address", quoted(&signal), &group.place.to_string());
@@ -101,12 +101,12 @@ fn write_group(draft: &mut Draft<'_>, group: &Item, host: usize, machines: &[usi
     let pauses = (seconds(deadtime, DEADTIME) / pause).round();
     match keepalive {
         Some(item) => protocol.from("advert_int", quoted(&amount::written(pause)), item),
-        None => protocol.put("advert_int", quoted("1s"), "the default of Heartbeat"),
+        None => protocol.put("advert_int", quoted("1s"), "Heartbeat's default"),
     };
     let pauses = format!("{}", pauses.clamp(1.0, 100.0));
     match deadtime {
         Some(item) => protocol.from("down_timer_adverts", pauses, item),
-        None => protocol.put("down_timer_adverts", pauses, "the default of Heartbeat"),
+        None => protocol.put("down_timer_adverts", pauses, "Heartbeat's default"),
     };
     draft.add(Part::Protocols, protocol.table);
     draft.addresses.push(Address {

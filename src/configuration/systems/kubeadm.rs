@@ -83,11 +83,11 @@ fn machines(draft: &mut Draft<'_>) -> (Vec<usize>, Vec<usize>) {
     let endpoint = setting(site, &["controlPlaneEndpoint"])
         .filter(|item| !item.used("protocol.kubernetes.on").value.is_empty());
     if control.is_empty() || control.len() == 1 && endpoint.is_some() {
-        draft.assume("how many control nodes are behind the endpoint: three");
+        draft.assume_that("kubernetes-control-plane");
         control.resize_with(USUAL, || draft.machines.invent("control"));
     }
     if workers.is_empty() {
-        draft.assume("how many workers Kubernetes has: three");
+        draft.assume_that("kubernetes-workers");
         workers.resize_with(USUAL, || draft.machines.invent("worker"));
     }
     (control, workers)
@@ -170,7 +170,7 @@ fn write(draft: &mut Draft<'_>) {
             item,
         );
     }
-    draft.assume("what runs on Kubernetes: a Deployment of two pods; its kubelets find an API server that works");
+    draft.assume_that("kubernetes-workload");
     protocol.put("workload.pods.replicas", "2", "assumed");
     protocol.time(
         "workload.pods.toleration",

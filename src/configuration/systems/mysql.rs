@@ -67,10 +67,10 @@ fn write(draft: &mut Draft<'_>) {
     };
     let has_copies = !writers.is_empty() && writers.len() < machines.len();
     if machines.len() > 1 {
-        draft.assume(match has_copies {
-            true => "who promotes a read-only copy when the database that takes writes is lost: nobody",
-            false => "which database copies from which (CHANGE MASTER is in no file): any of them will do",
-        });
+        match has_copies {
+            true => draft.assume_that("mysql-no-failover"),
+            false => draft.assume_that("mysql-any-server"),
+        }
     }
     draft.process("mariadb", &machines);
     let writes = match has_copies {

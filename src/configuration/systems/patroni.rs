@@ -56,7 +56,7 @@ fn write(draft: &mut Draft<'_>) {
     machines.sort_unstable();
     machines.dedup();
     if machines.len() == 1 {
-        draft.assume("which other members Patroni has: one more");
+        draft.assume_that("patroni-replica");
         machines.push(draft.machines.invent("replica"));
     }
     draft.process("patroni", &machines);
@@ -83,7 +83,7 @@ fn write(draft: &mut Draft<'_>) {
     );
     if let Some(item) = dynamic(host, &["standby_cluster"]) {
         item.used(format!("protocol.{name}"));
-        draft.assume("what a standby cluster is for: to be read; it takes no writes until somebody promotes it");
+        draft.assume_that("patroni-standby");
     }
     draft.add(Part::Protocols, protocol.table);
     draft.person(
@@ -130,16 +130,14 @@ fn write_store(draft: &mut Draft<'_>, protocol: &mut Protocol, first: usize) {
                 ));
             }
             if program == "consul" {
-                draft.assume(
-                    "which servers Consul has (Patroni names an agent): three of their own",
-                );
+                draft.assume_that("patroni-consul");
                 members = (0..3).map(|_| draft.machines.invent("consul")).collect();
             }
             (!members.is_empty() && program != "kubernetes")
                 .then(|| etcd::write_store(draft, program, members, &|_| None))
         });
     if store.is_none() {
-        draft.assume("where the store of Patroni is: beside the clients, and it never fails");
+        draft.assume_that("patroni-store");
     }
     protocol.put(
         "store",

@@ -65,7 +65,7 @@ pub fn standbys(
         Some(known) => read.names = draft.nodes(&known),
         None if read.names == ["*"] => {}
         None => {
-            draft.assume("which servers synchronous_standby_names means: any replica");
+            draft.assume_that("postgresql-any-standby");
             read.names = vec!["*".to_owned()];
         }
     }
@@ -143,7 +143,7 @@ fn write(draft: &mut Draft<'_>) {
     }
     let mut machines = servers(draft, &hosts);
     for _ in 0..if machines.len() == 1 { least } else { 0 } {
-        draft.assume("which replicas PostgreSQL has: as many as its settings speak of");
+        draft.assume_that("postgresql-replicas");
         machines.push(draft.machines.invent("replica"));
     }
     draft.process("postgres", &machines);
@@ -162,7 +162,7 @@ fn write(draft: &mut Draft<'_>) {
         return draft.backends.push(backend("proc.postgres".to_owned()));
     }
     if !is_replicated {
-        draft.assume("who streams from whom (no file has primary_conninfo): all from the first");
+        draft.assume_that("postgresql-first-is-primary");
     }
     let name = draft.name("postgresql");
     let automatic = repmgr("failover").filter(|item| item.value == "automatic");

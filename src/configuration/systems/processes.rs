@@ -59,14 +59,14 @@ fn table(draft: &mut Draft<'_>, process: &Process) -> Table {
     let container = container(draft, &machines);
     if let Some(item) = last("Restart") {
         if item.value == "on-abort" {
-            draft.assume("Restart=on-abort is taken for on-abnormal, which also starts again after a time-out");
+            draft.assume_that("restart-on-abort");
         }
         table.from("restart", quoted(restart(&item.value)), item);
     } else if let Some((host, service)) = container {
         match restart_policy(host, service) {
             Some(item) => table.from("restart", quoted(restart_word(item)), item),
             None => {
-                draft.assume("who starts containers without a restart policy when their machine is back: whoever repairs it");
+                draft.assume_that("container-restart");
                 table.put("restart", quoted("no"), "a container without `restart`")
             }
         };

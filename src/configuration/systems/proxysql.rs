@@ -74,7 +74,7 @@ fn write(draft: &mut Draft<'_>) {
         if all.is_empty() {
             return;
         }
-        draft.assume("which servers ProxySQL has: all databases that are among the files (its own database tells)");
+        draft.assume_that("proxysql-servers");
     }
     let mut machines: Vec<usize> = Vec::new();
     for host in &hosts {

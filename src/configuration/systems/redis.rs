@@ -208,7 +208,7 @@ fn cluster(draft: &mut Draft<'_>) {
         return;
     }
     if printed.is_none() {
-        draft.assume("who is master and who is replica in the Redis Cluster: every second instance is a replica, where there are six or more (`redis-cli cluster nodes` tells)");
+        draft.assume_that("redis-cluster-roles");
         if machines.len() >= 6 {
             let half = machines.len() / 2;
             masters = machines[..half].to_vec();
@@ -322,9 +322,7 @@ fn sentinel(draft: &mut Draft<'_>) {
     machines.sort_unstable();
     machines.dedup();
     if machines.len() < 2 {
-        draft.assume(
-            "which replicas the Redis master has: one (Sentinel writes them into its file)",
-        );
+        draft.assume_that("redis-replica");
         machines.push(draft.machines.invent("replica"));
     }
     let mut sentinels: Vec<usize> = watching.iter().map(|one| one.machine).collect();
@@ -345,7 +343,7 @@ fn sentinel(draft: &mut Draft<'_>) {
         .unwrap_or(2.0)
         .clamp(1.0, 100.0);
     if (sentinels.len() as f64) < quorum {
-        draft.assume("where the other Sentinels are: on machines of their own, so many that the quorum is a majority");
+        draft.assume_that("redis-sentinels");
         while (sentinels.len() as f64) < 2.0 * quorum - 1.0 {
             sentinels.push(draft.machines.invent("sentinel"));
         }
@@ -400,9 +398,7 @@ fn alone(draft: &mut Draft<'_>, data: &[Instance<'_>]) {
         false => works.clone(),
     };
     if has_copies {
-        draft.assume(
-            "who replaces a lost Redis master: nobody (no sentinel.conf is among the files)",
-        );
+        draft.assume_that("redis-no-failover");
     }
     draft.backends.push(Backend {
         writes,

@@ -5,7 +5,7 @@ use crate::configuration::draft::{Backend, Draft};
 /// Adds the people who look after the protocol `name`, and offers it to balancers as `backend`.
 pub fn offer(draft: &mut Draft<'_>, name: &str, is_managed: bool, backend: Backend) -> Backend {
     if !is_managed {
-        draft.assume("who promotes a replica when the primary is lost: a person, within an hour");
+        draft.assume_that("manual-promotion");
         draft.person(
             &format!("not any({name}.primary) and any({name}.readable)"),
             name,

@@ -99,7 +99,7 @@ pub fn write(draft: &mut Draft<'_>) {
         });
         let behind = served.map_or(String::new(), |one| format!("proc.{} & ", one.name));
         if served.is_none() {
-            draft.assume("what works behind the address: it is enough that a machine has it");
+            draft.assume_that("service-behind-virtual-ip");
         }
         let up = format!("any({} & {behind}net.clients)", address.signal);
         let name = address.signal.replace(" & ", "_and_");
@@ -107,10 +107,7 @@ pub fn write(draft: &mut Draft<'_>) {
         found.push(Service::new(&format!("address_{name}"), up, None));
     }
     if found.len() > MOST {
-        draft.assume(format!(
-            "that {} services are enough: the others are behind the same balancers",
-            MOST
-        ));
+        draft.assume_about("services-left-out", MOST);
         found.truncate(MOST);
     }
     let mut names = BTreeSet::new();
@@ -162,7 +159,7 @@ fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -
         return format!("any({} & {serving})", address.signal);
     }
     if proxy.machines.len() > 1 {
-        draft.assume("what leads users to a balancer that works (an address that moves is in no file): they find it at once");
+        draft.assume_that("clients-find-load-balancer");
     }
     format!("any({serving})")
 }

@@ -101,9 +101,11 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     protocol.number("return_to_service", last("ReturnToService"));
     draft.add(Part::Protocols, protocol.table);
     if machines.len() > 1 {
-        draft.assume("that all controllers of Slurm see the same StateSaveLocation, and that it always works");
+        draft.assume_that("slurm-shared-state");
         let mut table = Table::new("operator.slurm_admin");
-        table.remark("A backup can hang while it gives control back; somebody restarts it.");
+        table.remark(
+            "A backup controller can hang while it returns control; an operator restarts it.",
+        );
         let when = format!("any(proc.slurmctld.active) and not any({name}.controller)");
         table.put("when", quoted(&when), "");
         table.person(&name, "restart");

@@ -355,7 +355,7 @@ pub fn schema() -> Result<Value> {
     );
     Ok(json!({
         "$schema": "http://json-schema.org/draft-07/schema#",
-        "title": "A scenario of quorate",
+        "title": "Quorate scenario",
         "type": "object",
         "properties": properties,
         "additionalProperties": false,

@@ -28,7 +28,7 @@ pub struct Cost {
 
 impl Cost {
     /// Whether the saving is statistically significant.
-    fn is_significant(&self) -> bool {
+    pub(super) fn is_significant(&self) -> bool {
         self.minutes_per_year.low > 0.0
     }
 }
@@ -138,8 +138,8 @@ impl AuditReport {
     }
 }
 
-/// Compiler-style text, by severity and then cost. Repeats of a finding are grouped.
-pub fn human(report: &AuditReport) -> String {
+/// The findings by severity and then cost, each with its repeats.
+pub(super) fn grouped(report: &AuditReport) -> Vec<Vec<&FindingReport>> {
     let mut groups: Vec<Vec<&FindingReport>> = Vec::new();
     for finding in &report.findings {
         let is_same = |group: &&mut Vec<&FindingReport>| {
@@ -162,6 +162,12 @@ pub fn human(report: &AuditReport) -> String {
             .position(|one| *one == group[0].severity)
     };
     groups.sort_by(|a, b| rank(a).cmp(&rank(b)).then(costs(b).total_cmp(&costs(a))));
+    groups
+}
+
+/// Compiler-style text, by severity and then cost. Repeats of a finding are grouped.
+pub fn human(report: &AuditReport) -> String {
+    let groups = grouped(report);
     let mut text = String::new();
     for group in &groups {
         write_group(&mut text, group);
@@ -215,12 +221,15 @@ fn write_group(text: &mut String, group: &[&FindingReport]) {
             let _ = writeln!(text, "{margin} = {}", told(cost));
         }
         _ if first.about_data => {
-            let _ = writeln!(text, "{margin} = this is about data, not about minutes");
+            let _ = writeln!(
+                text,
+                "{margin} = this risks data loss, whatever its effect on downtime"
+            );
         }
         _ => {}
     }
     if !first.write.is_empty() {
-        let _ = writeln!(text, "{margin} = write: {}", terminal(&first.write));
+        let _ = writeln!(text, "{margin} = fix: {}", terminal(&first.write));
     }
     let others: Vec<String> = (group[1..].iter().take(SHOWN))
         .map(|one| match one.file == first.file {
@@ -255,18 +264,18 @@ pub(crate) fn told(cost: &Cost) -> String {
     let minutes = |minutes: f64| numbers::length(minutes * 60.0);
     match cost.is_significant() {
         true => format!(
-            "costs {} a year ({} to {}) of {}",
+            "causes {} of downtime per year for {} (confidence interval {} to {})",
             minutes(estimate),
+            terminal(&cost.service),
             minutes(low),
-            minutes(high),
-            terminal(&cost.service)
+            minutes(high)
         ),
         false if high < 0.0 => format!(
-            "costs nothing: without it {} would be down longer",
+            "causes no downtime: with the fix, {} would be down longer",
             terminal(&cost.service)
         ),
         false => format!(
-            "costs nothing that can be seen, at most {} a year",
+            "no statistically significant downtime: at most {} per year",
             minutes(high.max(0.0))
         ),
     }
@@ -307,7 +316,7 @@ pub fn csv(report: &AuditReport) -> String {
 /// A table in Markdown.
 pub fn markdown(report: &AuditReport) -> String {
     let mut text =
-        "| code | severity | place | what | minutes a year |\n| --- | --- | --- | --- | --- |\n"
+        "| code | severity | location | finding | downtime (minutes per year) |\n| --- | --- | --- | --- | --- |\n"
             .to_owned();
     for one in &report.findings {
         let minutes = one.cost.as_ref().map_or(String::new(), |cost| {

@@ -65,7 +65,7 @@ pub(crate) fn human(check: &Check) -> String {
     let mut diagnostics = check.diagnostics.iter();
     let verdict = match diagnostics.any(|one| one.is("check-no-service")) {
         true => "valid, but it has no service",
-        false => "sound",
+        false => "valid",
     };
     let mut text = format!(
         "{}: {verdict}; {}, {}, {}, {}, {}\n",

@@ -114,7 +114,7 @@ fn an_option_without_effect_is_a_diagnostic_that_names_no_flag() {
     };
     assert_eq!(
         unused.to_string(),
-        "`rel_err` has no effect: no cost is simulated"
+        "`rel_err` has no effect: no fix is simulated"
     );
     assert!(audit.report.notes.is_empty());
 }

@@ -36,7 +36,7 @@ pub fn read(source: &Arc<Source>) -> Reading {
             (error.pos().col as usize).saturating_sub(1),
         );
         let at = at.min(text.trim_end().len());
-        let message = format!("this is no whole XML: {error}");
+        let message = format!("invalid or truncated XML: {error}");
         problems.push(Problem::new(Place::new(source, at..at), message));
     }
     (items, problems)
@@ -91,21 +91,19 @@ fn items(document: &Document<'_>, source: &Arc<Source>, problems: &mut Vec<Probl
             .iter()
             .any(|tag| node.has_tag_name(*tag));
         if !id.is_empty() && !refers && !ids.insert(id) {
-            wrong(format!(
-                "a second element has the id {id}: Pacemaker refuses this"
-            ));
+            wrong(format!("duplicate id {id}: Pacemaker rejects this"));
         }
         let in_resources = node
             .parent()
             .is_some_and(|above| above.has_tag_name("resources"));
         if in_resources && !RESOURCES.contains(&node.tag_name().name()) {
             let tag = node.tag_name().name();
-            wrong(format!("<{tag}> is no resource: Pacemaker refuses this"));
+            wrong(format!("<{tag}> is not a resource: Pacemaker rejects this"));
         }
         let needs_provider =
             node.has_tag_name("primitive") && node.attribute("class") == Some("ocf");
         if needs_provider && node.attribute("provider").is_none() {
-            wrong(format!("{id} has no provider: Pacemaker refuses this"));
+            wrong(format!("{id} has no provider: Pacemaker rejects this"));
         }
         reader.add(node, id, &mut found);
     }

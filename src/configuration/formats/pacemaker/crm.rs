@@ -75,10 +75,10 @@ fn lost(
 ) {
     let place = Place::new(source, statement.span());
     let (Some(last), true) = (items.last_mut(), statement.word(0).contains('=')) else {
-        problems.push(Problem::new(place, "crm knows no such command"));
+        problems.push(Problem::new(place, "unknown crm command"));
         return;
     };
-    let message = "this continues no command: a backslash is missing at the end of the line before";
+    let message = "unexpected continuation: the previous line does not end with a backslash";
     problems.push(Problem::new(place, message));
     let (more, _) = definition(&statement.words, source);
     last.items.extend(more);

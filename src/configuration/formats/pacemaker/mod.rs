@@ -79,7 +79,7 @@ pub const PCS_CONFIG: Format = Format {
 
 pub const PCS_COMMANDS: Format = Format {
     name: "pacemaker",
-    says: "commands of pcs or crm",
+    says: "pcs or crm commands",
     is: |looks: &Looks<'_>| {
         let commands = [
             "pcs resource",

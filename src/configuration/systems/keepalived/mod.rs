@@ -180,7 +180,7 @@ fn router<'a>(draft: &mut Draft<'a>, mut members: Vec<Member<'a>>, place: usize)
             .unwrap_or_else(|| draft.machines.invent("backup"));
         draft.stand_in = Some(stand_in);
         strangers.push(stand_in);
-        draft.assume("who takes the address when this machine is lost: one more like it, with a lower priority");
+        draft.assume_that("keepalived-peer");
     }
     for stranger in strangers {
         let lowest = priorities.iter().min().copied().unwrap_or(100);
@@ -266,7 +266,7 @@ fn write_router(draft: &mut Draft<'_>, router: &Router<'_>, together_with: &str)
         .map(|(name, priority)| format!("{name} = {priority}"));
     let written = format!("{{ {} }}", pairs.collect::<Vec<_>>().join(", "));
     let place = |item: Option<&Item>| {
-        item.map_or("the default of keepalived".to_owned(), |item| {
+        item.map_or("keepalived's default".to_owned(), |item| {
             item.place.to_string()
         })
     };
@@ -316,7 +316,7 @@ fn write_times(protocol: &mut Protocol, first: &Member<'_>) {
     let advert = first.get("advert_int").and_then(Item::seconds);
     let is_short = advert.is_some_and(|seconds| seconds.fract() != 0.0);
     if is_short && version.is_none_or(|item| item.value != "3") {
-        protocol.put("version", "3", "parts of a second need VRRP 3");
+        protocol.put("version", "3", "sub-second intervals need VRRP 3");
     }
     // 0 is refused, and the default taken.
     protocol.time(

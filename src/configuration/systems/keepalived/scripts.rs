@@ -47,9 +47,7 @@ pub fn write(
             Some(looks) if found.is_none() => found = Some((*tracked, *script, looks)),
             _ => {
                 let name = &script.name;
-                draft.assume(format!(
-                    "what the script {name} of keepalived tells: it is not played"
-                ));
+                draft.assume_about("keepalived-script", name);
             }
         }
     }
@@ -58,7 +56,7 @@ pub fn write(
     };
     script.used(format!("{}.ok", "protocol.keepalived.track_script"));
     protocol.put("track_script.ok", quoted(&ok), &place);
-    let default = "the default of keepalived";
+    let default = "keepalived's default";
     let interval = holds(script, "interval", &first.id);
     match interval {
         Some(item) => protocol.time("track_script.interval", Some(item)),
@@ -71,7 +69,7 @@ pub fn write(
         protocol.put(
             "release",
             quoted("2.3.3"),
-            "before, a script was begun while it still ran",
+            "earlier releases started a script while it was still running",
         );
     }
     protocol.time(

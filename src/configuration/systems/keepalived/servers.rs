@@ -32,9 +32,7 @@ pub fn write(draft: &mut Draft<'_>) {
     machines.dedup();
     draft.process("keepalived", &machines);
     if pools.len() > MOST {
-        draft.assume(format!(
-            "how the virtual servers after the first {MOST} are balanced: left out"
-        ));
+        draft.assume_about("keepalived-servers-left-out", MOST);
     }
     for pool in pools.into_iter().take(MOST) {
         write_pool(draft, pool, first, &machines);
@@ -63,9 +61,9 @@ fn write_pool(draft: &mut Draft<'_>, pool: &Item, host: usize, machines: &[usize
     let name = draft.name("lvs");
     let set = draft.set(&all);
     let mut protocol = draft.protocol(&name, "haproxy", machines);
-    protocol
-        .table
-        .remark("keepalived balances these itself (LVS), as a balancer that never tries again.");
+    protocol.table.remark(
+        "keepalived balances these itself (LVS), modelled as a load balancer without retries.",
+    );
     protocol.put("process", quoted("keepalived"), "");
     protocol
         .table
@@ -84,7 +82,7 @@ fn write_pool(draft: &mut Draft<'_>, pool: &Item, host: usize, machines: &[usize
     ];
     match checkers.iter().find_map(|kind| servers[0].get(kind)) {
         None => {
-            protocol.put("check.inter", quoted("1y"), "no checker: nobody looks");
+            protocol.put("check.inter", quoted("1y"), "no checker: no health checks");
         }
         Some(checker) => {
             checker.used(format!("protocol.{name}.check"));
@@ -93,7 +91,7 @@ fn write_pool(draft: &mut Draft<'_>, pool: &Item, host: usize, machines: &[usize
             }
             match pool.get("delay_loop") {
                 Some(item) => protocol.time("check.inter", Some(item)),
-                None => protocol.put("check.inter", quoted("60s"), "the default of keepalived"),
+                None => protocol.put("check.inter", quoted("60s"), "keepalived's default"),
             };
             let old = checker
                 .get("nb_get_retry")
@@ -108,7 +106,7 @@ fn write_pool(draft: &mut Draft<'_>, pool: &Item, host: usize, machines: &[usize
             protocol.put(
                 "check.fall",
                 format!("{}", retries.clamp(0.0, 99.0).round() + 1.0),
-                "a failure, and its retries",
+                "the first failure plus the retries",
             );
             match checker.get("delay_before_retry") {
                 Some(item) => protocol.time("check.fastinter", Some(item)),

@@ -39,7 +39,7 @@ impl Writer<'_, '_> {
                 table.put(
                     "shared_power",
                     "false",
-                    "it works when the machine has no power",
+                    "works even when the node has no power",
                 );
             }
             let lists = ["pcmk_host_list", "hostlist", "hostname", "pcmk_host_map"];
@@ -55,9 +55,7 @@ impl Writer<'_, '_> {
                 let is_node = |name: &str| nodes.iter().any(|node| node.eq_ignore_ascii_case(name));
                 let is_known = |name: &&str| name.contains('$') || is_node(name);
                 if nodes.len() > 1 && !names.is_empty() && !names.iter().any(is_known) {
-                    draft.assume(format!(
-                        "which node {name} fences: none, its list has other names than the cluster"
-                    ));
+                    draft.assume_about("pacemaker-fences-nothing", name);
                     continue;
                 }
                 let machines = names.iter().map(|name| draft.machines.meet(name, 0));

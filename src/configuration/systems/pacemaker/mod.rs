@@ -77,7 +77,7 @@ fn write(draft: &mut Draft<'_>) {
         .filter(|name| site.with(name).next().is_some());
     let configuration = Configuration::new(items, &others.collect::<Vec<_>>());
     if configuration.resources().next().is_none() {
-        draft.assume("what the cluster of Corosync runs: nothing is watched (`pcs config` or `crm configure show` tells)");
+        draft.assume_that("pacemaker-no-resources");
         draft.services.push((
             "membership".to_owned(),
             format!("any({membership}.quorate & net.clients)"),
@@ -222,7 +222,7 @@ impl<'a> Writer<'a, '_> {
             .filter(|item| agent(item) == "drbd")
         {
             if self.configuration.promoted_max(&disk.name) > 1.0 {
-                draft.assume("how DRBD does with two primaries, which has no model: both nodes can always use the disk");
+                draft.assume_that("drbd-dual-primary");
                 continue;
             }
             let resource = disk.one("params", "drbd_resource");
@@ -317,6 +317,6 @@ impl<'a> Writer<'a, '_> {
                 "discard",
             );
         }
-        draft.assume("who cleans up after a failure, and how soon: [operator.*]");
+        draft.assume_that("pacemaker-operator");
     }
 }

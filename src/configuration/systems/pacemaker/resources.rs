@@ -56,7 +56,7 @@ impl<'a> Writer<'a, '_> {
             None => resource.put(
                 "monitor",
                 quoted("0s"),
-                "no `op monitor`: a failure is never noticed",
+                "no `op monitor`: a failure is never detected",
             ),
         };
         let default = self.configuration.setting("op_defaults", &["timeout"]);

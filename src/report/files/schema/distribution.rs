@@ -55,7 +55,7 @@ fn fields() -> Value {
     json!({
         "dist": { "enum": KINDS.map(|(kind, _)| kind), "description": kinds.join("\n") },
         "mean": text("the mean time, e.g. \"990h\""),
-        "rate": text("events per time, e.g. \"2/y\""),
+        "rate": text("events per unit of time, e.g. \"2/y\""),
         "median": text("the median time"),
         "scale": text("the scale of a Weibull distribution, a time"),
         "shape": number(0.05, 1000.0, "the shape; 1 is exponential"),
@@ -64,11 +64,11 @@ fn fields() -> Value {
         "low": text("the shortest time"),
         "high": text("the longest time"),
         "file": text("a CSV file of recorded times"),
-        "column": text("the name of its column"),
+        "column": text("the name of the column in that file"),
         "unit": text("the unit of that column, e.g. \"h\""),
-        "decimal": { "enum": [".", ","], "description": "the decimal sign of that column" },
-        "components": { "type": "array", "items": part, "description": "weights sum to 1" },
-        "factor": number(1e-6, 1e6, "by how much `of` is stretched"),
-        "of": { "allOf": [reference("distribution")], "description": "the distribution that is stretched" },
+        "decimal": { "enum": [".", ","], "description": "the decimal separator of that column" },
+        "components": { "type": "array", "items": part, "description": "the distributions of a mixture; their weights sum to 1" },
+        "factor": number(1e-6, 1e6, "the factor by which all times of `of` are multiplied"),
+        "of": { "allOf": [reference("distribution")], "description": "the distribution to scale" },
     })
 }

@@ -3,10 +3,13 @@
 //! Each command builds a [`Summary`] in a file of this folder. Its texts are in
 //! `assets/diagnostics/summary-*.toml`.
 
+pub(crate) mod audit;
+pub(crate) mod check;
 pub(crate) mod claim;
 pub(crate) mod compare;
 mod design;
 pub(crate) mod explain;
+pub(crate) mod import;
 pub(crate) mod run;
 pub(crate) mod scores;
 mod screen;
