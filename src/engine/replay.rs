@@ -213,7 +213,7 @@ impl<const W: usize> Lookup<'_, W> {
             let known = by_chance
                 .iter()
                 .map(|timer| &blueprint.timer_info(*timer).name);
-            let message = format!("nothing called `{name}` comes by chance here");
+            let message = format!("the model has no random event `{name}`");
             ScenarioError::at(at, message, "unknown event").maybe_help(suggestion(name, known))
         })
     }
@@ -222,7 +222,11 @@ impl<const W: usize> Lookup<'_, W> {
         Ok(match action {
             // Not a command; `fault` handles it.
             Action::Happen(_) => {
-                return Err(ScenarioError::at(origin, "nobody can order chance", "here"));
+                return Err(ScenarioError::at(
+                    origin,
+                    "a random event is not a command",
+                    "here",
+                ));
             }
             Action::Do {
                 verb,
@@ -277,8 +281,10 @@ impl<const W: usize> Lookup<'_, W> {
         let message = format!("the process `{name}` runs on none of these nodes");
         let node_name = |node: Node| self.model.blueprint().node_name(node);
         let names: Vec<_> = configured.iter().map(node_name).collect();
-        Err(ScenarioError::at(at, message, "not there")
-            .help(format!("it runs on {}", names.join(", "))))
+        Err(
+            ScenarioError::at(at, message, "the process is not on these nodes")
+                .help(format!("it runs on {}", names.join(", "))),
+        )
     }
 
     fn partition(&self, groups: &[Names]) -> ScenarioResult<Command<W>> {
@@ -298,8 +304,8 @@ impl<const W: usize> Lookup<'_, W> {
                 {
                     return Err(ScenarioError::at(
                         origin,
-                        format!("`{name}` is in this partition twice"),
-                        "here again",
+                        format!("`{name}` is listed twice in this partition"),
+                        "duplicate",
                     ));
                 }
                 set |= nodes;
@@ -328,9 +334,9 @@ impl<const W: usize> Lookup<'_, W> {
             ));
         };
         if bad && spec.bad.is_none() {
-            let message = format!("the versions of `{name}` always work");
+            let message = format!("`{name}` has no bad releases");
             return Err(ScenarioError::at(at, message, "cannot be bad")
-                .help("say in the scenario what a bad one does: bad = { probability = 0, rollback = \"30min\" }"));
+                .help("describe a bad release in the scenario: bad = { probability = 0, rollback = \"30min\" }"));
         }
         Ok(Command::Operator {
             protocol: format!("maintenance.{name}"),
@@ -358,7 +364,7 @@ impl<const W: usize> Lookup<'_, W> {
                 .flat_map(|a| a.actions().iter().copied());
             return Err(ScenarioError::at(
                 at,
-                format!("nothing here understands `{action}`"),
+                format!("no protocol has the action `{action}`"),
                 "unknown action",
             )
             .maybe_help(suggestion(action, known)));

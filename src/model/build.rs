@@ -297,7 +297,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         if !taken {
             return Ok(());
         }
-        let message = format!("`{name}` already is the name of a signal, a node or a group");
+        let message = format!("`{name}` is already the name of a signal, a node or a group");
         Err(ScenarioError::at(origin, message, "here"))
     }
 
@@ -341,12 +341,12 @@ impl<'a, const W: usize> Builder<'a, W> {
                 return Err(ScenarioError::at(
                     &spec.origin,
                     format!(
-                        "`{}` is defined by itself or by a signal that comes later",
+                        "`{}` depends on itself or on a signal that is defined later",
                         spec.name
                     ),
                     "here",
                 )
-                .help("write signals in the order in which they use each other"));
+                .help("define each signal before the signals that use it"));
             }
             self.blueprint.set_domain(id, set.domain(&self.blueprint));
             self.claim_owner();
@@ -427,7 +427,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             return Err(ScenarioError::at(
                 &spec.action_origin,
                 format!(
-                    "operator `{}` acts on `{}`, which is no protocol here",
+                    "operator `{}` acts on `{}`, which is not a protocol of this scenario",
                     spec.name, protocol
                 ),
                 "this action has no target",
@@ -439,7 +439,10 @@ impl<'a, const W: usize> Builder<'a, W> {
         }
         Err(ScenarioError::at(
             &spec.action_origin,
-            format!("nobody can `{}` a `{}`", spec.action, protocol),
+            format!(
+                "there is no action `{}` for the protocol `{}`",
+                spec.action, protocol
+            ),
             "unknown action",
         )
         .maybe_help(crate::scenario::nearest::suggestion(
@@ -503,7 +506,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                 if signals.is_empty() {
                     return Err(ScenarioError::at(
                         &spec.origin,
-                        "a tally counts what changes; this never does",
+                        "this count never changes, so a tally (time-weighted statistic) has nothing to measure",
                         "nothing to count",
                     )
                     .help("count the members of a signal, e.g. count(node.up), or name a level"));
@@ -513,7 +516,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                     return Err(ScenarioError::at(
                         &spec.origin,
                         format!("this count has {limit} possible values"),
-                        format!("at most {MAX_TALLY} can be told apart"),
+                        format!("the limit is {MAX_TALLY}"),
                     ));
                 }
                 Ok(Tally {
@@ -652,7 +655,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             (
                 self.automata.len(),
                 MAX_AUTOMATA,
-                "protocols, coverages, signals, maintenances, operators and human errors",
+                "protocols, coverages, signals, maintenance plans, operators and human errors",
             ),
             (self.blueprint.timer_count(), MAX_TIMERS, "timers"),
         ];
@@ -662,7 +665,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             {
                 return Err(ScenarioError::at(
                     origin,
-                    format!("the scenario needs {count} {what}; at most {limit} are possible"),
+                    format!("the scenario needs {count} {what}; the limit is {limit}"),
                     "too many",
                 ));
             }

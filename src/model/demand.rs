@@ -39,7 +39,7 @@ pub fn load<const W: usize>(
             return Err(ScenarioError::at(
                 origin,
                 format!(
-                    "where the work of `{}` lands would depend on itself",
+                    "the placement of the demand of `{}` would depend on itself",
                     spec.name
                 ),
                 "depends on the load",

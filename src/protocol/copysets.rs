@@ -88,15 +88,15 @@ impl<const W: usize> Copysets<W> {
         let copies = p.integer("copies", 1, 1024)? as usize;
         if copies > site.nodes.len() {
             let nodes = site.nodes.len();
-            let message = format!("{copies} copies do not fit on {nodes} nodes");
+            let message = format!("{copies} replicas do not fit on {nodes} nodes");
             return Err(p.error("copies", message));
         }
         let needed = p.integer("needed", 1, copies as i64)? as usize;
         let alive = OptionalSet::read(site, "alive", site.members())?;
         if !alive.is_given() {
             return Err(p
-                .error("alive", "nodes that are never alive hold no copy")
-                .help("name those that can hold one, e.g. alive = \"node.up\""));
+                .error("alive", "`alive` is not set, so no node can hold a replica")
+                .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
         }
         let mut shuffle = Shuffle(p.integer("seed", 0, i64::MAX)? as u64);
         let sets = match p.word("placement", &PLACEMENTS)? {

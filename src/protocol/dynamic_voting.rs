@@ -107,8 +107,8 @@ impl<const W: usize> DynamicVoting<W> {
         let alive = OptionalSet::read(site, "alive", members)?;
         if !alive.is_given() {
             return Err(p
-                .error("alive", "copies that are never alive serve nobody")
-                .help("name those that can take part, e.g. alive = \"node.running\""));
+                .error("alive", "`alive` is not set, so no replica can serve")
+                .help("name the nodes that can take part, e.g. alive = \"node.running\""));
         }
         Ok(DynamicVoting {
             name: name.to_owned(),

@@ -213,7 +213,7 @@ impl<const W: usize> FailoverManager<W> {
         )?;
         let signals = Signals::register(name, servers.members, blueprint);
         blueprint.set_domain(signals.suspecting, blueprint.all_nodes());
-        let help = "say where a manager can act: managers = \"proc.repmgrd\", or \"raft.committing\" for the leader of several";
+        let help = "name the nodes on which a manager can act: managers = \"proc.repmgrd\", or \"raft.committing\" for the leader of several";
         Ok(FailoverManager {
             name: name.to_owned(),
             first: *first

@@ -303,7 +303,7 @@ impl Site<'_> {
             return Err(self
                 .parameters
                 .error(path, format!("`{path}` must name nodes or groups"))
-                .help("signals change, so they cannot say what is registered once and for all"));
+                .help("this list is fixed, so it cannot use signals, which change over time"));
         }
         Ok(nodes)
     }

@@ -122,7 +122,7 @@ impl<const W: usize> Prometheus<W> {
         let watches = OptionalSet::read(site, "watches", targets)?;
         if !watches.is_given() {
             return Err(p
-                .error("watches", "somebody who watches nothing notices nothing")
+                .error("watches", "`watches` is not set, so no alert can fire")
                 .help("name what should be up, e.g. watches = \"proc.mariadb.active\""));
         }
         let evaluation_interval = p.positive_duration("evaluation_interval")?;

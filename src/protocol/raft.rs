@@ -150,7 +150,7 @@ impl<const W: usize> Raft<W> {
             p.positive_duration("heartbeat_interval")?,
         );
         if heartbeat >= election_timeout {
-            let message = "a leader must be heard several times in an election timeout";
+            let message = "heartbeat_interval must be shorter than election_timeout";
             return Err(p.error("heartbeat_interval", message));
         }
         let whole_wait = Distribution::Uniform {

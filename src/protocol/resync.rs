@@ -99,8 +99,8 @@ impl<const W: usize> Resync<W> {
         let alive = OptionalSet::read(site, "alive", members)?;
         if !alive.is_given() {
             return Err(p
-                .error("alive", "nodes that are never alive hold no copy")
-                .help("name those that can hold one, e.g. alive = \"node.up\""));
+                .error("alive", "`alive` is not set, so no node can hold a replica")
+                .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
         }
         site.may_need_somebody(blueprint);
         Ok(Resync {

@@ -83,8 +83,8 @@ impl<const W: usize> Standby<W> {
         let alive = OptionalSet::read(site, "alive", members)?;
         if !alive.is_given() {
             return Err(p
-                .error("alive", "nodes that are never alive cannot be active")
-                .help("name those that can work, e.g. alive = \"node.up\""));
+                .error("alive", "`alive` is not set, so no node can be active")
+                .help("name the nodes that can be active, e.g. alive = \"node.up\""));
         }
         Ok(Standby {
             name: name.to_owned(),

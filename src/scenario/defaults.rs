@@ -149,7 +149,7 @@ fn with_source(path: &str, item: &Item) -> Result<(Item, String)> {
         _ => Err(ScenarioError::at(
             &item.origin,
             format!("`{path}` has a value but no source"),
-            "every number of a model has a source",
+            "every parameter of a model needs a source",
         )),
     }
 }

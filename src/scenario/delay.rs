@@ -56,7 +56,7 @@ pub fn interval(item: &Item, files: &dyn Files) -> Result<Distribution> {
     }
     Err(ScenarioError::at(
         &item.origin,
-        "this event would happen again without any time in between",
+        "the time between two occurrences must be greater than zero",
         "always zero",
     )
     .help("for an event that never happens write \"never\""))
@@ -116,7 +116,7 @@ pub(super) fn positive_mean(item: &Item) -> Result<f64> {
     }
     Err(ScenarioError::at(
         &item.origin,
-        "this time must be longer than zero",
+        "this duration must be longer than zero",
         "zero",
     ))
 }
@@ -129,9 +129,9 @@ fn gamma_shape(item: &Item) -> Result<f64> {
     Err(ScenarioError::at(
         &item.origin,
         format!("a gamma shape of {shape} cannot be simulated"),
-        "must lie between 0.05 and 1000",
+        "must be between 0.05 and 1000",
     )
-    .help("a shape of 1 is exponential; from 1000 on the time is as good as constant"))
+    .help("a shape of 1 is exponential; above 1000 use a constant time"))
 }
 
 fn factor(item: &Item) -> Result<f64> {
@@ -141,8 +141,8 @@ fn factor(item: &Item) -> Result<f64> {
     }
     Err(ScenarioError::at(
         &item.origin,
-        format!("a factor of {factor} is beyond all reason"),
-        "must lie between 0.000001 and 1000000",
+        format!("a factor of {factor} is out of range"),
+        "must be between 0.000001 and 1000000",
     ))
 }
 
@@ -177,8 +177,8 @@ fn weibull(r: &Reader<'_>) -> Result<Distribution> {
     if !(0.05..=50.0).contains(&shape) {
         return Err(ScenarioError::at(
             &shape_item.origin,
-            format!("a Weibull shape of {shape} is beyond what is measured anywhere"),
-            "must lie between 0.05 and 50",
+            format!("a Weibull shape of {shape} is out of range"),
+            "must be between 0.05 and 50",
         ));
     }
     match (r.item("mean"), r.item("scale")) {
@@ -197,7 +197,7 @@ fn lognormal(r: &Reader<'_>) -> Result<Distribution> {
     if sigma > 10.0 {
         return Err(ScenarioError::at(
             &sigma_item.origin,
-            format!("a sigma of {sigma} spreads the values over more than 60 decades"),
+            format!("a sigma of {sigma} is out of range"),
             "must not exceed 10",
         )
         .help("sigma is the standard deviation of the natural logarithm, 0.5 to 3 for repairs"));
@@ -262,14 +262,14 @@ fn empirical(r: &Reader<'_>, files: &dyn Files) -> Result<Distribution> {
     let column = r.text("column")?;
     let unit_item = r.required("unit")?;
     let unit = super::units::unit_s(reader::text(unit_item)?).map_err(|e| {
-        ScenarioError::at(&unit_item.origin, e.message, "no unit of time").help(e.help)
+        ScenarioError::at(&unit_item.origin, e.message, "not a unit of time").help(e.help)
     })?;
     let decimal = r.item("decimal").map(decimal_sign).transpose()?;
     let bytes = files.bytes(path, file_item.origin.is_typed());
     let bytes = bytes.map_err(|why| {
         ScenarioError::at(
             &file_item.origin,
-            format!("there are no recorded times in `{path}`"),
+            format!("cannot read the recorded times in `{path}`"),
             why,
         )
     })?;

@@ -57,8 +57,7 @@ impl DiskFiles {
             return Ok(beside);
         }
         Err(format!(
-            "there is no {}; the {path} in the working folder is another file, because paths in a \
-             scenario start at the folder of the scenario",
+            "{} does not exist; {path} is in the working folder, but paths in a scenario are relative to the scenario's folder",
             beside.display()
         ))
     }
@@ -98,7 +97,7 @@ pub fn read_text(path: &Path) -> Result<String, String> {
 fn read_bytes(path: &Path) -> Result<Vec<u8>, String> {
     if let Some(name) = shipped_name(path) {
         let text = library::shipped(name).map(|text| text.as_bytes().to_vec());
-        return text.ok_or_else(|| format!("no design `{name}` comes with the program"));
+        return text.ok_or_else(|| format!("there is no shipped design `{name}`"));
     }
     let mut bytes = Vec::new();
     if path == Path::new(STANDARD_INPUT) {
@@ -129,7 +128,7 @@ fn fits(path: &Path, bytes: Vec<u8>) -> Result<Vec<u8>, String> {
     if bytes.len() as u64 > MAX_BYTES {
         let limit = MAX_BYTES >> 20;
         return Err(format!(
-            "{} is longer than {limit} MiB; no scenario, script or table of values is",
+            "{} is larger than {limit} MiB, the limit for scenarios, scripts and CSV files",
             path.display()
         ));
     }

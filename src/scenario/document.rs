@@ -107,8 +107,8 @@ impl Value {
     /// The word for the kind of value, for messages.
     pub fn kind(&self) -> &'static str {
         match self {
-            Value::Text(_) => "a text",
-            Value::Integer(_) => "a whole number",
+            Value::Text(_) => "a string",
+            Value::Integer(_) => "an integer",
             Value::Float(_) => "a number",
             Value::Boolean(_) => "true or false",
             Value::Array(_) => "a list",
@@ -183,12 +183,12 @@ pub fn parse(name: &str, text: &str) -> Result<Item> {
         return Err(ScenarioError::at(
             &whole,
             format!(
-                "the file has {} bytes; at most {MAX_FILE_BYTES} are read",
+                "the file has {} bytes; the limit is {MAX_FILE_BYTES}",
                 text.len()
             ),
             "too large",
         )
-        .help("long lists of recorded times belong into a CSV file: dist = \"empirical\""));
+        .help("put long lists of recorded times in a CSV file, and use dist = \"empirical\""));
     }
     let table = parse_from(&source, text)?;
     Ok(Item {
@@ -209,7 +209,7 @@ fn parse_from(source: &Arc<SourceText>, text: &str) -> Result<Table> {
         ScenarioError::at(
             &origin,
             format!("this is not valid TOML: {}", error.message()),
-            "the reader stopped here",
+            "syntax error",
         )
         .maybe_help(help)
     })?;
@@ -239,7 +239,7 @@ fn slip(line: &str) -> Option<String> {
     }
     if outside.contains(QUOTES) {
         let plain = line.trim().replace(QUOTES, "\"");
-        return Some(format!("quotes are plain ones here: {plain}"));
+        return Some(format!("use straight quotes: {plain}"));
     }
     let is_odd = |c: &char| {
         let plain = matches!(c, ' ' | '\t' | '\r');
@@ -248,8 +248,7 @@ fn slip(line: &str) -> Option<String> {
     if let Some(odd) = outside.chars().find(is_odd) {
         let code = odd as u32;
         return Some(format!(
-            "there is a character on this line that looks like a space or like nothing (U+{code:04X}), \
-             as web pages have them: write it anew"
+            "this line has an invisible character (U+{code:04X}), often pasted from a web page: retype the line"
         ));
     }
     let (key, value) = outside.split_once('=')?;
@@ -258,7 +257,7 @@ fn slip(line: &str) -> Option<String> {
     let rest = rest.trim_end();
     (is_number(whole.trim()) && is_number(rest)).then(|| {
         let (key, whole) = (key.trim(), whole.trim());
-        format!("numbers have a decimal point: {key} = {whole}.{rest}")
+        format!("use a decimal point: {key} = {whole}.{rest}")
     })
 }
 
@@ -269,12 +268,12 @@ fn help_for(message: &str, text: &str, span: &Range<usize>) -> Option<String> {
     }
     let help = match message {
         m if m.contains("duplicate key") => {
-            "a key is written once in a table; for more than one write [[name]] tables"
+            "a key may appear only once in a table; for several entries use [[name]] tables"
         }
         m if m.contains("date") || m.contains("time") => {
-            "times are lengths such as \"90s\" or \"10h\", in quotes"
+            "write a duration in quotes, such as \"90s\" or \"10h\""
         }
-        m if m.contains("recurs") => "tables and lists are nested too deep",
+        m if m.contains("recurs") => "tables and lists are nested too deeply",
         _ => return None,
     };
     Some(help.to_owned())
@@ -290,7 +289,7 @@ fn unquoted_help(text: &str, span: &Range<usize>) -> Option<String> {
         value.starts_with(|c: char| c.is_alphanumeric()) && !value.contains(['"', '\'', '{', '[']);
     bare.then(|| {
         format!(
-            "texts stand in quotes: \"{}\"",
+            "put strings in quotes: \"{}\"",
             value.split('#').next().unwrap_or(value).trim()
         )
     })
@@ -372,10 +371,10 @@ fn convert(
         DeValue::Datetime(_) => {
             return Err(ScenarioError::at(
                 &origin,
-                "a date has no meaning in a scenario",
+                "dates are not supported in a scenario",
                 "found a date",
             )
-            .help("times are lengths such as \"90s\" or \"10h\""));
+            .help("write a duration, such as \"90s\" or \"10h\""));
         }
         DeValue::Array(items) => Value::Array(
             items

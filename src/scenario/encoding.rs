@@ -41,8 +41,7 @@ pub fn text(bytes: Vec<u8>) -> Result<String, usize> {
 /// Why a file is no text, and what to do about it.
 pub fn no_text(path: &str, line: usize) -> String {
     format!(
-        "{path} is not UTF-8 text from line {line} on: save it again as UTF-8 (editors ask for the \
-         encoding under \"Save as\")"
+        "{path} is not valid UTF-8 at line {line}: save it as UTF-8 (most editors offer this under \"Save as\")"
     )
 }
 

@@ -41,11 +41,11 @@ fn laid_over(mut own: Item, files: &dyn Files, depth: usize) -> Result<Item> {
     };
     if depth == MAX_CHAIN {
         let message = format!("more than {MAX_CHAIN} scenarios extend each other");
-        return Err(refuse(message, "one too many").help("does one of them extend itself?"));
+        return Err(refuse(message, "the chain is too long").help("check `extends` for a cycle"));
     }
     let text = files
         .read(path)
-        .map_err(|why| refuse(format!("the scenario `{path}` cannot be read"), &why))?;
+        .map_err(|why| refuse(format!("cannot read the scenario `{path}`"), &why))?;
     let below = laid_over(document::parse(path, &text)?, files, depth + 1)?;
     let Value::Table(mut merged) = below.value else {
         return Ok(own);

@@ -155,7 +155,7 @@ pub fn calm() -> FaultScript {
 pub fn script(name: &str, text: &str) -> Result<FaultScript> {
     let item = document::parse(name, text)?;
     if text.trim().is_empty() {
-        let help = "a script has at least a fault, or `until` for a calm cluster";
+        let help = "a script needs at least one [[fault]], or `until` for a run without faults";
         return Err(
             ScenarioError::at(&item.origin, format!("{name} is empty"), "empty").help(help),
         );
@@ -170,8 +170,8 @@ pub fn script(name: &str, text: &str) -> Result<FaultScript> {
     if let Some(extra) = list.get(MAX_FAULTS) {
         return Err(ScenarioError::at(
             &extra.origin,
-            format!("a script of {} faults is too long", list.len()),
-            format!("at most {MAX_FAULTS} are possible"),
+            format!("the script has too many faults: {}", list.len()),
+            format!("the limit is {MAX_FAULTS}"),
         ));
     }
     let faults = list.iter().map(fault).collect::<Result<Vec<_>>>()?;
@@ -206,7 +206,7 @@ fn end(until: Option<&Item>, faults: &[Fault]) -> Result<Nanos> {
             "this fault would happen after the end of the script",
             format!("the script ends at {until}"),
         )
-        .help("let `until` be later, or leave it out")),
+        .help("increase `until`, or omit it")),
     }
 }
 
@@ -275,7 +275,7 @@ fn window(item: &Item, pair: &[Item]) -> Result<When> {
     let [first, second] = pair else {
         return Err(ScenarioError::at(
             &item.origin,
-            "a window of time has two ends",
+            "a time window needs a start and an end",
             format!("{} here", pair.len()),
         )
         .help("write at = [\"60s\", \"62s\"]"));
@@ -284,8 +284,8 @@ fn window(item: &Item, pair: &[Item]) -> Result<When> {
     if low > high {
         return Err(ScenarioError::at(
             &second.origin,
-            "the second time is before the first",
-            "the earlier one",
+            "the time window ends before it starts",
+            "earlier than the start",
         ));
     }
     Ok(When::At { low, high })
@@ -297,10 +297,12 @@ fn groups(item: &Item) -> Result<Vec<Names>> {
         .map(names)
         .collect::<Result<_>>()?;
     if groups.is_empty() {
-        return Err(
-            ScenarioError::at(&item.origin, "a partition has at least one group", "empty")
-                .help("nodes that no group names form one more"),
-        );
+        return Err(ScenarioError::at(
+            &item.origin,
+            "a partition needs at least one group",
+            "empty",
+        )
+        .help("nodes that are not listed form one more group"));
     }
     let mut all: Vec<&(String, Origin)> = groups.iter().flatten().collect();
     all.sort_by(|a, b| a.0.cmp(&b.0));
@@ -308,8 +310,8 @@ fn groups(item: &Item) -> Result<Vec<Names>> {
         None => Ok(groups),
         Some(pair) => Err(ScenarioError::at(
             &pair[1].1,
-            format!("`{}` is in a partition twice", pair[1].0),
-            "here again",
+            format!("`{}` is listed twice in a partition", pair[1].0),
+            "duplicate",
         )),
     }
 }
@@ -332,22 +334,22 @@ fn verb_action(r: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Action> {
             return Err(ScenarioError::at(
                 &word_item.origin,
                 "`kill` needs a `process`",
-                "kills what?",
+                "`process` is missing",
             )
-            .help("to take a whole node away use power_off or crash"));
+            .help("to take down a whole node, use power_off or crash"));
         }
         (Verb::Restart, None) => {
             return Err(ScenarioError::at(
                 &word_item.origin,
                 "`restart` needs a `process`",
-                "restarts what?",
+                "`process` is missing",
             )
-            .help("to reboot a node, stop it and start it when it would be back"));
+            .help("to reboot a node, use a `stop` fault and a later `start` fault"));
         }
         (Verb::PowerOff | Verb::Crash, Some((_, origin))) => {
             return Err(ScenarioError::at(
                 origin,
-                "a process cannot lose power or crash like a node",
+                "power_off and crash apply to nodes, not to processes",
                 "a process",
             )
             .help("use kill, stop or freeze for a process"));
@@ -384,13 +386,13 @@ fn link(item: &Item) -> Result<((String, Origin), (String, Origin))> {
     match <[(String, Origin); 2]>::try_from(ends) {
         Ok([a, b]) if a.0 == b.0 => Err(ScenarioError::at(
             &b.1,
-            "a link has two different ends",
-            "the same again",
+            "a link needs two different nodes",
+            "the same node twice",
         )),
         Ok([a, b]) => Ok((a, b)),
         Err(ends) => Err(ScenarioError::at(
             &item.origin,
-            "a link has two ends",
+            "a link needs exactly two nodes",
             format!("{} here", ends.len()),
         )
         .help("write link = [\"server1\", \"server2\"]")),

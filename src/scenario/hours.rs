@@ -20,7 +20,10 @@ impl Hours {
         for part in text.split(';') {
             let words: Vec<&str> = part.split_whitespace().collect();
             let [days, times] = words.as_slice() else {
-                return Err(format!("`{}` is not a day and a time", part.trim()));
+                return Err(format!(
+                    "`{}` is not a day followed by a time range",
+                    part.trim()
+                ));
             };
             let (from, to) = span(times)?;
             for day in days_of(days)? {
@@ -59,7 +62,7 @@ impl Hours {
 }
 
 fn span(text: &str) -> Result<(u64, u64), String> {
-    let wrong = || format!("`{text}` is no time of the day such as 09-18 or 09:30-17:00");
+    let wrong = || format!("`{text}` is not a time range such as 09-18 or 09:30-17:00");
     let (from, to) = text.split_once('-').ok_or_else(wrong)?;
     match (time_s(from), time_s(to)) {
         (Some(from), Some(to)) if from < to => Ok((from, to)),
@@ -84,7 +87,7 @@ fn day(text: &str) -> Result<u64, String> {
     let place = DAYS.iter().position(|day| *day == lower);
     place
         .map(|day| day as u64)
-        .ok_or_else(|| format!("`{text}` is no day: write Mon, Tue, Wed, Thu, Fri, Sat or Sun"))
+        .ok_or_else(|| format!("`{text}` is not a day: write Mon, Tue, Wed, Thu, Fri, Sat or Sun"))
 }
 
 fn days_of(text: &str) -> Result<Vec<u64>, String> {

@@ -36,7 +36,7 @@ pub(super) fn read(item: &Item) -> Result<Text> {
     let invalid = || {
         ScenarioError::at(
             &item.origin,
-            "a label is a text, or a table with `en`, `ko` or both",
+            "a label must be a string, or a table with `en`, `ko` or both",
             "here",
         )
         .help("write label = \"Order database\" or label = { en = \"...\", ko = \"...\" }")
@@ -63,7 +63,7 @@ fn one_line(item: &Item) -> Result<&str> {
     if text.is_empty() || text.chars().count() > LONGEST || text.chars().any(char::is_control) {
         return Err(ScenarioError::at(
             &item.origin,
-            "a label is a short text on one line",
+            "a label must be one short line",
             format!("1 to {LONGEST} characters"),
         ));
     }

@@ -68,7 +68,7 @@ impl Files for ShippedFiles {
         let beside = format!("{}/{path}", self.0);
         let place = path.strip_prefix('@').unwrap_or(&beside);
         let text = shipped(place).map(str::to_owned);
-        text.ok_or_else(|| format!("{path} is a file of its own, and there are no files here"))
+        text.ok_or_else(|| format!("cannot read {path}: no file system is available here"))
     }
 }
 

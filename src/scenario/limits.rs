@@ -132,7 +132,7 @@ impl Limit {
                 let step = self.step.as_ref()?.value;
                 let times = value.amount / step.amount;
                 ((times - times.round()).abs() > 1e-9)
-                    .then(|| (format!("no multiple of {step}"), None))
+                    .then(|| (format!("not a multiple of {step}"), None))
             })
     }
 }

@@ -5,7 +5,7 @@
 
 use super::document::{Entry, Item, Table, Value};
 use super::error::{Result, ScenarioError};
-use super::reader;
+use super::reader::{self, Reader};
 
 /// A key that gives the mean of an exponential time.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub(crate) struct MeanTime {
     /// Other keys that set the same thing.
     conflicts: &'static [&'static str],
     meaning: &'static str,
-    pub example: &'static str,
+    example: &'static str,
 }
 
 pub(crate) const MTBF: MeanTime = MeanTime {
@@ -109,6 +109,22 @@ pub(super) fn exponential(mean: Item) -> Item {
 }
 
 impl MeanTime {
+    /// The distribution in an expanded table, whichever way it was written.
+    pub(super) fn of<'a>(self, table: &Reader<'a>) -> Option<&'a Item> {
+        // Asking makes the short key known to the hints for unknown ones.
+        let _ = table.item(self.key);
+        table.item(self.expands_to)
+    }
+
+    /// The same for a distribution that must be there.
+    pub(super) fn required<'a>(self, table: &Reader<'a>) -> Result<&'a Item> {
+        let (key, long, example) = (self.key, self.expands_to, self.example);
+        self.of(table).ok_or_else(|| {
+            let help = format!("add e.g. {key} = \"{example}\", or a distribution as `{long}`");
+            table.missing_both(key, long).or_help(help)
+        })
+    }
+
     fn expand_in(self, table: &mut Table) -> Result<()> {
         let find = |keys: &[&str]| table.entries.iter().position(|e| keys.contains(&&*e.key));
         let Some(place) = find(&[self.key]) else {

@@ -85,7 +85,7 @@ pub struct NoFiles;
 
 impl Files for NoFiles {
     fn read(&self, _path: &str) -> Result<String, String> {
-        Err("there are no files here".to_owned())
+        Err("no file system is available here".to_owned())
     }
 }
 

@@ -44,7 +44,7 @@ fn suggest(written: &str, mut names: Vec<String>) -> Option<String> {
     }
     match names.len() {
         0 => None,
-        n if n <= MAX_LISTED => Some(format!("known here: {}", names.join(", "))),
+        n if n <= MAX_LISTED => Some(format!("expected one of: {}", names.join(", "))),
         _ => None,
     }
 }
@@ -111,7 +111,7 @@ mod tests {
         let found = suggestion("drbd", names).expect("a name");
         assert_eq!(found, "did you mean `pacemaker-drbd`?");
         let two = suggestion("redis", names).expect("a list");
-        assert!(two.starts_with("known here"), "{two}");
+        assert!(two.starts_with("expected one of"), "{two}");
     }
 
     #[test]
@@ -122,11 +122,11 @@ mod tests {
         );
         assert_eq!(
             suggestion("zzzzzz", ["vip", "web"]).unwrap(),
-            "known here: vip, web"
+            "expected one of: vip, web"
         );
         assert_eq!(
             suggestion("xx", ["on", "kind"]).unwrap(),
-            "known here: kind, on"
+            "expected one of: kind, on"
         );
         assert_eq!(
             suggestion("Primary", ["galera.primary", "vip"]).unwrap(),

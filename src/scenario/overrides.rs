@@ -29,7 +29,7 @@ pub fn apply(scenario: &mut Item, path: &str, value: &str) -> Result<()> {
     if segments.len() > MAX_SEGMENTS || segments.iter().any(String::is_empty) {
         return Err(ScenarioError::at(
             &argument,
-            format!("`{path}` is no path to a value"),
+            format!("`{path}` is not a valid path"),
             "this path",
         )
         .advising(Diagnostic::note("help-override-path")));
@@ -164,10 +164,7 @@ fn place(at: &mut Item, segments: &[String], value: Item, argument: &Origin) -> 
         }
         other => Err(ScenarioError::at(
             argument,
-            format!(
-                "this path goes on with `{first}` where the scenario has {}",
-                other.kind()
-            ),
+            format!("cannot set `{first}` inside {}", other.kind()),
             "this path is too long",
         )),
     }

@@ -345,7 +345,7 @@ impl Parameters {
     pub fn error(&self, path: &str, message: impl Into<String>) -> Box<ScenarioError> {
         let label = match self.values.get(path) {
             Some(parameter) if parameter.overridden => format!("`{path}` of `{}`", self.instance),
-            _ => format!("`{path}` has its default here"),
+            _ => format!("`{path}` is at its default"),
         };
         ScenarioError::at(self.place(path), message, label)
     }

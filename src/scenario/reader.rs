@@ -3,7 +3,6 @@
 
 use super::document::{Item, Table, Value};
 use super::error::{Origin, Result, ScenarioError};
-use super::mean_times::MeanTime;
 use super::nearest::{is_near, suggestion};
 use super::synonyms;
 use super::units::{self, UnitError};
@@ -56,24 +55,12 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// A distribution that may have been written as a mean time, which is expanded by now.
-    pub(crate) fn time_if_any(&self, time: MeanTime) -> Option<&'a Item> {
-        self.asked.borrow_mut().push(time.key.to_owned());
-        self.item(time.expands_to)
-    }
-
-    /// The same for a distribution that must be there.
-    pub(crate) fn required_time(&self, time: MeanTime) -> Result<&'a Item> {
-        let (short, long) = (time.key, time.expands_to);
-        self.time_if_any(time).ok_or_else(|| {
-            let misspelt = self.misspelt(short).or_else(|| self.misspelt(long));
-            misspelt.unwrap_or_else(|| {
-                let message = format!("{} needs `{short}` or `{long}`", self.what);
-                ScenarioError::at(self.origin, message, "missing from this table").help(format!(
-                    "add e.g. {short} = \"{}\", or a distribution as `{long}`",
-                    time.example
-                ))
-            })
+    /// The error for a table that has neither of two keys that say the same.
+    pub(super) fn missing_both(&self, first: &str, second: &str) -> Box<ScenarioError> {
+        let misspelt = self.misspelt(first).or_else(|| self.misspelt(second));
+        misspelt.unwrap_or_else(|| {
+            let message = format!("{} needs `{first}` or `{second}`", self.what);
+            ScenarioError::at(self.origin, message, "missing from this table")
         })
     }
 
@@ -151,7 +138,7 @@ impl<'a> Reader<'a> {
             Value::Integer(order) => Ok(order),
             _ => Err(ScenarioError::at(
                 &item.origin,
-                "`order` is a whole number",
+                "`order` must be an integer",
                 "here",
             )),
         }
@@ -190,19 +177,14 @@ fn wrong_kind(item: &Item, what: &str, wanted: &str, found: &Value) -> Box<Scena
 }
 
 fn unit_error(item: &Item, error: UnitError, what: &str) -> Box<ScenarioError> {
-    ScenarioError::at(
-        &item.origin,
-        error.message,
-        format!("not a possible {what}"),
-    )
-    .help(error.help)
+    ScenarioError::at(&item.origin, error.message, format!("invalid {what}")).help(error.help)
 }
 
 /// A text.
 pub fn text(item: &Item) -> Result<&str> {
     match &item.value {
         Value::Text(text) => Ok(text),
-        other => Err(wrong_kind(item, "this", "a text in quotes", other)),
+        other => Err(wrong_kind(item, "this", "a string in quotes", other)),
     }
 }
 
@@ -230,10 +212,7 @@ pub fn list_up_to(item: &Item, most: usize) -> Result<&[Item]> {
     }
     Err(ScenarioError::at(
         &item.origin,
-        format!(
-            "this list has {} items; at most {most} are possible",
-            items.len()
-        ),
+        format!("this list has {} items; the limit is {most}", items.len()),
         "too long",
     ))
 }
@@ -243,7 +222,12 @@ pub fn texts(item: &Item) -> Result<Vec<(&str, &Origin)>> {
     match &item.value {
         Value::Text(text) => Ok(vec![(text, &item.origin)]),
         Value::Array(items) => items.iter().map(|i| Ok((text(i)?, &i.origin))).collect(),
-        other => Err(wrong_kind(item, "this", "a text or a list of texts", other)),
+        other => Err(wrong_kind(
+            item,
+            "this",
+            "a string or a list of strings",
+            other,
+        )),
     }
 }
 
@@ -256,8 +240,10 @@ pub fn duration(item: &Item) -> Result<Nanos> {
 pub fn duration_s(item: &Item) -> Result<f64> {
     match &item.value {
         Value::Text(text) => units::duration_s(text).map_err(|e| unit_error(item, e, "time")),
-        other => Err(wrong_kind(item, "a duration", "a text with a unit", other)
-            .help("write a number and a unit, e.g. \"3.6s\" or \"990h\"")),
+        other => Err(
+            wrong_kind(item, "a duration", "a string with a unit", other)
+                .help("write a number and a unit, e.g. \"3.6s\" or \"990h\""),
+        ),
     }
 }
 
@@ -273,7 +259,7 @@ pub fn mean_s(item: &Item) -> Result<f64> {
 pub fn rate(item: &Item) -> Result<f64> {
     match &item.value {
         Value::Text(text) => units::rate_per_s(text).map_err(|e| unit_error(item, e, "rate")),
-        other => Err(wrong_kind(item, "a rate", "a text with a unit", other)
+        other => Err(wrong_kind(item, "a rate", "a string with a unit", other)
             .help("write a number, a slash and a unit, e.g. \"50/s\"")),
     }
 }
@@ -283,7 +269,7 @@ pub fn bytes(item: &Item) -> Result<f64> {
     match &item.value {
         Value::Text(text) => units::bytes(text).map_err(|e| unit_error(item, e, "amount of data")),
         other => Err(
-            wrong_kind(item, "an amount of data", "a text with a unit", other)
+            wrong_kind(item, "an amount of data", "a string with a unit", other)
                 .help("write a number and a unit, e.g. \"128MiB\""),
         ),
     }
@@ -318,9 +304,9 @@ pub fn integer(item: &Item, low: i64, high: i64) -> Result<i64> {
         Value::Integer(number) => Err(ScenarioError::at(
             &item.origin,
             format!("{number} is out of range"),
-            format!("must lie between {low} and {high}"),
+            format!("must be between {low} and {high}"),
         )),
-        other => Err(wrong_kind(item, "this", "a whole number", other)),
+        other => Err(wrong_kind(item, "this", "an integer", other)),
     }
 }
 
@@ -354,8 +340,8 @@ pub fn word<T: Copy>(item: &Item, words: &[(&str, T)]) -> Result<T> {
             let synonym = synonyms::hint(written, &known);
             ScenarioError::at(
                 &item.origin,
-                format!("`{written}` is none of the words that fit here"),
-                "unknown word",
+                format!("`{written}` is not a valid value here"),
+                "unknown value",
             )
             .maybe_help(synonym.or_else(|| suggestion(written, known)))
             .with_choices(words.iter().map(|(name, _)| *name))

@@ -70,7 +70,7 @@ impl Column<'_> {
                 Err(why) => refused = refused.or(Some(why)),
             }
         }
-        let no_text = || (format!("`{}` is no text", self.path), None);
+        let no_text = || (format!("`{}` is not a text file", self.path), None);
         Err(refused.unwrap_or_else(no_text))
     }
 
@@ -123,7 +123,15 @@ impl Column<'_> {
             line: 1 + above,
         };
         for (number, row) in reader.records().enumerate() {
-            let no_table = |e| (0, (format!("`{}` is no CSV file: {e}", self.path), None));
+            let no_table = |e| {
+                (
+                    0,
+                    (
+                        format!("`{}` is not a valid CSV file: {e}", self.path),
+                        None,
+                    ),
+                )
+            };
             let row = row.map_err(no_table)?;
             let line = lines.of(&row);
             let Some((place, width)) = found else {
@@ -138,7 +146,7 @@ impl Column<'_> {
                 found = places.first().map(|place| (*place, row.len()));
                 if places.len() > 1 {
                     let message = format!("`{}` has two columns `{}`", self.path, self.name);
-                    let help = "give one of them another name".to_owned();
+                    let help = "rename one of them".to_owned();
                     return Err((row.len(), (message, Some(help))));
                 }
                 if row.len() > widest.len() {
@@ -156,8 +164,8 @@ impl Column<'_> {
             if row.len() < width || beyond {
                 let (path, count) = (self.path, row.len());
                 let message =
-                    format!("`{path}`, line {line}: {count} cells under {width} headings");
-                let help = "a cell with a comma in it stands in quotes".to_owned();
+                    format!("`{path}`, line {line}: {count} cells, but the header has {width}");
+                let help = "put quotes around a cell that contains a comma".to_owned();
                 return Err((width, (message, Some(help).filter(|_| beyond))));
             }
             cells.push(Cell {
@@ -182,7 +190,7 @@ impl Column<'_> {
         let ends_in_total = values.clone().next_back().is_some_and(|cell| cell.is_total);
         let values: Vec<(u64, &str)> = values.map(|cell| (cell.line, cell.text.as_str())).collect();
         if values.len() > MAX_VALUES {
-            let help = "beyond that a sample tells nothing new: take every tenth".to_owned();
+            let help = "a smaller sample is enough: keep every tenth row".to_owned();
             let message = format!("`{}` has more than {MAX_VALUES} rows", self.path);
             return Err((message, Some(help)));
         }
@@ -200,7 +208,7 @@ impl Column<'_> {
                 .filter(|value| possible.contains(value))
                 .ok_or_else(|| {
                     let (path, name) = (self.path, self.name);
-                    let wrong = "is no time from 0 to 250 years";
+                    let wrong = "is not a duration between 0 and 250 years";
                     (
                         format!("`{path}`, line {line}: `{cell}` in column `{name}` {wrong}"),
                         None,
@@ -246,8 +254,7 @@ impl Column<'_> {
                 Some((line, cell)) => {
                     let (path, name) = (self.path, self.name);
                     let message = format!(
-                        "`{path}`, line {line}: nothing says whether `{cell}` in column `{name}` has a \
-                         decimal sign in it or stands for thousands"
+                        "`{path}`, line {line}: `{cell}` in column `{name}` is ambiguous: the separator may mark decimals or thousands"
                     );
                     let help = "add decimal = \",\" or decimal = \".\" beside `column`".to_owned();
                     Err((message, Some(help)))
@@ -365,9 +372,15 @@ mod tests {
     #[test]
     fn what_may_mean_two_things_is_refused_with_its_line() {
         for (text, says) in [
-            ("room;hours\n\na;1.000\nb;2\n", "line 3: nothing says"),
+            (
+                "room;hours\n\na;1.000\nb;2\n",
+                "line 3: `1.000` in column `hours` is ambiguous",
+            ),
             ("room;hours\na;1.5\nb;2,5\n", "line 2 has a decimal point"),
-            ("room,hours\na,1,5\n", "line 2: 3 cells under 2 headings"),
+            (
+                "room,hours\na,1,5\n",
+                "line 2: 3 cells, but the header has 2",
+            ),
             ("hours,hours\n1,2\n", "two columns"),
             ("room;hour\na;1\n", "no column `hours`"),
             ("room,hours\n\n\"a\nb\",soon\n", "line 3: `soon`"),

@@ -75,7 +75,7 @@ fn never_starts(process: &ProcessSpec) -> Option<Finding> {
     let name = &process.name;
     let refused = Refused {
         message: format!("process.{name}.start = {start} is more than start_timeout = {limit}"),
-        says: "systemd kills it before it is ready. Write the start_timeout of its unit, or \"infinity\""
+        says: "systemd kills it before it is ready. Set start_timeout as in its unit, or to \"infinity\""
             .to_owned(),
         source: "systemd-system.conf(5), DefaultTimeoutStartSec".to_owned(),
         origin: process.origin.clone(),

@@ -21,8 +21,8 @@ impl Release {
             _ => "",
         };
         Self::parse(written).ok_or_else(|| {
-            let message = "a release is written in numbers and dots, e.g. \"7.4\"";
-            ScenarioError::at(&item.origin, message, "no release")
+            let message = "a release consists of numbers and dots, e.g. \"7.4\"";
+            ScenarioError::at(&item.origin, message, "invalid release")
         })
     }
 

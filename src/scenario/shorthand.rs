@@ -89,10 +89,10 @@ fn life(table: &mut Table, files: &dyn Files) -> Result<()> {
     if table.get("failure").is_some() {
         return Err(ScenarioError::at(
             &availability.origin,
-            "`failure` and `availability` both say how often it fails",
-            "one of them is enough",
+            "`failure` and `availability` both set the time between failures",
+            "set a second time",
         )
-        .help("with `availability` and `repair` the time between failures is worked out"));
+        .help("keep one of them; the MTBF is derived from `availability` and the repair time"));
     }
     let Some(repair) = table.get("repair") else {
         return Ok(());
@@ -124,7 +124,7 @@ fn life(table: &mut Table, files: &dyn Files) -> Result<()> {
 pub fn between_failures(availability: &Item, down_s: f64) -> Result<Distribution> {
     let share = reader::share(availability)?;
     let refused = |message: &str, help: &str| {
-        let label = "no time between failures follows from it";
+        let label = "cannot derive an MTBF";
         Err(ScenarioError::at(&availability.origin, message, label).help(help))
     };
     if share >= 1.0 {
@@ -132,14 +132,14 @@ pub fn between_failures(availability: &Item, down_s: f64) -> Result<Distribution
     }
     if share <= 0.0 {
         return refused(
-            "what is never up cannot fail",
-            "write a share above 0, e.g. availability = \"99%\"",
+            "`availability` must be greater than zero",
+            "write e.g. availability = \"99%\"",
         );
     }
     if !down_s.is_finite() || down_s <= 0.0 {
         return refused(
-            "an availability needs a repair that takes some time, and ends",
-            "write how long a repair takes, e.g. repair = \"4h\"",
+            "`availability` needs a finite repair time greater than zero",
+            "write the mean time to repair, e.g. mttr = \"4h\"",
         );
     }
     let lack = ((1.0 - share) * DIGITS).round() / DIGITS;

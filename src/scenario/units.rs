@@ -77,7 +77,7 @@ pub fn duration_s(text: &str) -> Result<f64, UnitError> {
     if total > MAX_DURATION_S {
         return Err(error(
             format!("`{text}` is longer than 250 years"),
-            "the simulated clock ends soon after that; for an event that never happens write \"never\"",
+            "the simulation clock cannot go further; for an event that never happens write \"never\"",
         ));
     }
     Ok(total)
@@ -89,7 +89,7 @@ pub fn mean_s(text: &str) -> Result<f64, UnitError> {
     let total = time_s(text)?;
     if total > MAX_MEAN_S {
         return Err(error(
-            format!("`{text}` is longer than a thousand million years"),
+            format!("`{text}` is longer than a billion years"),
             "for an event that never happens write \"never\"",
         ));
     }
@@ -100,16 +100,16 @@ fn time_s(text: &str) -> Result<f64, UnitError> {
     let mut total = 0.0;
     let mut rest = text.trim();
     if rest.starts_with('-') {
-        return Err(error("a length of time cannot be negative", TIME_HELP));
+        return Err(error("a duration cannot be negative", TIME_HELP));
     }
     if rest.is_empty() {
-        return Err(error("an empty text is no length of time", TIME_HELP));
+        return Err(error("an empty string is not a duration", TIME_HELP));
     }
     while !rest.is_empty() {
         let digits = number_length(rest);
         let number: f64 = rest[..digits].parse().map_err(|_| {
             let help = number_help(text).unwrap_or_else(|| TIME_HELP.to_owned());
-            error(format!("`{text}` is no length of time"), help)
+            error(format!("`{text}` is not a duration"), help)
         })?;
         let after = rest[digits..].trim_start();
         let letters = after
@@ -143,7 +143,7 @@ pub fn unit_s(unit: &str) -> Result<f64, UnitError> {
         }
     };
     let found = known(unit).or_else(named).map(|(_, seconds)| *seconds);
-    found.ok_or_else(|| error(format!("`{unit}` is no unit of time"), unit_help(unit)))
+    found.ok_or_else(|| error(format!("`{unit}` is not a unit of time"), unit_help(unit)))
 }
 
 /// What to do about a number that is written as in a table for people.
@@ -159,8 +159,7 @@ fn number_help(text: &str) -> Option<String> {
         let point = format!("{whole}.{rest}");
         return Some(match part.len() {
             3 if !rest.contains(',') => format!(
-                "a comma may be a decimal point or stand between thousands: write \"{point}\", or \
-                 \"{whole}{rest}\""
+                "a comma is ambiguous (decimals or thousands): write \"{point}\" or \"{whole}{rest}\""
             ),
             3 => "write thousands without commas".to_owned(),
             _ => format!("write a decimal point: \"{point}\""),
@@ -174,7 +173,7 @@ fn number_help(text: &str) -> Option<String> {
             Some("write thousands without a space between them".to_owned())
         }
         _ if text.ends_with(|c: char| c.is_ascii_digit()) && text.contains(char::is_alphabetic) => {
-            Some("each number has a unit, the last one as well, e.g. \"1h 30m\"".to_owned())
+            Some("every number needs a unit, e.g. \"1h 30m\"".to_owned())
         }
         _ => None,
     }
@@ -198,7 +197,7 @@ pub fn written(seconds: f64) -> String {
 fn unit_help(unit: &str) -> String {
     let help = match unit.to_lowercase().trim_end_matches('s') {
         "month" | "mo" | "mon" => {
-            "there is no unit for months, which differ: write days, e.g. \"30d\""
+            "months are not a unit, because they vary in length: write days, e.g. \"30d\""
         }
         "m" => "write `min` for minutes; for months write days, e.g. \"30d\"",
         _ => TIME_HELP,
@@ -212,10 +211,10 @@ pub fn rate_per_s(text: &str) -> Result<f64, UnitError> {
     let (number, time) = text
         .split_once('/')
         .or_else(|| text.split_once(" per "))
-        .ok_or_else(|| error(format!("`{text}` is no rate"), help))?;
+        .ok_or_else(|| error(format!("`{text}` is not a rate"), help))?;
     let number: f64 = number.trim().parse().map_err(|_| {
         let help = number_help(text).unwrap_or_else(|| help.to_owned());
-        error(format!("`{text}` is no rate"), help)
+        error(format!("`{text}` is not a rate"), help)
     })?;
     let time = time.trim();
     let seconds = match time.starts_with(|c: char| c.is_ascii_digit()) {
@@ -232,7 +231,7 @@ pub fn rate_per_s(text: &str) -> Result<f64, UnitError> {
     }
     Err(error(
         format!("a rate of `{text}` cannot be simulated"),
-        "a rate is 0, or lies between once in a thousand million years and a thousand million per second",
+        "a rate must be 0, or between once in a billion years and a billion per second",
     ))
 }
 
@@ -254,12 +253,12 @@ pub fn bytes(text: &str) -> Result<f64, UnitError> {
     let digits = number_length(text);
     let number: f64 = text[..digits]
         .parse()
-        .map_err(|_| error(format!("`{text}` is no amount of data"), help))?;
+        .map_err(|_| error(format!("`{text}` is not an amount of data"), help))?;
     let unit = text[digits..].trim();
     let (_, size) = SIZES
         .iter()
         .find(|(name, _)| *name == unit)
-        .ok_or_else(|| error(format!("`{unit}` is no unit of data"), help))?;
+        .ok_or_else(|| error(format!("`{unit}` is not a unit of data"), help))?;
     let bytes = number * size;
     if bytes > MAX_BYTES {
         return Err(error(format!("`{text}` is more than 1,000,000 TB"), help));
@@ -276,7 +275,7 @@ pub fn share(text: &str) -> Result<f64, UnitError> {
     }
     .map_err(|_| {
         let help = number_help(text).unwrap_or_else(|| help.to_owned());
-        error(format!("`{text}` is no probability"), help)
+        error(format!("`{text}` is not a probability"), help)
     })?;
     checked_share(value)
 }
@@ -287,7 +286,7 @@ pub fn checked_share(value: f64) -> Result<f64, UnitError> {
         Ok(value)
     } else {
         Err(error(
-            format!("{value} does not lie between 0 and 1"),
+            format!("{value} is not between 0 and 1"),
             "write a probability or share as a number from 0 to 1, or as a percentage such as \"5%\"",
         ))
     }
@@ -362,10 +361,10 @@ mod tests {
         }
         for (text, help) in [
             ("1,5 h", "write a decimal point: \"1.5 h\""),
-            ("1,000 h", "\"1.000 h\", or \"1000 h\""),
+            ("1,000 h", "\"1.000 h\" or \"1000 h\""),
             ("1 000 h", "thousands without a space"),
             ("1:30:00", "hours and minutes with their units"),
-            ("1h30", "the last one as well"),
+            ("1h30", "every number needs a unit"),
             ("3 months", "write days"),
             ("5M", "write `min` for minutes"),
         ] {

@@ -258,7 +258,7 @@ fn errors_point_into_the_claim() {
         (
             "unit",
             "availability(portal) > 1 s",
-            "a time is compared with a plain number",
+            "a duration cannot be compared with a plain number",
         ),
     ] {
         let place = book(&format!("claims-{name}"), &one("c", holds));

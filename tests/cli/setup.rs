@@ -105,7 +105,7 @@ fn listed(table: &str) -> BTreeSet<String> {
     };
     let report = format!("{:?}", miette::Report::new(*error)).replace("\n", " ");
     let (_, known) = report
-        .split_once("known here: ")
+        .split_once("expected one of: ")
         .unwrap_or_else(|| panic!("{report}"));
     let words = known
         .split([',', ' '])

@@ -200,7 +200,7 @@ fn a_study_that_is_wrong_is_refused_where_it_stands() {
         (
             "nodes < 4",
             "nods < 4",
-            "it varies nodes, node.server.repair",
+            "the study varies: nodes, node.server.repair",
         ),
         ("steps = 3", "steps = 1", "steps"),
         (

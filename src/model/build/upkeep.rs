@@ -71,10 +71,10 @@ impl<const W: usize> Builder<'_, W> {
             if reads.is_empty() || reads.contains(&signals.serving) {
                 return Err(ScenarioError::at(
                     &spec.of.origin,
-                    format!("`{}` must be the members of a signal", spec.name),
-                    "nobody takes over here",
+                    format!("`of` of `{}` must name a signal", spec.name),
+                    "there is no failover to cover",
                 )
-                .help("name who serves where every take-over works, e.g. of = \"vip\""));
+                .help("name the signal of the active node, e.g. of = \"vip\""));
             }
             self.claim_owner();
             let sets = (of, healthy);
@@ -130,7 +130,7 @@ impl<const W: usize> Builder<'_, W> {
             if let Some((protocol, origin)) = &spec.drain {
                 let drained = self.blueprint.signal_named(&format!("{protocol}.drained"));
                 let drained = drained.ok_or_else(|| {
-                    let message = format!("`{protocol}` is no protocol that can drain a node");
+                    let message = format!("`{protocol}` is not a protocol that can drain a node");
                     ScenarioError::at(origin, message, "here").help(
                         "name a protocol that has the action `drain`; quorate protocols lists them",
                     )

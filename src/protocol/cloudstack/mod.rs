@@ -221,10 +221,10 @@ impl<const W: usize> Settings<W> {
         let ha_vms = p.integer("ha_vms_per_host", 0, most)? as u64;
         let capacity = p.integer("capacity", 0, most)? as u64;
         if ha_vms > vms {
-            return Err(p.error("ha_vms_per_host", "more machines with HA than machines"));
+            return Err(p.error("ha_vms_per_host", "there are more VMs with HA than VMs"));
         }
         if capacity < vms {
-            return Err(p.error("capacity", "a host has more machines than it can run"));
+            return Err(p.error("capacity", "a host has more VMs than it can run"));
         }
         let targets = match (p.flag("ha_tag")?, p.set("ha_tag_hosts")?) {
             (false, _) => site.members(),

@@ -161,15 +161,16 @@ impl<const W: usize> Corosync<W> {
         let members = site.members::<W>();
         if let Some(node) = (members - blueprint.set_info(process.works).domain).first() {
             let node = blueprint.node_name(node);
-            let message = format!("`{name}` has the member `{node}`, where its process is not");
+            let message =
+                format!("`{name}` has the member `{node}`, which does not run its process");
             return Err(p.error("process", message));
         }
         let order: Vec<Node> = site.nodes.clone();
         if order.len() > MAX_MEMBERS {
             let message = format!("`{name}` has {} members", order.len());
-            return Err(p
-                .error("process", message)
-                .help(format!("at most {MAX_MEMBERS}; say which with on = [...]")));
+            return Err(p.error("process", message).help(format!(
+                "the limit is {MAX_MEMBERS}; select the members with on = [...]"
+            )));
         }
         let timing = Timing::read(site, blueprint, order.len())?;
         let device = settings::device(site, blueprint, &order)?;

@@ -150,13 +150,17 @@ fn check(site: &Site<'_>, rules: &Rules, members: usize, sum: u64, device: bool)
     let refuse = |path: &str, message: &str, help: &str| Err(p.error(path, message).help(help));
     if rules.two_node && members != 2 {
         let message = format!("two_node with {members} members");
-        return refuse("quorum.two_node", &message, "it is meant for exactly two");
+        return refuse(
+            "quorum.two_node",
+            &message,
+            "two_node needs exactly two members",
+        );
     }
     if rules.two_node && (tie_breaker || device) {
         return refuse(
             "quorum.two_node",
-            "two_node does not go with auto_tie_breaker or a quorum device",
-            "take one of the three: who wins a split is decided by a fencing race, by the node id, or by qnetd",
+            "two_node cannot be combined with auto_tie_breaker or a quorum device",
+            "choose one: a partition is decided by a fencing race, by the node id, or by qnetd",
         );
     }
     if device && rules.last_man_standing {
@@ -301,7 +305,7 @@ pub fn server<const W: usize>(
         _ => {
             let message = format!("there is no node `{name}` for qnetd");
             return Err(p.error("qdevice.host", message).help(
-                "add a [[node]] that is no member, or say who reaches it with qdevice.reach",
+                "add a [[node]] that is not a member, or list the nodes that reach it in qdevice.reach",
             ));
         }
     };

@@ -217,7 +217,7 @@ impl<const W: usize> Drbd<W> {
             return Err(p
                 .error(
                     "primary",
-                    format!("nobody makes a node of `{name}` primary"),
+                    format!("nothing promotes a node of `{name}` to primary"),
                 )
                 .help("name the nodes that are promoted, e.g. primary = \"crm.DRBD.promoted\""));
         }

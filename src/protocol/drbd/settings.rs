@@ -112,7 +112,7 @@ impl<const W: usize> Settings<W> {
         let p = site.parameters;
         let diskless = site.nodes_or("diskless", NodeSet::EMPTY, blueprint)?;
         if site.members() - diskless == NodeSet::EMPTY {
-            return Err(p.error("diskless", "somebody needs a disk"));
+            return Err(p.error("diskless", "at least one node needs a disk"));
         }
         let rate = p.bytes("resync_rate")?;
         let (size, changes) = (p.bytes("size")?, p.bytes("changes")?);

@@ -298,7 +298,7 @@ impl<const W: usize> Galera<W> {
             return Err(site.parameters.error(
                 "process",
                 format!(
-                    "`{}` has the member `{}`, where neither its process nor an arbitrator is",
+                    "`{}` has the member `{}`, which runs neither its process nor an arbitrator",
                     site.name,
                     blueprint.node_name(node)
                 ),

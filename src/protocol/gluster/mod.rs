@@ -363,7 +363,7 @@ fn require_process<const W: usize>(
     };
     let (node, name) = (blueprint.node_name(node), site.parameters.text(path)?);
     let message = format!(
-        "`{}` needs `{name}` on `{node}`, where it is not",
+        "`{}` needs `{name}` on `{node}`, but it does not run there",
         site.name
     );
     Err(site.parameters.error(path, message))

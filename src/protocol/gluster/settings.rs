@@ -105,7 +105,7 @@ fn quorum(site: &Site<'_>, bricks: usize) -> Result<Quorum> {
     ];
     if count > bricks {
         let message = format!(
-            "a quorum of {count} bricks, and `{}` has {bricks}",
+            "the quorum is {count} bricks, but `{}` has {bricks}",
             site.name
         );
         return Err(p.error(COUNT, message));

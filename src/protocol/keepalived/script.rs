@@ -86,9 +86,9 @@ impl<const W: usize> Script<W> {
             return Err(p
                 .error(
                     "track_script.timeout",
-                    "a time-out longer than `interval` is not modelled",
+                    "a timeout longer than `interval` is not modelled",
                 )
-                .help("leave it empty: it is then the interval; or say release = \"2.3.3\""));
+                .help("omit it, so that it equals the interval, or write release = \"2.3.3\""));
         }
         let (fall, rise) = (
             p.integer("track_script.fall", 1, 1000)?,

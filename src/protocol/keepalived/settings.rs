@@ -53,7 +53,7 @@ impl Settings {
             return Err(p
                 .error(
                     "advert_int",
-                    "VRRP version 2 counts its interval in whole seconds",
+                    "VRRP version 2 needs an interval in whole seconds",
                 )
                 .help("use version = 3 for shorter intervals"));
         }
@@ -175,7 +175,7 @@ fn priorities<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Resu
                     let message = format!("the priority of `{name}` would be {priority}");
                     return Err(p
                         .error("priority", message)
-                        .help("priorities lie between 1 and 254"));
+                        .help("priorities must be between 1 and 254"));
                 }
                 found[node.index()] = priority;
             }
@@ -191,14 +191,14 @@ fn priorities<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Resu
             let known = |name: &str| site.nodes.iter().any(|n| blueprint.node_name(*n) == name);
             if let Some(entry) = table.entries.iter().find(|entry| !known(&entry.key)) {
                 let members = site.nodes.iter().map(|n| blueprint.node_name(*n));
-                let message = format!("`{}` is no member of `{}`", entry.key, site.name);
+                let message = format!("`{}` is not a member of `{}`", entry.key, site.name);
                 return Err(ScenarioError::at(&entry.key_origin, message, "here")
                     .maybe_help(suggestion(&entry.key, members)));
             }
         }
         _ => {
             return Err(p
-                .error("priority", "priorities are a list or a table")
+                .error("priority", "priorities must be a list or a table")
                 .help("write [100, 99, 98, 97] or { first = 100, step = -1 }"));
         }
     }
@@ -217,14 +217,14 @@ pub fn address_name<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -
         return Err(p
             .error("address", format!("`{name}` cannot be used as a name"))
             .help(
-                "a letter, then letters, digits and _; the address of the users may be called vip",
+                "use a letter, then letters, digits and _; the clients' virtual IP may be called vip",
             ));
     }
     let group = site.groups.iter().any(|group| group.name == name);
     if group || blueprint.signal_named(name).is_some() || blueprint.node_named(name).is_some() {
         return Err(p
             .error("address", format!("the name `{name}` is taken"))
-            .help("give each address its own name, e.g. address = \"vip2\""));
+            .help("give each virtual IP its own name, e.g. address = \"vip2\""));
     }
     Ok(name.to_owned())
 }

@@ -199,7 +199,7 @@ impl<const W: usize> Pacemaker<W> {
                 let path = format!("resource.{resource}.start");
                 return Err(p
                     .error(&path, message)
-                    .help("what Pacemaker starts needs no [process] of its own"));
+                    .help("a resource that Pacemaker starts needs no [process] table"));
             }
             resources.push(Resource::new(resource, site, members, blueprint)?);
         }

@@ -170,8 +170,8 @@ impl<const W: usize> Resource<W> {
         let promoted_max = p.integer(&path("promoted_max"), 0, 1024)? as usize;
         if promoted_max > 0 && !is_clone {
             return Err(p
-                .error(&path("promoted_max"), format!("`{name}` is no clone"))
-                .help("say clone = true as well"));
+                .error(&path("promoted_max"), format!("`{name}` is not a clone"))
+                .help("add clone = true"));
         }
         let timers = ResourceTimers::register(&full, blueprint);
         Ok(Resource {

@@ -104,7 +104,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             let mut members = Vec::new();
             for (member, origin) in reader::texts(p.item(&path))? {
                 let Some(index) = resources.iter().position(|name| name == member) else {
-                    let message = format!("`{member}` is no resource of `{}`", site.name);
+                    let message = format!("`{member}` is not a resource of `{}`", site.name);
                     return Err(ScenarioError::at(origin, message, "unknown")
                         .maybe_help(suggestion(member, resources)));
                 };
@@ -126,7 +126,10 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
         if let Some((_, members)) = self.groups.iter().find(|(group, _)| group == name) {
             return Ok(members.clone());
         }
-        let message = format!("`{name}` is no resource or group of `{}`", self.site.name);
+        let message = format!(
+            "`{name}` is not a resource or group of `{}`",
+            self.site.name
+        );
         let known = self
             .resources
             .iter()
@@ -182,7 +185,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             let name = &self.resources[index];
             p.error(
                 "colocation",
-                format!("in the end `{name}` is colocated with itself"),
+                format!("the colocation constraints of `{name}` form a cycle"),
             )
         })?;
         Ok(policy)

@@ -140,7 +140,7 @@ fn timeouts(p: &Parameters) -> Result<[Nanos; 3]> {
     );
     if !p.flag("adjusts_timeouts")? {
         if pause >= ttl {
-            let message = "the leader key would run out between two loops";
+            let message = "the leader key would expire between two loops";
             return Err(p
                 .error("loop_wait", message)
                 .help("keep loop_wait + 2 * retry_timeout within ttl"));

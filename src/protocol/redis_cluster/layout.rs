@@ -102,7 +102,7 @@ fn replicas<const W: usize>(
     let Value::Table(table) = &item.value else {
         return Err(site
             .parameters
-            .error(PATH, "replicas are a table by node")
+            .error(PATH, "replicas must be a table with an entry for each node")
             .help("write { server2 = \"server1\", server3 = [\"server1\", \"server2\"] }"));
     };
     let mut found = Vec::new();
@@ -202,6 +202,6 @@ fn process_of<const W: usize>(
     }
     Err(site.parameters.error(
         "process",
-        format!("the process `{name}` does not run on `{node_name}`, where an instance is"),
+        format!("the process `{name}` does not run on `{node_name}`, which has an instance"),
     ))
 }

@@ -43,7 +43,8 @@ impl Settings {
         let tick = p.positive_duration("tick")?;
         let quorum = p.integer("quorum", 1, 1024)? as usize;
         if quorum > sentinels {
-            let message = format!("a quorum of {quorum} with {sentinels} sentinels");
+            let message =
+                format!("a quorum of {quorum} is not possible with {sentinels} Sentinels");
             return Err(p.error("quorum", message));
         }
         let retry = p.positive_duration("failover_timeout")?.times(2);

@@ -43,7 +43,7 @@ impl Settings {
             return Err(p
                 .error(
                     "slurmctld_timeout",
-                    "SlurmctldTimeout counts in whole seconds",
+                    "SlurmctldTimeout must be in whole seconds",
                 )
                 .help("write \"10s\", \"120s\" ..."));
         }

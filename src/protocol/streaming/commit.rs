@@ -26,7 +26,7 @@ impl Standbys {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
         let p = site.parameters;
         let written = StandbyNames::parse(p.text(PATH)?).ok_or_else(|| {
-            p.error(PATH, "this is no list of standbys").help("write it as PostgreSQL does: \"ANY 1 (db2, db3)\", \"FIRST 1 (db2, db3)\" or \"*\"")
+            p.error(PATH, "this is not a valid list of standbys").help("write it as PostgreSQL does: \"ANY 1 (db2, db3)\", \"FIRST 1 (db2, db3)\" or \"*\"")
         })?;
         let mut by_priority = Vec::new();
         for name in &written.names {

@@ -143,7 +143,7 @@ pub struct Case {
 /// Reads a file of claims.
 pub fn book(name: &str, text: &str) -> Result<ClaimBook> {
     let item = document::parse(name, text)?;
-    let r = Reader::new(&item, "a file of claims")?;
+    let r = Reader::new(&item, "a claims file")?;
     if let Some(schema) = r.item("schema") {
         reader::integer(schema, 1, 1)?;
     }
@@ -153,17 +153,18 @@ pub fn book(name: &str, text: &str) -> Result<ClaimBook> {
     let ordinary = r.duration_if_any("ordinary")?.unwrap_or(ORDINARY);
     let list = r.list_if_any("claim")?;
     if let Some(extra) = list.get(MAX_CLAIMS) {
-        let message = format!("{} claims in one file are too many", list.len());
-        let label = format!("at most {MAX_CLAIMS} are possible");
-        return Err(ScenarioError::at(&extra.origin, message, label)
-            .help("make several files of it, one for each document"));
+        let message = format!("the file has too many claims: {}", list.len());
+        let label = format!("the limit is {MAX_CLAIMS}");
+        return Err(
+            ScenarioError::at(&extra.origin, message, label).help("split it into several files")
+        );
     }
     let mut claims: Vec<ClaimSpec> = Vec::new();
     for item in list {
         let claim = claim(item, &source, &designs)?;
         if claims.iter().any(|known| known.id == claim.id) {
             let message = format!("two claims have the id `{}`", claim.id);
-            return Err(ScenarioError::at(&item.origin, message, "the second one"));
+            return Err(ScenarioError::at(&item.origin, message, "duplicate id"));
         }
         claims.push(claim);
     }
@@ -187,7 +188,7 @@ fn designs(item: &Item) -> Result<Vec<DesignSpec>> {
         let message = format!("{} designs", found.len());
         let label = format!("from 1 to {MAX_DESIGNS} are needed");
         return Err(ScenarioError::at(&item.origin, message, label)
-            .help("name the scenario that the claims speak of, e.g. four = \"4-node.toml\""));
+            .help("name the scenario that the claims refer to, e.g. four = \"4-node.toml\""));
     }
     Ok(found)
 }
@@ -223,10 +224,12 @@ fn design(name: &str, origin: &Origin, item: &Item) -> Result<DesignSpec> {
 fn change(item: &Item) -> Result<(String, String)> {
     match reader::text(item)?.split_once('=') {
         Some((path, value)) => Ok((path.trim().to_owned(), value.trim().to_owned())),
-        None => Err(
-            ScenarioError::at(&item.origin, "this changes nothing", "no `=` in it")
-                .help("write PATH=VALUE, e.g. \"nodes=5\""),
-        ),
+        None => Err(ScenarioError::at(
+            &item.origin,
+            "an override must have the form path=value",
+            "`=` is missing",
+        )
+        .help("write PATH=VALUE, e.g. \"nodes=5\"")),
     }
 }
 
@@ -247,14 +250,14 @@ fn claim(item: &Item, source: &str, designs: &[DesignSpec]) -> Result<ClaimSpec>
         (Some(holds), None) => Binding::Holds(cases(holds, &meant, designs)?),
         (None, Some(reason)) => Binding::Unbound(reason.to_owned()),
         (Some(_), Some(_)) => {
-            let message = format!("claim `{id}` is bound and unbound");
+            let message = format!("claim `{id}` has both `holds` and `unbound`");
             return Err(ScenarioError::at(&item.origin, message, "both")
                 .help("keep `holds`, or keep `unbound` with the reason"));
         }
         (None, None) => {
-            let message = format!("claim `{id}` is not bound to anything");
-            return Err(ScenarioError::at(&item.origin, message, "this one")
-                .help("write holds = \"...\", or unbound = \"why no model quantity exists\""));
+            let message = format!("claim `{id}` needs `holds` or `unbound`");
+            return Err(ScenarioError::at(&item.origin, message, "this claim")
+                .help("write holds = \"...\", or unbound = \"why it cannot be checked\""));
         }
     };
     Ok(ClaimSpec {
@@ -270,7 +273,7 @@ fn claim(item: &Item, source: &str, designs: &[DesignSpec]) -> Result<ClaimSpec>
 fn short(item: &Item) -> Result<String> {
     let text = reader::text(item)?;
     if text.is_empty() || text.len() > MAX_NAME || text.contains(['\n', '/', '\\']) {
-        let message = "the id of a claim is a short text on one line, without slashes";
+        let message = "a claim id must be one short line without slashes";
         return Err(ScenarioError::at(&item.origin, message, "this id")
             .help(format!("at most {MAX_NAME} bytes")));
     }

@@ -158,7 +158,7 @@ impl Parser<'_> {
             return Err(SyntaxError {
                 message: format!("the statement is nested more than {MAX_DEPTH} deep"),
                 span: self.span(),
-                help: Some("make two claims of it, or give its cases names".to_owned()),
+                help: Some("split it into two claims, or use named cases".to_owned()),
             });
         }
         let result = rule(self);
@@ -274,8 +274,10 @@ impl Parser<'_> {
         }
         match self.peek() {
             Token::Sign(")") => Ok(None),
-            _ => Err(self
-                .unexpected("how they are lost: at once, in sequence, stopped, cut off or down")),
+            _ => {
+                Err(self
+                    .unexpected("the failure mode: at once, in sequence, stopped, cut off or down"))
+            }
         }
     }
 
@@ -316,7 +318,7 @@ impl Parser<'_> {
         for other in std::iter::once(&right).chain(&tolerance) {
             if other.dimension() != dimension {
                 return Err(SyntaxError {
-                    message: "a time is compared with a plain number".to_owned(),
+                    message: "a duration cannot be compared with a plain number".to_owned(),
                     span,
                     help: Some("give the number a unit, e.g. 5 s".to_owned()),
                 });
@@ -345,7 +347,7 @@ impl Parser<'_> {
             let right = self.product()?;
             if left.dimension() != right.dimension() {
                 return Err(SyntaxError {
-                    message: "a time and a plain number cannot be added".to_owned(),
+                    message: "a duration and a plain number cannot be added".to_owned(),
                     span: self.since(start),
                     help: Some("give the number a unit, e.g. 5 s".to_owned()),
                 });
@@ -413,7 +415,7 @@ impl Parser<'_> {
             let service = self.argument("the name of a service")?;
             let part = self
                 .part()?
-                .ok_or_else(|| self.unexpected("`.p99` or another part"))?;
+                .ok_or_else(|| self.unexpected("`.p99` or another statistic"))?;
             Quantity::Lengths(lengths, service, part)
         } else if word == TALLY {
             Quantity::Tally(self.argument("the name of a tally")?)
@@ -474,7 +476,7 @@ impl Parser<'_> {
                 Ok(value as usize)
             }
             Token::Number(..) => Err(SyntaxError {
-                message: format!("nodes are counted in whole numbers up to {MAX_LOST}"),
+                message: format!("the number of nodes must be an integer up to {MAX_LOST}"),
                 span,
                 help: None,
             }),
@@ -557,7 +559,7 @@ fn unknown_word(word: &str, span: Range<usize>) -> SyntaxError {
     all.extend(COURSE_TIMES.iter().map(|(name, _)| *name));
     all.push(TALLY);
     SyntaxError {
-        message: format!("`{word}` cannot be measured"),
+        message: format!("`{word}` is not a known measure"),
         span,
         help: suggestion(word, all)
             .or_else(|| Some("e.g. availability(service), survives(service, any 1)".to_owned())),
@@ -640,7 +642,7 @@ mod tests {
         assert!(
             wrong("availability(a) > 1 s")
                 .message
-                .contains("a time is compared")
+                .contains("cannot be compared")
         );
         assert!(
             wrong("survives(a, any 2 at twice)")
@@ -652,9 +654,9 @@ mod tests {
         assert!(
             wrong("survives(a, any 2")
                 .message
-                .contains("how they are lost")
+                .contains("the failure mode")
         );
-        assert!(wrong("'open").message.contains("never closed"));
+        assert!(wrong("'open").message.contains("unclosed"));
         assert!(wrong("").message.contains("ends here"));
     }
 }

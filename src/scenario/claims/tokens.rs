@@ -31,7 +31,7 @@ pub fn tokens(text: &str) -> Result<Vec<(Token, Range<usize>)>, SyntaxError> {
         return Err(SyntaxError {
             message: format!("the statement is longer than {MAX_LENGTH} bytes"),
             span: 0..0,
-            help: Some("make two claims of it, or give its cases names".to_owned()),
+            help: Some("split it into two claims, or use named cases".to_owned()),
         });
     }
     let mut found = Vec::new();
@@ -42,7 +42,7 @@ pub fn tokens(text: &str) -> Result<Vec<(Token, Range<usize>)>, SyntaxError> {
             continue;
         }
         let (token, length) = token_at(&text[at..], first).map_err(|(message, length)| {
-            let help = "quote scripts and conditions with ' or \"; see the language of claims";
+            let help = "put script names and conditions in ' or \" quotes";
             SyntaxError {
                 message,
                 span: at..at + length,
@@ -69,18 +69,18 @@ fn token_at(rest: &str, first: char) -> Result<(Token, usize), (String, usize)> 
         let value = digits.parse();
         return match value {
             Ok(value) => Ok((Token::Number(value, decimals), length)),
-            Err(_) => Err((format!("`{digits}` is no number"), length)),
+            Err(_) => Err((format!("`{digits}` is not a number"), length)),
         };
     }
     if first == '"' || first == '\'' {
         let Some(length) = rest[1..].find(first) else {
-            return Err(("a quotation mark is opened and never closed".to_owned(), 1));
+            return Err(("unclosed quotation mark".to_owned(), 1));
         };
         return Ok((Token::Quoted(rest[1..=length].to_owned()), length + 2));
     }
     let sign = SIGNS.iter().find(|sign| rest.starts_with(**sign));
     let unknown = || {
-        let message = format!("`{first}` has no meaning in a statement");
+        let message = format!("unexpected `{first}` in the statement");
         (message, first.len_utf8())
     };
     sign.map(|sign| (Token::Sign(sign), sign.len()))

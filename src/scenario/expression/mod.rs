@@ -341,10 +341,10 @@ mod tests {
         for (text, advice) in [
             ("any(a) & any(b)", "`and`"),
             ("any(a and b)", "`&`"),
-            ("any(a) AND any(b)", "small letters"),
+            ("any(a) AND any(b)", "lower case"),
             ("count(any(a)) > 1", "are conditions"),
             ("!any(a)", "`not`"),
-            ("count(a) >= 1.5", "whole number"),
+            ("count(a) >= 1.5", "an integer"),
             ("any(a + b)", "`|`"),
             ("any(a) + any(b)", "`or`"),
         ] {

@@ -14,7 +14,7 @@ const MAX_DEPTH: usize = 64;
 const MAX_LENGTH: usize = 4096;
 /// What may stand where a number of things is needed.
 const A_COUNT: &str =
-    "count(set), votes(set), level(name), if(condition), min(a, b), max(a, b) or a whole number";
+    "count(set), votes(set), level(name), if(condition), min(a, b), max(a, b) or an integer";
 
 /// Parses a condition, e.g. `any(vip & web)`.
 pub fn parse_condition(text: &str) -> Result<Condition, SyntaxError> {
@@ -79,7 +79,7 @@ fn tokens(text: &str) -> Result<Vec<(Token, Range<usize>)>, SyntaxError> {
         return Err(SyntaxError {
             message: format!("the expression is longer than {MAX_LENGTH} bytes"),
             span: 0..0,
-            help: Some("give parts of it names under [signals]".into()),
+            help: Some("split it into named signals under [signals]".into()),
         });
     }
     let mut found = Vec::new();
@@ -102,18 +102,18 @@ fn no_token(rest: &str, first: char, at: usize) -> SyntaxError {
     if first.is_ascii_digit() {
         let len = number_length(rest);
         return SyntaxError {
-            message: format!("`{}` is no number", &rest[..len]),
+            message: format!("`{}` is not a number", &rest[..len]),
             span: at..at + len,
             help: None,
         };
     }
     let help = match first {
-        '!' => "to say that a condition does not hold write `not`",
+        '!' => "to negate a condition write `not`",
         '=' => "to compare a count write `==`",
         _ => "sets combine with &, | and -; conditions with and, or, not",
     };
     SyntaxError {
-        message: format!("`{first}` has no meaning in an expression"),
+        message: format!("unexpected `{first}` in the expression"),
         span: at..at + first.len_utf8(),
         help: Some(help.into()),
     }
@@ -188,7 +188,7 @@ impl Parser<'_> {
         } else {
             let mut error = self.unexpected(&format!("`{symbol}`"));
             if *self.peek() == Token::End && symbol != "(" {
-                error.help = Some("a bracket is opened and never closed".to_owned());
+                error.help = Some("unclosed bracket".to_owned());
             }
             Err(error)
         }
@@ -217,18 +217,16 @@ impl Parser<'_> {
                 "conditions combine with `or`; `|` is for sets, inside any(...) and the like"
             }
             Token::Symbol("+") => {
-                "`+` adds counts; to unite two sets write `|`, to join conditions `or`"
+                "`+` adds counts; write `|` for the union of sets, or `or` between conditions"
             }
             Token::Word(word) if word == "and" => "sets combine with `&`; `and` is for conditions",
             Token::Word(word) if word == "or" => "sets combine with `|`; `or` is for conditions",
-            Token::Word(word) if word == "not" => {
-                "for sets write `a - b`: what is in a and not in b"
-            }
+            Token::Word(word) if word == "not" => "for the difference of two sets write `a - b`",
             Token::Word(word) if matches!(word.as_str(), "any" | "all" | "majority") => {
-                "any(...), all(...) and majority(...) are conditions: they hold or not, and have no members"
+                "any(...), all(...) and majority(...) are conditions (true or false), not sets"
             }
             Token::Word(word) if matches!(word.to_lowercase().as_str(), "and" | "or" | "not") => {
-                "write `and`, `or`, `not` in small letters"
+                "write `and`, `or` and `not` in lower case"
             }
             _ => return None,
         };
@@ -244,7 +242,7 @@ impl Parser<'_> {
             return Err(SyntaxError {
                 message: format!("the expression is nested more than {MAX_DEPTH} deep"),
                 span: self.span(),
-                help: Some("give parts of it names under [signals]".into()),
+                help: Some("split it into named signals under [signals]".into()),
             });
         }
         let result = rule(self);
@@ -340,7 +338,7 @@ impl Parser<'_> {
             _ => return Err(self.unexpected("a comparison (>=, >, <=, <, == or !=)")),
         };
         self.advance();
-        let right = self.count("a whole number or count(...)")?;
+        let right = self.count("an integer or count(...)")?;
         Ok(Condition::Compare(left, comparison, right))
     }
 
@@ -399,11 +397,11 @@ impl Parser<'_> {
             }
             Token::Number(_) => Err(SyntaxError {
                 message: format!(
-                    "nodes are counted in whole numbers, and `{}` is none",
+                    "a count must be an integer, not `{}`",
                     &self.text[span.clone()]
                 ),
                 span,
-                help: Some("write a whole number below a million".into()),
+                help: Some("write an integer below a million".into()),
             }),
             _ => Err(self.unexpected(wanted)),
         }
@@ -433,7 +431,7 @@ impl Parser<'_> {
                 Ok(ShareExpression::Constant(value))
             }
             Token::Number(value) => Err(SyntaxError {
-                message: format!("a share lies between 0 and 1, and {value} does not"),
+                message: format!("a share must be between 0 and 1, not {value}"),
                 span,
                 help: None,
             }),

@@ -51,8 +51,8 @@ fn works(t: &Reader<'_>, profile: &Profile) -> Result<f64> {
     }
     Err(ScenarioError::at(
         t.origin(),
-        "how often does a take-over work?",
+        "a coverage needs the probability that a failover succeeds",
         "`works` is missing here, and no failure profile has a `coverage`",
     )
-    .help("write works = 0.95 (the probability that a take-over works), or use a profile"))
+    .help("write works = 0.95, or use a profile that has a `coverage`"))
 }

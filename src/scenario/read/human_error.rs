@@ -24,10 +24,10 @@ pub fn human_errors(
             if let (Victim::Same, Some(item)) = (hits, t.item(key)) {
                 return Err(ScenarioError::at(
                     &item.origin,
-                    "an error that hits the same node comes at the end of its repair and needs another one",
-                    "no use here",
+                    "`after` and `lasts` do not apply to an error on the same node, which just needs a second repair",
+                    "does not apply",
                 )
-                .help("leave it out, or write hits = \"other\""));
+                .help("remove it, or write hits = \"other\""));
             }
         }
         found.push(HumanErrorSpec {

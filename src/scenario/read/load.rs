@@ -63,8 +63,8 @@ fn limit(item: &Item) -> Result<f64> {
     }
     Err(ScenarioError::at(
         &item.origin,
-        "a utilisation limit of zero allows no work at all",
-        "must be more than 0, at most 1",
+        "the utilisation limit must be greater than zero",
+        "must be greater than 0 and at most 1",
     ))
 }
 
@@ -77,8 +77,8 @@ fn scale(item: &Item) -> Result<f64> {
         Some(scale) if scale > 0.0 && scale <= MAX_SCALE => Ok(scale),
         _ => Err(ScenarioError::at(
             &item.origin,
-            "the demands cannot be scaled by this",
-            format!("must be more than 0, at most {MAX_SCALE}"),
+            "the demand scale is out of range",
+            format!("must be greater than 0 and at most {MAX_SCALE}"),
         )
         .help("write for example 1.5 or \"150%\"")),
     }
@@ -100,14 +100,14 @@ fn factors(item: &Item) -> Result<Vec<f64>> {
     if let Some(odd) = factors.iter().position(|f| !(0.0..=1e6).contains(f)) {
         return Err(ScenarioError::at(
             &items[odd].origin,
-            format!("{} is no share of a day's demand", factors[odd]),
-            "must lie between 0 and 1e6",
+            format!("{} is not a valid hourly demand factor", factors[odd]),
+            "must be between 0 and 1e6",
         ));
     }
     if factors.len() != HOURS || factors.iter().all(|f| *f == 0.0) {
         return Err(ScenarioError::at(
             &item.origin,
-            format!("a day has {HOURS} hours, and demand in one of them at least"),
+            format!("a daily profile needs {HOURS} hourly values, at least one of them above zero"),
             format!("{} numbers", factors.len()),
         )
         .help("or give a shape: day = { shape = \"wave\", peak = 1.8, at = \"14h\" }"));
@@ -124,14 +124,15 @@ fn shape(item: &Item) -> Result<Vec<f64>> {
     let too_high = |most: f64| {
         ScenarioError::at(
             &peak_item.origin,
-            format!("a peak of {peak} times the day's mean is not possible in this shape"),
-            format!("must lie between 1 and {most}"),
+            format!("this shape cannot have a peak of {peak} times the daily mean"),
+            format!("must be between 1 and {most}"),
         )
     };
     let factors = if is_wave {
         let at = hour(t.required("at")?)?;
         if !(1.0..=2.0).contains(&peak) {
-            return Err(too_high(2.0).help("more than twice the mean would need a negative night"));
+            return Err(too_high(2.0)
+                .help("a peak above twice the mean would need negative demand at night"));
         }
         (0..HOURS).map(|h| wave(h, at, peak)).collect()
     } else {
@@ -140,7 +141,7 @@ fn shape(item: &Item) -> Result<Vec<f64>> {
         let count = busy.iter().filter(|is_busy| **is_busy).count() as f64;
         let most = HOURS as f64 / count;
         if !(1.0..=most).contains(&peak) {
-            return Err(too_high(most).help("the busy hours alone would have more than the day"));
+            return Err(too_high(most).help("the busy hours alone would exceed the daily total"));
         }
         let rest = (HOURS as f64 - peak * count) / (HOURS as f64 - count).max(1.0);
         let factor = |is_busy: &bool| if *is_busy { peak } else { rest };
@@ -161,8 +162,8 @@ fn busy_hours(from: f64, to: f64, origin: &Item) -> Result<Vec<bool>> {
     if from.fract() != 0.0 || to.fract() != 0.0 || from == to {
         return Err(ScenarioError::at(
             &origin.origin,
-            "busy hours begin and end at full hours, and not at the same one",
-            "not possible",
+            "busy hours must start and end on the hour, at different times",
+            "invalid hours",
         ));
     }
     let (from, to) = (from as usize, to as usize);
@@ -181,7 +182,7 @@ fn hour(item: &Item) -> Result<f64> {
     }
     Err(ScenarioError::at(
         &item.origin,
-        "this is no time of a day",
+        "this is not a time of day",
         "at most \"24h\"",
     ))
 }
@@ -217,8 +218,8 @@ pub fn demand(item: &Item, load: &LoadSettings) -> Result<Demand> {
         if let Some(busy) = t.item("busy") {
             return Err(ScenarioError::at(
                 &busy.origin,
-                "a demand has `busy` or `time`: with the rate, one follows from the other",
-                "one too many",
+                "a demand takes `busy` or `time`, not both",
+                "remove one of the two",
             )
             .help("busy = rate x time / cores"));
         }
@@ -226,11 +227,8 @@ pub fn demand(item: &Item, load: &LoadSettings) -> Result<Demand> {
         if work.cpu > MAX_NODES_OF_WORK {
             return Err(ScenarioError::at(
                 &time.origin,
-                format!(
-                    "at this rate the work of {:.0} nodes comes together",
-                    work.cpu
-                ),
-                format!("at most {MAX_NODES_OF_WORK} are possible"),
+                format!("at this rate the demand needs {:.0} nodes", work.cpu),
+                format!("the limit is {MAX_NODES_OF_WORK}"),
             ));
         }
     }
@@ -242,7 +240,7 @@ pub fn demand(item: &Item, load: &LoadSettings) -> Result<Demand> {
         on: t.item("on").map(located_set).transpose()?,
         each: t
             .item("each")
-            .map(|item| set_and_work(item, "the work of each"))
+            .map(|item| set_and_work(item, "the work per request"))
             .transpose()?,
         timeout,
         places: places.map(|n| n as u32),
@@ -262,8 +260,12 @@ fn nodes_of_work(item: &Item) -> Result<f64> {
     };
     match nodes {
         Some(nodes) if (0.0..=MAX_NODES_OF_WORK).contains(&nodes) => Ok(nodes),
-        _ => Err(ScenarioError::at(&item.origin, "this is no share of a node", "cannot be read")
-            .help("write for example \"25% of one node\"; \"250% of one node\" is the work of two and a half")),
+        _ => Err(ScenarioError::at(
+            &item.origin,
+            "this is not a share of a node",
+            "invalid value",
+        )
+        .help("write e.g. \"25% of one node\"; \"250% of one node\" needs two and a half nodes")),
     }
 }
 
@@ -279,10 +281,10 @@ pub fn check_levels(load: &LoadSettings, services: &[ServiceSpec]) -> Result<()>
         Some(level) if services.iter().all(|service| service.demand.is_none()) => {
             Err(ScenarioError::at(
                 &level.origin,
-                format!("`load.{}` would never have a member", level.name),
+                format!("`load.{}` would always be empty", level.name),
                 "no service has a demand",
             )
-            .help("give one, e.g. demand = { rate = \"50/s\", busy = \"25% of one node\" }"))
+            .help("add one, e.g. demand = { rate = \"50/s\", busy = \"25% of one node\" }"))
         }
         _ => Ok(()),
     }
@@ -299,7 +301,7 @@ fn level((name, origin, item): (&str, &Origin, &Item)) -> Result<Level> {
 
 /// `documented = { cpu = ["25%", ...], memory = [...] }`
 fn documented(item: &Item) -> Result<Documented> {
-    let t = Reader::new(item, "what is documented")?;
+    let t = Reader::new(item, "the documented load")?;
     let figures = |key| match t.item(key) {
         None => Ok(Vec::new()),
         Some(list) => reader::list_up_to(list, MAX_LIST)?

@@ -52,7 +52,7 @@ fn maintenance(
     if work == Work::Restart && names.is_empty() {
         return Err(ScenarioError::at(
             t.origin(),
-            "there is no process to be restarted",
+            "there is no process to restart",
             "this maintenance has nothing to do",
         )
         .help("add processes to the scenario, or write do = \"reboot\""));
@@ -95,8 +95,8 @@ fn batch(t: &Reader<'_>, nodes: usize) -> Result<usize> {
     match t.item("batch") {
         Some(item) if parallel => Err(ScenarioError::at(
             &item.origin,
-            "a parallel round has no batches: it takes all nodes at once",
-            "no use here",
+            "`batch` does not apply to parallel maintenance, which takes all nodes at once",
+            "does not apply",
         )),
         Some(item) => reader::integer(item, 1, nodes as i64).map(|n| n as usize),
         None => Ok(if parallel { nodes } else { 1 }),
@@ -107,10 +107,10 @@ fn gives_up(t: &Reader<'_>, checked: bool, around: &Surroundings<'_>) -> Result<
     match t.item("gives_up") {
         Some(item) if !checked => Err(ScenarioError::at(
             &item.origin,
-            "a round without a `check` waits for nothing",
-            "no use here",
+            "`gives_up` is a timeout, but there is no `check` to wait for",
+            "does not apply",
         )
-        .help("write what must hold before the next node is touched: check = \"all(proc.nginx)\"")),
+        .help("add the health check to pass before the next node: check = \"all(proc.nginx)\"")),
         Some(item) => delay::distribution(item, around.files),
         None => Ok(Distribution::Never),
     }
@@ -137,10 +137,12 @@ fn enabled(processes: &[ProcessSpec]) -> Vec<String> {
 
 fn named_processes(item: &Item, work: Work, processes: &[ProcessSpec]) -> Result<Vec<String>> {
     if work == Work::Reboot {
-        return Err(
-            ScenarioError::at(&item.origin, "a reboot stops every process", "no use here")
-                .help("leave `processes` out, or write do = \"restart\""),
-        );
+        return Err(ScenarioError::at(
+            &item.origin,
+            "`processes` does not apply to a reboot, which stops every process",
+            "does not apply",
+        )
+        .help("remove `processes`, or write do = \"restart\""));
     }
     known_processes(item, processes)
 }
@@ -168,7 +170,7 @@ fn bad_version(
     processes: &[ProcessSpec],
     around: &Surroundings<'_>,
 ) -> Result<BadVersion> {
-    let t = Reader::new(item, "a bad version")?;
+    let t = Reader::new(item, "a bad release")?;
     let bad = BadVersion {
         probability: reader::share(t.required("probability")?)?,
         shows: t.word_if_any("shows", &SHOWS)?.unwrap_or(Shows::Useless),

@@ -229,7 +229,7 @@ fn check_schema(r: &Reader<'_>) -> Result<()> {
     }
     Err(ScenarioError::at(
         &schema.origin,
-        "this scenario is written in another version of the format than this program reads",
+        "this version of the scenario format is not supported",
         "unknown version",
     )
     .help(format!("this program reads schema = {SCHEMA}")))
@@ -243,8 +243,8 @@ fn check_kind(item: &Item, name: &str) -> Result<()> {
     match (table.get("design"), table.get("claim"), table.get("node")) {
         (Some(design), Some(_), None) => Err(ScenarioError::at(
             &design.origin,
-            format!("{name} is a file of claims, and no scenario"),
-            "the designs that the claims speak of",
+            format!("{name} is a claims file, not a scenario"),
+            "the designs that the claims refer to",
         )
         .help(format!("quorate claims {name}"))),
         _ => Ok(()),
@@ -261,7 +261,7 @@ fn title(r: &Reader<'_>) -> Result<String> {
             "a scenario needs a name that fits on one line",
             format!("1 to {MAX_TITLE} characters"),
         )
-        .help("longer texts go into `description`"));
+        .help("put longer text in `description`"));
     }
     Ok(title.to_owned())
 }

@@ -42,7 +42,7 @@ impl Names {
                 format!("`{name}` cannot be the name of a node"),
                 "reserved",
             )
-            .help("in fault scripts it stands for the place where the users are"));
+            .help("fault scripts reserve this name for the location of the clients"));
         }
         match self.taken.get(name) {
             None => {
@@ -52,13 +52,13 @@ impl Names {
             Some((other, place)) => Err(ScenarioError::at(
                 origin,
                 format!(
-                    "the name `{name}` is taken: {other} in {} has it",
+                    "the name `{name}` is already used by {other} in {}",
                     place.line()
                 ),
                 format!("{what} of the same name"),
             )
             .help(
-                "nodes, groups, components, protocols, signals and the like need different names",
+                "nodes, groups, components, protocols and signals share one namespace: rename one",
             )),
         }
     }
@@ -72,7 +72,7 @@ impl Names {
                 "reserved",
             )
             .help(format!(
-                "the simulated world uses these names itself: {}",
+                "these names are reserved for built-in signals: {}",
                 WORLD.join(", ")
             )));
         }
@@ -93,19 +93,19 @@ pub fn check_name(name: &str, origin: &Origin) -> Result<()> {
     let wrong =
         |why: String| ScenarioError::at(origin, format!("`{name}` cannot be used as a name"), why);
     if RESERVED.contains(&name) {
-        return Err(wrong("a word of the expression language".to_owned()));
+        return Err(wrong("a keyword of the expression language".to_owned()));
     }
     if name.len() > MAX_LENGTH {
-        return Err(wrong(format!("longer than {MAX_LENGTH} letters")));
+        return Err(wrong(format!("longer than {MAX_LENGTH} characters")));
     }
     let first_ok = name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
     let odd = name
         .chars()
         .find(|c| !(c.is_ascii_alphanumeric() || *c == '_'));
-    let help = "a name begins with a letter and has letters, digits and _ only, because expressions use it";
+    let help = "a name starts with a letter and contains only letters, digits and _";
     match odd {
         Some(c) => {
-            Err(wrong(format!("`{}` is not possible in a name", c.escape_debug())).help(help))
+            Err(wrong(format!("`{}` is not allowed in a name", c.escape_debug())).help(help))
         }
         None if !first_ok => Err(wrong("does not begin with a letter".to_owned()).help(help)),
         None => Ok(()),
@@ -123,7 +123,7 @@ pub fn named_tables<'a>(r: &Reader<'a>, key: &str) -> Result<Vec<(&'a str, &'a O
         return Err(ScenarioError::at(
             origin,
             format!("[{key}] has {} entries", entries.len()),
-            format!("at most {MAX_ENTRIES} are possible"),
+            format!("the limit is {MAX_ENTRIES}"),
         ));
     }
     for (name, origin, _) in &entries {
@@ -159,7 +159,7 @@ impl NodeNames<'_> {
                     return Err(ScenarioError::at(
                         origin,
                         format!("`{}` is listed twice", self.nodes[member].name),
-                        "here again",
+                        "duplicate",
                     ));
                 }
                 seen[member] = true;
@@ -172,7 +172,7 @@ impl NodeNames<'_> {
                 "at least one node is needed here",
                 "empty",
             )
-            .help("leave the field out to name all nodes"));
+            .help("omit the field to select all nodes"));
         }
         Ok(found)
     }

@@ -42,7 +42,7 @@ pub fn crews(r: &Reader<'_>) -> Result<Vec<Crew>> {
             return Err(ScenarioError::at(
                 &name_item.origin,
                 format!("two crews are named `{name}`"),
-                "here again",
+                "duplicate",
             ));
         }
         let size = t.integer_if_any("size", 1, 1000)?.unwrap_or(1) as usize;
@@ -152,7 +152,7 @@ fn assemble(tables: Vec<NodeTable>) -> NodesAndGroups {
 fn claim_causes(causes: &[Component], list: &Item, names: &mut Names) -> Result<()> {
     causes
         .iter()
-        .try_for_each(|cause| names.claim(&cause.name, &list.origin, "a common cause of failures"))
+        .try_for_each(|cause| names.claim(&cause.name, &list.origin, "a common-cause failure"))
 }
 
 fn node_table(
@@ -182,7 +182,7 @@ fn node_table(
             numbered
         }
     };
-    let own_failure = t.time_if_any(MTBF).or(t.item("availability")).is_some();
+    let own_failure = MTBF.of(&t).or(t.item("availability")).is_some();
     let own_beta = t.item("beta");
     let beta = match own_beta.or(profile.node_default("beta")) {
         Some(item) => reader::share(item)?,
@@ -219,8 +219,8 @@ fn count(item: &Item, before: usize) -> Result<usize> {
     match usize::try_from(count) {
         Ok(0) | Err(_) => Err(ScenarioError::at(
             &item.origin,
-            format!("{count} nodes are not possible"),
-            format!("must lie between 1 and {MAX_NODES}"),
+            format!("{count} is not a valid number of nodes"),
+            format!("must be between 1 and {MAX_NODES}"),
         )),
         Ok(count) if count > MAX_NODES - before => Err(too_many(item, count, before)),
         Ok(count) => Ok(count),
@@ -261,7 +261,7 @@ fn failure(
 }
 
 fn repair(t: &Reader<'_>, profile: &Profile, around: &Surroundings<'_>) -> Result<Distribution> {
-    if let Some(item) = t.time_if_any(MTTR).or(profile.node_default("repair")) {
+    if let Some(item) = MTTR.of(t).or(profile.node_default("repair")) {
         return delay::distribution(item, around.files);
     }
     let says = |key: &str| t.item(key).or(profile.node_default(key)).is_some();
@@ -269,7 +269,7 @@ fn repair(t: &Reader<'_>, profile: &Profile, around: &Surroundings<'_>) -> Resul
         // A node that never fails needs no repair; a fault script starts it again.
         return Ok(Distribution::Never);
     }
-    delay::distribution(t.required_time(MTTR)?, around.files)
+    delay::distribution(MTTR.required(t)?, around.files)
 }
 
 fn repair_hours(t: &Reader<'_>, profile: &Profile) -> Result<Option<Hours>> {
@@ -278,8 +278,8 @@ fn repair_hours(t: &Reader<'_>, profile: &Profile) -> Result<Option<Hours>> {
         return Ok(None);
     };
     let hours = Hours::parse(reader::text(item)?).map_err(|why| {
-        ScenarioError::at(&item.origin, why, "not working hours")
-            .help("write repair_hours = \"Mon-Fri 09-18\"; several with a semicolon between them")
+        ScenarioError::at(&item.origin, why, "invalid working hours")
+            .help("write repair_hours = \"Mon-Fri 09-18\"; separate several ranges with semicolons")
     })?;
     // Where somebody always is there, nothing ever waits.
     Ok(Some(hours).filter(|hours| !hours.changes().is_empty()))

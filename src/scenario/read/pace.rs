@@ -29,7 +29,7 @@ pub fn rules(t: &Reader<'_>, key: &str) -> Result<Vec<PaceRule>> {
 }
 
 fn rule(item: &Item) -> Result<PaceRule> {
-    let t = Reader::new(item, "a pace")?;
+    let t = Reader::new(item, "a rate multiplier")?;
     let applies = match (t.item("in"), t.item("if")) {
         (Some(set), None) => Applies::In(located_set(set)?),
         (None, Some(test)) => Applies::If(condition(test)?),
@@ -37,10 +37,10 @@ fn rule(item: &Item) -> Result<PaceRule> {
         (Some(_), Some(test)) => {
             return Err(ScenarioError::at(
                 &test.origin,
-                "a pace has `in` (for whom) or `if` (when), not both",
-                "one too many",
+                "a rate multiplier takes `in` (which nodes) or `if` (when), not both",
+                "remove one of the two",
             )
-            .help("write two rules: all that apply are multiplied"));
+            .help("write two rules: the factors of all rules that apply are multiplied"));
         }
     };
     let rule = PaceRule {
@@ -70,8 +70,8 @@ pub fn times(item: &Item) -> Result<FactorSpec> {
         }
         return Err(ScenarioError::at(
             &item.origin,
-            format!("{number} times as fast is not possible"),
-            format!("must lie between 0 and {MAX_TIMES:e}"),
+            format!("a rate multiplier of {number} is out of range"),
+            format!("must be between 0 and {MAX_TIMES:e}"),
         ));
     };
     let count = |part: &str, offset: usize| {

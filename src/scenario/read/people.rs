@@ -56,8 +56,8 @@ fn notice(t: &Reader<'_>, around: &Surroundings<'_>) -> Result<Notice> {
         (None, Some(item)) => delay::interval(item, around.files).map(Notice::Looking),
         (Some(_), Some(item)) => Err(ScenarioError::at(
             &item.origin,
-            "an operator either notices by himself or looks now and then",
-            "not both `notices` and `looks`",
+            "an operator takes `notices` (detection time) or `looks` (inspection interval), not both",
+            "remove one of the two",
         )),
     }
 }
@@ -70,8 +70,8 @@ fn target(t: &Reader<'_>, (protocols, coverages, processes): Targets<'_>) -> Res
     if let Some(other) = t.item("protocol") {
         return Err(ScenarioError::at(
             &other.origin,
-            "an operator acts on a process or on a protocol",
-            "not on both",
+            "an operator acts on a `process` or on a `protocol`, not both",
+            "remove one of the two",
         ));
     }
     if processes.iter().any(|p| p.name == name) {
@@ -125,8 +125,8 @@ pub fn check_number_of_parts(r: &Reader<'_>, total: usize) -> Result<()> {
     Err(ScenarioError::at(
         place.unwrap_or(r.origin()),
         format!(
-            "{total} protocols, coverages, signals, maintenances, operators and human errors are too many"
+            "too many protocols, coverages, signals, maintenance plans, operators and human errors: {total}"
         ),
-        format!("at most {MAX_PARTS} together are possible"),
+        format!("the limit is {MAX_PARTS} in total"),
     ))
 }

@@ -95,7 +95,7 @@ fn process(
             .duration_if_any("start_limit_interval")?
             .unwrap_or(Nanos(10_000_000_000)),
         enabled: t.flag_if_any("enabled")?.unwrap_or(true),
-        failure: match t.time_if_any(MTBF) {
+        failure: match MTBF.of(t) {
             Some(item) => delay::interval(item, around.files)?,
             None => Distribution::Never,
         },
@@ -140,7 +140,7 @@ fn time_limit(item: &Item) -> Result<Option<Nanos>> {
     }
     Err(ScenarioError::at(
         &item.origin,
-        "with a time limit of zero no process can start",
+        "no process can start with a timeout of zero",
         "zero",
     )
     .help("write \"infinity\" for no limit"))
@@ -163,7 +163,7 @@ fn check_dependencies(processes: &[ProcessSpec], tables: &Tables<'_>) -> Result<
                 ScenarioError::at(
                     dependency_origin(item, name).unwrap_or(origin),
                     format!(
-                        "`{}` depends on `{name}`, which is no process here",
+                        "`{}` depends on `{name}`, which is not a process of this scenario",
                         process.name
                     ),
                     "unknown process",
@@ -182,13 +182,13 @@ fn check_dependencies(processes: &[ProcessSpec], tables: &Tables<'_>) -> Result<
     Err(ScenarioError::at(
         dependency_origin(item, second).unwrap_or(origin),
         format!(
-            "processes wait for each other in a circle: {} -> {}",
+            "processes have a dependency cycle: {} -> {}",
             names.join(" -> "),
             names[0]
         ),
         "none of them could ever start",
     )
-    .help("take one of them out of `requires` or `after`"))
+    .help("remove one of them from `requires` or `after`"))
 }
 
 /// A cycle in a graph, if there is one: depth first, without recursion, because
@@ -253,10 +253,10 @@ pub fn protocols(
             return Err(ScenarioError::at(
                 &item.origin,
                 format!("protocol `{name}` must be a table"),
-                "no table",
+                "not a table",
             )
             .help(format!(
-                "write [protocol.{name}] and below it kind = \"...\""
+                "write [protocol.{name}], with kind = \"...\" on the next line"
             )));
         };
         let kinds = || {

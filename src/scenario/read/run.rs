@@ -37,11 +37,8 @@ pub fn settings(r: &Reader<'_>) -> Result<RunSettings> {
         if !(0.5..=0.9999).contains(&run.confidence) {
             return Err(ScenarioError::at(
                 &item.origin,
-                format!(
-                    "intervals at a confidence of {} are of no use",
-                    run.confidence
-                ),
-                "must lie between 0.5 and 0.9999",
+                format!("a confidence level of {} is out of range", run.confidence),
+                "must be between 0.5 and 0.9999",
             ));
         }
     }
@@ -58,10 +55,10 @@ fn times(t: &Reader<'_>, run: &mut RunSettings) -> Result<()> {
         if run.horizon == Nanos::ZERO || run.horizon.years() > MAX_HORIZON_YEARS {
             return Err(ScenarioError::at(
                 &item.origin,
-                "the horizon is the simulated time of one replication: more than zero, at most 200 years",
+                "`horizon`, the simulated time of one run, must be above zero and at most 200 years",
                 "out of range",
             )
-            .help("for more simulated time ask for more replications"));
+            .help("for more simulated time, increase `replications` (the number of runs)"));
         }
     }
     if let Some(item) = t.item("warm_up") {
@@ -69,10 +66,10 @@ fn times(t: &Reader<'_>, run: &mut RunSettings) -> Result<()> {
         if run.warm_up.years() + run.horizon.years() > MAX_TOTAL_YEARS {
             return Err(ScenarioError::at(
                 &item.origin,
-                "the warm-up comes before the horizon, and both together must not exceed 250 years",
+                "`warm_up` and `horizon` together must not exceed 250 years",
                 "too long",
             )
-            .help("a few times the longest repair is enough; the default is none"));
+            .help("a few times the longest repair time is enough; the default is no warm-up"));
         }
     }
     Ok(())

@@ -64,10 +64,10 @@ pub fn services_and_tallies(
         if services.iter().any(|s| s.name == name) {
             return Err(ScenarioError::at(
                 origin,
-                format!("`{name}` is a service and a tally"),
+                format!("`{name}` names both a service and a tally"),
                 "the tally",
             )
-            .help("give the tally another name, so that results can be told apart"));
+            .help("rename the tally: results are listed by name"));
         }
         tallies.push(tally(name, item)?);
     }
@@ -78,8 +78,8 @@ pub fn services_and_tallies(
             .find_map(|key| last_place(r, key));
         return Err(ScenarioError::at(
             place.unwrap_or(r.origin()),
-            format!("{total} services and tallies are too many"),
-            format!("at most {MAX_MEASURES} together are possible"),
+            format!("too many services and tallies: {total}"),
+            format!("the limit is {MAX_MEASURES} in total"),
         ));
     }
     Ok((services, tallies))
@@ -208,7 +208,7 @@ pub fn claims(r: &Reader<'_>) -> Result<Vec<Claim>> {
         if id.is_empty() || id.len() > MAX_ID || id.chars().any(char::is_control) {
             return Err(ScenarioError::at(
                 &id_item.origin,
-                "the id of a claim is a short text on one line",
+                "a claim id must be one short line",
                 format!("1 to {MAX_ID} bytes"),
             ));
         }
@@ -216,7 +216,7 @@ pub fn claims(r: &Reader<'_>) -> Result<Vec<Claim>> {
             return Err(ScenarioError::at(
                 &id_item.origin,
                 format!("two claims have the id `{id}`"),
-                "here again",
+                "duplicate",
             ));
         }
         let text = t.text("text")?.to_owned();

@@ -67,14 +67,14 @@ fn outcomes(t: &Reader<'_>, counters: &[CounterSpec]) -> Result<Vec<OutcomeSpec>
         (Some(_), Some(item)) => Err(ScenarioError::at(
             &item.origin,
             "a transition has `changes` or `outcomes`, not both",
-            "one too many",
+            "remove one of the two",
         )),
         (None, None) => Err(ScenarioError::at(
             t.origin(),
-            "what does this transition change?",
+            "a transition needs `changes` or `outcomes`",
             "`changes` is missing here",
         )
-        .help("write e.g. changes = { customers = 1 }, or outcomes where chance decides")),
+        .help("write e.g. changes = { customers = 1 }, or `outcomes` for a random choice")),
     }
 }
 
@@ -93,8 +93,8 @@ fn several(item: &Item, counters: &[CounterSpec]) -> Result<Vec<OutcomeSpec>> {
     if found.is_empty() {
         return Err(ScenarioError::at(
             &item.origin,
-            "a transition ends somehow",
-            "no outcome at all",
+            "a transition needs at least one outcome",
+            "empty",
         ));
     }
     Ok(found)
@@ -104,7 +104,7 @@ fn changes(item: &Item, counters: &[CounterSpec]) -> Result<Vec<(usize, i64)>> {
     let Value::Table(table) = &item.value else {
         return Err(ScenarioError::at(
             &item.origin,
-            "changes are a table of counters",
+            "`changes` must be a table of counters",
             "not a table",
         )
         .help("write e.g. changes = { customers = 1, servers = -1 }"));

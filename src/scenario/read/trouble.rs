@@ -40,8 +40,8 @@ impl SharedFaults {
             t.finish()?;
         }
         for item in tables(r, "shock")? {
-            let t = Reader::new(item, "a shock")?;
-            let name = names.claim_field(&t, "a shock")?;
+            let t = Reader::new(item, "a correlated failure")?;
+            let name = names.claim_field(&t, "a correlated failure")?;
             self.shocks.push(shock(&t, name, places, around)?);
             t.finish()?;
         }
@@ -81,8 +81,8 @@ fn component(
     if let (ComponentKind::Switch, Some(item)) = (kind, battery_item) {
         return Err(ScenarioError::at(
             &item.origin,
-            "a battery bridges a loss of power, not of the network",
-            "no use here",
+            "a battery covers a power outage, not a switch failure",
+            "does not apply",
         )
         .help("give the battery to a component of kind \"power\" or \"site\""));
     }
@@ -90,9 +90,9 @@ fn component(
         name,
         kind,
         nodes: places.resolve(t.item("nodes"))?,
-        failure: delay::interval(t.required_time(MTBF)?, around.files)?,
+        failure: delay::interval(MTBF.required(t)?, around.files)?,
         ages: ages::ages(t)?,
-        repair: delay::distribution(t.required_time(MTTR)?, around.files)?,
+        repair: delay::distribution(MTTR.required(t)?, around.files)?,
         battery: battery_item.map(battery).transpose()?,
         redundancy: t.text_if_any("redundancy")?.map(str::to_owned),
     })
@@ -127,8 +127,8 @@ fn shock(
         _ => {
             return Err(ScenarioError::at(
                 t.origin(),
-                "a shock needs either `every` (the time between two) or `rate_per_node`, and not both",
-                "this shock",
+                "a correlated failure needs either `every` (the time between events) or `rate_per_node`, and not both",
+                "this [[shock]]",
             ));
         }
     };
@@ -138,8 +138,8 @@ fn shock(
         _ => {
             return Err(ScenarioError::at(
                 t.origin(),
-                "a shock needs either `hits` (a probability for each node) or `sizes`, and not both",
-                "whom does this shock hit?",
+                "a correlated failure needs either `hits` (a probability for each node) or `sizes`, and not both",
+                "this [[shock]]",
             )
             .help("write hits = \"50%\", or sizes = [{ nodes = 2, weight = 0.9 }, { nodes = [3, 5], weight = 0.1 }]"));
         }
@@ -186,7 +186,7 @@ fn size_range(item: &Item) -> Result<(usize, usize)> {
         [low, high] if size(low)? <= size(high)? => Ok((size(low)?, size(high)?)),
         _ => Err(ScenarioError::at(
             &item.origin,
-            "a range of sizes has a smaller and a larger end",
+            "a size range must be [smallest, largest]",
             "not a range",
         )
         .help("write nodes = [4, 5]")),
@@ -208,7 +208,7 @@ fn split(t: &Reader<'_>, places: &NodeNames<'_>) -> Result<Split> {
             return Err(ScenarioError::at(
                 t.origin(),
                 "a partition needs either `split` (\"one_node\" or \"halves\") or `groups`, and not both",
-                "who is cut off from whom?",
+                "this partition",
             ));
         }
     };
@@ -223,16 +223,18 @@ fn split(t: &Reader<'_>, places: &NodeNames<'_>) -> Result<Split> {
             return Err(ScenarioError::at(
                 &group.origin,
                 format!("`{name}` is in two groups"),
-                "here again",
+                "duplicate",
             ));
         }
         found.push(members);
     }
     if found.is_empty() {
-        return Err(
-            ScenarioError::at(&item.origin, "a partition has at least one group", "empty")
-                .help("nodes that no group names form one more; users reach the first group"),
-        );
+        return Err(ScenarioError::at(
+            &item.origin,
+            "a partition needs at least one group",
+            "empty",
+        )
+        .help("nodes that are not listed form one more group; clients reach the first group"));
     }
     Ok(Split::Groups(found))
 }

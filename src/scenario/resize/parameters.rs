@@ -210,8 +210,7 @@ pub(super) fn continued(
             return Ok((1..=added).map(item).collect());
         }
     }
-    let why = format!(
-        "`{path}` has a value for each node, and those of new nodes do not follow from them"
-    );
+    let why =
+        format!("`{path}` has a value for each node, and values for new nodes cannot be derived");
     Err(resize.refusal(path, origin, why))
 }

@@ -136,8 +136,7 @@ impl<'a> Spread<'a> {
             let is_parameter = path.starts_with("protocol.") && self.size == 1;
             if let Some(node) = alone.filter(|_| !is_parameter) {
                 return Err(refuse(format!(
-                    "`{path}` gives `{}` a role of its own, and no node without one stands beside \
-                     it for new ones to copy",
+                    "`{path}` gives `{}` a role of its own, and there is no node without a role for new ones to copy",
                     resize.node(*node)
                 )));
             }

@@ -63,8 +63,8 @@ pub(super) fn varied(
         } else if spreads.len() >= sobol_burley::NUM_DIMENSIONS as usize {
             return Err(ScenarioError::at(
                 origin,
-                format!("a study has at most {} paths", spreads.len()),
-                "one more",
+                format!("a study can vary at most {} paths", spreads.len()),
+                "over the limit",
             ));
         } else {
             spreads.push((path, spread(item)?));
@@ -80,11 +80,7 @@ fn spread(item: &Item) -> Result<Spread> {
         for item in items {
             let value = value(item);
             if !seen.insert(value.clone()) {
-                return Err(ScenarioError::at(
-                    &item.origin,
-                    "this value is there twice",
-                    "again",
-                ));
+                return Err(ScenarioError::at(&item.origin, "duplicate value", "again"));
             }
             values.push(value);
         }
@@ -92,7 +88,7 @@ fn spread(item: &Item) -> Result<Spread> {
             return Err(ScenarioError::at(
                 &item.origin,
                 "this list is empty",
-                "at least one",
+                "needs at least one value",
             ));
         }
         return Ok(Spread::List(values));
@@ -107,17 +103,21 @@ fn spread(item: &Item) -> Result<Spread> {
         (Unit::Whole, Unit::Number) | (Unit::Number, Unit::Whole) => Unit::Number,
         _ if unit == other => unit,
         _ => {
-            let label = "another kind of value than `from`";
-            return Err(ScenarioError::at(&to.origin, "a range has one unit", label));
+            let label = "`to` and `from` are different kinds of value";
+            return Err(ScenarioError::at(
+                &to.origin,
+                "both ends need the same kind of unit",
+                label,
+            ));
         }
     };
     let is_log = r.word_if_any("scale", &[("linear", false), ("log", true)])?;
     let is_log = is_log.unwrap_or(false);
     if high <= low || is_log && low <= 0.0 {
         let message = if high <= low {
-            "`to` is not above `from`"
+            "`to` must be greater than `from`"
         } else {
-            "a logarithm needs numbers above 0"
+            "a logarithmic scale needs values greater than 0"
         };
         return Err(ScenarioError::at(&from.origin, message, "here"));
     }
@@ -263,7 +263,7 @@ pub(super) fn grid(spreads: &[(String, Spread)], origin: &Origin) -> Result<Poin
     let sizes = dimensions.iter().map(|one| one.values.len());
     let Some(all) = Combinations::new(sizes.collect(), MAX_POINTS) else {
         let message = format!("the study has more than {MAX_POINTS} points");
-        let help = "write [sample] with `points` to spread some over all combinations";
+        let help = "add [sample] with `points` to simulate a sample of the combinations";
         return Err(ScenarioError::at(origin, message, "this study").help(help));
     };
     let points = (0..all.count()).map(|index| all.positions(index).into());

@@ -68,8 +68,8 @@ pub(super) fn read(item: &Item, study: &Study) -> Result<FigureSpec> {
             costs: costs(r.required("cost")?, study)?,
         },
         Some("heat") if study.is_sampled || measure != "unavailability" => {
-            let message = "a heat map shows the unavailability at every point of a grid";
-            let help = "for samples and other measures write `by` or `panels` in place of `y`";
+            let message = "a heat map needs a full grid, and shows only unavailability";
+            let help = "for samples and other measures, use `by` or `panels` instead of `y`";
             return Err(ScenarioError::at(&item.origin, message, "this figure").help(help));
         }
         Some("heat") => FigureKind::Heat {
@@ -145,7 +145,7 @@ fn fixed(item: &Item, study: &Study) -> Result<Vec<(usize, u32)>> {
             *known == wanted || amount(known).is_some_and(|n| Some(n) == amount(&wanted))
         };
         let Some(place) = values.iter().position(is_it) else {
-            let message = format!("`{name}` never is {wanted} in this study");
+            let message = format!("`{name}` is never {wanted} in this study");
             return Err(ScenarioError::at(&item.origin, message, "unknown")
                 .maybe_help(suggestion(&wanted, values.iter())));
         };
@@ -165,7 +165,7 @@ fn costs(item: &Item, study: &Study) -> Result<Vec<f64>> {
                 .ok_or_else(|| {
                     ScenarioError::at(
                         &item.origin,
-                        format!("the cost of point {point} is no number"),
+                        format!("the cost of point {point} is not a number"),
                         "here",
                     )
                 })

@@ -21,10 +21,15 @@ pub(super) fn at_points(
     let paths: Vec<&str> = dimensions.iter().map(|one| one.path.as_str()).collect();
     let wrong = |error: minijinja::Error| {
         let help = format!(
-            "use numbers and paths of the study: it varies {}",
+            "use numbers and the paths that the study varies: {}",
             paths.join(", ")
         );
-        ScenarioError::at(&item.origin, format!("this is no {what}: {error}"), "here").help(help)
+        ScenarioError::at(
+            &item.origin,
+            format!("this is not a valid {what}: {error}"),
+            "here",
+        )
+        .help(help)
     };
     let text = reader::text(item)?;
     let length = text.chars().count();

@@ -160,7 +160,7 @@ impl Study {
         let is_sampled = r.item("sample").is_some();
         r.finish()?;
         if points.is_empty() {
-            let message = "the study has no point";
+            let message = "the study has no points";
             return Err(ScenarioError::at(
                 &item.origin,
                 message,
@@ -255,16 +255,12 @@ fn names(item: &Item) -> Result<Vec<String>> {
         return Err(ScenarioError::at(
             &item.origin,
             "this list is empty",
-            "at least one",
+            "needs at least one value",
         ));
     }
     let mut seen = std::collections::HashSet::new();
     if let Some((_, origin)) = texts.iter().find(|(text, _)| !seen.insert(*text)) {
-        return Err(ScenarioError::at(
-            origin,
-            "this name is there twice",
-            "again",
-        ));
+        return Err(ScenarioError::at(origin, "duplicate name", "again"));
     }
     Ok(texts.into_iter().map(|(text, _)| text.to_owned()).collect())
 }
@@ -310,7 +306,7 @@ mod tests {
             "s",
             "schema = 1\nscenarios = [\"a\"]\nwhere = \"nods > 2\"\n[vary]\nnodes = [2, 4]\n",
         );
-        assert!(wrong.is_err_and(|error| error.to_string().contains("no condition")));
+        assert!(wrong.is_err_and(|error| error.to_string().contains("not a valid condition")));
     }
 
     #[test]
@@ -379,13 +375,16 @@ mod tests {
     fn what_makes_no_sense_is_refused_where_it_stands() {
         for (text, says) in [
             ("[vary]\na = []\n", "empty"),
-            ("[vary]\na = [1, 1]\n", "twice"),
-            ("[vary]\na = { from = 3, to = 2 }\n", "not above"),
+            ("[vary]\na = [1, 1]\n", "duplicate"),
+            ("[vary]\na = { from = 3, to = 2 }\n", "greater than `from`"),
             (
                 "[vary]\na = { from = 0, to = 2, scale = \"log\" }\n",
                 "logarithm",
             ),
-            ("[vary]\na = { from = 1, to = \"2s\" }\n", "one unit"),
+            (
+                "[vary]\na = { from = 1, to = \"2s\" }\n",
+                "same kind of unit",
+            ),
             (
                 "[vary]\na = { from = 1, to = 400 }\nb = { from = 1, to = 400 }\n",
                 "more than",
@@ -393,16 +392,19 @@ mod tests {
             ("[vary]\na = [1]\n[[figure]]\nx = \"b\"\n", "does not vary"),
             ("what = 1\n", "what"),
             ("measures = ['recovery_s']\n", "no measure"),
-            ("profiles = ['a', 'a']\n", "twice"),
+            ("profiles = ['a', 'a']\n", "duplicate"),
             (
                 "[vary]\na = { from = 1, to = 9000000000000 }\n",
                 "more than",
             ),
             (
                 "[vary]\na = [1]\n[[figure]]\nx = 'a'\nat.a = 2\n",
-                "never is 2",
+                "is never 2",
             ),
-            ("[[figure]]\nkind = 'pareto'\ncost = '\"x\"'\n", "no number"),
+            (
+                "[[figure]]\nkind = 'pareto'\ncost = '\"x\"'\n",
+                "not a number",
+            ),
         ] {
             let error = study(text).expect_err(text).to_string();
             assert!(error.contains(says), "{text}: {error}");

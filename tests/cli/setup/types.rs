@@ -67,7 +67,7 @@ fn every_parameter_has_the_type_that_its_protocol_reads() {
                 );
             }
             if let Err(error) = read("'qqqqqq'")
-                && error.to_string().contains("none of the words")
+                && !error.choices().is_empty()
             {
                 let quoted = error.choices().iter().map(|word| format!("'{word}'"));
                 assert!(quoted.into_iter().all(|word| fits(&word)), "{kind} {name}");

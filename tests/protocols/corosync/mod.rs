@@ -688,7 +688,7 @@ fn refusals_say_why() {
         ("corosync.quorum.votes", "[1, 1]", "2 numbers for 4 members"),
         ("corosync.quorum.votes", "0", "3 votes in all"),
         ("corosync.hold", "\"20s\"", "shorter than the token"),
-        ("corosync.process", "\"qnetd\"", "where its process is not"),
+        ("corosync.process", "\"qnetd\"", "does not run its process"),
         ("corosync.qdevice.tie_breaker", "\"n9\"", "no member `n9`"),
     ] {
         let message = refusal(&four, path, value).unwrap_or_else(|| panic!("{path} = {value}"));

@@ -120,7 +120,7 @@ fn a_server_that_is_gone_notices_nothing_and_one_cut_off_tells_nobody() {
 fn what_cannot_be_is_refused_with_a_reason() {
     use quorate::{model::build, protocol::CATALOGUE, scenario::NoFiles, scenario::read};
     let wrong = [
-        ("watches", "\"\"", "notices nothing"),
+        ("watches", "\"\"", "no alert can fire"),
         (
             "scrape_timeout",
             "\"2m\"",

@@ -190,7 +190,7 @@ fn a_person_needs_no_votes() {
 fn what_cannot_be_is_refused() {
     use quorate::{model::build, protocol::CATALOGUE, scenario::NoFiles, scenario::read};
     for (path, value, expected) in [
-        ("quorum", "4", "quorum of 4 with 3"),
+        ("quorum", "4", "quorum of 4 is not possible with 3"),
         ("quorum", "0", "0"),
         ("master", "\"n9\"", "n9"),
         ("process", "\"x\"", "needs a process `x`"),
