@@ -1,15 +1,21 @@
-//! `quorate report`: one page out of what other commands have left in folders.
+//! `quorate report`: one HTML file from the results that other commands have saved.
+
+mod date;
 
 use super::options::Format;
 use super::output::print;
 use super::{Ending, Failure, Outcome, say};
+use crate::api::variants::price_list;
+use crate::diagnostic::{Language, message};
+use crate::report::escape;
 use crate::report::files::json;
 use crate::report::files::replace::replace;
-use crate::report::page::{self, KINDS, LANGUAGES, Results, Settings};
+use crate::report::page::{self, LANGUAGES, Results, Settings, kinds};
 use crate::scenario::disk::read_text;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use std::path::PathBuf;
+use serde_json::Value;
+use std::path::{Path, PathBuf};
 
 /// The figure that `compare` and `run` draw of availability.
 const FIGURE: &str = "availability.svg";
@@ -17,57 +23,42 @@ const FIGURE: &str = "availability.svg";
 /// Arguments of `quorate report`.
 #[derive(Clone, Debug, Args)]
 pub struct ReportArguments {
-    /// Folders into which `run`, `compare`, `claims`, `advise`, `explain`, `explore` or `slo` have
-    /// written with --out
+    /// Folders written with --out by `run`, `compare`, `advise`, `plan`, `load`, `solve-for`,
+    /// `slo`, `claims`, `explain` or `explore`
     #[arg(required = true, num_args = 1..=32)]
     folders: Vec<PathBuf>,
-    /// The page (HTML); without it the page goes to stdout
+    /// The HTML file to write [default: stdout]
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
-    /// With json the data of the page are written in place of the page
+    /// With json, write the data of the report instead of the HTML
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
-    /// The title of the page [default: the document whose claims were checked, or the designs]
+    /// The title [default: the name of the claims file, or the names of the designs]
     #[arg(long, value_name = "TEXT")]
     title: Option<String>,
-    /// The language in which the page opens; readers can switch
-    #[arg(long, value_name = "LANGUAGE", default_value = "en", value_parser = PossibleValuesParser::new(LANGUAGES))]
+    /// The language in which the report opens; readers can switch
+    #[arg(long, value_name = "LANG", default_value = "en", value_parser = PossibleValuesParser::new(LANGUAGES))]
     lang: String,
-    /// The service that the first screen is about [default: the one with the most downtime]
+    /// Recommend a design for this service alone [default: for all services]
     #[arg(long, value_name = "NAME")]
     service: Option<String>,
+    /// A price list (TOML) for the cost of the servers [default: built-in example prices]
+    #[arg(long, value_name = "FILE")]
+    cost: Option<PathBuf>,
+    /// The date on the report [default: SOURCE_DATE_EPOCH, or today in UTC]
+    #[arg(long, value_name = "YYYY-MM-DD", value_parser = date::parse)]
+    date: Option<String>,
 }
 
-/// Reads what is in the folders and writes the page.
+/// Reads the results in the folders and writes the report.
 pub fn report(arguments: &ReportArguments) -> Outcome {
     let mut found = Results::default();
     let mut figures = Vec::new();
     for folder in &arguments.folders {
-        if !folder.is_dir() {
-            return Err(Failure::Other(format!("{} is no folder", folder.display())));
-        }
-        let mut is_empty = true;
-        for kind in KINDS {
-            let path = folder.join(format!("{kind}.json"));
-            if path.is_file() {
-                let place = folder.display().to_string();
-                let added = found.add_from(&place, kind, &read_text(&path)?);
-                added.map_err(|why| format!("{} cannot be used: {why}", path.display()))?;
-                is_empty = false;
-            }
-        }
+        add_folder(&mut found, folder)?;
         let drawn = folder.join(FIGURE);
         if drawn.is_file() {
             figures.push(read_text(&drawn)?);
-        }
-        if is_empty {
-            let files: Vec<String> = KINDS.iter().map(|kind| format!("{kind}.json")).collect();
-            return Err(Failure::Other(format!(
-                "there is no result in {}: none of {}; make one, e.g. quorate run SCENARIO --out {}",
-                folder.display(),
-                files.join(", "),
-                folder.display()
-            )));
         }
     }
     let language = LANGUAGES.into_iter().find(|known| *known == arguments.lang);
@@ -76,22 +67,71 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
         language: language.unwrap_or(LANGUAGES[0]),
         service: arguments.service.clone(),
     };
+    if let Some(service) = &settings.service {
+        check_service(&found, service)?;
+    }
     // One figure shows all designs of the page, or none does.
     let figure = match figures.as_slice() {
         [only] => Some(only.as_str()),
         _ => None,
     };
-    let page = match arguments.format {
-        Format::Json => json::indented(&page::data(&found, figure, &settings)),
-        _ => page::render(&found, figure, &settings),
+    let costs = arguments.cost.as_deref().map(|path| price_list(Some(path)));
+    let costs = costs.transpose()?;
+    let data = page::data_with(&found, figure, &settings, costs.as_ref(), say::FLAGS);
+    let text = match (arguments.format, &arguments.date) {
+        (Format::Json, _) => json::indented(&data),
+        (_, Some(date)) => page::html(&data, settings.language, Some(date)),
+        (_, None) => page::html(&data, settings.language, Some(&date::today()?)),
     };
     match &arguments.output {
-        None => print(&page)?,
+        None => print(&text)?,
         Some(path) => {
-            replace(path, page.as_bytes())
+            replace(path, text.as_bytes())
                 .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
-            say::note(&format!("the page is {}", path.display()));
+            say::note(&written(&data, settings.language, path));
         }
     }
     Ok(Ending::Ok)
+}
+
+fn add_folder(found: &mut Results, folder: &Path) -> Result<(), Failure> {
+    let place = folder.display().to_string();
+    if !folder.is_dir() {
+        return Err(Failure::Other(format!("{place} is not a folder")));
+    }
+    let files = kinds().map(|kind| (kind, folder.join(format!("{kind}.json"))));
+    let files: Vec<_> = files.filter(|(_, path)| path.is_file()).collect();
+    if files.is_empty() {
+        let names: Vec<String> = kinds().map(|kind| format!("{kind}.json")).collect();
+        return Err(Failure::Other(format!(
+            "there is no result in {place} (none of {}); save one with, for example, \
+             quorate run SCENARIO --out {place}",
+            names.join(", "),
+        )));
+    }
+    for (kind, path) in files {
+        let added = found.add_from(&place, kind, &read_text(&path)?);
+        added.map_err(|why| format!("{} cannot be used: {why}", path.display()))?;
+    }
+    Ok(())
+}
+
+/// A misspelt service would silently give the recommendation for all services.
+fn check_service(found: &Results, service: &str) -> Result<(), Failure> {
+    let known = found.services();
+    match known.is_empty() || known.contains(&service) {
+        true => Ok(()),
+        false => Err(Failure::Other(format!(
+            "the results have no service `{service}`; expected one of: {}",
+            known.join(", ")
+        ))),
+    }
+}
+
+/// The verdict of the report and where it is, in one line.
+fn written(data: &Value, language: &str, path: &Path) -> String {
+    let line = (message("report-written").value("answer", page::headline(data, language)))
+        .value("file", path.display().to_string());
+    let wording = say::FLAGS.in_language(Language::from_code(language).unwrap_or_default());
+    escape::terminal(&line.text(wording)).into_owned()
 }

@@ -5,7 +5,7 @@ pub(crate) mod saved;
 use crate::data::words::{Text, phrase};
 use crate::diagnostic::Language;
 use crate::diagnostic::numbers::percent;
-use crate::runner::causes::{self, Causes, MechanismShare, RootCause, UNKNOWN};
+use crate::runner::causes::{Causes, MechanismShare, RootCause, UNKNOWN};
 use crate::runner::conditions;
 use crate::runner::outcome::CauseShare;
 
@@ -84,24 +84,5 @@ pub(crate) fn waiting(wait: &MechanismShare) -> String {
     match wait.kind == UNKNOWN {
         true => "in outages that had not ended".to_owned(),
         false => format!("waiting for {}", wait.mechanism),
-    }
-}
-
-/// The Korean words of root causes and mechanisms.
-pub(crate) struct Korean;
-
-impl Korean {
-    pub fn new() -> Korean {
-        Korean
-    }
-
-    /// A root cause; none for a kind that this version does not know.
-    pub fn cause(&self, kind: &str, subject: &str) -> Option<String> {
-        Some(causes::root_text(kind, subject)?.ko)
-    }
-
-    /// What is waited for while a timer of such a part runs.
-    pub fn mechanism(&self, kind: &str, timer: &str, about: &str) -> Option<String> {
-        Some(causes::wait_text(kind, timer, about)?.ko)
     }
 }

@@ -1,9 +1,13 @@
 //! `quorate report`: one page that stands alone.
 
+mod browser;
+mod first_page;
+
 use crate::support::program;
 use crate::support::program::{folder, run, succeeds};
+use browser::Browser;
 use serde_json::Value;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
 /// Folders with results of small runs, and a claim that would like to break out.
@@ -54,19 +58,17 @@ holds = "survives(write_anywhere, any 2 at once)"
     vec![compare, advise, explain, claims]
 }
 
-fn page(name: &str, more: &[&str]) -> (PathBuf, String) {
+fn page(name: &str) -> String {
     let folders = results(name);
     let path = folder(&format!("{name}-page")).join("report.html");
     let mut arguments = vec!["report", "-o", path.to_str().expect("UTF-8")];
     arguments.extend(folders.iter().map(String::as_str));
-    arguments.extend(more);
     succeeds(&arguments);
-    let text = std::fs::read_to_string(&path).expect("written");
-    (path, text)
+    std::fs::read_to_string(&path).expect("written")
 }
 
 /// The data inside a page.
-fn data(text: &str) -> Value {
+pub(crate) fn data(text: &str) -> Value {
     let from = text.find("id=\"data\">").expect("data") + "id=\"data\">".len();
     let data = &text[from..from + text[from..].find("</script>").expect("its end")];
     serde_json::from_str(data).expect("JSON")
@@ -79,7 +81,7 @@ fn reported(folders: &[&str]) -> Value {
 
 #[test]
 fn the_page_needs_nothing_else_and_nothing_breaks_out_of_its_data() {
-    let (_, text) = page("report-alone", &[]);
+    let text = page("report-alone");
     for loads in ["src=\"http", "href=\"http", "@import", "url(", "<link"] {
         assert!(!text.contains(loads), "{loads}");
     }
@@ -109,34 +111,22 @@ fn the_page_needs_nothing_else_and_nothing_breaks_out_of_its_data() {
 
 #[test]
 fn a_browser_draws_it_in_both_languages() {
-    let browsers = ["chromium", "chromium-browser", "google-chrome"];
-    let found = browsers.into_iter().find(|name| {
-        let tried = Command::new(name).arg("--version").output();
-        tried.is_ok_and(|output| output.status.success())
-    });
-    let Some(browser) = found else {
-        eprintln!(
-            "SKIPPED: there is no {} to open the page in",
-            browsers.join(" or ")
-        );
+    let Some(browser) = Browser::find() else {
         return;
     };
-    for (language, heading) in [("en", "Why not more"), ("ko", "왜 더 높지 않은가")] {
-        let (path, _) = page(&format!("report-{language}"), &["--lang", language]);
-        let profile = folder(&format!("report-profile-{language}"));
-        let output = Command::new(browser)
-            .args([
-                "--headless=new",
-                "--no-sandbox",
-                "--disable-gpu",
-                "--dump-dom",
-            ])
-            .arg("--virtual-time-budget=3000")
-            .arg(format!("--user-data-dir={}", profile.display()))
-            .arg(format!("file://{}", path.display()))
-            .output()
-            .expect("starts");
-        let drawn = String::from_utf8_lossy(&output.stdout).into_owned();
+    let folders = results("report-drawn");
+    for (language, heading) in [("en", ">Root causes</h2>"), ("ko", ">근본 원인</h2>")] {
+        let path = folder(&format!("report-drawn-{language}")).join("report.html");
+        let mut arguments = vec![
+            "report",
+            "--lang",
+            language,
+            "-o",
+            path.to_str().expect("UTF-8"),
+        ];
+        arguments.extend(folders.iter().map(String::as_str));
+        succeeds(&arguments);
+        let drawn = browser.dom(&path);
         // The script says how many sections it has drawn when it has come to its end.
         assert!(
             drawn.contains("data-drawn=\"7\""),
@@ -413,5 +403,5 @@ fn what_is_no_result_is_an_error_that_says_what_to_do() {
         broken.stderr
     );
     let missing = run(&["report", "no-such-folder"]);
-    assert!(missing.stderr.contains("is no folder"));
+    assert!(missing.stderr.contains("is not a folder"));
 }

@@ -344,7 +344,24 @@ fn figures_tell_what_matters_and_what_to_buy_and_old_ones_go() {
     let page = text(&out.join("study.html"));
     assert_eq!(page.matches("<svg").count(), 3);
     assert!(page.contains("&lt;b&gt;서버") && !page.contains("<b>"));
-    assert_eq!(page.find("<td>"), page.find("<td>7</td>"));
+    let summary = &crate::report_page::data(&page)["summary"];
+    let points = |table: &serde_json::Value| -> Vec<String> {
+        let rows = table["rows"].as_array().expect("rows").iter();
+        rows.map(|row| row[0]["text"].as_str().unwrap().to_owned())
+            .collect()
+    };
+    assert_eq!(points(&summary["en"]["appendix"][0])[0], "7");
+    let front = summary["en"]["tables"].as_array().unwrap().last().unwrap();
+    assert_eq!(points(front), ["1", "4", "7"]);
+    assert!(front["header"].to_string().contains("Cost"), "{front}");
+    for (language, words) in [("en", "The cheapest design"), ("ko", "가장 저렴한 설계")] {
+        let headline = summary[language]["answers"][0]["text"].as_str().unwrap();
+        assert!(headline.contains(words), "{headline}");
+    }
+    assert!(
+        !page.contains("data-date"),
+        "the bytes would depend on the day"
+    );
     change(&study, more, "");
     std::fs::write(out.join("study-2-mine.png"), "").unwrap();
     succeeds(&["study", &study, "--out", &inside(&place, "out")]);

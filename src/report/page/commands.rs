@@ -2,7 +2,7 @@
 
 use crate::report::escape::shell_word;
 use crate::report::files::json::{FILES, SETTINGS, Settings};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// The command behind a result of this kind.
 pub fn command(kind: &str, result: &Value) -> String {
@@ -31,6 +31,16 @@ pub fn command(kind: &str, result: &Value) -> String {
     }
     let words: Vec<_> = words.iter().map(|word| shell_word(word)).collect();
     words.join(" ")
+}
+
+/// The command that looks for improvements of the design of a run.
+pub fn advise_command(run: &Value) -> String {
+    let mut settings = run[SETTINGS].as_object().cloned().unwrap_or_default();
+    settings.retain(|name, _| [FILES, "set", "profile"].contains(&name.as_str()));
+    let file = format!("{}.toml", text(&run["scenario"]));
+    settings.entry(FILES).or_insert(json!([file]));
+    settings.insert("out".to_owned(), json!("advice"));
+    command("advise", &json!({ SETTINGS: settings }))
 }
 
 fn text(value: &Value) -> String {
@@ -97,7 +107,6 @@ fn guessed(kind: &str, result: &Value) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     #[test]
     fn a_command_is_as_it_was_given_and_safe_in_a_shell() {

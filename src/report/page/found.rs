@@ -1,23 +1,26 @@
-//! What commands have left in folders: their JSON files.
+//! The saved results that a report is made of: the JSON files of commands.
 
 use super::commands::command;
 use super::names::{Subject, names};
 use crate::diagnostic::saved;
-use crate::diagnostic::{Language, Wording};
-use crate::report::causes::Korean;
 use crate::report::files::json::SETTINGS;
 use crate::runner::outcome::{SCHEMA, marks_static_model};
 use serde_json::{Map, Value, json};
 
-/// Files that the page knows, by what is in them.
+/// The kinds of results, by the names of their files. `plan`, `load` and `solve-for` are read too.
 pub const KINDS: [&str; 8] = [
     "run", "compare", "claims", "advise", "explain", "reasons", "explore", "slo",
 ];
 
+/// Every kind of result that a report reads. The length of [`KINDS`] is part of its public type.
+pub(crate) fn kinds() -> impl Iterator<Item = &'static str> {
+    KINDS.into_iter().chain(["plan", "load", "solve-for"])
+}
+
 /// The results of several commands.
 #[derive(Clone, Debug, Default)]
 pub struct Results {
-    /// In the order of [`KINDS`], and of one kind as they came.
+    /// In the order of [`kinds`], and within a kind as they were added.
     documents: Vec<Document>,
 }
 
@@ -30,11 +33,16 @@ struct Document {
 }
 
 /// A design on the page, and where its numbers are.
-struct Design<'a> {
-    document: usize,
+pub(super) struct Design<'a> {
+    pub name: String,
+    pub document: usize,
     /// Its place in a comparison.
     place: Option<usize>,
-    run: &'a Value,
+    pub run: &'a Value,
+    /// The paired differences of its comparison.
+    pub differences: &'a Value,
+    /// Whether it is a static k-of-n model.
+    pub is_static: bool,
 }
 
 impl Results {
@@ -47,26 +55,26 @@ impl Results {
     /// in nothing else. The same result twice counts once.
     pub fn add_from(&mut self, folder: &str, kind: &str, text: &str) -> Result<(), String> {
         let value: Value = serde_json::from_str(text)
-            .map_err(|error| format!("it is no JSON: {error}; run the command again"))?;
+            .map_err(|error| format!("it is not valid JSON: {error}; run the command again"))?;
         let has_schema = value
             .get("schema")
             .or_else(|| value["designs"][0].get("schema"));
         if has_schema.and_then(Value::as_u64) != Some(u64::from(SCHEMA)) {
             return Err(format!(
-                "its `schema` is not {SCHEMA}: it was written by another version, or is no result; \
-                 run the command again"
+                "its `schema` is not {SCHEMA}: it was written by another version, or is not a \
+                 result; run the command again"
             ));
         }
-        let Some(rank) = KINDS.iter().position(|known| *known == kind) else {
-            let known = KINDS.join(", ");
-            return Err(format!("the page shows no `{kind}`; it shows {known}"));
+        let Some((rank, kind)) = kinds().enumerate().find(|(_, known)| *known == kind) else {
+            let known = kinds().collect::<Vec<_>>().join(", ");
+            return Err(format!("a report cannot show `{kind}`; it shows {known}"));
         };
         let is_new = |old: &Document| old.kind != kind || old.value != value;
         if self.documents.iter().all(is_new) {
-            let before = |old: &Document| KINDS.iter().position(|k| *k == old.kind) <= Some(rank);
+            let before = |old: &Document| kinds().position(|k| k == old.kind) <= Some(rank);
             let at = self.documents.partition_point(before);
             let document = Document {
-                kind: KINDS[rank],
+                kind,
                 folder: folder.to_owned(),
                 value,
             };
@@ -101,19 +109,11 @@ impl Results {
                 data.insert(document.kind.to_owned(), document.value.clone());
             }
         }
-        let mut korean = korean(&designs);
-        let documents = self.documents.iter().map(|document| &document.value);
-        let results = documents.chain(designs.iter().map(|design| design.run));
-        for diagnostic in results.flat_map(saved::diagnostics) {
-            korean[diagnostic.to_string()] =
-                diagnostic.text(Wording::neutral(Language::Korean)).into();
-        }
-        data.insert("korean".to_owned(), korean);
-        let competes = designs.iter().any(|design| !is_arithmetic(design.run));
-        let designs = designs.iter().zip(&names).map(|(design, name)| {
+        let competes = designs.iter().any(|design| !design.is_static);
+        let designs = designs.iter().map(|design| {
             json!({
-                "name": name,
-                "claim": competes && is_arithmetic(design.run),
+                "name": design.name,
+                "claim": competes && design.is_static,
                 "kind": self.documents[design.document].kind,
                 "result": at(design.document),
                 "place": design.place,
@@ -132,8 +132,36 @@ impl Results {
         before.filter(|document| document.kind == kind).count()
     }
 
-    /// The runs of all designs: each by itself and those of comparisons.
-    fn designs(&self) -> Vec<Design<'_>> {
+    /// The designs of runs and comparisons, with names that tell them apart.
+    pub(super) fn designs(&self) -> Vec<Design<'_>> {
+        let named = self.runs().into_iter().zip(self.names());
+        named.map(|(run, name)| Design { name, ..run }).collect()
+    }
+
+    /// Every result with the name of its design: the runs, then the results of other commands.
+    pub(super) fn all(&self) -> impl Iterator<Item = (String, &Value)> {
+        let runs = self.runs().into_iter().map(|design| design.run);
+        let others = self.others().map(|(_, document)| &document.value);
+        self.names().into_iter().zip(runs.chain(others))
+    }
+
+    /// The results of a command other than `run` and `compare`, with the names of their designs.
+    pub(super) fn of_kind(&self, kind: &'static str) -> impl Iterator<Item = (String, &Value)> {
+        let named = self.all().skip(self.runs().len()).zip(self.others());
+        named.filter_map(move |(named, (_, document))| (document.kind == kind).then_some(named))
+    }
+
+    /// The services of all designs.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn services(&self) -> Vec<&str> {
+        let runs = self.runs().into_iter();
+        let services = runs.flat_map(|design| super::saved::entries(&design.run["services"]));
+        let names: std::collections::BTreeSet<&str> = services.map(|(name, _)| name).collect();
+        names.into_iter().collect()
+    }
+
+    /// The designs under the names of their scenarios.
+    fn runs(&self) -> Vec<Design<'_>> {
         let mut found: Vec<Design<'_>> = Vec::new();
         for (document, Document { kind, value, .. }) in self.documents.iter().enumerate() {
             let compared = value["designs"].as_array().into_iter().flatten();
@@ -148,9 +176,12 @@ impl Results {
             for (place, run) in runs {
                 if found.iter().all(|known| known.run != run) {
                     found.push(Design {
+                        name: run["scenario"].as_str().unwrap_or_default().to_owned(),
                         document,
                         place,
                         run,
+                        differences: &value["differences"],
+                        is_static: is_arithmetic(run),
                     });
                 }
             }
@@ -161,7 +192,7 @@ impl Results {
     /// Names of the designs, then of the other results that are about one scenario.
     fn names(&self) -> Vec<String> {
         let folder = |document: usize| self.documents[document].folder.as_str();
-        let designs = self.designs();
+        let designs = self.runs();
         let designs = designs.iter().map(|design| Subject {
             result: design.run,
             folder: Some(folder(design.document)),
@@ -181,7 +212,7 @@ impl Results {
     /// The names of the results that are no runs, by kind.
     fn titles(&self, names: &[String]) -> Value {
         let mut titles: Map<String, Value> = Map::new();
-        let names = &names[self.designs().len()..];
+        let names = &names[self.runs().len()..];
         for ((_, document), name) in self.others().zip(names) {
             let of_kind = titles.entry(document.kind).or_insert_with(|| json!([]));
             if let Value::Array(of_kind) = of_kind {
@@ -198,9 +229,15 @@ impl Results {
         if let Some(document) = document {
             return document.to_owned();
         }
-        let names = self.names();
-        let shown = self.designs().len().max(1);
-        names[..shown.min(names.len())].join(", ")
+        let mut names = self.names();
+        match self.runs().len() {
+            0 => {
+                names.sort();
+                names.dedup();
+            }
+            designs => names.truncate(designs),
+        }
+        names.join(", ")
     }
 
     /// The commands that make these results again.
@@ -221,35 +258,14 @@ impl Results {
     }
 }
 
-/// The root causes and mechanisms of all designs in Korean, by their English words.
-fn korean(designs: &[Design<'_>]) -> Value {
-    fn text<'a>(of: &'a Value, key: &str) -> &'a str {
-        of[key].as_str().unwrap_or_default()
-    }
-    let (korean, mut words) = (Korean::new(), Map::new());
-    let services = designs.iter().flat_map(|d| d.run["services"].as_object());
-    for service in services.flat_map(Map::values) {
-        for root in service["root_causes"].as_array().into_iter().flatten() {
-            let said = korean.cause(text(root, "kind"), text(root, "subject"));
-            words.extend(said.map(|said| (text(root, "cause").to_owned(), json!(said))));
-        }
-        for wait in service["mechanisms"].as_array().into_iter().flatten() {
-            let said =
-                korean.mechanism(text(wait, "kind"), text(wait, "timer"), text(wait, "about"));
-            words.extend(said.map(|said| (text(wait, "mechanism").to_owned(), json!(said))));
-        }
-    }
-    Value::Object(words)
-}
-
-/// Is a run no more than an arithmetic of nodes?
+/// Whether a run is of a static k-of-n model.
 fn is_arithmetic(run: &Value) -> bool {
     let is_noted = saved::diagnostics(run).iter().any(marks_static_model);
     is_noted || (run.get(SETTINGS).is_none() && looks_arithmetic(run))
 }
 
-/// What an old result, which cannot say it, shows: whatever was down was down because of nodes,
-/// and nobody ever took over.
+/// The same for a result that does not say so: all its downtime is attributed to nodes, and it has
+/// no failover.
 fn looks_arithmetic(run: &Value) -> bool {
     let services = run["services"].as_object();
     let services: Vec<&Value> = services.into_iter().flat_map(|all| all.values()).collect();
@@ -257,10 +273,10 @@ fn looks_arithmetic(run: &Value) -> bool {
         .iter()
         .flat_map(|service| service["attribution"].as_array());
     let mut causes = causes.flatten().filter_map(|one| one["cause"].as_str());
-    let nobody_took_over = services
+    let has_no_failover = services
         .iter()
         .all(|service| service["failover_s"].is_null());
-    !services.is_empty() && nobody_took_over && causes.all(speaks_of_nodes)
+    !services.is_empty() && has_no_failover && causes.all(speaks_of_nodes)
 }
 
 fn speaks_of_nodes(cause: &str) -> bool {
@@ -288,7 +304,11 @@ mod tests {
     #[test]
     fn what_is_no_result_is_refused_with_what_to_do() {
         let mut found = Results::default();
-        assert!(found.add("run", "{").is_err_and(|e| e.contains("no JSON")));
+        assert!(
+            found
+                .add("run", "{")
+                .is_err_and(|e| e.contains("not valid JSON"))
+        );
         assert!(
             found
                 .add("run", "{\"schema\": 99}")

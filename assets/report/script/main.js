@@ -1,0 +1,30 @@
+// Draws the whole page, again whenever its language or its theme changes.
+const figures = document.getElementById("figures");
+const studyFigures = () => (figures ? section("figures", state.language === "en" ? null : make("p", { class: "soft" }, word("figures_in_english")), figures) : null);
+const controls = () => {
+  const isDark = root.dataset.theme === "dark";
+  const button = (id, text, click, more = {}) => make("button", { type: "button", id, on: { click }, ...more }, text);
+  return [
+    ...Object.entries(strings.language).filter(([code]) => code !== state.language)
+      .map(([code, name]) => button("language", name, () => { state.language = code; draw("language"); }, { lang: code })),
+    button("theme", isDark ? word("light") : word("dark"), () => { root.dataset.theme = isDark ? "light" : "dark"; draw("theme"); }),
+    button("print", word("print"), () => window.print())];
+};
+// `focused` is the control that caused it, which keeps the keyboard focus.
+const draw = (focused) => {
+  root.lang = state.language;
+  const first = sheet();
+  const parts = [comparison, why, change, matters, studyFigures, appendix, objectives, claims, survives, outage, method];
+  const details = make("div", { class: "details" }, parts.map((part) => part()));
+  document.getElementById("main").replaceChildren(first, details);
+  document.getElementById("controls").replaceChildren(...controls());
+  fitToPaper(first);
+  if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
+  root.dataset.drawn = String(1 + details.childElementCount);
+};
+const dark = window.matchMedia("(prefers-color-scheme: dark)");
+root.dataset.theme = dark.matches ? "dark" : "light";
+dark.addEventListener("change", () => { root.dataset.theme = dark.matches ? "dark" : "light"; draw(); });
+// Paper shows every claim with its reason.
+window.addEventListener("beforeprint", () => document.querySelectorAll("details").forEach((d) => { d.open = true; d.dispatchEvent(new Event("toggle")); }));
+draw();

@@ -1,0 +1,42 @@
+// The saved results that the details are drawn from. A study has none.
+// All results of a kind, each with the name that tells it apart.
+const results = (kind) => [data[kind], ...(data.more ?? []).filter((one) => one.kind === kind).map((one) => one.result)]
+  .filter((result) => result).map((result, i) => ({ ...result, scenario: data.names[kind]?.[i] ?? result.scenario }));
+// A static model does not compete, and has no colour.
+let colours = 0;
+const designs = (data.designs ?? []).map(({ name, claim, kind, result, place }) => {
+  const found = results(kind)[result];
+  const run = place === null ? found : found.designs[place];
+  return { ...run, scenario: name, claim, style: claim ? null : colours++ };
+});
+const services = [...new Set(designs.flatMap((design) => Object.keys(design.services)))];
+// Those that the command was asked to show.
+const asked = new Set(designs.flatMap((design) => design.settings?.service ?? []));
+const shownServices = services.filter((service) => asked.size === 0 || asked.has(service));
+const lack = (design, service) => design.services[service]?.unavailability;
+// The share of failed requests, where the service has a demand.
+const failed = (design, service) => design.services[service]?.load?.failed_share;
+const hidesFailures = (design, service) => {
+  const [f, u] = [failed(design, service), lack(design, service)];
+  return Boolean(f) && f.low > u.high && f.estimate > 2 * u.estimate;
+};
+// Where time availability hides failed requests in any design, designs are ranked by requests.
+const byRequests = (service) => designs.some((design) => hidesFailures(design, service));
+const rank = (design, service) => (byRequests(service) && failed(design, service)) || lack(design, service);
+const worst = () => {
+  // The service with the most downtime; of equal ones the last.
+  const spread = (service) => Math.max(...designs.filter((d) => !d.claim).map((design) => rank(design, service)?.estimate ?? 0));
+  return shownServices.reduce((best, service) => (best === null || spread(service) >= 0.999 * spread(best) ? service : best), null);
+};
+state.service = data.service ?? worst();
+const marked = (u) => (u.estimate > 0 ? u.estimate : u.high);
+// The colour and the marker of a design, the same as in the figures that commands draw.
+const CROSS = "M1 4.3 4.3 1 7 3.7 9.7 1 13 4.3 10.3 7 13 9.7 9.7 13 7 10.3 4.3 13 1 9.7 3.7 7z";
+const SHAPES = ["M7 1a6 6 0 1 0 .01 0z", "M2 2h10v10H2z", "M7 .5 13 12H1z", "M7 0l7 7-7 7-7-7z", "M7 13.5 1 2h12z", "M5 1h4v4h4v4H9v4H5V9H1V5h4z"];
+const marker = (design) => {
+  const picture = svg("svg", { viewBox: "0 0 14 14", class: "marker", "aria-hidden": "true" });
+  const shape = design.claim ? CROSS : SHAPES[design.style % SHAPES.length];
+  picture.append(svg("path", { d: shape, fill: design.claim ? "var(--claim)" : `var(--design-${design.style % 7})` }));
+  return picture;
+};
+const called = (design) => make("span", { class: "design" }, marker(design), design.scenario);

@@ -1,0 +1,129 @@
+//! The HTML file of a report or a study: one template, one stylesheet, one script.
+
+use minijinja::{Environment, context};
+use serde_json::Value;
+
+const PAGE: &str = include_str!("../../../assets/report/page.html");
+const STYLE: &str = include_str!("../../../assets/report/style.css");
+const STRINGS: &str = include_str!("../../../assets/report/strings.toml");
+
+/// The files of the script. They share one scope, and each may use those before it.
+const SCRIPT: &str = concat!(
+    include_str!("../../../assets/report/script/words.js"),
+    include_str!("../../../assets/report/script/elements.js"),
+    include_str!("../../../assets/report/script/diagram.js"),
+    include_str!("../../../assets/report/script/sheet.js"),
+    include_str!("../../../assets/report/script/results.js"),
+    include_str!("../../../assets/report/script/comparison.js"),
+    include_str!("../../../assets/report/script/causes.js"),
+    include_str!("../../../assets/report/script/timeline.js"),
+    include_str!("../../../assets/report/script/claims.js"),
+    include_str!("../../../assets/report/script/tables.js"),
+    include_str!("../../../assets/report/script/main.js"),
+);
+
+pub struct Document<'a> {
+    /// Has at least a `title` and a `summary` in each language.
+    pub data: &'a Value,
+    pub language: &'a str,
+    pub date: Option<&'a str>,
+    /// SVG that the program drew.
+    pub figures: &'a [String],
+}
+
+impl Document<'_> {
+    pub fn html(&self) -> String {
+        let page = context! {
+            title => self.data["title"].as_str(),
+            headline => super::headline(self.data, self.language),
+            language => self.language,
+            date => self.date,
+            version => env!("CARGO_PKG_VERSION"),
+            figures => self.figures.to_vec(),
+            style => STYLE,
+            script => SCRIPT,
+            data => inside_script(self.data),
+            strings => inside_script(&strings()),
+        };
+        // The ending of the name turns escaping on.
+        Environment::new()
+            .render_named_str("page.html", PAGE, page)
+            .expect("the template is part of the program")
+    }
+}
+
+/// JSON that may stand between script tags: no text in it can end the element or open a
+/// comment.
+fn inside_script(value: &Value) -> String {
+    value
+        .to_string()
+        .replace('<', "\\u003c")
+        .replace('\u{2028}', "\\u2028")
+        .replace('\u{2029}', "\\u2029")
+}
+
+/// The strings of the script by key and language.
+fn strings() -> Value {
+    let table: toml::Table = STRINGS
+        .parse()
+        .expect("the strings are part of the program");
+    serde_json::to_value(table).expect("texts only")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::report::page::LANGUAGES;
+    use serde_json::json;
+
+    #[test]
+    fn every_string_is_there_in_every_language_and_used() {
+        let strings = strings();
+        let entries = strings.as_object().expect("a table");
+        for (key, entry) in entries {
+            for language in LANGUAGES {
+                let text = entry[language].as_str().unwrap_or_default();
+                assert!(!text.is_empty(), "{key} is missing in {language}");
+                for slot in ["{0}", "{1}", "{2}", "{3}", "{4}"] {
+                    let wanted = entry["en"].as_str().expect("text").contains(slot);
+                    assert_eq!(text.contains(slot), wanted, "{slot} of {key} in {language}");
+                }
+            }
+            // Conditions, units and ways of losing nodes are looked up by what the data say.
+            let by_data = [
+                "unit_",
+                "up",
+                "down",
+                "read_only",
+                "degraded",
+                "at_once",
+                "in_sequence",
+                "stopped",
+                "cut_off",
+            ];
+            let is_used = SCRIPT.contains(&format!("\"{key}\""))
+                || by_data.iter().any(|start| key.starts_with(start))
+                || key == "language";
+            assert!(is_used, "{key} is not used");
+        }
+        for used in SCRIPT
+            .split("word(\"")
+            .skip(1)
+            .filter_map(|rest| rest.split('"').next())
+        {
+            let is_start = used.ends_with('_');
+            assert!(
+                is_start || entries.contains_key(used),
+                "there is no string {used}"
+            );
+        }
+    }
+
+    #[test]
+    fn nothing_in_the_data_ends_the_script() {
+        let text = inside_script(&json!({ "text": "</script><script>alert(1)</script><!--" }));
+        assert!(!text.contains('<'));
+        let back: Value = serde_json::from_str(&text).expect("JSON");
+        assert_eq!(back["text"], "</script><script>alert(1)</script><!--");
+    }
+}

@@ -1,0 +1,233 @@
+//! The assumptions behind the numbers: failure and repair times, what is left out, prices.
+
+use super::Composer;
+use super::designs::Designs;
+use crate::diagnostic::{Diagnostic, message};
+use crate::report::page::saved::description;
+use crate::report::page::sheet::{Sheet, Words, capitalised, money, quoted};
+use crate::runner::description::{Description, Recurring};
+use serde_json::Value;
+
+/// Entries of one list; a count stands for the rest.
+const MAX_LISTED: usize = 4;
+
+/// A number of shared components of one kind.
+pub fn components(kind: &str, count: u64) -> Diagnostic {
+    let text = match kind {
+        "switch" => message("report-switches"),
+        "power" => message("report-power-feeds"),
+        _ => message("report-sites"),
+    };
+    text.value("count", count)
+}
+
+pub fn add(
+    sheet: &mut Sheet,
+    page: &Composer<'_>,
+    designs: &Designs<'_>,
+    subjects: &[(String, &Value)],
+) {
+    let words = page.words;
+    let described = subjects.iter().map(|(name, one)| (name, description(one)));
+    let described: Vec<(&String, Option<Description>)> = described.collect();
+    let all: Vec<&Description> = described.iter().flat_map(|(_, one)| one).collect();
+    // Designs that share an assumption are named together, and not at all if all share it.
+    let by_design = |text: &dyn Fn(&Description) -> Option<Diagnostic>| {
+        let mut groups: Vec<(Diagnostic, Vec<&String>)> = Vec::new();
+        for (name, design) in &described {
+            let Some(text) = design.as_ref().and_then(text) else {
+                continue;
+            };
+            match groups.iter_mut().find(|(known, _)| *known == text) {
+                Some((_, names)) => names.push(name),
+                None => groups.push((text, vec![name])),
+            }
+        }
+        let sentences = groups.into_iter().map(|(text, mut names)| {
+            if names.len() == described.len() {
+                names.clear();
+            }
+            let is_named = !names.is_empty();
+            let about = message("report-about").value("designs", names);
+            let sentence = words.sentence(about.value("text", text));
+            if is_named {
+                sentence
+            } else {
+                capitalised(sentence)
+            }
+        });
+        sentences.collect::<Vec<_>>().join(" ")
+    };
+    let mut add = |term: Diagnostic, text: String| {
+        if !text.is_empty() {
+            sheet.assumptions.push((words.text(term), text));
+        }
+    };
+    let unrecorded = subjects
+        .iter()
+        .filter(|(_, one)| one.get("design").is_none());
+    let unrecorded = unrecorded.map(|(name, one)| match one["profile"].as_str() {
+        Some(profile) => words.text(with_profile(name, profile)),
+        None => name.clone(),
+    });
+    let unrecorded: Vec<String> = unrecorded.collect();
+    add(
+        message("report-term-servers"),
+        by_design(&|one| servers(one, words)),
+    );
+    add(
+        message("report-term-shared"),
+        by_design(&|one| shared(one, &all, words)),
+    );
+    add(
+        message("report-term-operators"),
+        by_design(&|one| operators(one, words)),
+    );
+    add(
+        message("report-term-included"),
+        by_design(&|one| listed(sources(one, true))),
+    );
+    add(
+        message("report-term-excluded"),
+        by_design(&|one| listed(sources(one, false))),
+    );
+    if !unrecorded.is_empty() {
+        let text = message("report-not-recorded").value("designs", unrecorded);
+        add(message("report-term-not-recorded"), words.sentence(text));
+    }
+    add(message("report-term-cost"), prices(page, designs));
+    let uncertainty = words.sentence(message("report-uncertainty"));
+    add(message("report-term-uncertainty"), uncertainty);
+}
+
+fn with_profile(text: impl serde::Serialize, profile: &str) -> Diagnostic {
+    (message("report-with-profile").value("text", text)).value("profile", profile)
+}
+
+fn listed(parts: Vec<Diagnostic>) -> Option<Diagnostic> {
+    (!parts.is_empty()).then(|| message("report-list").value("parts", parts))
+}
+
+fn limited(mut parts: Vec<Diagnostic>) -> Option<Diagnostic> {
+    if parts.len() > MAX_LISTED + 1 {
+        let more = message("report-others").value("count", parts.len() - MAX_LISTED);
+        parts.truncate(MAX_LISTED);
+        parts.push(more);
+    }
+    (!parts.is_empty()).then(|| message("report-parts").value("parts", parts))
+}
+
+fn rates(mtbf_s: Option<f64>, mttr_s: Option<f64>, words: Words) -> Diagnostic {
+    let Some(mtbf_s) = mtbf_s else {
+        return message("report-never-fails");
+    };
+    let text = match mttr_s {
+        Some(mttr_s) => message("report-rates").value("mttr", words.time(mttr_s)),
+        None => message("report-rates-unrepaired"),
+    };
+    text.value("mtbf", words.time(mtbf_s))
+}
+
+fn servers(design: &Description, words: Words) -> Option<Diagnostic> {
+    let mut groups: Vec<(Diagnostic, Vec<String>)> = Vec::new();
+    for nodes in &design.nodes {
+        let (text, group) = (
+            rates(nodes.mtbf_s, nodes.mttr_s, words),
+            quoted(&nodes.group),
+        );
+        match groups.iter_mut().find(|(known, _)| *known == text) {
+            Some((_, names)) if names.contains(&group) => {}
+            Some((_, names)) => names.push(group),
+            None => groups.push((text, vec![group])),
+        }
+    }
+    let is_uniform = groups.len() == 1;
+    let parts = groups.into_iter().map(|(text, names)| match is_uniform {
+        true => text,
+        false => (message("report-of-part").value("part", names)).value("text", text),
+    });
+    let text = limited(parts.collect())?;
+    Some(match &design.profile {
+        Some(profile) => with_profile(text, profile),
+        None => text,
+    })
+}
+
+/// The rate of an event often grows with the number of nodes, so it is given as its range in `all`.
+fn shared(design: &Description, all: &[&Description], words: Words) -> Option<Diagnostic> {
+    let failing = design.components.iter().filter(|one| one.mtbf_s.is_some());
+    let parts = failing.map(|one| {
+        let part = message("report-rates-of").value("part", components(&one.kind, one.count));
+        part.value("text", rates(one.mtbf_s, one.mttr_s, words))
+    });
+    let every = |text: Diagnostic, one: &Recurring| {
+        let events = (all.iter()).flat_map(|d| d.correlated_failures.iter().chain(&d.partitions));
+        let times = events.filter(|other| other.name == one.name);
+        let (least, most) = times.fold((one.every_s, one.every_s), |(least, most), other| {
+            (least.min(other.every_s), most.max(other.every_s))
+        });
+        let text = text.value("name", &one.name);
+        match [least, most].map(|seconds| words.time(seconds)) {
+            [least, most] if least == most => text.value("time", least),
+            [least, most] => {
+                let range = message("report-between").value("least", least);
+                text.value("time", range.value("most", most))
+            }
+        }
+    };
+    let correlated = design.correlated_failures.iter();
+    let correlated = correlated.map(|one| every(message("report-correlated-every"), one));
+    let partitions = design.partitions.iter();
+    let partitions = partitions.map(|one| every(message("report-partition-every"), one));
+    let all = parts.chain(correlated).chain(partitions);
+    limited(all.collect()).or_else(|| Some(message("report-independent")))
+}
+
+fn operators(design: &Description, words: Words) -> Option<Diagnostic> {
+    let times = || design.operator_response_s.iter().copied();
+    let (least, most) = (times().reduce(f64::min)?, times().reduce(f64::max)?);
+    let text = match least == most {
+        true => message("report-response"),
+        false => message("report-response-range").value("most", words.time(most)),
+    };
+    Some(text.value("time", words.time(least)))
+}
+
+/// The sources of downtime that a design includes, or those that it leaves out.
+fn sources(design: &Description, included: bool) -> Vec<Diagnostic> {
+    let has = |key: &str| design.includes.iter().any(|one| one == key);
+    let all = [
+        ("process_crashes", message("report-process-crashes")),
+        ("maintenance", message("report-maintenance")),
+        ("bad_releases", message("report-bad-releases")),
+        ("human_errors", message("report-human-errors")),
+        ("failed_failovers", message("report-failed-failovers")),
+    ];
+    let chosen = all.into_iter().filter(|(key, _)| has(key) == included);
+    let mut parts: Vec<Diagnostic> = chosen.map(|(_, text)| text).collect();
+    match included {
+        true => parts.extend(has("transitions").then(|| message("report-own-events"))),
+        false => parts.push(message("report-anything-else")),
+    }
+    parts
+}
+
+fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
+    let mut sentences = Vec::new();
+    let is_priced = designs.all.iter().any(|one| designs.cost(one).is_some());
+    if let Some(costs) = designs.costs.as_ref().filter(|_| is_priced) {
+        let node = costs.per_year(&[("node".to_owned(), 1.0)]);
+        sentences.push(match (page.costs, node) {
+            (None, Ok(node)) => {
+                message("report-built-in-prices").value("cost", money(node, &costs.currency))
+            }
+            _ => message("report-own-prices"),
+        });
+    }
+    let mut priced = (page.found.of_kind("plan")).chain(page.found.of_kind("advise"));
+    if priced.any(|(_, result)| result["settings"]["cost"].is_null()) {
+        sentences.push(message("report-built-in-change-prices"));
+    }
+    let sentences = sentences.into_iter().map(|one| page.words.sentence(one));
+    sentences.collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,310 @@
+//! The designs of a report: their ranking, and the table of services by designs with their cost.
+
+use super::{Composer, MAX_DESIGNS};
+use crate::automaton::Nanos;
+use crate::diagnostic::message;
+use crate::estimate::Estimate;
+use crate::report::page::found::Design;
+use crate::report::page::saved::{description, entries, estimate, list, text};
+use crate::report::page::sheet::{Cell, Sheet, Table, Tone, money, target};
+use crate::report::ranking::{Candidate, ClaimStatus, Ranking};
+use crate::report::text::digits;
+use crate::scenario::advice::Costs;
+use serde_json::Value;
+
+const MAX_SERVICES: usize = 8;
+
+pub struct Designs<'a> {
+    pub all: Vec<Design<'a>>,
+    /// Those that fit on the first page.
+    pub shown: Vec<usize>,
+    /// The services that the commands were asked to show.
+    pub services: Vec<&'a str>,
+    /// The services in which downtime hides failed requests; they are ranked by these.
+    pub by_requests: Vec<&'a str>,
+    pub ranking: Ranking,
+    pub costs: Option<Costs>,
+    has_own_prices: bool,
+}
+
+impl<'a> Design<'a> {
+    pub(super) fn service(&self, name: &str) -> &'a Value {
+        &self.run["services"][name]
+    }
+
+    pub(super) fn unavailability(&self, service: &str) -> Option<Estimate> {
+        estimate(&self.service(service)["unavailability"])
+    }
+
+    pub(super) fn failed_share(&self, service: &str) -> Option<Estimate> {
+        estimate(&self.service(service)["load"]["failed_share"])
+    }
+
+    /// Whether clearly more requests fail than the downtime explains.
+    pub(super) fn hides_failures(&self, service: &str) -> bool {
+        let both = self.failed_share(service).zip(self.unavailability(service));
+        both.is_some_and(|(f, down)| f.low > down.high && f.estimate > 2.0 * down.estimate)
+    }
+
+    /// The highest availability that is claimed, and the worst verdict on any service's claim.
+    pub(super) fn claim(&self) -> Option<(f64, ClaimStatus)> {
+        let claims = self.claims().map(|(_, claimed, status)| (claimed, status));
+        claims.reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
+    }
+
+    pub(super) fn claims(&self) -> impl Iterator<Item = (&'a str, f64, ClaimStatus)> {
+        entries(&self.run["services"]).filter_map(|(name, service)| {
+            let claimed = service["claimed"].as_f64()?;
+            let down = estimate(&service["unavailability"])?;
+            Some((name, claimed, ClaimStatus::of(&down, claimed)))
+        })
+    }
+}
+
+impl<'a> Designs<'a> {
+    pub fn new(page: &Composer<'a>) -> Designs<'a> {
+        let all = page.found.designs();
+        let mut services: Vec<&str> = Vec::new();
+        for design in &all {
+            let asked: Vec<&str> = list(&design.run["settings"]["service"]).map(text).collect();
+            for (name, _) in entries(&design.run["services"]) {
+                let is_asked = asked.is_empty() || asked.contains(&name);
+                if (is_asked || page.service == Some(name)) && !services.contains(&name) {
+                    services.push(name);
+                }
+            }
+        }
+        let mut by_requests = services.clone();
+        by_requests.retain(|name| all.iter().any(|design| design.hides_failures(name)));
+        let mut designs = Designs {
+            shown: Vec::new(),
+            ranking: Ranking::new(&[], |_, _, _| None),
+            costs: page.costs.cloned().or_else(|| Costs::built_in().ok()),
+            has_own_prices: page.costs.is_some(),
+            all,
+            services,
+            by_requests,
+        };
+        designs.ranking = designs.ranked(&designs.services);
+        let mut shown: Vec<usize> = (0..designs.all.len()).collect();
+        shown.sort_by_key(|&index| std::cmp::Reverse(designs.wins(index)));
+        shown.truncate(MAX_DESIGNS);
+        shown.sort_unstable();
+        Designs { shown, ..designs }
+    }
+
+    /// The number of services in which a design is best or tied for best.
+    pub fn wins(&self, design: usize) -> usize {
+        let services = self.ranking.services.iter();
+        services.filter(|one| one.best.contains(&design)).count()
+    }
+
+    /// The share of time or of requests by which a service is ranked.
+    fn measure(&self, design: &Design<'_>, service: &str) -> Option<Estimate> {
+        let failed = design.failed_share(service);
+        let failed = failed.filter(|_| self.by_requests.contains(&service));
+        failed.or(design.unavailability(service))
+    }
+
+    pub fn ranked(&self, services: &[&'a str]) -> Ranking {
+        let candidates = self.all.iter().map(|design| Candidate {
+            is_static: design.is_static,
+            services: (services.iter())
+                .filter_map(|&name| Some((name, self.measure(design, name)?)))
+                .collect(),
+        });
+        Ranking::new(&candidates.collect::<Vec<_>>(), |a, b, service| {
+            let (a, b) = (&self.all[a], &self.all[b]);
+            let paired = list(a.differences).find(|one| {
+                a.document == b.document
+                    && (one["a"] == a.run["scenario"] && one["b"] == b.run["scenario"])
+                    && one["service"] == service
+            })?;
+            estimate(match self.by_requests.contains(&service) {
+                true => &paired["failed_share"],
+                false => &paired["unavailability"],
+            })
+        })
+    }
+
+    /// The services of a design, the one with the most downtime first; of equal ones the last.
+    pub fn worst_services(&self, design: &Design<'_>) -> Vec<(&'a str, Estimate)> {
+        let measured = |name: &&'a str| Some((*name, design.unavailability(name)?));
+        let mut services: Vec<_> = self.services.iter().rev().filter_map(measured).collect();
+        services.sort_by(|(_, a), (_, b)| b.estimate.total_cmp(&a.estimate));
+        services
+    }
+
+    /// The yearly cost of the nodes, by the rule of `plan`.
+    pub fn cost(&self, design: &Design<'_>) -> Option<f64> {
+        let costs = self.costs.as_ref().filter(|_| !design.is_static)?;
+        let items = match description(design.run) {
+            Some(described) => (described.nodes.iter())
+                .map(|nodes| (costs.node_item(&nodes.group), nodes.count as f64))
+                .collect(),
+            // Without the groups, prices for single groups cannot be applied.
+            None if self.has_own_prices => return None,
+            None => vec![("node".to_owned(), design.run["nodes"].as_f64()?)],
+        };
+        costs.per_year(&items).ok()
+    }
+
+    pub fn cost_text(&self, design: &Design<'_>) -> Option<String> {
+        Some(money(self.cost(design)?, &self.costs.as_ref()?.currency))
+    }
+
+    pub fn add_table(&self, sheet: &mut Sheet, page: &Composer<'_>) {
+        let words = page.words;
+        let (services, hidden) = self.listed_services(page.service);
+        let mut table = match self.all.as_slice() {
+            [] => return,
+            [only] => self.table_of_one(page, only, &services),
+            _ => self.table_of_several(page, &services),
+        };
+        table.foot = self.foot(page);
+        let more_designs = self.all.len() - self.shown.len();
+        let omitted = [
+            (hidden, message("report-more-services")),
+            (more_designs, message("report-more-designs")),
+        ];
+        for (count, text) in omitted.into_iter().filter(|(count, _)| *count > 0) {
+            table
+                .legend
+                .push(words.sentence(text.value("count", count)));
+        }
+        sheet.tables.push(table);
+    }
+
+    /// The services with the most downtime in their own order, and the number of the others.
+    fn listed_services(&self, chosen: Option<&str>) -> (Vec<&'a str>, usize) {
+        let worst = |name: &str| {
+            let all = self.all.iter().filter_map(|one| self.measure(one, name));
+            let bonus = f64::from(u8::from(chosen == Some(name)));
+            bonus + all.map(|down| down.estimate).fold(0.0, f64::max)
+        };
+        let mut kept = self.services.clone();
+        kept.sort_by(|a, b| worst(b).total_cmp(&worst(a)));
+        kept.truncate(MAX_SERVICES);
+        let mut listed = self.services.clone();
+        listed.retain(|name| kept.contains(name));
+        (listed, self.services.len() - kept.len())
+    }
+
+    fn table_of_one(&self, page: &Composer<'_>, design: &Design<'_>, services: &[&str]) -> Table {
+        let words = page.words;
+        let row = |name: &&str| {
+            let down = design.unavailability(name)?;
+            let outages = estimate(&design.service(name)["outages_per_year"]);
+            Some(vec![
+                Cell::new(page.label(name)),
+                match self.cell(page, design, name) {
+                    cell if self.by_requests.contains(name) => cell,
+                    cell => cell.note(""),
+                },
+                Cell::new(words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR))),
+                Cell::new(digits::availability(&down)),
+                outages.map_or_else(Cell::default, |one| words.cell(digits::frequency(&one))),
+            ])
+        };
+        let confidence = design.run["confidence"].as_f64().unwrap_or(0.95);
+        let header = [
+            message("report-service"),
+            message("report-downtime"),
+            message("report-interval").value("level", target(confidence)),
+            message("report-availability"),
+            message("report-outages"),
+        ];
+        Table {
+            title: words.text(message("report-table-of-one").value("design", &design.name)),
+            header: header.map(|label| words.cell(label)).to_vec(),
+            text_columns: 1,
+            rows: services.iter().filter_map(row).collect(),
+            ..Table::default()
+        }
+    }
+
+    fn table_of_several(&self, page: &Composer<'_>, services: &[&str]) -> Table {
+        let words = page.words;
+        let row = |name: &&str| {
+            let ranked = self.ranking.service(name).filter(|one| one.is_decided());
+            let cell = |index: &usize| {
+                let cell = self.cell(page, &self.all[*index], name);
+                match ranked.is_some_and(|one| one.best.contains(index)) {
+                    true => cell.tone(Tone::Best),
+                    false => cell,
+                }
+            };
+            let label = [Cell::new(page.label(name))].into_iter();
+            label.chain(self.shown.iter().map(cell)).collect()
+        };
+        let heading = |index: &usize| match &self.all[*index] {
+            one if one.is_static => Cell::new(&one.name).note(words.text(message("report-static"))),
+            one => Cell::new(&one.name),
+        };
+        let first = [words.cell(message("report-service"))].into_iter();
+        let is_marked = self.ranking.services.iter().any(|one| one.is_decided());
+        let legend = is_marked.then(|| words.sentence(message("report-legend-best")));
+        Table {
+            title: words.text(message("report-table-of-several")),
+            header: first.chain(self.shown.iter().map(heading)).collect(),
+            text_columns: 1,
+            rows: services.iter().map(row).collect(),
+            foot: Vec::new(),
+            legend: legend.into_iter().collect(),
+        }
+    }
+
+    fn cell(&self, page: &Composer<'_>, design: &Design<'_>, service: &str) -> Cell {
+        let Some(down) = design.unavailability(service) else {
+            return Cell::new("\u{2013}");
+        };
+        let cell = Cell::new(page.words.downtime(&down));
+        match design.failed_share(service) {
+            Some(failed) if self.by_requests.contains(&service) => {
+                let failed = message("report-failed").value("share", digits::percent(&failed));
+                cell.note(page.words.text(failed))
+            }
+            _ => cell.note(digits::availability(&down)),
+        }
+    }
+
+    /// The rows of claims and costs.
+    fn foot(&self, page: &Composer<'_>) -> Vec<Vec<Cell>> {
+        let words = page.words;
+        let shown = || self.shown.iter().map(|&index| &self.all[index]);
+        let claim = |design: &Design<'_>| {
+            let Some((claimed, status)) = design.claim().filter(|_| !design.is_static) else {
+                return Cell::new("\u{2013}");
+            };
+            let (tone, verdict) = match status {
+                ClaimStatus::Holds => (Tone::Good, message("report-holds")),
+                ClaimStatus::Undecided => (Tone::Open, message("report-undecided")),
+                ClaimStatus::Fails => (Tone::Bad, message("report-fails")),
+            };
+            let is_one_claim = design.claims().all(|(_, own, _)| own == claimed);
+            match is_one_claim {
+                true => Cell::new(target(claimed))
+                    .note(words.text(verdict))
+                    .tone(tone),
+                false => words.cell(verdict).tone(tone),
+            }
+        };
+        let cost = |design: &Design<'_>| {
+            let nodes = message("report-servers").value("count", &design.run["nodes"]);
+            let cost = match self.cost_text(design) {
+                Some(cost) => Cell::new(cost),
+                None if design.is_static => Cell::new("\u{2013}"),
+                None => words.cell(message("report-unknown")),
+            };
+            cost.note(words.text(nodes))
+        };
+        let mut rows: Vec<Vec<Cell>> = Vec::new();
+        if shown().any(|design| !design.is_static && design.claim().is_some()) {
+            let label = [words.cell(message("report-claim"))].into_iter();
+            rows.push(label.chain(shown().map(claim)).collect());
+        }
+        let label = [words.cell(message("report-cost-assumed"))].into_iter();
+        rows.push(label.chain(shown().map(cost)).collect());
+        rows
+    }
+}

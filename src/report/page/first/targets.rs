@@ -1,0 +1,324 @@
+//! The answers to availability targets: `plan`, `solve-for` and `slo`.
+
+use super::Composer;
+use crate::diagnostic::{Diagnostic, message};
+use crate::estimate::Estimate;
+use crate::report::page::saved::{description, entries, estimate, list, text, texts};
+use crate::report::page::sheet::{Cell, Sheet, Table, Tone, amount, money, quoted, target};
+use crate::report::text::{digits, numbers};
+use crate::report::{changes, settings};
+use crate::runner::description::Description;
+use serde_json::Value;
+
+/// Designs of a plan on the first page.
+const MAX_PLANNED: usize = 6;
+/// Results of one kind that get a sentence on the first page.
+pub const MAX_RESULTS: usize = 3;
+
+/// A target as a share of time or of requests.
+fn availability_target(share: &Value, means: &Value) -> Diagnostic {
+    let text = match means == "requests" {
+        true => message("report-target-requests"),
+        false => message("report-target-time"),
+    };
+    text.value("target", target(share.as_f64().unwrap_or(f64::NAN)))
+}
+
+/// The unavailability that a target is about.
+fn judged(result: &Value) -> Option<Estimate> {
+    estimate(&result["failed_share"]).or(estimate(&result["unavailability"]))
+}
+
+pub fn add_plans(sheet: &mut Sheet, page: &Composer<'_>) {
+    for (name, result) in page.found.of_kind("plan") {
+        let name = quoted(&name);
+        let plan = Plan { page, name, result };
+        let mut rows: Vec<&Value> = list(&result["designs"]).collect();
+        rows.retain(|one| {
+            plan.is_best(one) || (one["has_effect"] != false && judged(one).is_some())
+        });
+        let cost = |one: &Value| one["cost_per_year"].as_f64().unwrap_or(f64::INFINITY);
+        rows.sort_by(|a, b| cost(a).total_cmp(&cost(b)));
+        sheet.answers.extend(plan.answers(&rows));
+        let has_room = sheet.tables.len() < 2;
+        if !has_room || rows.len() > MAX_PLANNED {
+            sheet.appendix.push(plan.table(&rows));
+        }
+        if has_room {
+            sheet.tables.push(plan.table(&plan.nearest(&rows)));
+        }
+        if let Some((best, design)) = plan.best().zip(plan.best_design()) {
+            let title = message("report-planned").value("design", plan.title(best));
+            (sheet.diagrams).push(page.diagram(page.words.text(title), design));
+        }
+    }
+}
+
+struct Plan<'a, 'b> {
+    page: &'b Composer<'a>,
+    name: String,
+    result: &'b Value,
+}
+
+impl<'b> Plan<'_, 'b> {
+    fn best(&self) -> Option<&'b Value> {
+        self.result["designs"].get(self.result["best"].as_u64()? as usize)
+    }
+
+    fn is_best(&self, design: &Value) -> bool {
+        self.best().is_some_and(|best| std::ptr::eq(best, design))
+    }
+
+    /// The chosen design, where it differs from the scenario only in the sizes of uniform groups.
+    fn best_design(&self) -> Option<Description> {
+        let best = self
+            .best()
+            .filter(|best| list(&best["changes"]).count() == 0)?;
+        let mut design = description(self.result)?;
+        let has_shared_parts_only = design.components.iter().all(|one| one.count == 1);
+        if !has_shared_parts_only || design.nodes.len() != entries(&best["groups"]).count() {
+            return None;
+        }
+        for nodes in &mut design.nodes {
+            nodes.count = best["groups"][&nodes.group].as_u64()?;
+        }
+        Some(design)
+    }
+
+    /// The size of a design and its changes.
+    fn title(&self, design: &Value) -> String {
+        let words = self.page.words;
+        let groups: Vec<_> = entries(&design["groups"]).collect();
+        let mut parts = vec![match groups.len() {
+            0 | 1 => words.text(message("report-servers").value("count", &design["nodes"])),
+            _ => (groups
+                .iter()
+                .map(|(group, n)| format!("{group} \u{d7} {n}")))
+            .collect::<Vec<_>>()
+            .join(", "),
+        }];
+        let set = texts(&design["set"]);
+        for (index, id) in list(&design["changes"]).map(text).enumerate() {
+            let saved = design["change_texts"][index].as_str().unwrap_or(id);
+            let title = changes::title(id, &set, words.language());
+            let title = title.unwrap_or_else(|| saved.to_owned());
+            parts.push(match changes::risk(id, words.language()) {
+                Some(risk) => format!("{title} ({risk})"),
+                None => title,
+            });
+        }
+        parts.join(" + ")
+    }
+
+    fn cost(&self, design: &Value) -> String {
+        let cost = design["cost_per_year"].as_f64().unwrap_or(f64::NAN);
+        money(cost, text(&self.result["currency"]))
+    }
+
+    fn answers(&self, rows: &[&Value]) -> Vec<Cell> {
+        let (words, goal) = (self.page.words, &self.result["target"]);
+        let mut targets = vec![availability_target(&goal["availability"], &goal["means"])];
+        if let Some(seconds) = goal["failover_p99_s"].as_f64() {
+            targets.push(message("report-target-failover").value("time", words.time(seconds)));
+        }
+        if let Some(limit) = goal["utilisation"].as_f64() {
+            let text = message("report-target-utilisation").value("limit", target(limit));
+            targets.push(text.value("lost", &goal["lost"]));
+        }
+        let best = self.best();
+        let price = |one: &Value| one["cost_per_year"].as_f64();
+        let is_cheaper = |one: &Value| best.is_none_or(|best| price(one) < price(best));
+        let is_open = |one: &&&Value| one["verdict"] == "unknown" && is_cheaper(one);
+        let open = rows.iter().filter(is_open).count();
+        let (tone, answer) = match best {
+            Some(best) => {
+                let text = message("report-plan-best").value("design", self.title(best));
+                (Tone::Good, text.value("cost", self.cost(best)))
+            }
+            None if open > 0 => (Tone::Open, message("report-plan-unconfirmed")),
+            None => (Tone::Bad, message("report-plan-none")),
+        };
+        let goal = (message("report-plan-targets").value("targets", targets))
+            .value("service", self.page.named(text(&goal["service"])));
+        let mut answers = vec![
+            words.answer(tone, answer.value("name", &self.name)),
+            words.answer(Tone::Plain, goal),
+        ];
+        if best.is_some() && open > 0 {
+            let cheaper = message("report-plan-cheaper-undecided").value("count", open);
+            answers.push(words.answer(Tone::Open, cheaper));
+        }
+        answers
+    }
+
+    /// The chosen design, the sizes without changes, then the best trade-offs; by cost.
+    fn nearest<'c>(&self, rows: &[&'c Value]) -> Vec<&'c Value> {
+        let down = |one: &Value| judged(one).map_or(1.0, |down| down.estimate);
+        let leading = (rows.iter().copied()).min_by(|a, b| down(a).total_cmp(&down(b)));
+        let anchor = self.best().or(leading);
+        let at = (rows.iter()).position(|one| anchor.is_some_and(|best| std::ptr::eq(best, *one)));
+        let at = at.unwrap_or_default();
+        let mut kept: Vec<usize> = (0..rows.len()).collect();
+        kept.sort_by_key(|&index| {
+            let is_changed = list(&rows[index]["changes"]).count() > 0;
+            let is_dominated = rows[index]["pareto"] != true;
+            (index != at, is_changed, is_dominated, index.abs_diff(at))
+        });
+        kept.truncate(MAX_PLANNED);
+        kept.sort_unstable();
+        kept.into_iter().map(|index| rows[index]).collect()
+    }
+
+    fn table(&self, rows: &[&Value]) -> Table {
+        let (words, goal) = (self.page.words, &self.result["target"]);
+        let has_limit = goal["utilisation"].is_number();
+        let row = |design: &&Value| {
+            let (tone, verdict) = match text(&design["verdict"]) {
+                _ if self.is_best(design) => (Tone::Best, message("report-met")),
+                _ if design["meets"] == true => (Tone::Good, message("report-met")),
+                "unknown" => (Tone::Open, message("report-undecided")),
+                _ => (Tone::Bad, message("report-missed")),
+            };
+            let shown = |value: Option<String>| Cell::new(value.unwrap_or("\u{2013}".to_owned()));
+            let mut cells = vec![
+                Cell::new(self.title(design)),
+                Cell::new(self.cost(design)),
+                shown(judged(design).map(|down| digits::availability(&down))),
+                shown(estimate(&design["unavailability"]).map(|down| words.downtime(&down))),
+            ];
+            let utilisation = design["utilisation"].as_f64().map(numbers::percent);
+            cells.extend(has_limit.then(|| shown(utilisation)));
+            cells.push(words.cell(verdict).tone(tone));
+            cells
+        };
+        let mut header = vec![
+            message("report-design"),
+            message("report-cost-assumed"),
+            match goal["means"] == "requests" {
+                true => message("report-request-availability"),
+                false => message("report-availability"),
+            },
+            message("report-downtime"),
+        ];
+        header.extend(has_limit.then(|| message("report-peak-utilisation")));
+        header.push(message("report-targets"));
+        Table {
+            title: words.text(message("report-plan-table").value("name", &self.name)),
+            header: header.into_iter().map(|label| words.cell(label)).collect(),
+            text_columns: 1,
+            rows: rows.iter().map(row).collect(),
+            ..Table::default()
+        }
+    }
+}
+
+pub fn add_solutions(sheet: &mut Sheet, page: &Composer<'_>) {
+    let (words, language) = (page.words, page.words.language());
+    for (index, (name, result)) in page.found.of_kind("solve-for").enumerate() {
+        let varied = || list(&result["turned"]);
+        let setting = |one: &Value| settings::name(text(&one["path"]), language);
+        let shown = |value: &Value| words.with_unit(settings::value(text(value)));
+        let change = |one: &Value| {
+            // A whole distribution is no value to read out; the factor says the same.
+            let factor = result["at"]["estimate"].as_f64();
+            let change = match factor.filter(|_| text(&one["then"]).starts_with('{')) {
+                Some(factor) => message("report-scaled").value("factor", amount(factor)),
+                None => (message("report-set-to").value("then", shown(&one["then"])))
+                    .value("now", shown(&one["now"])),
+            };
+            change.value("setting", setting(one))
+        };
+        let (tone, answer) = match result["reached"] == true {
+            true => {
+                let changed = varied().filter(|one| one["then"].is_string());
+                let changes: Vec<_> = changed.map(change).collect();
+                (
+                    Tone::Good,
+                    message("report-solved").value("changes", changes),
+                )
+            }
+            false => {
+                let names: Vec<_> = varied().map(setting).collect();
+                (
+                    Tone::Open,
+                    message("report-unsolved").value("settings", names),
+                )
+            }
+        };
+        let goal = availability_target(&result["target"], &result["target_means"]);
+        let answer = (answer.value("design", &name).value("target", goal))
+            .value("service", page.named(text(&result["service"])));
+        let mut table = trials(page, &name, result);
+        match index < MAX_RESULTS {
+            true => sheet.answers.push(words.answer(tone, answer)),
+            false => table.legend.push(words.sentence(answer)),
+        }
+        sheet.appendix.push(table);
+    }
+}
+
+/// The values that `solve-for` tried.
+fn trials(page: &Composer<'_>, name: &str, result: &Value) -> Table {
+    let words = page.words;
+    let row = |trial: &Value| {
+        let down = estimate(&trial["unavailability"])?;
+        let set = texts(&trial["set"]).join(", ");
+        Some(vec![
+            Cell::new(
+                trial["at"]
+                    .as_f64()
+                    .filter(|_| set.is_empty())
+                    .map_or(set, amount),
+            ),
+            Cell::new(digits::availability(&judged(trial)?)),
+            Cell::new(words.downtime(&down)),
+        ])
+    };
+    let header = [
+        message("report-setting"),
+        match result["target_means"] == "requests" {
+            true => message("report-request-availability"),
+            false => message("report-availability"),
+        },
+        message("report-downtime"),
+    ];
+    Table {
+        title: words.text(message("report-trials").value("name", quoted(name))),
+        header: header.map(|label| words.cell(label)).to_vec(),
+        text_columns: 1,
+        rows: list(&result["tried"]).filter_map(row).collect(),
+        ..Table::default()
+    }
+}
+
+/// The objective that is most likely to be missed.
+pub fn add_objectives(sheet: &mut Sheet, page: &Composer<'_>) {
+    for (name, result) in page.found.of_kind("slo").take(MAX_RESULTS) {
+        let risks = entries(&result["services"]).filter_map(|(service, objective)| {
+            let month = &objective["month"];
+            let used = estimate(&month["budget_used"])?;
+            Some((
+                service,
+                objective,
+                estimate(&month["breach_probability"])?,
+                used,
+            ))
+        });
+        let worst = risks.max_by(|a, b| a.2.estimate.total_cmp(&b.2.estimate));
+        let Some((service, objective, breach, used)) = worst else {
+            continue;
+        };
+        let goal = availability_target(&objective["target"], &objective["measure"]);
+        let answer = (message("report-objective").value("design", name))
+            .value("service", page.named(service))
+            .value("target", goal)
+            .value("breach", digits::percent(&breach))
+            .value("used", digits::percent(&used));
+        let tone = if used.low > 1.0 {
+            Tone::Bad
+        } else {
+            Tone::Plain
+        };
+        sheet.answers.push(page.words.answer(tone, answer));
+    }
+}

@@ -1,0 +1,217 @@
+//! The recommendation among the designs of a report, and the verdict on claimed availabilities.
+
+use super::Composer;
+use super::designs::Designs;
+use crate::diagnostic::{Diagnostic, message};
+use crate::report::page::found::Design;
+use crate::report::page::sheet::{Sheet, Tone, target};
+use crate::report::ranking::{ClaimStatus, Ranking, Verdict};
+use crate::report::text::digits;
+
+/// Services that a sentence names; the table has the others.
+const NAMED_SERVICES: usize = 3;
+/// Groups of services with the same best design that a sentence names.
+const NAMED_GROUPS: usize = 4;
+
+pub fn add<'a>(sheet: &mut Sheet, page: &Composer<'a>, designs: &Designs<'a>) {
+    let chosen = page.service.filter(|name| designs.services.contains(name));
+    let narrowed = chosen.map(|name| designs.ranked(&[name]));
+    let ranking = narrowed.as_ref().unwrap_or(&designs.ranking);
+    let judge = Judge {
+        page,
+        designs,
+        chosen,
+    };
+    let mut answers = judge.recommendation(ranking);
+    if chosen.is_some() && designs.ranking.verdict() == Verdict::Disagree {
+        answers.push((Tone::Open, message("report-disagree")));
+        answers.push((Tone::Plain, judge.best_by_service(&designs.ranking)));
+    }
+    answers.extend(judge.failed_requests());
+    answers.extend(judge.claim());
+    let statics = designs.all.iter().filter(|design| design.is_static);
+    let statics: Vec<&str> = statics.map(|design| design.name.as_str()).collect();
+    if !statics.is_empty() {
+        let text = message("report-static-models").value("designs", statics);
+        answers.push((Tone::Plain, text));
+    }
+    let answers = answers.into_iter();
+    (sheet.answers).extend(answers.map(|(tone, text)| page.words.answer(tone, text)));
+}
+
+struct Judge<'a, 'b> {
+    page: &'b Composer<'a>,
+    designs: &'b Designs<'a>,
+    chosen: Option<&'a str>,
+}
+
+impl Judge<'_, '_> {
+    fn names(&self, designs: &[usize]) -> Vec<&str> {
+        let name = |&index: &usize| self.designs.all[index].name.as_str();
+        designs.iter().map(name).collect()
+    }
+
+    fn recommendation(&self, ranking: &Ranking) -> Vec<(Tone, Diagnostic)> {
+        let all = &self.designs.all;
+        let scope = match ranking.services.as_slice() {
+            [one] => message("report-scope-one").value("service", self.page.named(&one.service)),
+            _ => message("report-scope-all"),
+        };
+        let mut answers = Vec::new();
+        match ranking.verdict() {
+            Verdict::Alone => {
+                let only = ranking.competing.first();
+                answers.extend(only.and_then(|&index| self.result_of(&all[index])));
+            }
+            Verdict::Best(best) if all[best[0]].is_static => {
+                let text = message("report-best-static").value("designs", self.names(&best));
+                answers.push((Tone::Plain, text.value("scope", scope)));
+            }
+            Verdict::Best(best) if best.len() == 1 => {
+                let design = &all[best[0]];
+                let text = message("report-recommended").value("design", &design.name);
+                answers.push((Tone::Good, text));
+                let is_sole = ranking.services.iter().all(|one| one.best.len() == 1);
+                let reason = match is_sole {
+                    true => message("report-most-available"),
+                    false => message("report-most-available-or-tied"),
+                };
+                answers.push((Tone::Plain, reason.value("scope", scope)));
+                answers.extend(self.result_of(design));
+            }
+            Verdict::Best(best) => {
+                let text = message("report-tied").value("designs", self.names(&best));
+                answers.push((Tone::Open, text.value("scope", scope)));
+                answers.push((Tone::Plain, message("report-not-significant")));
+                answers.extend(self.cheapest(&best));
+            }
+            Verdict::NoDifference => {
+                let text = message("report-no-difference").value("scope", scope);
+                answers.push((Tone::Open, text));
+                answers.extend(self.cheapest(&ranking.competing));
+            }
+            Verdict::Disagree => {
+                answers.push((Tone::Open, message("report-disagree")));
+                answers.push((Tone::Plain, message("report-depends-on-priorities")));
+                answers.push((Tone::Plain, self.best_by_service(ranking)));
+            }
+            Verdict::Incomparable => answers.push((Tone::Open, message("report-incomparable"))),
+        }
+        answers
+    }
+
+    /// The availability of the chosen service of a design, or of its worst.
+    fn result_of(&self, design: &Design<'_>) -> Option<(Tone, Diagnostic)> {
+        let services = self.designs.worst_services(design);
+        let chosen = services.iter().find(|(name, _)| Some(*name) == self.chosen);
+        let (service, down) = chosen.or(services.first())?;
+        let text = match chosen.is_none() && services.len() > 1 {
+            true => message("report-worst-service"),
+            false => message("report-one-service"),
+        };
+        let text = (text.value("design", &design.name))
+            .value("service", self.page.named(service))
+            .value("availability", digits::availability(down))
+            .value("downtime", self.page.words.downtime(down));
+        // A high time availability is no good news while requests fail.
+        Some(match design.failed_share(service) {
+            Some(failed) if design.hides_failures(service) => {
+                let text = message("report-but-requests-fail").value("text", text);
+                (Tone::Bad, text.value("share", digits::percent(&failed)))
+            }
+            _ => (Tone::Plain, text),
+        })
+    }
+
+    /// The one of these designs that costs less than all the others.
+    fn cheapest(&self, among: &[usize]) -> Option<(Tone, Diagnostic)> {
+        let designs = among.iter().map(|&index| &self.designs.all[index]);
+        let priced = designs.map(|design| Some((self.designs.cost(design)?, design)));
+        let mut priced: Vec<_> = priced.collect::<Option<_>>()?;
+        priced.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+        let [(least, design), (next, _), ..] = priced.as_slice() else {
+            return None;
+        };
+        let text = message("report-cheapest").value("design", &design.name);
+        let text = text.value("cost", self.designs.cost_text(design));
+        (least < next).then_some((Tone::Plain, text))
+    }
+
+    fn best_by_service(&self, ranking: &Ranking) -> Diagnostic {
+        let mut groups: Vec<(Vec<usize>, Vec<String>)> = Vec::new();
+        for ranked in ranking.services.iter().filter(|one| one.is_decided()) {
+            let (mut best, service) = (ranked.best.clone(), self.page.named(&ranked.service));
+            best.sort_unstable();
+            match groups.iter_mut().find(|(known, _)| *known == best) {
+                Some((_, services)) => services.push(service),
+                None => groups.push((best, vec![service])),
+            }
+        }
+        groups.sort_by_key(|(best, _)| best.len());
+        let parts = groups
+            .into_iter()
+            .take(NAMED_GROUPS)
+            .map(|(best, mut all)| {
+                if all.len() > NAMED_SERVICES + 1 {
+                    let more = message("report-others").value("count", all.len() - NAMED_SERVICES);
+                    all.truncate(NAMED_SERVICES);
+                    all.push(self.page.words.text(more));
+                }
+                let part = message("report-best-for").value("designs", self.names(&best));
+                part.value("names", all)
+            });
+        message("report-best-by-service").value("parts", parts.collect::<Vec<_>>())
+    }
+
+    /// The largest share of failed requests that downtime hides.
+    fn failed_requests(&self) -> Option<(Tone, Diagnostic)> {
+        let designs = self.designs;
+        let pairs = designs.all.iter().flat_map(|design| {
+            let hiding = designs.by_requests.iter();
+            let hiding = hiding.filter(|name| design.hides_failures(name));
+            hiding.filter_map(move |name| Some((design, name, design.failed_share(name)?)))
+        });
+        let (design, service, failed) =
+            pairs.max_by(|a, b| a.2.estimate.total_cmp(&b.2.estimate))?;
+        let text = match designs.all.len() {
+            1 if designs.services.len() == 1 => return None,
+            1 => message("report-requests-fail"),
+            _ => message("report-ranked-by-requests"),
+        };
+        let text = (text.value("design", &design.name))
+            .value("service", self.page.named(service))
+            .value("share", digits::percent(&failed));
+        Some((Tone::Bad, text))
+    }
+
+    /// The verdict on the boldest claim; the table has the others.
+    fn claim(&self) -> Option<(Tone, Diagnostic)> {
+        let designs = self.designs.all.iter().filter(|design| !design.is_static);
+        let claiming = designs.filter_map(|design| Some((design, design.claim()?)));
+        let (design, (_, status)) = claiming.max_by(|a, b| a.1.0.total_cmp(&b.1.0))?;
+        let deciding = design.claims().filter(|(.., own)| *own == status);
+        let deciding = deciding
+            .filter_map(|(name, claimed, _)| Some((name, claimed, design.unavailability(name)?)));
+        let deciding: Vec<_> = deciding.collect();
+        let (service, claimed, down) =
+            (deciding.iter()).min_by(|a, b| a.2.estimate.total_cmp(&b.2.estimate))?;
+        let is_unanimous = deciding.len() > 1
+            && deciding.len() == design.claims().count()
+            && deciding.iter().all(|(_, own, _)| own == claimed);
+        let (tone, text) = match (status, is_unanimous) {
+            (ClaimStatus::Holds, true) => (Tone::Good, message("report-claim-holds-for-all")),
+            (ClaimStatus::Holds, false) => (Tone::Good, message("report-claim-holds")),
+            (ClaimStatus::Undecided, _) => (Tone::Open, message("report-claim-undecided")),
+            (ClaimStatus::Fails, _) if digits::is_bound(down) => {
+                (Tone::Bad, message("report-claim-fails-by-bound"))
+            }
+            (ClaimStatus::Fails, true) => (Tone::Bad, message("report-claim-fails-for-all")),
+            (ClaimStatus::Fails, false) => (Tone::Bad, message("report-claim-fails")),
+        };
+        let text = (text.value("design", &design.name))
+            .value("claim", target(*claimed))
+            .value("service", self.page.named(service))
+            .value("availability", digits::availability(down));
+        Some((tone, text))
+    }
+}

@@ -1,0 +1,37 @@
+//! Reads values out of saved results. What an earlier release did not record is absent, never zero.
+
+use crate::estimate::Estimate;
+use crate::runner::description::Description;
+use serde::Deserialize;
+use serde_json::Value;
+
+pub fn list(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
+}
+
+pub fn entries(value: &Value) -> impl Iterator<Item = (&str, &Value)> {
+    let entries = value.as_object().into_iter().flatten();
+    entries.map(|(key, value)| (key.as_str(), value))
+}
+
+pub fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+pub fn texts(value: &Value) -> Vec<String> {
+    list(value).map(|one| text(one).to_owned()).collect()
+}
+
+/// An estimate. JSON has `null` for an open end of its interval.
+pub fn estimate(value: &Value) -> Option<Estimate> {
+    Some(Estimate {
+        estimate: value["estimate"].as_f64()?,
+        low: value["low"].as_f64().unwrap_or(f64::NEG_INFINITY),
+        high: value["high"].as_f64().unwrap_or(f64::INFINITY),
+        confidence: value["confidence"].as_f64().unwrap_or(f64::NAN),
+    })
+}
+
+pub fn description(result: &Value) -> Option<Description> {
+    Description::deserialize(result.get("design")?).ok()
+}

@@ -1,0 +1,199 @@
+//! The first page of a report or a study in one language, as finished text. The script only lays
+//! it out. The texts are in `assets/diagnostics/report*.toml`.
+
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::estimate::Estimate;
+use crate::report::text::{digits, numbers};
+use crate::runner::description::Nodes;
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+
+/// What a statement means for the reader. It chooses a colour, so the words must say the same.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Tone {
+    #[default]
+    Plain,
+    Good,
+    Bad,
+    Open,
+    /// The best cell of its row, or tied for it.
+    Best,
+}
+
+/// A sentence or a cell, with a smaller remark beside it.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Cell {
+    pub text: String,
+    pub note: String,
+    pub tone: Tone,
+}
+
+impl Cell {
+    pub fn new(text: impl Into<String>) -> Cell {
+        let text = text.into();
+        Cell {
+            text,
+            ..Cell::default()
+        }
+    }
+
+    pub fn note(self, note: impl Into<String>) -> Cell {
+        let note = note.into();
+        Cell { note, ..self }
+    }
+
+    pub fn tone(self, tone: Tone) -> Cell {
+        Cell { tone, ..self }
+    }
+}
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Table {
+    pub title: String,
+    pub header: Vec<Cell>,
+    /// The leading columns that hold words; the others hold numbers.
+    pub text_columns: usize,
+    pub rows: Vec<Vec<Cell>>,
+    /// Rows that are set apart at the end.
+    pub foot: Vec<Vec<Cell>>,
+    pub legend: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct Diagram {
+    pub title: String,
+    pub nodes: Vec<Nodes>,
+    /// The shared components in words; empty if there are none.
+    pub shared: String,
+}
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct List {
+    pub title: String,
+    pub items: Vec<Cell>,
+    pub remark: String,
+    /// A command line that follows the remark.
+    pub command: String,
+}
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Sheet {
+    /// The first is the headline.
+    pub answers: Vec<Cell>,
+    pub tables: Vec<Table>,
+    pub diagrams: Vec<Diagram>,
+    pub lists: Vec<List>,
+    /// A term and its text.
+    pub assumptions: Vec<(String, String)>,
+    pub cautions: Vec<String>,
+    /// Tables for the pages after the first.
+    pub appendix: Vec<Table>,
+    /// All warnings and notes, for the last page.
+    pub notes: Vec<String>,
+    /// The display names of the services that have one.
+    pub labels: Map<String, Value>,
+}
+
+/// A sheet for each language, by its code.
+pub fn in_each_language(wording: Wording, sheet: impl Fn(Words) -> Sheet) -> Value {
+    let of = |language| sheet(Words(wording.in_language(language)));
+    json!({ "en": of(Language::English), "ko": of(Language::Korean) })
+}
+
+/// Puts messages and quantities into one language.
+#[derive(Clone, Copy)]
+pub struct Words(pub Wording);
+
+impl Words {
+    pub fn language(self) -> Language {
+        self.0.language()
+    }
+
+    pub fn text(self, message: Diagnostic) -> String {
+        message.text(self.0)
+    }
+
+    pub fn cell(self, message: Diagnostic) -> Cell {
+        Cell::new(self.text(message))
+    }
+
+    pub fn sentence(self, message: Diagnostic) -> String {
+        format!("{}.", self.text(message).trim_end_matches('.'))
+    }
+
+    pub fn answer(self, tone: Tone, message: Diagnostic) -> Cell {
+        Cell::new(self.sentence(message)).tone(tone)
+    }
+
+    pub fn duration(self, seconds: &Estimate) -> String {
+        self.with_unit(digits::duration(seconds))
+    }
+
+    pub fn duration_interval(self, seconds: &Estimate) -> String {
+        self.with_unit(digits::duration_interval(seconds, self.language()))
+    }
+
+    /// The downtime per year of an unavailability.
+    pub fn downtime(self, unavailability: &Estimate) -> String {
+        self.duration(&unavailability.scaled(Nanos::SECONDS_PER_YEAR))
+    }
+
+    /// A time that is an input, such as an MTBF.
+    pub fn time(self, seconds: f64) -> String {
+        match seconds / Nanos::SECONDS_PER_YEAR {
+            years if years >= 0.995 => self.with_unit(format!("{} y", amount(years))),
+            _ => self.duration(&digits::exact(seconds)),
+        }
+    }
+
+    /// Spells out the unit at the end of a quantity.
+    pub fn with_unit(self, quantity: String) -> String {
+        let Some((value, unit)) = quantity.rsplit_once(' ') else {
+            return quantity;
+        };
+        let unit = match unit {
+            "y" => message("report-years"),
+            "d" => message("report-days"),
+            "h" => message("report-hours"),
+            "min" => message("report-minutes"),
+            "s" => message("report-seconds"),
+            "us" => return "< 1 ms".to_owned(),
+            _ => return quantity,
+        };
+        let is_one = value.trim_start_matches("< ") == "1";
+        self.text(unit.value("value", value).value("one", is_one))
+    }
+}
+
+/// A name within a sentence, where it could be read as an ordinary word.
+pub fn quoted(name: &str) -> String {
+    format!("\u{201c}{name}\u{201d}")
+}
+
+pub fn capitalised(mut text: String) -> String {
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    text
+}
+
+/// A target or a claim, as it was typed.
+pub fn target(share: f64) -> String {
+    format!("{}%", numbers::trimmed_percent(share))
+}
+
+/// A plain number, to three significant digits.
+pub fn amount(value: f64) -> String {
+    digits::number(&digits::exact(value))
+}
+
+pub fn money(value: f64, currency: &str) -> String {
+    let number = match value.abs() {
+        size if size >= 100.0 => numbers::grouped(size.round() as u64),
+        size => amount(size),
+    };
+    let sign = if value < 0.0 { "\u{2212}" } else { "" };
+    format!("{sign}{number} {currency}").trim_end().to_owned()
+}

@@ -1,0 +1,265 @@
+//! Composes the first page of a study: the cheapest design for each target where the study defines
+//! a cost, and otherwise the best design.
+
+use super::points::{Findings, Point, Service};
+use super::tables::Writer;
+use crate::diagnostic::{Diagnostic, message};
+use crate::report::page::sheet::{Cell, Sheet, Tone, Words, capitalised, quoted, target};
+use crate::report::settings;
+use crate::report::text::numbers::percent;
+use crate::scenario::study::amount;
+use std::collections::BTreeSet;
+
+/// Rows of a table on the first page.
+const FIRST_ROWS: usize = 8;
+/// Targets on the first page.
+const TARGETS: usize = 5;
+/// The best designs of each service in the details.
+const BEST: usize = 10;
+/// Points of a Pareto front in the details.
+const MAX_FRONT: usize = 100;
+/// More values of a setting are given as a range.
+const LISTED_VALUES: usize = 5;
+
+pub fn sheet(found: &Findings<'_>, words: Words) -> Sheet {
+    let writer = Writer { found, words };
+    let mut sheet = Sheet::default();
+    let mut answers = match found.services.first() {
+        None => vec![(Tone::Open, message("study-page-no-values"))],
+        Some(service) if found.cost_unit.is_some() => trade_offs(&mut sheet, &writer, service),
+        Some(service) => best(&mut sheet, &writer, service),
+    };
+    if found.done < found.study.count() {
+        let partial = (message("study-page-partial").value("answer", &answers[0].1))
+            .value("done", found.done)
+            .value("points", found.study.count());
+        answers[0] = (Tone::Open, partial);
+    }
+    let answers = answers.into_iter();
+    sheet.answers = answers.map(|(tone, one)| words.answer(tone, one)).collect();
+    for service in &found.services {
+        let best = &service.designs[..service.designs.len().min(BEST)];
+        let title = message("study-page-best-designs");
+        sheet.appendix.push(writer.table(title, service, best));
+    }
+    sheet.assumptions = assumptions(&writer);
+    sheet.cautions = cautions(found).map(|one| words.sentence(one)).collect();
+    sheet
+}
+
+/// At most `count` points, evenly spread, with both ends.
+fn thinned(points: &[Point], count: usize) -> Vec<Point> {
+    match points.len() <= count {
+        true => points.to_vec(),
+        false => (0..count)
+            .map(|step| points[step * (points.len() - 1) / (count - 1)])
+            .collect(),
+    }
+}
+
+fn nines_target(nines: i32) -> String {
+    target(1.0 - 10f64.powi(-nines))
+}
+
+fn about(writer: &Writer<'_>, text: Diagnostic, service: &Service, point: &Point) -> Diagnostic {
+    (text.value("service", quoted(&service.name)))
+        .value("design", writer.design(point))
+        .value("point", point.index + 1)
+        .value("measure", writer.measure())
+        .value("value", writer.value(point))
+        .value("cost", writer.cost(point))
+}
+
+fn trade_offs(
+    sheet: &mut Sheet,
+    writer: &Writer<'_>,
+    service: &Service,
+) -> Vec<(Tone, Diagnostic)> {
+    let (found, words, front) = (writer.found, writer.words, service.front());
+    let mut cheapest = match found.is_availability() {
+        true => service.cheapest_by_nines(),
+        false => Vec::new(),
+    };
+    cheapest.drain(..cheapest.len().saturating_sub(TARGETS));
+    let mut answers = Vec::new();
+    if let Some((nines, point)) = cheapest.last() {
+        let about = |text| about(writer, text, service, point);
+        let headline = about(message("study-page-cheapest")).value("target", nines_target(*nines));
+        answers.push((Tone::Good, headline));
+        answers.push((Tone::Plain, about(message("study-page-it-is"))));
+        let allowed = 10f64.powi(-nines);
+        let is_cheaper = |one: &&Point| one.cost < point.cost && one.value.estimate <= allowed;
+        if let Some(cheaper) = front.iter().find(is_cheaper) {
+            let text = message("study-page-cheaper-unconfirmed");
+            answers.push((Tone::Plain, text.value("cost", writer.cost(cheaper))));
+        }
+        let next = 10f64.powi(-nines - 1);
+        let open = service.designs.iter().filter(|one| one.value.low <= next);
+        let beyond = match open.count() {
+            0 => message("study-page-none-reaches"),
+            count => message("study-page-none-confirmed").value("count", count),
+        };
+        answers.push((Tone::Plain, beyond.value("target", nines_target(nines + 1))));
+        let points: Vec<Point> = cheapest.iter().map(|(_, point)| *point).collect();
+        let mut table = writer.table(message("study-page-by-target"), service, &points);
+        table
+            .header
+            .insert(0, words.cell(message("study-page-target")));
+        table.text_columns += 1;
+        for (row, (nines, _)) in table.rows.iter_mut().zip(&cheapest) {
+            row.insert(0, Cell::new(nines_target(*nines)));
+        }
+        table.legend = vec![words.sentence(message("study-page-whole-interval"))];
+        sheet.tables.push(table);
+    } else {
+        let about = |text, point| about(writer, text, service, point);
+        let (least, best) = (&front[0], &front[front.len() - 1]);
+        answers.push((
+            Tone::Plain,
+            about(message("study-page-best-for-cost"), best),
+        ));
+        answers.push((Tone::Plain, about(message("study-page-it-is"), best)));
+        if front.len() > 1 {
+            answers.push((Tone::Plain, about(message("study-page-least-cost"), least)));
+        }
+    }
+    if found.services.len() > 1 {
+        let text = message("study-page-worst-service").value("service", quoted(&service.name));
+        answers.push((Tone::Plain, text));
+    }
+    let title = || message("study-page-front");
+    let mut table = writer.table(title(), service, &thinned(&front, FIRST_ROWS));
+    let mut legend = message("study-page-front-legend");
+    if front.len() > FIRST_ROWS {
+        legend = (message("study-page-front-thinned").value("text", legend))
+            .value("shown", FIRST_ROWS)
+            .value("count", front.len());
+        let whole = writer.table(title(), service, &thinned(&front, MAX_FRONT));
+        sheet.appendix.push(whole);
+    }
+    table.legend.insert(0, words.sentence(legend));
+    sheet.tables.push(table);
+    answers
+}
+
+fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone, Diagnostic)> {
+    let found = writer.found;
+    let tied = |one: &Service| BTreeSet::from_iter(one.tied().map(|point| found.design_of(point)));
+    let tied: Vec<_> = found.services.iter().map(tied).collect();
+    let is_tied = |point: &&Point| tied.iter().all(|one| one.contains(&found.design_of(point)));
+    let winners: Vec<&Point> = service.designs.iter().filter(is_tied).collect();
+    match found.services.len() {
+        1 => {
+            let best = &service.designs[..service.designs.len().min(FIRST_ROWS)];
+            (sheet.tables).push(writer.table(message("study-page-best-designs"), service, best));
+        }
+        _ => sheet.tables.push(writer.by_service()),
+    }
+    sheet.tables.extend(writer.by_condition(service));
+    let Some(winner) = winners.first() else {
+        let answers = [
+            message("report-disagree"),
+            message("report-depends-on-priorities"),
+        ];
+        return [Tone::Open, Tone::Plain].into_iter().zip(answers).collect();
+    };
+    let about = |text, point| about(writer, text, service, point);
+    let (count, worst) = (
+        service.designs.len(),
+        &service.designs[service.designs.len() - 1],
+    );
+    let headline = match winners.len() {
+        _ if count == 1 => (Tone::Plain, message("study-page-only")),
+        1 => (Tone::Good, message("study-page-winner")),
+        all if all == count => (Tone::Open, message("study-page-no-difference")),
+        some => (Tone::Open, message("study-page-tied").value("tied", some)),
+    };
+    let mut answers = vec![(headline.0, about(headline.1, winner).value("count", count))];
+    if winners.len() > 1 {
+        answers.push((Tone::Plain, about(message("study-page-leader"), winner)));
+    }
+    let result = about(message("study-page-result"), winner);
+    answers.push(match worst.is_worse_than(winner) {
+        true => {
+            let text = message("study-page-against-worst").value("text", result);
+            (Tone::Plain, text.value("worst", writer.value(worst)))
+        }
+        false => (Tone::Plain, result),
+    });
+    answers
+}
+
+fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
+    let (found, words, study) = (writer.found, writer.words, writer.found.study);
+    let varied = |(path, mut values): (&str, Vec<String>)| {
+        let shown = |value: &String| writer.setting(path, value);
+        let is_range = values.len() > LISTED_VALUES && values.iter().all(|v| amount(v).is_some());
+        let text = match is_range {
+            true => {
+                let size = |value: &String| amount(value).unwrap_or_default();
+                values.sort_by(|a, b| size(a).total_cmp(&size(b)));
+                let range = message("study-page-range").value("low", shown(&values[0]));
+                range.value("high", shown(&values[values.len() - 1]))
+            }
+            false => {
+                let mut all: Vec<String> = values.iter().take(BEST).map(shown).collect();
+                all.extend((values.len() > BEST).then(|| "\u{2026}".to_owned()));
+                message("report-list").value("parts", all)
+            }
+        };
+        let name = settings::name(path, words.language());
+        (message("report-of-part").value("part", name)).value("text", text)
+    };
+    let varied: Vec<_> = study.paths().zip(study.values()).map(varied).collect();
+    let scope = (message("study-page-scope").value("count", study.count()))
+        .value("scenarios", &study.scenarios);
+    let mut all = vec![(message("study-page-term-scope"), scope)];
+    if !varied.is_empty() {
+        let varied = message("report-parts").value("parts", varied);
+        all.push((message("study-page-term-varied"), varied));
+    }
+    if !found.conditions.is_empty() {
+        all.push((
+            message("study-page-term-ranking"),
+            message("study-page-worst-case"),
+        ));
+    }
+    if found.cost_unit.is_some() {
+        all.push((
+            message("report-term-cost"),
+            message("study-page-cost-formula"),
+        ));
+    }
+    all.push((
+        message("report-term-uncertainty"),
+        message("report-uncertainty"),
+    ));
+    let in_words = |(term, text)| (words.text(term), capitalised(words.sentence(text)));
+    all.into_iter().map(in_words).collect()
+}
+
+fn cautions(found: &Findings<'_>) -> impl Iterator<Item = Diagnostic> {
+    let failed =
+        message("study-page-failed-requests").value("share", percent(found.hidden_failures));
+    let is_noisy = |point: &Point| point.value.relative_half_width() > 0.1;
+    let leaders = found
+        .services
+        .iter()
+        .flat_map(|one| one.designs.iter().take(BEST));
+    let is_selected = found.study.count() > BEST && leaders.into_iter().any(is_noisy);
+    let unranked = |one: &Service| one.points.len() < found.done;
+    let all = [
+        (found.hidden_failures > 0.0, failed),
+        (
+            found.measure.starts_with("failover"),
+            message("study-page-failovers-only"),
+        ),
+        (
+            found.services.iter().any(unranked),
+            message("study-page-without-value"),
+        ),
+        (is_selected, message("study-page-selection")),
+    ];
+    all.into_iter()
+        .filter_map(|(applies, text)| applies.then_some(text))
+}

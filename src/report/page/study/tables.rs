@@ -1,0 +1,232 @@
+//! The points of a study in words and tables.
+
+use super::points::{Findings, Point, Service};
+use crate::diagnostic::{Diagnostic, message};
+use crate::report::page::sheet::{
+    Cell, Table, Tone, Words, amount, capitalised, money, quoted, target,
+};
+use crate::report::settings;
+use crate::report::text::digits;
+use crate::scenario::study::{FAULTS, PROFILE, SCENARIO, is_time};
+
+/// With more settings than this, they share one column.
+const MAX_COLUMNS: usize = 4;
+const MAX_ROWS: usize = 8;
+
+pub struct Writer<'a> {
+    pub found: &'a Findings<'a>,
+    pub words: Words,
+}
+
+impl Writer<'_> {
+    pub fn measure(&self) -> Diagnostic {
+        match self.found.measure {
+            "unavailability" => message("report-availability"),
+            "request_availability" => message("report-request-availability"),
+            "downtime_s_per_year" => message("report-downtime"),
+            "outages_per_year" => message("study-page-outages"),
+            "failover_p50_s" => message("study-page-median-failover"),
+            "failover_p99_s" => message("study-page-slow-failover"),
+            "data_loss_events" => message("study-page-data-losses"),
+            "lost_seconds" => message("study-page-lost-writes"),
+            "interruption_s" => message("study-page-interruption"),
+            "recovery_s" => message("study-page-recovery"),
+            _ => message("study-page-recovered"),
+        }
+    }
+
+    pub fn value(&self, point: &Point) -> String {
+        match self.found.measure {
+            _ if self.found.is_availability() => digits::availability(&point.value),
+            "up_at_end" => digits::percent(&point.value),
+            measure if is_time(measure) => self.words.duration(&point.value),
+            _ => digits::number(&point.value),
+        }
+    }
+
+    fn interval(&self, point: &Point) -> String {
+        let (value, measure) = (&point.value, self.found.measure);
+        let nines = |share: f64| digits::nines(&digits::exact(share));
+        let [low, high] = match measure {
+            _ if !(value.high - value.low).is_normal() => return String::new(),
+            _ if self.found.is_availability() && value.low <= 0.0 => {
+                let open = message("study-page-or-more").value("low", nines(value.high));
+                return self.words.text(open);
+            }
+            _ if self.found.is_availability() => [value.high, value.low].map(nines),
+            _ if is_time(measure) => return self.words.duration_interval(value),
+            "up_at_end" => [value.low, value.high].map(|end| digits::percent(&digits::exact(end))),
+            _ => [value.low, value.high].map(amount),
+        };
+        let range = message("study-page-range").value("low", &low);
+        match low == high {
+            true => low,
+            false => self.words.text(range.value("high", high)),
+        }
+    }
+
+    pub fn cost(&self, point: &Point) -> Option<String> {
+        Some(money(point.cost?, self.found.cost_unit?))
+    }
+
+    /// The value of a path; of a file its name.
+    pub fn setting(&self, path: &str, value: &str) -> String {
+        match [SCENARIO, PROFILE, FAULTS].contains(&path) {
+            true if path == FAULTS => {
+                let name = value.rsplit('/').next().unwrap_or(value);
+                name.trim_end_matches(".toml").to_owned()
+            }
+            true => value.trim_end_matches(".toml").to_owned(),
+            false => self.words.with_unit(settings::value(value)),
+        }
+    }
+
+    /// The paths and values that make a design.
+    fn choices(&self, point: &Point) -> impl Iterator<Item = (&str, &str)> {
+        let all = self.found.study.point(point.index).enumerate();
+        let chosen = all.filter(|(path, _)| !self.found.conditions.contains(path));
+        chosen.map(|(_, choice)| choice)
+    }
+
+    pub fn design(&self, point: &Point) -> String {
+        let language = self.words.language();
+        let choice = |(path, value): (&str, &str)| match path {
+            "nodes" => settings::with_value(path, value, language),
+            _ => format!(
+                "{} {}",
+                settings::name(path, language),
+                self.setting(path, value)
+            ),
+        };
+        let choices: Vec<String> = self.choices(point).map(choice).collect();
+        match choices.is_empty() {
+            true => self.found.study.scenarios.join(", "),
+            false => choices.join(", "),
+        }
+    }
+
+    /// One row for each point.
+    pub fn table(&self, title: Diagnostic, service: &Service, points: &[Point]) -> Table {
+        let (words, found) = (self.words, self.found);
+        let paths: Vec<&str> = self.choices(&service.designs[0]).map(|one| one.0).collect();
+        let has_columns = (1..=MAX_COLUMNS).contains(&paths.len());
+        let mut header = vec![words.cell(message("study-page-point"))];
+        match has_columns {
+            true => header.extend((paths.iter()).map(|path| Cell::new(heading(path, words)))),
+            false => header.push(words.cell(message("report-design"))),
+        }
+        let text_columns = header.len();
+        let cost = found.cost_unit.map(|_| message("study-page-cost"));
+        let nines = found.is_availability().then(|| message("study-page-nines"));
+        let interval = match found.is_availability() {
+            true => message("study-page-nines-interval"),
+            false => message("report-interval"),
+        };
+        let interval = interval.value("level", target(found.confidence));
+        let labels = [cost, Some(self.measure()), nines, Some(interval)];
+        header.extend(labels.into_iter().flatten().map(|label| words.cell(label)));
+        let row = |point: &Point| {
+            let mut cells = vec![Cell::new((point.index + 1).to_string())];
+            match has_columns {
+                true => cells.extend(
+                    (self.choices(point)).map(|(path, value)| Cell::new(self.setting(path, value))),
+                ),
+                false => cells.push(Cell::new(self.design(point))),
+            }
+            let nines = found.is_availability().then(|| digits::nines(&point.value));
+            let numbers = [self.cost(point), Some(self.value(point)), nines];
+            cells.extend(numbers.into_iter().flatten().map(Cell::new));
+            let is_wide = digits::is_bound(&point.value);
+            let tone = if is_wide { Tone::Open } else { Tone::Plain };
+            cells.push(Cell::new(self.interval(point)).tone(tone));
+            cells
+        };
+        let has_bounds = points.iter().any(|point| digits::is_bound(&point.value));
+        let legend = has_bounds.then(|| words.sentence(message("study-page-bounds")));
+        Table {
+            title: words.text(title.value("service", quoted(&service.name))),
+            header,
+            text_columns,
+            rows: points.iter().map(row).collect(),
+            foot: Vec::new(),
+            legend: legend.into_iter().collect(),
+        }
+    }
+
+    /// The best and the worst result under each fault script or profile.
+    pub fn by_condition(&self, service: &Service) -> Option<Table> {
+        let (study, words) = (self.found.study, self.words);
+        let &column = self.found.conditions.last()?;
+        let path = study.paths().nth(column)?;
+        let values = study.values().swap_remove(column);
+        let row = |(place, value): (usize, &String)| {
+            let is_under = |point: &&Point| study.places(point.index)[column] as usize == place;
+            let best = service.points.iter().find(is_under)?;
+            let worst = service.points.iter().rfind(is_under)?;
+            let design = match worst.is_worse_than(best) {
+                true => Cell::new(self.design(best)),
+                false => words.cell(message("study-page-all-alike")),
+            };
+            let [best, worst] = [best, worst].map(|point| Cell::new(self.value(point)));
+            Some(vec![
+                Cell::new(self.setting(path, value)),
+                design,
+                best,
+                worst,
+            ])
+        };
+        let labels = [
+            message("study-page-best-design"),
+            message("study-page-best"),
+            message("study-page-worst"),
+        ];
+        let first = [Cell::new(heading(path, words))].into_iter();
+        let title = message("study-page-by-condition").value("measure", self.measure());
+        let rows = values.iter().enumerate().filter_map(row);
+        Some(Table {
+            title: words.text(title.value("service", quoted(&service.name))),
+            header: first.chain(labels.map(|one| words.cell(one))).collect(),
+            text_columns: 2,
+            rows: rows.take(MAX_ROWS).collect(),
+            ..Table::default()
+        })
+    }
+
+    /// The best design of each service.
+    pub fn by_service(&self) -> Table {
+        let words = self.words;
+        let row = |service: &Service| {
+            let (best, others) = (&service.designs[0], service.tied().count().max(1) - 1);
+            let tied = message("study-page-tied-with").value("count", others);
+            let tied = (others > 0).then(|| words.text(tied));
+            vec![
+                Cell::new(&service.name),
+                Cell::new(self.design(best)).note(tied.unwrap_or_default()),
+                Cell::new(self.value(best)),
+            ]
+        };
+        let header = [
+            message("report-service"),
+            message("study-page-best-design"),
+            self.measure(),
+        ];
+        let hidden = self.found.services.len().saturating_sub(MAX_ROWS);
+        let more = (hidden > 0).then(|| message("report-more-services").value("count", hidden));
+        Table {
+            title: words.text(message("study-page-by-service")),
+            header: header.map(|label| words.cell(label)).to_vec(),
+            text_columns: 2,
+            rows: self.found.services.iter().take(MAX_ROWS).map(row).collect(),
+            foot: Vec::new(),
+            legend: more.into_iter().map(|one| words.sentence(one)).collect(),
+        }
+    }
+}
+
+/// The name of a setting as a heading. A daemon's own key keeps its spelling.
+fn heading(path: &str, words: Words) -> String {
+    match settings::name(path, words.language()) {
+        key if key.contains(['.', '_']) => key,
+        name => capitalised(name),
+    }
+}
