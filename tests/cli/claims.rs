@@ -359,35 +359,35 @@ fn an_ordinary_circumstance_makes_a_claim_depend() {
             DATABASE,
             stop,
             "interruption('it', write) <= 2 s",
-            "what is stopped in good order crashes instead",
+            "the graceful shutdown is a crash instead",
         ),
         (
             "power",
             PAIR,
             crash,
             "at_end('it', 'any(crm.web & n2)')",
-            "what crashes has no power either, nor has its BMC",
+            "the crashed node and its BMC also lose power",
         ),
         (
             "fencing",
             PAIR,
             split,
             "always('it', 'count(crm.web & node.running) <= 1')",
-            "no fence device answers and somebody has switched fencing off",
+            "no fence device responds and an operator has disabled fencing",
         ),
         (
             "component",
             &feed,
             off,
             "survives(web, {n1} at once)",
-            "feed fails as well",
+            "feed also fails",
         ),
         (
             "maintenance",
             &work,
             off,
             "always('it', 'any(node.running)')",
-            "a round of update has just begun",
+            "maintenance update has just started",
         ),
     ] {
         let claim = judged(name, scenario, fault, &format!("holds = \"{holds}\""));
@@ -414,7 +414,7 @@ fn a_claim_that_holds_names_the_nearest_change_that_breaks_it() {
     let bootstrap = "holds = \"at_end('it', 'any(galera.writable)')\"";
     let claim = judged("nobody", DATABASE, off, bootstrap);
     assert_eq!(text(&claim, "/verdict"), "supported");
-    assert_eq!(text(&claim, "/nearest_change/if"), "nobody is there to act");
+    assert_eq!(text(&claim, "/nearest_change/if"), "no operator intervenes");
     assert_eq!(claim["nearest_change"]["ordinary"], false);
 
     let one = "do = \"power_off\"\nnodes = [\"db3\"]";
@@ -426,7 +426,7 @@ fn a_claim_that_holds_names_the_nearest_change_that_breaks_it() {
     );
     assert_eq!(text(&claim, "/verdict"), "supported");
     let nearest = text(&claim, "/nearest_change/if");
-    assert!(nearest.contains("loses its power as well"), "{nearest}");
+    assert!(nearest.contains("also loses power"), "{nearest}");
     // The command plays it.
     let command = text(&claim, "/nearest_change/counterexample/command");
     let words: Vec<&str> = command.split(' ').skip(1).collect();
@@ -481,7 +481,7 @@ fn what_nothing_breaks_says_what_it_withstands() {
     assert!(claim["nearest_change"].is_null());
     let withstands = claim["withstands"].as_array().expect("a list");
     assert!(
-        withstands.contains(&"n2 loses its power as well".into()),
+        withstands.contains(&"n2 also loses power".into()),
         "{withstands:?}"
     );
 }

@@ -1,12 +1,14 @@
-//! What became of claims: for people, as a document, and as JSON.
+//! The verdicts on claims: as text, Markdown, CSV and JSON.
 
+mod quantities;
 mod reasons;
 
-use crate::diagnostic::{Diagnostic, Wording};
+use crate::diagnostic::{Diagnostic, Language, Wording};
 use crate::estimate::Estimate;
 use crate::report::escape::{csv_cell, markdown_cell, terminal};
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
+use crate::report::text::numbers::counted;
 use crate::runner::analysis::claims::{About, Answer, Fact, Measured, Nearest, Truth, Verdict};
 use crate::runner::analysis::replay::Timeline;
 use crate::runner::outcome::SCHEMA;
@@ -60,8 +62,10 @@ pub struct ClaimReport {
     pub holds: Vec<String>,
     /// The verdict.
     pub verdict: Verdict,
-    /// Why.
+    /// The evidence, for engineers.
     pub because: String,
+    /// The whole reason in plain sentences.
+    pub(crate) reason: Reason,
     /// Where it depends: on what.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub condition: Option<String>,
@@ -82,7 +86,14 @@ pub struct ClaimReport {
     pub diagnostics: Vec<Diagnostic>,
     /// `decided_by`, to be worded for a front end.
     #[serde(skip)]
-    what_decides: Option<Diagnostic>,
+    pub(crate) what_decides: Option<Diagnostic>,
+}
+
+/// The reason for a verdict, in each language.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Reason {
+    pub en: String,
+    pub ko: String,
 }
 
 /// A change of the circumstances that breaks a claim.
@@ -274,6 +285,10 @@ impl ClaimReport {
             holds,
             verdict: judged.verdict,
             because,
+            reason: Reason {
+                en: reasons::plain(answer, Language::English),
+                ko: reasons::plain(answer, Language::Korean),
+            },
             condition: (judged.verdict == Verdict::Depends).then(|| match &nearest {
                 Some(nearest) => nearest.condition(),
                 None => condition(&judged.cases, facts),
@@ -313,17 +328,20 @@ impl ClaimReport {
     fn details(&self, wording: Wording) -> impl Iterator<Item = String> {
         let holds = self.verdict == Verdict::Supported;
         let nearest = self.nearest_change.as_ref().filter(|_| holds);
-        let nearest = nearest.map(|nearest| format!("not if {}", nearest.words));
+        let nearest = nearest.map(|nearest| format!("it no longer holds if {}", nearest.words));
         let tried = self.withstands.len();
         let none = holds && nearest.is_none() && tried > 0;
         let none = none.then(|| match &self.withstands[..] {
-            [one] => format!("also if {one}"),
-            [first, ..] => format!("also if {first}, and in {} more", circumstances(tried - 1)),
+            [one] => format!("it also holds if {one}"),
+            [first, ..] => format!(
+                "it also holds if {first}, and under {}",
+                counted(tried - 1, "other variation")
+            ),
             [] => String::new(),
         });
         [
             self.condition.clone(),
-            self.what_decides.as_ref().map(|one| one.text(wording)),
+            (self.what_decides.as_ref()).map(|one| format!("to decide it: {}", one.text(wording))),
             nearest,
             none,
         ]
@@ -332,16 +350,12 @@ impl ClaimReport {
     }
 }
 
-fn circumstances(count: usize) -> String {
-    match count {
-        1 => "1 circumstance".to_owned(),
-        count => format!("{count} circumstances"),
-    }
-}
-
 impl NearestReport {
     fn condition(&self) -> String {
-        format!("it holds, but not if {}: {}", self.words, self.because)
+        format!(
+            "it holds as stated, but not if {}: {}",
+            self.words, self.because
+        )
     }
 }
 
@@ -402,7 +416,7 @@ pub(crate) fn human_worded(report: &ClaimsReport, examples: bool, wording: Wordi
         }
     }
     if report.interrupted {
-        text.push_str("stopped: the rest was not checked\n");
+        text.push_str("interrupted: the remaining claims were not checked\n");
     }
     text
 }
@@ -454,13 +468,16 @@ fn summary(report: &ClaimsReport, document: &str) -> String {
         .filter(|(_, count)| *count > 0)
         .map(|(verdict, count)| format!("{count} {}", verdict.word()))
         .collect();
-    format!("{} claims: {}", claims().count(), counts.join(", "))
+    format!(
+        "{}: {}",
+        counted(claims().count(), "claim"),
+        counts.join(", ")
+    )
 }
 
 /// A row for each claim.
 pub(crate) fn markdown_worded(report: &ClaimsReport, wording: Wording) -> String {
-    let mut text =
-        String::from("| claim | says | verdict | because |\n| --- | --- | --- | --- |\n");
+    let mut text = String::from("| id | claim | verdict | reason |\n| --- | --- | --- | --- |\n");
     for claim in &report.claims {
         let because: Vec<String> = std::iter::once(claim.because.clone())
             .chain(claim.details(wording))

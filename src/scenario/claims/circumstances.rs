@@ -1,4 +1,4 @@
-//! What a design rests on and nobody looks at until it is needed, such as a fence device.
+//! Latent failures: faults of parts that go unnoticed until they are needed, such as a fence device.
 //!
 //! The catalogue is data (`models/*/circumstances.toml`): nothing here knows what it is about.
 
@@ -20,6 +20,7 @@ struct Entry {
     /// Its position in the catalogue.
     order: i64,
     words: String,
+    korean: String,
     protocol: String,
     /// Flags of the protocol that must be set so.
     flags: Vec<(String, bool)>,
@@ -60,6 +61,12 @@ impl Catalogue {
     /// Is none known?
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
+    }
+
+    /// The Korean for the words of a circumstance.
+    pub(crate) fn korean(&self, words: &str) -> Option<&str> {
+        let entry = self.entries.iter().find(|entry| entry.words == words)?;
+        Some(&entry.korean)
     }
 
     /// A circumstance in a design; nothing where the design does not rest on it.
@@ -123,6 +130,7 @@ fn entry(item: &Item) -> Result<Entry> {
     let found = Entry {
         order: r.order()?,
         words: r.text("words")?.to_owned(),
+        korean: r.text("ko")?.to_owned(),
         protocol: r.text("protocol")?.to_owned(),
         flags: flags.collect::<Result<_>>()?,
         set: set.collect::<Result<_>>()?,

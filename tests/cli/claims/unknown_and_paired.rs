@@ -55,7 +55,7 @@ fn a_small_regression_is_refuted_on_paired_runs() {
         [&["refuted"; 5][..], &["supported"; 2]].concat()
     );
     let because = found["0"]["because"].as_str().expect("text");
-    assert!(because.contains("paired difference +"), "{because}");
+    assert!(because.contains("paired difference is +"), "{because}");
 }
 
 #[test]

@@ -1,21 +1,98 @@
-//! Verdicts on claims in words: why, on what it depends, and what would decide.
+//! The reasons for verdicts on claims: for engineers in English, and for managers in both languages.
 
-use crate::diagnostic::Diagnostic;
-use crate::estimate::Estimate;
-use crate::report::text::numbers;
-use crate::runner::analysis::claims::{
-    About, Comparison, Fact, LossFound, Measured, TimesFound, Truth, Verdict,
-};
-use crate::scenario::claims::language::{Asked, When};
-use std::fmt::Write;
+use super::quantities::Style;
+use crate::diagnostic::{Diagnostic, Language, message};
+use crate::runner::analysis::claims::{About, Answer, Fact, LossFound, Nearest, Truth, Verdict};
+use crate::scenario::claims::Binding;
+use crate::scenario::claims::circumstances::Catalogue;
+use crate::scenario::claims::language::{Asked, LossOrder, When};
 
-/// Choices of lost nodes that are named one by one.
+/// Combinations of lost nodes that are named one by one.
 const NAMED: usize = 3;
-/// Causes of downtime that are named.
-const CAUSES: usize = 3;
 
-/// The facts behind a verdict: of those that decide it each once.
+const TECHNICAL: Style = Style {
+    language: Language::English,
+    is_technical: true,
+};
+
+/// The facts behind a verdict, for engineers.
 pub fn because(facts: &[Fact], verdict: Verdict) -> String {
+    let clauses = clauses(facts, verdict, TECHNICAL);
+    let texts: Vec<String> = clauses.iter().map(ToString::to_string).collect();
+    texts.join("; ")
+}
+
+/// When a conditional claim holds, for engineers.
+pub fn condition(cases: &[(String, Truth)], facts: &[Fact]) -> String {
+    conditions(cases, facts, TECHNICAL).to_string()
+}
+
+/// The whole reason for a verdict, in sentences that need no knowledge of the claim language.
+pub fn plain(answer: &Answer<'_>, language: Language) -> String {
+    let style = Style {
+        language,
+        is_technical: false,
+    };
+    let (judged, facts) = (&answer.judged, &answer.judged.facts);
+    let mut sentences = match (&answer.claim.binding, judged.verdict, &judged.nearest) {
+        (Binding::Unbound(reason), ..) => {
+            vec![message("evidence-not-testable").value("reason", reason)]
+        }
+        (_, Verdict::Depends, Some(nearest)) => {
+            let mut sentences =
+                vec![message("evidence-holds-unless").value("if", clause(nearest, style))];
+            let fact = std::slice::from_ref(&nearest.fact);
+            sentences.extend(clauses(fact, Verdict::Refuted, style));
+            sentences
+        }
+        (_, Verdict::Depends, None) => {
+            let mut sentences = vec![conditions(&judged.cases, facts, style)];
+            sentences.extend(clauses(facts, Verdict::Refuted, style));
+            sentences
+        }
+        (_, verdict, nearest) => {
+            let unless = |nearest| message("evidence-fails-if").value("if", clause(nearest, style));
+            let mut sentences = clauses(facts, verdict, style);
+            sentences.extend(nearest.iter().map(unless));
+            sentences
+        }
+    };
+    let needs_runs = |fact: &Fact| matches!(&fact.about, About::Values(one) if one.more.is_some());
+    if judged.verdict == Verdict::Undecided && facts.iter().any(needs_runs) {
+        sentences.push(message("evidence-needs-more-runs"));
+    }
+    let sentence = |clause: &Diagnostic| {
+        let text = style.text(clause);
+        let mut letters = text.trim_end_matches('.').chars();
+        // A Korean sentence may begin with a user's name for something, which stays as it is.
+        let first = letters.next().map(|first| match language {
+            Language::English => first.to_ascii_uppercase(),
+            Language::Korean => first,
+        });
+        format!("{}{}.", String::from_iter(first), letters.as_str())
+    };
+    Vec::from_iter(sentences.iter().map(sentence)).join(" ")
+}
+
+/// The change that breaks a claim, as a clause that follows "if".
+fn clause(nearest: &Nearest, style: Style) -> String {
+    let korean = || {
+        Some(
+            Catalogue::built_in()
+                .ok()?
+                .korean(&nearest.words)?
+                .to_owned(),
+        )
+    };
+    match (&nearest.clause, style.language) {
+        (Some(clause), _) => style.text(clause),
+        (None, Language::English) => nearest.words.clone(),
+        (None, Language::Korean) => korean().unwrap_or_else(|| nearest.words.clone()),
+    }
+}
+
+/// The facts that decide a verdict, each once.
+fn clauses(facts: &[Fact], verdict: Verdict, style: Style) -> Vec<Diagnostic> {
     let decisive = |fact: &&Fact| match verdict {
         Verdict::Refuted => fact.supports() == Truth::No,
         Verdict::Undecided => fact.supports() == Truth::Unknown,
@@ -25,33 +102,35 @@ pub fn because(facts: &[Fact], verdict: Verdict) -> String {
     if chosen.is_empty() {
         chosen = facts.iter().collect();
     }
-    let mut sentences: Vec<(String, Vec<&'static str>)> = Vec::new();
+    // Losses that differ only in the failure mode share a clause.
+    let mut merged: Vec<(&str, Diagnostic, Vec<Diagnostic>)> = Vec::new();
     for fact in chosen {
-        let sentence = match fact.case.as_str() {
-            "" => sentence(fact),
-            case => format!("{case}: {}", sentence(fact)),
-        };
-        let how = match &fact.about {
-            About::Loss(found) => Some(found.how.words()),
+        let clause = of_fact(fact, style);
+        let mode = match &fact.about {
+            About::Loss(found) => Some(failure_mode(found)),
             _ => None,
         };
-        // Losses that differ only in how they come are told together.
-        match sentences.iter_mut().find(|(known, _)| *known == sentence) {
-            Some((_, ways)) => {
-                let new = how.filter(|how| !ways.contains(how));
-                ways.extend(new);
+        match (merged.iter_mut()).find(|(case, known, _)| *case == fact.case && *known == clause) {
+            Some((.., modes)) => {
+                let new = mode.filter(|mode| !modes.contains(mode));
+                modes.extend(new);
             }
-            None => sentences.push((sentence, how.into_iter().collect())),
+            None => merged.push((&fact.case, clause, Vec::from_iter(mode))),
         }
     }
-    let told = |(sentence, ways): &(String, Vec<&str>)| match ways.is_empty() {
-        true => sentence.clone(),
-        false => format!("{sentence} {}", ways.join(", ")),
+    let finish = |(case, clause, modes): (&str, Diagnostic, Vec<Diagnostic>)| {
+        let clause = clause.value("modes", modes);
+        match case {
+            "" => clause,
+            case => message("evidence-case")
+                .value("case", case)
+                .value("text", clause),
+        }
     };
-    sentences.iter().map(told).collect::<Vec<_>>().join("; ")
+    merged.into_iter().map(finish).collect()
 }
 
-fn sentence(fact: &Fact) -> String {
+fn of_fact(fact: &Fact, style: Style) -> Diagnostic {
     match &fact.about {
         About::Loss(found) => of_loss(found, fact.truth),
         About::Course {
@@ -61,236 +140,117 @@ fn sentence(fact: &Fact) -> String {
             held,
             of,
         } => {
-            let when = match when {
-                When::Always => "all the time",
-                When::Ever => "at some time",
-                When::AtEnd => "at the end",
+            let state = match fact.contrary {
+                true => message("evidence-state-excluded"),
+                false => message("evidence-state-claimed"),
             };
-            let share = match (*held, *of) {
-                (0, _) => "never".to_owned(),
-                (held, of) if held == of => "always".to_owned(),
-                (held, of) => format!("in {held} of {of} replications"),
-            };
-            format!("in `{script}`, `{condition}` holds {when}: {share}")
+            match when {
+                When::Always => message("evidence-holds-throughout"),
+                When::Ever => message("evidence-is-reached"),
+                When::AtEnd => message("evidence-holds-at-end"),
+            }
+            .value("script", script)
+            .value("state", style.state(condition, state))
+            .value("held", held)
+            .value("runs", of)
         }
-        About::Values(comparison) => of_values(comparison, fact.truth),
-        About::Times(times) => of_times(times),
+        About::Values(comparison) => style.comparison(comparison, fact),
+        About::Times(times) => style.times(times, fact),
     }
 }
 
-/// What is left after a loss; how it came is told after it.
-fn of_loss(found: &LossFound, truth: Truth) -> String {
-    let (word, back) = match found.asked {
-        Asked::Survives => ("served", ""),
-        Asked::Readable => ("readable", ""),
-        Asked::Returns => ("served again", " and the return"),
-    };
-    let nodes = match found.nodes {
-        1 => "1 node".to_owned(),
-        n => format!("{n} nodes"),
-    };
-    let service = &found.service;
-    let failing: Vec<&(Vec<String>, f64)> = found
-        .choices
-        .iter()
-        .filter(|(_, share)| *share < 1.0)
-        .collect();
-    let always = failing.iter().all(|(_, share)| *share == 0.0);
+fn failure_mode(found: &LossFound) -> Diagnostic {
+    match found.how {
+        LossOrder::AtOnce | LossOrder::InSequence if found.nodes == 1 => {
+            message("evidence-power-loss")
+        }
+        LossOrder::AtOnce => message("evidence-power-loss-at-once"),
+        LossOrder::InSequence => message("evidence-power-loss-in-sequence"),
+        LossOrder::Stopped => message("evidence-shutdown"),
+        LossOrder::CutOff => message("evidence-isolation"),
+    }
+}
+
+/// The state of a service after a loss of nodes. The caller adds the failure `modes`.
+fn of_loss(found: &LossFound, truth: Truth) -> Diagnostic {
+    let all = found.choices.iter();
+    let failing: Vec<&(Vec<String>, f64)> = all.filter(|(_, share)| *share < 1.0).collect();
     let (count, total) = (failing.len(), found.choices.len());
-    if truth == Truth::Unknown {
-        return format!(
-            "too many choices to try them all: {service} is {word} after each of {total} sampled \
-             losses{back} of {nodes}"
-        );
-    }
-    if count == 0 && total > 1 {
-        return format!("{service} is {word} after every loss{back} of {nodes}");
-    }
-    if count == 0 {
-        let lost = found
-            .choices
-            .first()
-            .map_or(String::new(), |(lost, _)| braces(lost));
-        return format!("{service} is {word} after the loss{back} of {lost}");
-    }
-    if count == total && total > NAMED && always {
-        return format!("{service} is not {word} after any loss{back} of {nodes}");
-    }
-    let named: Vec<String> = failing
-        .iter()
-        .take(NAMED)
-        .map(|choice| named(choice))
-        .collect();
-    let more = if count > NAMED { " and others" } else { "" };
-    let of = match total {
-        1 => String::new(),
-        total => format!(" ({count} of {total} choices)"),
+    let always_fails = count == total && failing.iter().all(|(_, share)| *share == 0.0);
+    let named = |(nodes, share): &(Vec<String>, f64)| match *share {
+        0.0 | 1.0 => message("evidence-named-nodes").value("nodes", nodes.join(" + ")),
+        share => message("evidence-named-nodes-sometimes")
+            .value("nodes", nodes.join(" + "))
+            .value("share", 1.0 - share),
     };
-    let named = named.join(" or ");
-    format!("{service} is not {word} after the loss{back} of {named}{more}{of}")
-}
-
-fn braces(nodes: &[String]) -> String {
-    format!("{{{}}}", nodes.join(", "))
-}
-
-fn named((nodes, share): &(Vec<String>, f64)) -> String {
-    match *share {
-        0.0 => braces(nodes),
-        share => format!(
-            "{} ({} of phases)",
-            braces(nodes),
-            numbers::percent(1.0 - share)
-        ),
-    }
-}
-
-fn of_values(comparison: &Comparison, truth: Truth) -> String {
-    let mut parts: Vec<String> = comparison.measured.iter().map(value).collect();
-    if parts.len() > 1 || parts.is_empty() {
-        let (left, right) = (&comparison.left, &comparison.right);
-        let number = |estimate: &Estimate| amount(estimate.estimate, comparison.seconds);
-        parts.push(format!("{} against {}", number(left), number(right)));
-    }
-    if let Some(difference) = &comparison.difference {
-        let signed = |x: f64| numbers::significant(x, 3);
-        let (value, interval) = match comparison.seconds {
-            true => numbers::signed_duration(difference),
-            false => (
-                signed(difference.estimate),
-                format!("{}..{}", signed(difference.low), signed(difference.high)),
-            ),
-        };
-        parts.push(format!("paired difference {value} ({interval})"));
-    }
-    let mut text = parts.join(", ");
-    if truth == Truth::No && !comparison.causes.is_empty() {
-        let causes = comparison.causes.iter().take(CAUSES);
-        let shares: Vec<String> = causes
-            .map(|cause| format!("{} {}", numbers::percent(cause.share), cause.cause))
-            .collect();
-        let _ = write!(text, "; of the downtime {}", shares.join(", "));
-    }
-    text
-}
-
-/// E.g. `availability(login) in four is 99.98% (99.97%..99.99%, simulate)`.
-fn value(measured: &Measured) -> String {
-    let text = bare_value(measured);
-    match &measured.note {
-        Some(note) => format!("{text} ({note})"),
-        None => text,
-    }
-}
-
-fn bare_value(measured: &Measured) -> String {
-    let Measured {
-        what,
-        design,
-        engine,
-        value,
-        seconds,
-        ..
-    } = measured;
-    let of = if measured.names_design {
-        String::new()
-    } else {
-        format!(" in {design}")
-    };
-    if value.estimate.is_nan() {
-        return format!("{what}{of} is unknown");
-    }
-    if measured.is_availability {
-        let (text, interval) = numbers::availability(&value.complement());
-        let exact = interval.split("..").all(|end| text.starts_with(end));
-        let interval = if exact {
-            String::new()
-        } else {
-            format!("{interval}, ")
-        };
-        return format!("{what}{of} is {text} ({interval}{engine})");
-    }
-    let number = |x: f64| amount(x, *seconds);
-    if value.low == value.high {
-        return format!("{what}{of} is {} ({engine})", number(value.estimate));
-    }
-    format!(
-        "{what}{of} is {} ({}..{}, {engine})",
-        number(value.estimate),
-        number(value.low),
-        number(value.high)
-    )
-}
-
-fn amount(value: f64, seconds: bool) -> String {
-    match (seconds, value.is_finite()) {
-        (true, true) => numbers::length(value),
-        (true, false) if value.is_nan() => "unknown".to_owned(),
-        (true, false) => "for ever".to_owned(),
-        (false, _) => numbers::significant(value, 4),
-    }
-}
-
-fn of_times(times: &TimesFound) -> String {
-    let [least, median, most] = times.times_s.map(|time| amount(time, true));
-    let spread = if least == most {
-        least
-    } else {
-        format!("{least} to {most}, half of them within {median}")
-    };
-    let held = numbers::percent(times.held as f64 / times.of.max(1) as f64);
-    format!(
-        "{}: {spread}; it holds in {held} of {} replications",
-        times.text, times.of
-    )
-}
-
-/// What a claim that depends, depends on.
-pub fn condition(cases: &[(String, Truth)], facts: &[Fact]) -> String {
-    let (mut holds, mut not) = (Vec::new(), Vec::new());
-    if cases.is_empty() {
-        for fact in facts {
-            match fact.supports() {
-                Truth::Yes | Truth::Depends => holds.push(label(fact)),
-                Truth::No => not.push(label(fact)),
-                Truth::Unknown => {}
-            }
+    let loss = match &found.choices[..] {
+        _ if truth == Truth::Unknown => message("evidence-after-sampled-losses"),
+        [only] => message("evidence-after-loss").value("lost", named(only)),
+        _ if count == 0 || always_fails => message("evidence-after-any-loss"),
+        _ => {
+            let examples = failing.iter().take(NAMED).map(|choice| named(choice));
+            message("evidence-after-some-losses")
+                .value("lost", Vec::from_iter(examples))
+                .value("count", count)
+                .value("is_complete", count <= NAMED)
         }
-    } else {
-        for (case, truth) in cases {
-            match truth {
-                Truth::Yes => holds.push(case.clone()),
-                Truth::No => not.push(case.clone()),
-                Truth::Depends => holds.push(format!("{case} (in part)")),
-                Truth::Unknown => {}
-            }
-        }
-    }
-    let mut text = format!("it holds: {}", join(&holds));
-    if !not.is_empty() {
-        let _ = write!(text, "; not: {}", join(&not));
-    }
-    text
+    };
+    let outcome = match found.asked {
+        Asked::Survives => message("evidence-service-available"),
+        Asked::Readable => message("evidence-service-readable"),
+        Asked::Returns => message("evidence-service-recovers"),
+    };
+    let outcome = outcome.value("service", &found.service);
+    loss.value("outcome", outcome.value("is_so", count == 0))
+        .value("nodes", found.nodes)
+        .value("total", total)
 }
 
-fn join(labels: &[String]) -> String {
-    if labels.is_empty() {
-        "nowhere".to_owned()
-    } else {
-        labels.join(", ")
+/// The cases in which a claim holds, and those in which it does not.
+fn conditions(cases: &[(String, Truth)], facts: &[Fact], style: Style) -> Diagnostic {
+    let of_case = |(case, truth): &(String, Truth)| {
+        let label = match truth {
+            Truth::Depends => message("evidence-case-in-part"),
+            _ => message("evidence-case-name"),
+        };
+        (label.value("case", case), *truth)
+    };
+    let labelled: Vec<(Diagnostic, Truth)> = match cases {
+        [] => (facts
+            .iter()
+            .map(|fact| (label(fact, style), fact.supports())))
+        .collect(),
+        _ => cases.iter().map(of_case).collect(),
+    };
+    let with = |truths: &[Truth]| {
+        let chosen = labelled.iter().filter(|(_, truth)| truths.contains(truth));
+        chosen.map(|(label, _)| label).collect::<Vec<_>>()
+    };
+    let (holds, fails) = (with(&[Truth::Yes, Truth::Depends]), with(&[Truth::No]));
+    match (holds.is_empty(), fails.is_empty()) {
+        (true, _) => message("evidence-fails-for"),
+        (false, true) => message("evidence-holds-for"),
+        (false, false) => message("evidence-holds-and-fails-for"),
     }
+    .value("holds", holds)
+    .value("fails", fails)
 }
 
-fn label(fact: &Fact) -> String {
+fn label(fact: &Fact, style: Style) -> Diagnostic {
     let share = |held: u64, of: u64| {
         let share = held as f64 / of.max(1) as f64;
         let share = if fact.contrary { 1.0 - share } else { share };
-        format!("in {} of replications", numbers::percent(share))
+        message("evidence-share-of-runs").value("share", share)
     };
     match &fact.about {
-        About::Loss(found) => format!("{} lost {}", found.nodes, found.how.words()),
+        About::Loss(found) => message("evidence-loss-label")
+            .value("nodes", found.nodes)
+            .value("mode", failure_mode(found)),
         About::Course { held, of, .. } => share(*held, *of),
-        About::Values(comparison) => comparison.text.clone(),
+        About::Values(comparison) => match comparison.measured.first() {
+            Some(measured) if !style.is_technical => style.name(measured, false),
+            _ => message("evidence-case-name").value("case", &comparison.text),
+        },
         About::Times(times) => share(times.held, times.of),
     }
 }

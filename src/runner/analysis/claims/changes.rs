@@ -5,6 +5,7 @@
 //! Computer 30, 1997.
 
 use crate::automaton::{KillTarget, Nanos};
+use crate::diagnostic::{Diagnostic, message};
 use crate::scenario::error::Origin;
 use crate::scenario::faults::{Action, Fault, FaultScript, Verb, When};
 
@@ -47,31 +48,29 @@ pub enum Moment {
 
 impl Change {
     /// The mutation as a clause that follows "if".
-    pub fn words(&self) -> String {
-        let when = |moment: &Moment| match moment {
-            Moment::Later => "",
-            Moment::Soon => " two seconds later",
-        };
-        match self {
-            Change::None => String::new(),
-            Change::Crash => "what is stopped in good order crashes instead".to_owned(),
-            Change::PowerOff => "what crashes has no power either, nor has its BMC".to_owned(),
-            Change::Freeze => "what is lost stands still instead".to_owned(),
-            Change::CutOff => "what is lost runs on instead, and is cut off".to_owned(),
-            Change::Another(node, moment) => {
-                format!("{node} loses its power as well{}", when(moment))
-            }
+    pub(super) fn clause(&self) -> Option<Diagnostic> {
+        let at = |clause: Diagnostic, moment| clause.value("is_soon", moment == Moment::Soon);
+        Some(match self {
+            Change::None => return None,
+            Change::Crash => message("evidence-if-crash"),
+            Change::PowerOff => message("evidence-if-power-off"),
+            Change::Freeze => message("evidence-if-hang"),
+            Change::CutOff => message("evidence-if-isolation"),
+            Change::Another(node, moment) => at(
+                message("evidence-if-another-node").value("node", node),
+                *moment,
+            ),
             Change::Happens(event, moment) => {
-                let what = match event.rsplit_once('.') {
-                    Some((name, "failure")) => format!("{name} fails"),
-                    Some((name, "partition")) => format!("the network splits ({name})"),
-                    _ => format!("{event} happens"),
+                let (clause, name) = match event.rsplit_once('.') {
+                    Some((name, "failure")) => (message("evidence-if-component"), name),
+                    Some((name, "partition")) => (message("evidence-if-partition"), name),
+                    _ => (message("evidence-if-event"), event.as_str()),
                 };
-                format!("{what} as well{}", when(moment))
+                at(clause.value("name", name), *moment)
             }
-            Change::Maintenance(name) => format!("a round of {name} has just begun"),
-            Change::NoOperator => "nobody is there to act".to_owned(),
-        }
+            Change::Maintenance(name) => message("evidence-if-maintenance").value("name", name),
+            Change::NoOperator => message("evidence-if-no-operator"),
+        })
     }
 
     /// The mutated script; `None` if the mutation changes nothing.
@@ -135,7 +134,7 @@ impl Change {
                 changed.faults.insert(0, fault);
             }
         }
-        changed.name = format!("{}; {}", script.name, self.words());
+        changed.name = format!("{}; {}", script.name, self.clause()?);
         let same = |(a, b): (&Fault, &Fault)| same(&a.action, &b.action);
         let alike = changed.faults.len() == script.faults.len()
             && changed.faults.iter().zip(&script.faults).all(same);

@@ -99,6 +99,7 @@ impl Judge<'_> {
             design: self.designs[index].name.clone(),
             about: About::Times(TimesFound {
                 text: written(case, compared),
+                claimed: Box::new(compared.clone()),
                 times_s: [at(0.0), at(0.5), at(1.0)],
                 held: held as u64,
                 of: times.len() as u64,
@@ -191,6 +192,7 @@ impl Judge<'_> {
             design: self.designs[case.design].name.clone(),
             about: About::Values(Comparison {
                 text: written(case, compared),
+                claimed: Box::new(compared.clone()),
                 left,
                 right,
                 difference,

@@ -7,7 +7,7 @@
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
 use crate::runner::outcome::CauseShare;
-use crate::scenario::claims::language::{Asked, LossOrder, When};
+use crate::scenario::claims::language::{Asked, Compared, LossOrder, Quantity, When};
 use serde::Serialize;
 
 /// The verdict on a claim.
@@ -181,6 +181,8 @@ pub struct LossFound {
 pub struct Comparison {
     /// The comparison as it was written.
     pub text: String,
+    /// `text`, parsed.
+    pub(crate) claimed: Box<Compared>,
     /// The value on the left.
     pub left: Estimate,
     /// The value on the right, with the tolerance in it.
@@ -204,6 +206,8 @@ pub struct Comparison {
 pub struct Measured {
     /// What was measured, as it was written.
     pub what: String,
+    /// `what`, parsed, with the nodes that a perturbation loses in addition.
+    pub(crate) quantity: Quantity,
     /// The design.
     pub design: String,
     /// The engine.
@@ -227,6 +231,8 @@ pub struct Measured {
 pub struct TimesFound {
     /// The comparison as it was written.
     pub text: String,
+    /// `text`, parsed.
+    pub(crate) claimed: Box<Compared>,
     /// The least, the median and the greatest, in seconds; infinite where it never ends.
     pub times_s: [f64; 3],
     /// Replications in which the comparison holds.
@@ -286,6 +292,8 @@ impl Judged {
 pub struct Nearest {
     /// The perturbation as a clause that follows "if".
     pub words: String,
+    /// `words` in any language; none for a latent fault.
+    pub(crate) clause: Option<Diagnostic>,
     /// Whether it is common enough to make the verdict `depends`.
     pub ordinary: bool,
     /// The design, as an index.

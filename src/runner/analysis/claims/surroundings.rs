@@ -9,6 +9,7 @@ use super::changes::{Change, Moment};
 use super::finding::{Fact, Judged, Nearest, Truth, Verdict};
 use super::{Design, Elsewhere, Judge, Settings, Task};
 use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, message};
 use crate::runner::analysis::part::Read;
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::Scenario;
@@ -256,6 +257,17 @@ struct Candidate {
     ordinary: bool,
 }
 
+impl Candidate {
+    /// None for a latent fault, whose words come from its catalogue.
+    fn clause(&self) -> Option<Diagnostic> {
+        match self.setting {
+            Setting::Own => self.change.clause(),
+            Setting::Elsewhere(_) => None,
+            Setting::Degraded => Some(message("evidence-if-more-failures")),
+        }
+    }
+}
+
 impl<'a> Robustness<'a> {
     /// Prepares the perturbed designs without running them.
     pub fn new<'b: 'a, 't: 'a>(
@@ -327,11 +339,11 @@ impl<'a> Robustness<'a> {
     }
 
     fn words(&self, candidate: &Candidate) -> String {
-        let change = candidate.change.words();
         match candidate.setting {
-            Setting::Own => change,
             Setting::Elsewhere(index) => self.elsewhere[index].words.clone(),
-            Setting::Degraded => "nodes fail twice as often".to_owned(),
+            _ => candidate
+                .clause()
+                .map_or(String::new(), |one| one.to_string()),
         }
     }
 
@@ -351,6 +363,7 @@ impl<'a> Robustness<'a> {
         };
         Nearest {
             words,
+            clause: candidate.clause(),
             ordinary: candidate.ordinary,
             design,
             fact,

@@ -117,8 +117,8 @@ impl Judge<'_> {
                 let row = row.ok_or_else(|| {
                     let most = survey.rows.len().saturating_sub(1);
                     RunError::Effort(format!(
-                        "no node is left to do the work after the loss of {lost}: at most {most} \
-                         are possible in {what}"
+                        "{what}: no node is left after the loss of {lost}; at most {most} can be \
+                         lost"
                     ))
                 })?;
                 note = why_unknown(survey, row, *quantity);
@@ -134,6 +134,10 @@ impl Judge<'_> {
         };
         Ok(Measured {
             what: what.trim().to_owned(),
+            quantity: match &measure.what {
+                Quantity::Load(which, lost) => Quantity::Load(*which, lost + self.more_lost()),
+                other => other.clone(),
+            },
             design: self.designs[index].name.clone(),
             engine,
             value,
@@ -152,7 +156,7 @@ impl Judge<'_> {
 
 fn none_seen(run: &RunOutcome, name: &str) -> RunError {
     RunError::Effort(format!(
-        "`{name}` of {} was never seen to do this in {} replications: there is nothing to measure",
+        "there is nothing to measure for `{name}` of {}: the event did not occur in {} simulation runs",
         run.scenario, run.replications
     ))
 }
