@@ -1,12 +1,16 @@
-//! `quorate advise`: what single changes of a design are worth.
+//! `quorate advise`: the benefit and cost of single changes of a design.
 
+use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
+use super::presentation;
 use super::progress::Progress;
 use super::say::FLAGS;
 use super::{Ending, Failure, Outcome};
-use crate::api::{self, AdviseOptions};
+use crate::api::{self, AdviceReport, AdviseOptions};
 use crate::report::text::advise as text;
+use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::summary::advise as summary;
 use clap::Args;
 use std::path::PathBuf;
 
@@ -14,16 +18,17 @@ crate::compat::old_names!(cli_advise);
 
 /// Arguments of `quorate advise`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct AdviseArguments {
-    /// The scenario (TOML)
+    /// Scenario file (TOML)
     scenario: PathBuf,
-    /// Other scenarios, tried as a whole beside the single changes
+    /// Alternative designs to rank beside the single changes
     #[arg(long, value_name = "FILE", num_args = 1..=AdviseOptions::MAX_DESIGNS)]
     designs: Vec<PathBuf>,
-    /// Try only these changes
+    /// Evaluate only these changes; --details lists the ids
     #[arg(long = "change", value_name = "ID,...", value_delimiter = ',')]
     changes: Vec<String>,
-    /// A price list instead of models/common/cost.toml, whose prices are assumptions
+    /// Your price list (TOML) [default: the assumed prices of models/common/cost.toml]
     #[arg(long, value_name = "FILE")]
     cost: Option<PathBuf>,
     #[command(flatten)]
@@ -55,7 +60,11 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     let report = api::advise(&design, &options, &progress)?;
     progress.finish(arguments.effort.level_in_force());
     output::print(&match arguments.output.format {
-        Format::Human => text::human_worded(&report, FLAGS),
+        Format::Human => presentation::human(
+            |wording| summary::of(&report, design.scenario(), wording),
+            Some(next(arguments, &report)),
+            |wording| text::human_worded(&report, wording),
+        ),
         Format::Json => output::json(&report),
         Format::Csv => text::csv(&report),
         Format::Md => text::markdown_worded(&report, FLAGS),
@@ -65,7 +74,22 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     }
     match (report.interrupted, report.failure) {
         (true, _) => Ok(Ending::Interrupted),
-        (false, Some(failure)) => Err(Failure::Other(failure.text(FLAGS))),
+        (false, Some(failure)) => Err(Failure::Other(failure.text(presentation::wording()))),
         (false, None) => Ok(Ending::Ok),
+    }
+}
+
+/// Where changes help, `plan` combines them to gain a nine. Otherwise `explain` looks for the cause.
+fn next(arguments: &AdviseArguments, report: &AdviceReport) -> Next {
+    let about = |command| {
+        let next = Next::new(command).scenario(&arguments.scenario, &arguments.change);
+        next.option("service", &report.service)
+    };
+    let helps = report.changes.iter().any(|change| change.helps());
+    match report.next_nine().filter(|_| helps) {
+        Some(target) => about("plan")
+            .option("target", format!("{}%", trimmed_percent(target)))
+            .keeping(&["cost", "lang"]),
+        None => about("explain").keeping(&["lang"]),
     }
 }

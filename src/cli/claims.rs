@@ -1,8 +1,10 @@
-//! `quorate claims`: what documents say of a design, held against it.
+//! `quorate claims`: checks the claims that a document makes about a design.
 
 use super::level::LevelOptions;
+use super::next::Next;
 use super::options::{Format, OutputOptions};
 use super::output::{self, Output};
+use super::presentation;
 use super::progress::Progress;
 use super::say::FLAGS;
 use super::threads::ThreadOptions;
@@ -11,6 +13,7 @@ use crate::api::options::REPLICATIONS;
 use crate::api::{self, ClaimReport, ClaimVerdict, ClaimsOptions, ClaimsReport};
 use crate::report::escape::shell_word;
 use crate::report::text::claims as text;
+use crate::report::text::summary::claims as summary;
 use clap::Args;
 use std::path::{Path, PathBuf};
 
@@ -19,26 +22,27 @@ const RESULT: &str = "claims.json";
 
 /// Arguments of `quorate claims`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct ClaimsArguments {
-    /// Files of claims, or folders with claims.toml in them or in the folders below
+    /// Claims files, or folders that contain a claims.toml directly or in a subfolder
     #[arg(required = true, num_args = 1..=64)]
     places: Vec<PathBuf>,
     /// Check only these claims
     #[arg(long = "claim", value_name = "ID,...", value_delimiter = ',')]
     only: Vec<String>,
-    /// Seed of all random streams [default: the scenarios' own, or 1]
+    /// Random seed [default: each scenario's own, or 1]
     #[arg(long)]
     seed: Option<u64>,
-    /// Replications of each run [default: the scenarios' own, and more where they leave a claim
-    /// open]
+    /// Number of simulation runs for each design [default: the scenario's own, and more if a claim
+    /// stays undecided]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(REPLICATIONS))]
     replications: Option<u64>,
     #[command(flatten)]
     level: LevelOptions,
-    /// Replications of each fault script and each loss of nodes, with fresh phases
+    /// Number of simulation runs for each fault script and each loss of nodes
     #[arg(long, value_name = "N", default_value_t = ClaimsOptions::default().plays, value_parser = clap::value_parser!(u64).range(ClaimsOptions::PLAYS))]
     plays: u64,
-    /// Print the timeline of each counter-example
+    /// Print the details, with the timeline of each counter-example
     #[arg(long)]
     timelines: bool,
     #[command(flatten)]
@@ -47,7 +51,7 @@ pub struct ClaimsArguments {
     threads: ThreadOptions,
 }
 
-/// Checks claims and prints what became of them.
+/// Checks claims and prints the verdicts.
 pub fn claims(arguments: &ClaimsArguments) -> Outcome {
     arguments.threads.start()?;
     let options = ClaimsOptions {
@@ -66,7 +70,14 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
         add_commands(claim, arguments.output.out.as_deref());
     }
     output::print(&match arguments.output.format {
-        Format::Human => text::human_worded(&report, arguments.timelines, FLAGS),
+        Format::Human if arguments.timelines => {
+            text::human_worded(&report, true, presentation::wording())
+        }
+        Format::Human => presentation::human(
+            |wording| summary::of(&report, wording),
+            next(arguments, &report),
+            |wording| text::human_worded(&report, false, wording),
+        ),
         Format::Json => output::json(&report),
         Format::Csv => text::csv(&report),
         Format::Md => text::markdown_worded(&report, FLAGS),
@@ -75,7 +86,7 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
         let earlier = folder.join(RESULT);
         if report.interrupted && earlier.exists() {
             say::note(&format!(
-                "{} is kept: this check was stopped",
+                "{} was not overwritten, because this check was interrupted",
                 earlier.display()
             ));
         } else {
@@ -91,6 +102,22 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
         false if refuted => Ending::Refuted,
         false => Ending::Ok,
     })
+}
+
+/// The counter-example of the most urgent claim, or else the evidence for all of them.
+fn next(arguments: &ClaimsArguments, report: &ClaimsReport) -> Option<Next> {
+    let first = *summary::by_urgency(report).first()?;
+    let places = arguments.places.iter();
+    let next = places.fold(Next::new("claims"), |next, place| next.path(place));
+    let next = match (&first.counterexample, &arguments.only[..]) {
+        // `--claim` splits its value at commas.
+        (Some(_), _) if !first.id.contains(',') => {
+            next.option("claim", &first.id).word("--timelines")
+        }
+        (_, []) => next.word("--details"),
+        (_, only) => next.option("claim", only.join(",")).word("--details"),
+    };
+    Some(next.keeping(&["seed", "replications", "plays", "effort", "lang"]))
 }
 
 fn write(output: &Output, report: &ClaimsReport) -> Result<(), Failure> {

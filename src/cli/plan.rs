@@ -1,44 +1,48 @@
 //! `quorate plan`: the cheapest design that meets targets.
 
+use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
+use super::presentation;
 use super::progress::Progress;
 use super::say::FLAGS;
 use super::{Ending, Failure, Outcome};
-use crate::api::{self, Nanos, PlanOptions};
+use crate::api::{self, Nanos, PlanOptions, PlanReport};
 use crate::report::text::plan as text;
+use crate::report::text::summary::plan as summary;
 use clap::Args;
 use std::path::PathBuf;
 
 /// Arguments of `quorate plan`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct PlanArguments {
-    /// The scenario (TOML)
+    /// Scenario file (TOML)
     scenario: PathBuf,
-    /// The availability that is to be reached, e.g. 99.99%: of requests if the service has a
-    /// demand, else of time
+    /// Availability target, e.g. 99.99%: a share of requests if the service has a demand, else
+    /// of time
     #[arg(long, value_name = "SHARE", value_parser = super::options::share)]
     target: f64,
-    /// The service that is to reach it [default: the last of the scenario]
+    /// Service that must meet the target [default: the last in the scenario]
     #[arg(long, value_name = "NAME")]
     service: Option<String>,
-    /// Failovers are to be over within this time, 99 of 100, e.g. 5s
+    /// Limit on the 99th percentile of the failover time, e.g. 5s
     #[arg(long, value_name = "TIME", value_parser = super::options::duration)]
     failover: Option<Nanos>,
-    /// Highest utilisation of any node at the daily peak after losing --lost nodes, e.g. 80%
+    /// Limit on the utilisation of any node at the daily peak, with --lost nodes down, e.g. 80%
     #[arg(long, value_name = "SHARE", value_parser = super::options::share)]
     utilisation: Option<f64>,
-    /// With --utilisation: the number of nodes that are lost at once, among those that carry a demand
+    /// With --utilisation: number of serving nodes lost at once (1 for N+1, 2 for N+2)
     #[arg(long, value_name = "K", default_value_t = PlanOptions::default().lost, requires = "utilisation")]
     lost: usize,
-    /// Demands so many times those of the scenario, e.g. 150% or 1.5 (the same as --set load.scale=...)
+    /// Multiply all demands by this factor, e.g. 150% or 1.5 (same as --set load.scale=...)
     #[arg(long, value_name = "TIMES")]
     load: Option<String>,
     /// Sizes of the first node group, e.g. 2..5 or 3,5, or of a named one, e.g. db=1..3
     /// (repeatable) [default: one fewer to one more in every group]
     #[arg(long, value_name = "[GROUP=]LIST")]
     nodes: Vec<String>,
-    /// A price list instead of models/common/cost.toml, whose prices are assumptions
+    /// Your price list (TOML) [default: the assumed prices of models/common/cost.toml]
     #[arg(long, value_name = "FILE")]
     cost: Option<PathBuf>,
     #[command(flatten)]
@@ -71,7 +75,11 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     let report = api::plan(&design, &options, &progress)?;
     progress.finish(arguments.effort.level_in_force());
     output::print(&match arguments.output.format {
-        Format::Human => text::human_worded(&report, FLAGS),
+        Format::Human => presentation::human(
+            |wording| summary::of(&report, design.scenario(), wording),
+            next(arguments, &report),
+            |wording| text::human_worded(&report, wording),
+        ),
         Format::Json => output::json(&report),
         Format::Csv => text::csv(&report),
         Format::Md => text::markdown_worded(&report, FLAGS),
@@ -85,7 +93,23 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     }
     match (report.interrupted, report.failure) {
         (true, _) => Ok(Ending::Interrupted),
-        (false, Some(failure)) => Err(Failure::Other(failure.text(FLAGS))),
+        (false, Some(failure)) => Err(Failure::Other(failure.text(presentation::wording()))),
         (false, None) => Ok(Ending::Ok),
     }
+}
+
+/// `run` shows all services of the recommended design, and `explain` what limits the closest one.
+fn next(arguments: &PlanArguments, report: &PlanReport) -> Option<Next> {
+    let design = report.featured()?;
+    let command = if design.meets { "run" } else { "explain" };
+    // The design's overrides include those that were typed.
+    let next = Next::new(command)
+        .path(&arguments.scenario)
+        .keeping(&["profile"]);
+    let next = (design.set.iter()).fold(next, |next, one| next.option("set", one));
+    let next = match design.meets {
+        true => next,
+        false => next.option("service", &report.target.service),
+    };
+    Some(next.keeping(&["lang"]))
 }

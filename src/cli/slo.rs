@@ -1,22 +1,26 @@
-//! `quorate slo`: how likely a month or a year is to break an objective.
+//! `quorate slo`: the probability that a month or a year breaches its SLO.
 
+use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
+use super::presentation;
 use super::progress::Progress;
-use super::{Ending, Outcome, say};
+use super::{Ending, Outcome};
 use crate::api::{self, SloOptions};
 use crate::diagnostic::Diagnosed;
 use crate::report::text::slo as text;
+use crate::report::text::summary::slo as summary;
 use clap::Args;
 use std::path::PathBuf;
 
 /// Arguments of `quorate slo`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct SloArguments {
-    /// The scenario (TOML)
+    /// Scenario file (TOML)
     scenario: PathBuf,
-    /// The availability that each month and each year is to reach, e.g. 99.9% [default: what the
-    /// service claims, or 99.9%]
+    /// Availability SLO or SLA for each month and year, e.g. 99.9% [default: the availability that
+    /// the service claims, or 99.9%]
     #[arg(long, value_name = "SHARE", value_parser = super::options::share)]
     target: Option<f64>,
     #[command(flatten)]
@@ -50,9 +54,24 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
     progress.finish(arguments.effort.level_in_force());
 
     let json = output::json(&report);
-    report.reword(say::FLAGS);
+    report.reword(presentation::wording());
+    let next = summary::by_risk(&report).first().map(|(service, _)| {
+        let advise = Next::new("advise").scenario(&arguments.scenario, &arguments.change);
+        advise.option("service", service).keeping(&["lang"])
+    });
     output::print(&match arguments.output.format {
-        Format::Human => text::human(&report),
+        Format::Human => presentation::human(
+            |wording| {
+                summary::of(
+                    &report,
+                    design.scenario(),
+                    arguments.target.is_some(),
+                    wording,
+                )
+            },
+            next,
+            |_| text::human(&report),
+        ),
         Format::Json => json.clone(),
         Format::Csv => text::csv(&report),
         Format::Md => text::markdown(&report),

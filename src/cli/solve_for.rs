@@ -1,30 +1,33 @@
 //! `quorate solve-for`: the value of a setting that just reaches a target.
 
+use super::next::Next;
 use super::options::{self, EffortOptions, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
+use super::presentation;
 use super::progress::Progress;
-use super::say::FLAGS;
 use super::{Ending, Outcome};
-use crate::api::{self, SolveForOptions};
+use crate::api::{self, SolveForOptions, SolveForReport};
 use crate::diagnostic::Diagnosed;
 use crate::report::text::solve_for as text;
+use crate::report::text::summary::solve_for as summary;
 use clap::Args;
 use std::path::PathBuf;
 
 /// Arguments of `quorate solve-for`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct SolveForArguments {
-    /// What is to be found: repair, failure (how long nodes live), nodes, or a protocol
-    /// parameter or a number written in the scenario (not of the load), by name or --set path
+    /// Setting to solve for: mttr (or repair), mtbf (or failure), nodes, or any protocol parameter
+    /// or number in the scenario except the load, by name or --set path
     #[arg(value_name = "WHAT")]
     what: String,
-    /// The scenario (TOML)
+    /// Scenario file (TOML)
     scenario: PathBuf,
-    /// The availability that is to be reached, e.g. 99.99%: of requests if the service has a
-    /// demand, else of time
+    /// Availability target, e.g. 99.99%: a share of requests if the service has a demand, else
+    /// of time
     #[arg(long, value_name = "SHARE", value_parser = options::share)]
     target: f64,
-    /// The service that is to reach it [default: the last of the scenario]
+    /// Service that must meet the target [default: the last in the scenario]
     #[arg(long, value_name = "NAME")]
     service: Option<String>,
     #[command(flatten)]
@@ -52,9 +55,13 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
     let mut report = api::solve_for(&design, &options, &progress)?;
     progress.finish(arguments.effort.level_in_force());
     let json = output::json(&report);
-    report.reword(FLAGS);
+    report.reword(presentation::wording());
     output::print(&match arguments.output.format {
-        Format::Human => text::human(&report),
+        Format::Human => presentation::human(
+            |wording| summary::of(&report, design.scenario(), wording),
+            Some(next(arguments, &report)),
+            |_| text::human(&report),
+        ),
         Format::Json => json.clone(),
         Format::Csv => text::csv(&report),
         Format::Md => text::markdown(&report),
@@ -66,4 +73,19 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
         true => Ending::Interrupted,
         false => Ending::Ok,
     })
+}
+
+/// `run` shows all services with the answer. Without an answer, `explain` shows what else matters.
+fn next(arguments: &SolveForArguments, report: &SolveForReport) -> Next {
+    let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
+    if !report.reached {
+        return about("explain")
+            .option("service", &report.service)
+            .keeping(&["lang"]);
+    }
+    let set = report.turned.iter().filter_map(|one| {
+        let then = one.then.as_ref().filter(|then| **then != one.now)?;
+        Some(format!("{}={then}", one.path))
+    });
+    (set.fold(about("run"), |next, one| next.option("set", one))).keeping(&["lang"])
 }

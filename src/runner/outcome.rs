@@ -243,7 +243,7 @@ pub(crate) fn marks_static_model(diagnostic: &Diagnostic) -> bool {
 }
 
 /// Whether nothing in a scenario reacts to a failure.
-fn is_static_model(scenario: &Scenario) -> bool {
+pub(crate) fn is_static_model(scenario: &Scenario) -> bool {
     scenario.protocols.is_empty()
         && scenario.processes.is_empty()
         && scenario.coverages.is_empty()

@@ -258,13 +258,11 @@ fn changes_find_the_files_that_a_protocol_names() {
 #[test]
 fn tables_and_wrong_usage() {
     let galera = "scenarios/galera-3/with-operator.toml";
-    let arguments = ["advise", galera, "--replications", "24"];
+    let arguments = ["advise", galera, "--replications", "24", "--details"];
     let text = succeeds(&arguments);
-    assert!(text.contains("Change first:"), "{text}");
-    assert!(
-        text.lines().all(|line| line.chars().count() <= 100),
-        "{text}"
-    );
+    assert!(text.contains("Largest saving:"), "{text}");
+    let mut prose = text.lines().filter(|line| !line.starts_with("To run"));
+    assert!(prose.all(|line| line.chars().count() <= 100), "{text}");
     assert_eq!(text, succeeds(&arguments), "the same bytes");
     let unknown = run(&["advise", galera, "--change", "nonsense"]);
     assert_eq!(unknown.code, Some(2));

@@ -123,7 +123,7 @@ fn wrong_usage_says_what_to_do() {
     for (more, wanted) in [
         (["--nodes", "0..3"], "write numbers of nodes from 1 to 64"),
         (["--service", "writes"], "there is no service `writes`"),
-        (["--engine", "solve"], "on the same random numbers"),
+        (["--engine", "solve"], "with common random numbers"),
     ] {
         let ran = run(&[&["plan", GALERA, "--target", "99%"][..], &more].concat());
         assert_eq!(ran.code, Some(2));

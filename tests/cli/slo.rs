@@ -61,7 +61,13 @@ fn a_wide_objective_is_not_broken_and_its_bound_is_told() {
 fn tables_and_files() {
     let out = folder("slo");
     let path = out.to_str().expect("a path in UTF-8");
-    let table = succeeds(&[&["slo", "--target", "99.9%", "--out", path], &ONE[..]].concat());
+    let table = succeeds(
+        &[
+            &["slo", "--target", "99.9%", "--out", path, "--details"],
+            &ONE[..],
+        ]
+        .concat(),
+    );
     assert!(table.contains("portal") && table.contains("43.8 min") && table.contains("8.77 h"));
     assert!(
         table.lines().all(|line| line.chars().count() <= 100),
@@ -70,5 +76,5 @@ fn tables_and_files() {
     assert!(out.join("slo.json").is_file());
     let wrong = run(&["slo", ONE[0], "--engine", "solve"]);
     assert_eq!(wrong.code, Some(2));
-    assert!(wrong.stderr.contains("months and years are simulated"));
+    assert!(wrong.stderr.contains("needs simulation"));
 }

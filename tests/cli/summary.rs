@@ -1,11 +1,16 @@
 //! The one-screen answers of the commands, and the checks that all of them must pass.
 
+mod advise;
 mod audit;
 mod check;
+mod claims;
 mod compare;
 mod explain;
 mod import;
+mod load;
+mod plan;
 mod run;
+mod slo;
 mod sweep;
 
 use crate::support::program::{Ran, quorate, run};

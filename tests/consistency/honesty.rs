@@ -67,7 +67,7 @@ fn overload_at_the_daily_peak_shows_in_load_run_and_advise() {
         "{run}"
     );
     let advice = ask("advise", PEAK, &quick).stdout;
-    assert!(advice.contains("one api more"), "{advice}");
+    assert!(advice.contains("Add one api node"), "{advice}");
 }
 
 #[test]

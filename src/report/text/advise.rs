@@ -1,9 +1,10 @@
-//! What changes of a design are worth: for people, as JSON, CSV and Markdown.
+//! The benefit and cost of single changes of a design: as text, JSON, CSV and Markdown.
 
 use crate::automaton::Nanos;
-use crate::diagnostic::{Diagnosed, Diagnostic, Wording, diagnosed};
+use crate::diagnostic::{Diagnosed, Diagnostic, Language, Wording, diagnosed};
 use crate::estimate::Estimate;
-use crate::report::escape::{csv_cell, markdown_cell};
+use crate::report::changes;
+use crate::report::escape::{csv_cell, markdown_cell, shell_word};
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
 use crate::report::files::markdown::table_row;
@@ -124,7 +125,10 @@ pub struct ChangeReport {
     pub services: Vec<(String, ServiceChange)>,
     /// What it is ranked by: minutes of downtime, or of requests, that it saves in a year.
     #[serde(skip)]
-    gain: Option<Estimate>,
+    pub(crate) gain: Option<Estimate>,
+    /// `because` as data, where it names an option.
+    #[serde(skip)]
+    rejection: Option<Diagnostic>,
 }
 
 /// What a change does to one service.
@@ -200,6 +204,7 @@ impl AdviceReport {
         for one in &ranking.alternatives {
             for change in report.changes.iter_mut().filter(|c| c.id == one.id) {
                 change.set = target::assignments(&one.set);
+                change.rejection = one.rejection().cloned();
                 change.placement = one.placement.iter().map(ToString::to_string).collect();
             }
         }
@@ -210,6 +215,19 @@ impl AdviceReport {
             report.failure = required.find_map(|one| report.failure_of(one));
         }
         report
+    }
+
+    /// The lowest whole number of nines, from three on, above the availability of the ranked service.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn next_nine(&self) -> Option<f64> {
+        let (_, now) = self
+            .baseline
+            .iter()
+            .find(|(name, _)| *name == self.service)?;
+        let down = now.downtime_minutes_per_year.estimate / MINUTES;
+        let down = self.failed_share.map_or(down, |failed| failed.estimate);
+        let mut allowed = (3..=10).map(|nines| 10f64.powi(-nines));
+        Some(1.0 - allowed.find(|allowed| *allowed < down)?)
     }
 
     /// Says which service was chosen, if there was a choice.
@@ -223,7 +241,10 @@ impl AdviceReport {
         let mut changes = self.changes.iter().filter(|one| one.id == alternative.id);
         let reason = changes.find_map(|change| change.because.as_deref())?;
         let failure = Diagnostic::error("advise-change-failed").value("id", &alternative.id);
-        Some(failure.value("reason", reason))
+        Some(match alternative.rejection() {
+            Some(rejection) => failure.value("reason", rejection),
+            None => failure.value("reason", reason),
+        })
     }
 }
 
@@ -254,6 +275,7 @@ impl ChangeReport {
             failed_share: tried.requests.map(|requests| requests.failed_share),
             saved_failed_share,
             gain,
+            rejection: None,
             applies: tried.found.is_ok(),
             replications: tried.replications,
             because: tried.found.as_ref().err().cloned(),
@@ -280,15 +302,18 @@ impl ChangeReport {
         self.gain.map_or(f64::NEG_INFINITY, |saved| saved.estimate)
     }
 
-    fn helps(&self) -> bool {
+    /// Whether its saving is statistically significant.
+    pub(crate) fn helps(&self) -> bool {
         self.gain.is_some_and(|saved| saved.low > 0.0)
     }
 
-    fn hurts(&self) -> bool {
+    /// Whether its harm is statistically significant.
+    pub(crate) fn hurts(&self) -> bool {
         self.gain.is_some_and(|saved| saved.high < 0.0)
     }
 
-    fn names<'c>(&'c self, what: impl Fn(&Estimate) -> bool + 'c) -> Vec<&'c str> {
+    /// The other services whose saving passes a test.
+    pub(crate) fn names<'c>(&'c self, what: impl Fn(&Estimate) -> bool + 'c) -> Vec<&'c str> {
         let others = self
             .services
             .iter()
@@ -304,9 +329,9 @@ impl ChangeReport {
 pub(crate) fn human_worded(report: &AdviceReport, wording: Wording) -> String {
     let mut text = folded(&lead(report));
     let mut table = plain_table();
-    let money = format!("cost in\n{} a year", report.currency);
-    let per = format!("{} for\na minute", report.currency);
-    table.set_header(["change", left(report), "saves in a year", &money, &per]);
+    let money = format!("cost\n{}/year", report.currency);
+    let per = format!("{} per\nmin saved", report.currency);
+    table.set_header(["change", left(report), "saving\nper year", &money, &per]);
     let told = |change: &&ChangeReport| change.helps() || change.hurts();
     for change in report.changes.iter().filter(told) {
         table.add_row(row(change, report.ranked_by));
@@ -317,16 +342,23 @@ pub(crate) fn human_worded(report: &AdviceReport, wording: Wording) -> String {
     layout::fit(&mut table, 100);
     let _ = writeln!(text, "{table}");
     text.push_str(&folded(&remarks(report, wording)));
+    // The options are not folded, so that they can be copied.
+    let best = report.changes.iter().find(|change| change.helps());
+    if let Some(best) = best.filter(|best| !best.set.is_empty()) {
+        let set = |one: &String| wording.option("set", Some(&shell_word(one)));
+        let options = Vec::from_iter(best.set.iter().map(set)).join(" ");
+        let _ = writeln!(text, "To run the design with {}: {options}", best.id);
+    }
     text
 }
 
-/// What costs most, and what to change first.
+/// The downtime, its root causes, and the change with the largest saving.
 fn lead(report: &AdviceReport) -> String {
     let name = &report.service;
     let mut text = format!("{}: ", report.scenario);
     if let Some((_, now)) = report.baseline.iter().find(|(service, _)| service == name) {
         let down = minutes(now.downtime_minutes_per_year.estimate);
-        let _ = write!(text, "{name} is down {down} a year.");
+        let _ = write!(text, "{name} is down {down} per year.");
         if let Some(sentence) = crate::report::causes::sentence(&now.causes) {
             let _ = write!(text, " {sentence}");
         }
@@ -340,8 +372,8 @@ fn lead(report: &AdviceReport) -> String {
         text.push_str(match report.ranked_by {
             Meaning::Time => "; changes are ranked by downtime.",
             Meaning::Requests => {
-                ", less than its downtime explains, so changes are ranked by failed requests, \
-                 counted as the outage in which as many would fail."
+                ", lower than its downtime explains, so changes are ranked by failed requests, \
+                 expressed as the equivalent time of full outage."
             }
         });
     }
@@ -355,7 +387,7 @@ fn lead(report: &AdviceReport) -> String {
             let saved = best.gain.map_or(0.0, |saved| saved.estimate);
             let _ = writeln!(
                 text,
-                " Change first: {} ({} saved).",
+                " Largest saving: {} ({} per year).",
                 best.text,
                 minutes(saved)
             );
@@ -363,11 +395,11 @@ fn lead(report: &AdviceReport) -> String {
         None if untried > 0 => {
             let _ = writeln!(
                 text,
-                " None of the changes that were evaluated makes it better; {} could not be.",
+                " None of the evaluated changes improves it; {} could not be evaluated.",
                 numbers::counted(untried, "change")
             );
         }
-        None => text.push_str(" No single change that was tried makes it better.\n"),
+        None => text.push_str(" No single change that was tried improves it.\n"),
     }
     text
 }
@@ -375,8 +407,8 @@ fn lead(report: &AdviceReport) -> String {
 /// The heading of what is left with a change.
 fn left(report: &AdviceReport) -> &'static str {
     match report.ranked_by {
-        Meaning::Time => "down",
-        Meaning::Requests => "requests served",
+        Meaning::Time => "downtime",
+        Meaning::Requests => "request availability",
     }
 }
 
@@ -428,7 +460,9 @@ fn remarks(report: &AdviceReport, wording: Wording) -> String {
     }
     for change in &report.changes {
         if let Some(reason) = &change.because {
-            let _ = writeln!(text, "{} was not tried: {reason}", change.id);
+            let worded = change.rejection.as_ref().map(|one| one.text(wording));
+            let reason = worded.as_ref().unwrap_or(reason);
+            let _ = writeln!(text, "{} was not evaluated: {reason}", change.id);
             continue;
         }
         for sentence in &change.placement {
@@ -445,11 +479,15 @@ fn remarks(report: &AdviceReport, wording: Wording) -> String {
         }
         let worse = change.names(|saved| saved.high < 0.0);
         if !worse.is_empty() {
-            let _ = writeln!(text, "{} makes worse: {}", change.id, worse.join(", "));
+            let _ = writeln!(text, "{} adds downtime to: {}", change.id, worse.join(", "));
+        }
+        let risk = changes::risk(&change.id, Language::English);
+        if let Some(risk) = risk.filter(|_| change.helps() && change.cost_per_year.is_some()) {
+            let _ = writeln!(text, "{} {risk}", change.id);
         }
         let better = change.names(|saved| saved.low > 0.0);
         if !better.is_empty() {
-            let _ = writeln!(text, "{} helps as well: {}", change.id, better.join(", "));
+            let _ = writeln!(text, "{} also helps: {}", change.id, better.join(", "));
         }
     }
     for note in report
@@ -465,8 +503,8 @@ fn remarks(report: &AdviceReport, wording: Wording) -> String {
     let most = numbers::grouped(report.replications);
     let _ = writeln!(
         text,
-        "(each change by itself, {} replications on the same random numbers, paired; costs are \
-         assumptions, see {})",
+        "(each change is compared alone with the unchanged design, in {} simulation runs with common \
+         random numbers; the built-in prices are assumptions, see {})",
         match fewest.filter(|fewest| *fewest < report.replications) {
             Some(fewest) => format!("{} to {most}", numbers::grouped(fewest)),
             None => most,
@@ -474,7 +512,7 @@ fn remarks(report: &AdviceReport, wording: Wording) -> String {
         wording.option("cost", None)
     );
     if report.interrupted {
-        text.push_str("stopped: not every change was tried\n");
+        text.push_str("interrupted: not every change was evaluated\n");
     }
     text
 }
@@ -482,7 +520,7 @@ fn remarks(report: &AdviceReport, wording: Wording) -> String {
 /// The table for documents.
 pub(crate) fn markdown_worded(report: &AdviceReport, wording: Wording) -> String {
     let mut text = format!(
-        "| change | {} | saves in a year | cost a year | cost of a minute |\n| --- | --- | --- | --- | --- |\n",
+        "| change | {} | saving per year | cost per year | cost per minute saved |\n| --- | --- | --- | --- | --- |\n",
         left(report)
     );
     for change in report.changes.iter().filter(|change| change.applies) {

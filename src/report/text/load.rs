@@ -1,4 +1,4 @@
-//! What `quorate load` found, as text.
+//! The capacity analysis of `quorate load`, and the load of a run, as text.
 
 pub(crate) mod requests;
 #[cfg(feature = "studies")]
@@ -48,7 +48,7 @@ fn rows_in_words(survey: &CapacityAnalysis) -> String {
     }
 }
 
-/// Has somebody printed figures for processors, for memory?
+/// Whether the scenario states expected figures for CPU and for memory.
 fn is_documented(survey: &CapacityAnalysis) -> [bool; 2] {
     let any = |of: fn(&Row) -> &Busy| survey.rows.iter().any(|row| of(row).documented.is_some());
     [any(|row| &row.cpu), any(|row| &row.memory)]
@@ -62,16 +62,20 @@ fn has_memory(survey: &CapacityAnalysis) -> bool {
 fn utilisation(survey: &CapacityAnalysis) -> comfy_table::Table {
     let shown = columns(survey);
     let mut table = plain_table();
-    let header = ["lost", "choices"].map(str::to_owned).into_iter();
+    let header = ["lost", "cases"].map(str::to_owned).into_iter();
     let titles = shown.iter().flat_map(|(name, documented, _)| {
         let all = [
             Some(format!("{name}\nmean")),
             Some("\nworst".to_owned()),
-            documented.then(|| "\ndocument".to_owned()),
+            documented.then(|| "\nclaimed".to_owned()),
         ];
         all.into_iter().flatten()
     });
-    table.set_header(header.chain(titles).chain(["largest\ndemand".to_owned()]));
+    table.set_header(
+        header
+            .chain(titles)
+            .chain(["maximum demand\n(bottleneck)".to_owned()]),
+    );
     for row in &survey.rows {
         let cells = shown.iter().flat_map(|(_, documented, of)| {
             let busy = of(row);
@@ -170,7 +174,7 @@ fn wait(survey: &CapacityAnalysis, service: &ServiceRow) -> String {
 fn one_wait(seconds: Option<f64>) -> String {
     match seconds {
         None => String::new(),
-        Some(seconds) if seconds.is_infinite() => "grows".to_owned(),
+        Some(seconds) if seconds.is_infinite() => "unbounded".to_owned(),
         Some(seconds) if seconds < 1e-6 => "0 s".to_owned(),
         Some(seconds) => length(seconds),
     }
@@ -185,8 +189,8 @@ fn remarks(survey: &CapacityAnalysis) -> String {
     {
         let _ = writeln!(
             text,
-            "From {} lost on, the choices of nodes exceed the work budget and only a sample was \
-             tried: another choice may be worse.",
+            "With {} or more nodes lost there are too many combinations, and only a sample was \
+             tried: another combination may be worse.",
             row.lost
         );
     }
@@ -195,8 +199,8 @@ fn remarks(survey: &CapacityAnalysis) -> String {
     {
         let _ = writeln!(
             text,
-            "The busiest node bears {} where the mean is {}: work is not shared evenly, and the \
-             mean says little.",
+            "The busiest node is at {} while the mean is {}: the load is uneven, so the mean is \
+             misleading.",
             percent(row.cpu.worst),
             percent(row.cpu.mean),
         );
@@ -206,30 +210,24 @@ fn remarks(survey: &CapacityAnalysis) -> String {
         .iter()
         .any(|row| row.capacity.factor.is_infinite())
     {
-        text += "The largest demand is unknown: no demand has `busy`, `time` or `memory`, so \
+        text += "The maximum demand is unknown: no demand has `busy`, `time` or `memory`, so \
                  requests cause no work.\n";
     }
     for row in &survey.rows {
         let lost = match row.lost {
-            0 => "With every node up".to_owned(),
-            1 => "After the loss of 1 node".to_owned(),
-            n => format!("After the loss of {n} nodes"),
+            0 => "With all nodes up,".to_owned(),
+            1 => "After the loss of 1 node,".to_owned(),
+            n => format!("After the loss of {n} nodes,"),
         };
         if !row.unserved.is_empty() {
             let _ = writeln!(
                 text,
-                "{lost} no node takes the requests of {} after some choice, so the utilisation \
-                 leaves out their work.",
+                "{lost} no node serves {} in some cases, so the utilisation leaves out that work.",
                 row.unserved.join(", ")
             );
         }
-        overfull(&lost, "the memory no longer fits", &row.memory, &mut text);
-        overfull(
-            &lost,
-            "more work comes than a node can do",
-            &row.cpu,
-            &mut text,
-        );
+        overfull(&lost, "memory is exhausted", &row.memory, &mut text);
+        overfull(&lost, "the CPU is overloaded", &row.cpu, &mut text);
         let failing = row
             .services
             .iter()
@@ -243,17 +241,17 @@ fn remarks(survey: &CapacityAnalysis) -> String {
         if !row.capacity.not_up.is_empty() {
             let _ = writeln!(
                 text,
-                "{lost} not up, or not after every choice: {}.",
+                "{lost} these services are down in some or all cases: {}.",
                 row.capacity.not_up.join(", ")
             );
         }
     }
     let _ = writeln!(
         text,
-        "Largest demand: how many times today's{} fits below {} on every node after every \
-         choice of lost nodes, and who is the first to reach it.",
+        "Cases: combinations of lost nodes. Maximum demand: the multiple of the current demand that \
+         keeps every node{} below {} in every case; above 1 there is headroom.",
         if survey.peak_factor > 1.0 {
-            " (in the busiest hour)"
+            ", at the daily peak,"
         } else {
             ""
         },
@@ -266,9 +264,9 @@ fn overfull(lost: &str, what: &str, busy: &Busy, text: &mut String) {
     if busy.peak_worst <= 1.0 + 1e-9 {
         return;
     }
-    let document = busy.documented.map_or(String::new(), |d| {
-        format!(" (the document says {})", percent(d))
-    });
+    let document = busy
+        .documented
+        .map_or(String::new(), |d| format!(" (claimed: {})", percent(d)));
     let _ = writeln!(
         text,
         "{lost} {what}: {} of one node{document}.",
@@ -413,11 +411,11 @@ pub fn markdown(survey: &CapacityAnalysis) -> String {
         let _ = write!(text, " {name}, mean | {name}, worst node |");
         line += " --- | --- |";
         if *documented {
-            let _ = write!(text, " {name}, document |");
+            let _ = write!(text, " {name}, claimed |");
             line += " --- |";
         }
     }
-    let _ = writeln!(text, " largest demand |\n{line} --- |");
+    let _ = writeln!(text, " maximum demand (bottleneck) |\n{line} --- |");
     for row in &survey.rows {
         let _ = write!(text, "| {} |", row.lost);
         for (_, documented, of) in &shown {

@@ -14,7 +14,7 @@ use crate::report::files::json::Settings;
 #[cfg(feature = "pictures")]
 use crate::report::pictures::plot::Chart;
 use crate::report::text::numbers;
-use crate::runner::analysis::plan::{Assessed, NEGLIGIBLE, Planned, Targets, Unknown};
+use crate::runner::analysis::plan::{Assessed, NEGLIGIBLE, Planned, TargetKind, Targets, Unknown};
 use crate::runner::description::Description;
 use crate::runner::outcome::{SCHEMA, in_order};
 use serde::Serialize;
@@ -133,6 +133,9 @@ pub struct DesignReport {
     /// The targets that it does not meet, without reasons.
     #[serde(skip)]
     brief_misses: Vec<String>,
+    /// The targets that it is known to miss.
+    #[serde(skip)]
+    pub(crate) missed: Vec<TargetKind>,
 }
 
 /// What became of a design.
@@ -253,6 +256,33 @@ impl PlanReport {
         Some(down.confidence)
     }
 
+    /// The recommended design. Without one, the closest: among those that miss the fewest targets,
+    /// the cheapest that is practically the best at the target that they miss.
+    pub(crate) fn featured(&self) -> Option<&DesignReport> {
+        if let Some(best) = self.best {
+            return self.designs.get(best);
+        }
+        let evaluated =
+            (self.designs.iter()).filter(|one| one.has_effect && one.judged().is_some());
+        let misses = |one: &&DesignReport| (one.missed.len(), one.unknown.len());
+        let first = evaluated.clone().min_by_key(misses)?;
+        let figure = |one: &DesignReport| match first.missed.first() {
+            None => 0.0,
+            Some(TargetKind::Failover) => one.failover_p99_s.unwrap_or(f64::INFINITY),
+            Some(TargetKind::Utilisation) => one.utilisation.unwrap_or(f64::INFINITY),
+            Some(_) => one.down(),
+        };
+        let mut rivals = evaluated.filter(|one| misses(one) == misses(&first));
+        let least = rivals.clone().map(figure).fold(f64::INFINITY, f64::min);
+        rivals.find(|one| figure(one) * (1.0 - NEGLIGIBLE) <= least)
+    }
+
+    /// The designs worth comparing, the cheapest first.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn shown(&self) -> Vec<&DesignReport> {
+        table::shown(self)
+    }
+
     fn find_failure(&self) -> Option<Diagnostic> {
         let mut designs = self.designs.iter();
         let none_ran = self.designs.iter().all(|one| one.unavailability.is_none());
@@ -328,6 +358,7 @@ impl DesignReport {
             why_not: misses.or(assessed.found.as_ref().err().cloned()),
             pareto: false,
             diagnostics: found.map_or(Vec::new(), |found| found.diagnostics.clone()),
+            missed: found.map_or(Vec::new(), |found| found.missed.clone()),
             brief_misses: found.map_or(Vec::new(), |found| found.brief_misses.clone()),
         }
     }

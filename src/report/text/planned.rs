@@ -13,11 +13,11 @@ pub fn tables(designs: &[RunOutcome]) -> String {
     let mut text = String::new();
     let mut table = plain_table();
     table.set_header([
-        "down and outages a year",
-        "planned",
-        "unplanned",
-        "outages planned",
-        "unplanned",
+        "per year",
+        "planned downtime",
+        "unplanned downtime",
+        "planned outages",
+        "unplanned outages",
     ]);
     for service in all_services(designs) {
         let found = designs.iter().filter_map(|design| {
@@ -64,7 +64,7 @@ fn rounds(design: &RunOutcome) -> String {
         let mean = |estimate: &crate::estimate::Estimate| numbers::plain(estimate).0;
         let _ = writeln!(
             text,
-            "Rounds of {name} in {}: {} a year, of which {} completed and {} abandoned; {} times put off.",
+            "Maintenance {name} in {}: {} rounds per year, of which {} completed and {} aborted; postponed {} times.",
             design.scenario,
             mean(&rounds.begun_per_year),
             mean(&rounds.completed_per_year),

@@ -1,4 +1,4 @@
-//! What a run says of service level objectives, as text.
+//! Service level objectives and their error budgets, as text.
 
 use crate::estimate::Estimate;
 use crate::report::files::markdown::table_row;
@@ -8,20 +8,13 @@ use crate::runner::analysis::slo::{Objective, Period, SloReport};
 use std::fmt::{self, Write};
 
 const HEADER: [&str; 8] = [
-    "service",
-    "target",
-    "period",
-    "budget",
-    "broken in",
-    "used",
-    "p95",
-    "p99",
+    "service", "SLO", "period", "budget", "breach", "consumed", "p95", "p99",
 ];
 
 /// A table for people, and a sentence for each service.
 pub fn human(report: &SloReport) -> String {
     let mut text = format!(
-        "{}: months and years against their error budgets ({} replications of {})\n",
+        "{}: monthly and yearly error budgets ({} simulation runs of {})\n",
         report.scenario,
         numbers::grouped(report.replications),
         numbers::years(report.horizon_years)
@@ -36,8 +29,8 @@ pub fn human(report: &SloReport) -> String {
     }
     let _ = writeln!(text, "{table}");
     text.push_str(
-        "(broken in: of the months, of the years; used: mean downtime over the budget; p95: 95% of the\n \
-         months or years have no more downtime)\n",
+        "(breach: probability that a period exceeds its error budget; consumed: mean downtime as a share\n \
+         of that budget; p95, p99: percentiles of the downtime in a period)\n",
     );
     let mut remarks = String::new();
     remarks.push_str(&measures(report));
@@ -49,7 +42,7 @@ pub fn human(report: &SloReport) -> String {
     }
     text.push_str(&folded(&remarks));
     if report.interrupted {
-        text.push_str("stopped: fewer replications than asked\n");
+        text.push_str("interrupted: fewer simulation runs than requested\n");
     }
     text
 }
@@ -120,7 +113,7 @@ fn measures(report: &SloReport) -> String {
         );
     }
     if !by_requests.is_empty() {
-        text += "Failed requests are shown as the time of full outage that fails as many.\n";
+        text += "Failed requests are shown as the equivalent time of full outage.\n";
     }
     match (by_time.is_empty(), by_requests.is_empty()) {
         (true, _) => text,
@@ -138,7 +131,7 @@ fn sentence(name: &str, objective: &Objective) -> String {
         };
         let _ = write!(
             text,
-            "{name}: half of the years have {}, 95% {}, {} have none",
+            "{name}: half of all years have {}, 95% have {}, and {} have none",
             at_most(&outages.p50),
             at_most(&outages.p95),
             percent(outages.none.estimate)
@@ -152,7 +145,7 @@ fn sentence(name: &str, objective: &Objective) -> String {
         };
         let _ = write!(
             text,
-            "{lead} of the outages last at most {}, 95% at most {}",
+            "{lead} of all outages last at most {}, and 95% at most {}",
             numbers::length(lengths.p50),
             numbers::length(lengths.p95)
         );

@@ -201,7 +201,15 @@ impl SolveForReport {
         report
     }
 
-    fn is_count(&self) -> bool {
+    /// The trial with the highest availability.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn closest(&self) -> Option<&TriedReport> {
+        let down = |one: &&TriedReport| one.judged().estimate;
+        self.tried.iter().min_by(|a, b| down(a).total_cmp(&down(b)))
+    }
+
+    /// Whether whole numbers were varied, rather than one factor on the present values.
+    pub(crate) fn is_count(&self) -> bool {
         self.turned.iter().all(|one| one.now.parse::<u64>().is_ok())
     }
 }
@@ -213,6 +221,12 @@ impl fmt::Display for SolveForReport {
 }
 
 impl TriedReport {
+    /// The unavailability that the target is about.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn judged(&self) -> Estimate {
+        self.failed_share.unwrap_or(self.unavailability)
+    }
+
     fn of(tried: &Tried) -> TriedReport {
         TriedReport {
             at: tried.at,
@@ -258,7 +272,7 @@ pub fn human(report: &SolveForReport) -> String {
     let mut table = plain_table();
     let first = match report.is_count() {
         true => report.what.clone(),
-        false => format!("{} times", report.what),
+        false => format!("factor on {}", report.what),
     };
     table.set_header(match report.target_means {
         Meaning::Time => [first.as_str(), "availability", "downtime/year"],
@@ -269,7 +283,7 @@ pub fn human(report: &SolveForReport) -> String {
         let seconds = tried.unavailability.scaled(Nanos::SECONDS_PER_YEAR);
         let value = match (report.is_count(), report.turned.len()) {
             (true, 1) => tried.at.to_string(),
-            (true, _) if tried.set.is_empty() => "as written".to_owned(),
+            (true, _) if tried.set.is_empty() => "unchanged".to_owned(),
             (true, _) => tried.set.join("\n"),
             (false, _) => numbers::significant(tried.at, 3),
         };
@@ -290,7 +304,7 @@ pub fn human(report: &SolveForReport) -> String {
         text.push_str(&folded(&format!("Note: {}.", note.trim_end_matches('.'))));
     }
     if report.interrupted {
-        text.push_str("stopped: the search was not complete\n");
+        text.push_str("interrupted: the search is incomplete\n");
     }
     text
 }
@@ -303,12 +317,12 @@ fn asked(report: &SolveForReport) -> String {
 fn lead(report: &SolveForReport) -> String {
     let (asked, what) = (asked(report), &report.what);
     let Some(at) = report.at else {
-        return format!("{asked} No value of {what} was found that just reaches it.\n");
+        return format!("{asked} No break-even value of {what} was found.\n");
     };
     let mut text = format!("{asked} It is met with:\n");
     for one in &report.turned {
         if let Some(then) = &one.then {
-            let _ = writeln!(text, "  {} = {then}, now {}", one.path, one.now);
+            let _ = writeln!(text, "  {} = {then} (now {})", one.path, one.now);
         }
     }
     let reached = |down: &Estimate| target::availability(down, report.target);
@@ -326,8 +340,8 @@ fn lead(report: &SolveForReport) -> String {
         let [at, low, high] = [at.estimate, at.low, at.high].map(|x| numbers::significant(x, 3));
         let _ = writeln!(
             text,
-            "This is on the safe side of the break-even point, {at} times the present value ({low} \
-             to {high})."
+            "The break-even point is {at} times the current value (confidence interval {low} to \
+             {high}); the answer lies on its safe side."
         );
     }
     text
@@ -358,7 +372,8 @@ pub fn csv(report: &SolveForReport) -> String {
 
 /// The settings that reach the target, for documents.
 pub fn markdown(report: &SolveForReport) -> String {
-    let mut text = String::from("| setting | now | for the target |\n| --- | --- | --- |\n");
+    let mut text =
+        String::from("| setting | current value | required value |\n| --- | --- | --- |\n");
     for one in &report.turned {
         let then = one.then.as_deref().unwrap_or("not reached");
         let cells = [&one.path, &one.now, then].map(markdown_cell);

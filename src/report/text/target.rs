@@ -38,14 +38,22 @@ pub(crate) fn sentence(service: &str, target: f64, means: Meaning) -> String {
 
 /// An availability that meets a target, with enough digits to show that.
 pub(crate) fn availability(down: &Estimate, target: f64) -> String {
-    let (mut value, interval) = numbers::availability(down);
+    let (value, interval) = numbers::availability(down);
+    numbers::one_line((not_below(value, down, target), interval))
+}
+
+/// `shown`, or the availability with as many digits as the target if `shown` is rounded below it.
+pub(crate) fn not_below(shown: String, down: &Estimate, target: f64) -> String {
     let target = numbers::trimmed_percent(target);
     let number = |text: &str| text.trim_matches(['>', ' ', '%']).parse::<f64>().ok();
-    if number(&value) < number(&target) {
-        let decimals = target.split_once('.').map_or(0, |(_, digits)| digits.len());
-        value = format!("{}%", numbers::percent_up(down.estimate, decimals));
+    if number(&shown) >= number(&target) {
+        return shown;
     }
-    numbers::one_line((value, interval))
+    if shown.starts_with('>') {
+        return format!("> {target}%");
+    }
+    let decimals = target.split_once('.').map_or(0, |(_, digits)| digits.len());
+    format!("{}%", numbers::percent_up(down.estimate, decimals))
 }
 
 /// An availability with its interval below it, for a table.

@@ -178,7 +178,7 @@ fn survey_with_width<const W: usize>(
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
     let Some(load) = model.load() else {
         return Err(RunError::Effort(format!(
-            "no service of `{}` has a demand: give one, e.g. \
+            "no service of `{}` has a demand: add one, e.g. \
              demand = {{ rate = \"50/s\", busy = \"25% of one node\" }}",
             scenario.name
         )));

@@ -70,6 +70,14 @@ pub(crate) struct Rejected {
 }
 
 impl Rejected {
+    /// A diagnostic with this as its `reason`, so that a front end can spell the options in it.
+    pub fn quoted_in(&self, outer: Diagnostic) -> Diagnostic {
+        match &self.diagnostic {
+            Some(diagnostic) => outer.value("reason", diagnostic),
+            None => outer.value("reason", &self.reason),
+        }
+    }
+
     fn of(kind: Rejection, error: &ScenarioError) -> Rejected {
         let reason = match error.help() {
             Some(help) => format!("{error}; {help}"),
@@ -194,7 +202,7 @@ pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
                     0 => id.to_owned(),
                     _ => format!("{id}-{group}"),
                 },
-                text: format!("one {group} {word}: {count} instead of {now}"),
+                text: format!("one {word} {group} node: {count} instead of {now}"),
                 cost: vec![(costs.node_item(&group), count as f64 - now as f64)],
                 resizes: true,
                 edit: Edit::Set(vec![resize(&group, count)]),

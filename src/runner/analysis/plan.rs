@@ -121,6 +121,8 @@ pub struct Measured {
     pub misses: Vec<String>,
     /// `misses` without the reasons of unknown targets.
     pub(crate) brief_misses: Vec<String>,
+    /// The targets that it is known to miss.
+    pub(crate) missed: Vec<TargetKind>,
     /// The targets that could not be evaluated.
     pub unknown: Vec<Unknown>,
 }

@@ -56,7 +56,8 @@ fn a_variant_that_cannot_be_built_is_an_error() {
     for ran in [advised, planned] {
         assert_eq!(ran.code, Some(2));
         assert!(ran.stderr.contains("second-switch"), "{}", ran.stderr);
-        assert!(!ran.stdout.contains("No single change") && !ran.stdout.contains("No design"));
+        assert!(ran.stdout.contains("is incomplete"), "{}", ran.stdout);
+        assert!(!ran.stdout.contains("No design"), "{}", ran.stdout);
     }
     assert_eq!(
         run(&["advise", &path, "--designs=missing.toml"]).code,

@@ -175,7 +175,15 @@ fn each_size_is_shown_even_if_it_is_worse_or_impossible() {
         failure = { dist = 'exponential', mean = '990h' }\nrepair = { dist = 'exponential', mean = '10h' }\n\
         [service.site]\nup = 'count(node.up) >= 2 and all(node.up)'\n";
     std::fs::write(&file, text).expect("written");
-    let plan = |sizes| run(&["plan", file.to_str().expect("UTF-8"), "--target=97%", sizes]);
+    let plan = |sizes| {
+        run(&[
+            "plan",
+            file.to_str().expect("UTF-8"),
+            "--target=97%",
+            sizes,
+            "--details",
+        ])
+    };
     let ran = plan("--nodes=1..4");
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
     for size in ["1 node ", "2 nodes ", "3 nodes ", "4 nodes "] {
@@ -185,7 +193,7 @@ fn each_size_is_shown_even_if_it_is_worse_or_impossible() {
             ran.stdout
         );
     }
-    assert!(ran.stdout.contains("impossible, 1 node"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("1 node (impossible)"), "{}", ran.stdout);
     assert_eq!(
         plan("--nodes=1").code,
         Some(2),

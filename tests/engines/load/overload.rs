@@ -157,7 +157,8 @@ fn failed_requests_spend_the_error_budget() {
     assert_eq!(estimate(&api["year"]["breach_probability"]), 1.0);
     assert!(estimate(&api["time_budget_used"]) < 0.01);
     assert!(
-        text(&two).contains("the target is a share of requests. Request availability is 74.9%")
+        text(&[&two[..], &["--details"]].concat())
+            .contains("the target is a share of requests. Request availability is 74.9%")
     );
 }
 

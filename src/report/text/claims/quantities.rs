@@ -259,6 +259,7 @@ impl Style {
         }
         let subject = match (&claimed.left, measured.len()) {
             (Value::Measure(_), 1) => self.text(&message("evidence-it")),
+            (value, _) if is_compound(value) => self.text(&message("evidence-it")),
             _ => left,
         };
         let requires = message("evidence-requires").value("subject", subject);

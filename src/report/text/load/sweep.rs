@@ -53,7 +53,7 @@ impl Row {
 fn cells((row, utilisation): &Loaded<'_>) -> Vec<String> {
     let failed = row.found("request_availability").complement();
     let ((value, interval), share) = match failed.estimate.is_nan() {
-        true => (("not kept".to_owned(), String::new()), String::new()),
+        true => (("not stored".to_owned(), String::new()), String::new()),
         false => (availability(&failed), requests::failed(&failed)),
     };
     let utilisation = utilisation.map_or("unknown".to_owned(), percent);

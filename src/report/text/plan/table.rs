@@ -53,12 +53,15 @@ fn best(report: &PlanReport) -> Option<&DesignReport> {
     report.designs.get(report.best?)
 }
 
-/// The recommendation, the Pareto front, and each size of each group without changes.
-fn shown(report: &PlanReport) -> Vec<&DesignReport> {
+/// The recommended or closest design, the Pareto front, and each size of each group without changes.
+pub(super) fn shown(report: &PlanReport) -> Vec<&DesignReport> {
     let designs = &report.designs;
     let places = || 0..designs.len();
     let front = places().filter(|place| designs[*place].pareto).take(FRONT);
-    let mut shown: Vec<usize> = front.chain(report.best).collect();
+    let featured = report.featured();
+    let featured =
+        places().find(|place| featured.is_some_and(|it| std::ptr::eq(it, &designs[*place])));
+    let mut shown: Vec<usize> = front.chain(featured).collect();
     for size in designs.iter().flat_map(|design| &design.groups) {
         let has_it = |place: &usize| {
             designs[*place].changes.is_empty() && designs[*place].groups.contains(size)
@@ -76,14 +79,18 @@ fn shown(report: &PlanReport) -> Vec<&DesignReport> {
 }
 
 fn header(report: &PlanReport) -> Vec<String> {
-    let mut header = vec!["design".to_owned(), format!("{}\na year", report.currency)];
+    let mut header = vec![
+        "design".to_owned(),
+        format!("{}\nper year", report.currency),
+    ];
     let availabilities: &[&str] = match report.target.means {
         Meaning::Time => &["availability"],
         Meaning::Requests => &["request\navailability", "time\navailability"],
     };
-    let rest = availabilities
-        .iter()
-        .chain(&["failover\np99", "busiest\nat peak", "misses"]);
+    let rest =
+        availabilities
+            .iter()
+            .chain(&["failover\np99", "peak\nutilisation", "targets\nnot met"]);
     header.extend(rest.map(|name| (*name).to_owned()));
     header
 }
@@ -124,35 +131,26 @@ fn lead(report: &PlanReport) -> String {
         let limit = numbers::percent(limit);
         let _ = write!(
             text,
-            ", no node above {limit} at the daily peak with {lost} lost"
+            ", N+{lost} capacity with no node above {limit} at the daily peak"
         );
     }
-    let count = |verdict| {
-        report
-            .designs
-            .iter()
-            .filter(|one| one.verdict == verdict)
-            .count()
-    };
-    let designs = |count| numbers::counted(count, "design");
-    let answer = match (best(report), count(Verdict::Error), count(Verdict::Unknown)) {
+    let any = |verdict| report.designs.iter().any(|one| one.verdict == verdict);
+    let undecided = report
+        .featured()
+        .filter(|one| one.verdict == Verdict::Unknown);
+    let answer = match (best(report), any(Verdict::Error), undecided) {
         (Some(best), ..) => format!(
-            "The cheapest design that meets it: {}, {} {} a year",
+            "The cheapest design that meets it: {}, {} {} per year",
             best.name(),
             numbers::significant(best.cost_per_year, 4),
             report.currency
         ),
-        (None, 0, 0) => "No design that was tried meets it".to_owned(),
-        (None, 0, unknown) => {
-            format!(
-                "No design is known to meet it: for {} it is unknown",
-                designs(unknown)
-            )
-        }
-        (None, errors, _) => format!(
-            "The answer is unknown: {} could not be evaluated",
-            designs(errors)
+        (None, false, None) => "No design that was tried meets it".to_owned(),
+        (None, false, Some(design)) => format!(
+            "No design is confirmed to meet it: the result for {} is undecided",
+            design.name()
         ),
+        (None, true, _) => "The answer is unknown: a design could not be evaluated".to_owned(),
     };
     format!("{text}. {answer}.\n")
 }
@@ -192,7 +190,7 @@ fn notes(report: &PlanReport, wording: Wording) -> Vec<String> {
         .filter(|one| one.unavailability.is_none())
     {
         let (name, reason) = (design.name(), design.why_not.as_deref().unwrap_or_default());
-        add(format!("{}, {name}: {reason}", design.verdict.word()));
+        add(format!("{name} ({}): {reason}", design.verdict.word()));
     }
     for design in shown.iter().filter(|one| one.changes.is_empty()) {
         for sentence in &design.placement {
@@ -207,7 +205,7 @@ fn notes(report: &PlanReport, wording: Wording) -> Vec<String> {
             add(format!("{id}: {text}"));
         }
         for remark in &best.diagnostics {
-            add(format!("note, {}: {}", best.name(), remark.text(wording)));
+            add(format!("note on {}: {}", best.name(), remark.text(wording)));
         }
     }
     let with = |is_it: fn(&Diagnostic) -> bool| {
@@ -221,15 +219,16 @@ fn notes(report: &PlanReport, wording: Wording) -> Vec<String> {
     }
     let is_idle = |one: &&DesignReport| one.unavailability.is_some() && !one.has_effect;
     add(format!(
-        "({} tried, {} of them with changes that do not help: each size, each change on the sizes \
-         that could be cheapest, and some combinations of changes. A target is met where the whole \
-         confidence interval meets it. Costs are assumptions, see {})",
+        "(The search tried {}: each size, each change on the sizes that could be cheapest, and some \
+         combinations of changes. The table leaves out dominated designs, and {} whose changes do \
+         not help. A target is met if the whole confidence interval meets it. The built-in prices \
+         are assumptions, see {})",
         numbers::counted(report.designs.len(), "design"),
         report.designs.iter().filter(is_idle).count(),
         wording.option("cost", None),
     ));
     if report.interrupted {
-        add("stopped: not everything was tried".to_owned());
+        add("interrupted: not every design was evaluated".to_owned());
     }
     notes
 }

@@ -3,17 +3,24 @@
 //! Each command builds a [`Summary`] in a file of this folder. Its texts are in
 //! `assets/diagnostics/summary-*.toml`.
 
+pub(crate) mod advise;
 pub(crate) mod audit;
 pub(crate) mod check;
 pub(crate) mod claim;
+pub(crate) mod claims;
 pub(crate) mod compare;
 mod design;
 pub(crate) mod explain;
 pub(crate) mod import;
+pub(crate) mod load;
+pub(crate) mod plan;
 pub(crate) mod run;
 pub(crate) mod scores;
 mod screen;
+pub(crate) mod slo;
+pub(crate) mod solve_for;
 pub(crate) mod sweep;
+mod targets;
 pub(crate) mod verify;
 
 pub(crate) use super::digits;

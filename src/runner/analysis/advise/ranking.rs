@@ -158,6 +158,11 @@ impl Alternative {
         }
     }
 
+    /// Why it could not be built, where that names an option.
+    pub fn rejection(&self) -> Option<&Diagnostic> {
+        self.scenario.as_ref().err()?.diagnostic.as_ref()
+    }
+
     fn changed(&self) -> Changed<'_> {
         Changed {
             scenario: self.scenario.as_ref().ok(),

@@ -181,19 +181,12 @@ impl<'a> Space<'a> {
                 let rejected = rejected
                     .flatten()
                     .filter(|one| one.kind == Rejection::Ambiguous);
-                let Some(Rejected {
-                    reason, diagnostic, ..
-                }) = rejected
-                else {
+                let Some(rejected) = rejected else {
                     return true;
                 };
                 let error = Diagnostic::error("plan-ambiguous-size")
                     .value("example", format!("{group}={now},..."));
-                let error = match &diagnostic {
-                    Some(diagnostic) => error.value("reason", diagnostic),
-                    None => error.value("reason", reason),
-                };
-                reasons.push((*is_named, error));
+                reasons.push((*is_named, rejected.quoted_in(error)));
                 false
             });
         }

@@ -34,6 +34,7 @@ impl Measured {
             Verdict::Missed => {
                 self.brief_misses.push(missed.clone());
                 self.misses.push(missed);
+                self.missed.push(target);
             }
             Verdict::Unknown(diagnostic) => {
                 let reason = diagnostic.to_string();
@@ -69,6 +70,7 @@ pub(super) fn measure(
         remarks: diagnostics.iter().map(ToString::to_string).collect(),
         diagnostics,
         brief_misses: Vec::new(),
+        missed: Vec::new(),
         utilisation: None,
         misses: Vec::new(),
         unknown: Vec::new(),

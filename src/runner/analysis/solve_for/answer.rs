@@ -5,7 +5,8 @@ use super::variable::Variable;
 use super::{Solved, count, factor, meets};
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
-use crate::runner::analysis::modification::{self, MAX_NODES, Rejection};
+use crate::runner::analysis::error::AnalysisError;
+use crate::runner::analysis::modification::{self, MAX_NODES, Rejected, Rejection};
 use crate::runner::analysis::objective::{self, Objective};
 use crate::runner::analysis::sizing::{self, Score};
 use crate::runner::select::{self, Budget};
@@ -54,6 +55,8 @@ pub(crate) struct Answer {
     pub chosen: Option<Trial>,
     pub trials: Vec<Trial>,
     pub notes: Vec<Diagnostic>,
+    /// Why the search was abandoned.
+    refusal: Option<Diagnostic>,
 }
 
 /// The question of `solve-for`.
@@ -73,13 +76,18 @@ pub(crate) struct Question<'a> {
 }
 
 impl Question<'_> {
-    pub fn answer(&self, variable: &Variable) -> Result<Answer, RunError> {
+    pub fn answer(&self, variable: &Variable) -> Result<Answer, AnalysisError> {
         let mut answer = Answer::default();
-        match variable {
-            Variable::Count { path, now } => self.least_count(path, *now, &mut answer)?,
-            Variable::Tiers => self.fewest_nodes(&mut answer)?,
-            Variable::Values(settings) => self.scale(settings, &mut answer)?,
+        let searched = match variable {
+            Variable::Count { path, now } => self.least_count(path, *now, &mut answer),
+            Variable::Tiers => self.fewest_nodes(&mut answer),
+            Variable::Values(settings) => self.scale(settings, &mut answer),
+        };
+        if let Some(reason) = answer.refusal.take() {
+            let error = Diagnostic::error("request-not-feasible");
+            return Err(AnalysisError::Refused(error.value("reason", reason)));
         }
+        searched?;
         Ok(answer)
     }
 
@@ -193,9 +201,14 @@ impl Question<'_> {
                 answer.trials.push(trial);
                 Ok(Some(down))
             }
-            Err(reason) => {
+            Err(rejected) if rejected.kind == Rejection::Ambiguous => {
+                let error = Diagnostic::error("solve-for-cannot-try").value("values", words);
+                answer.refusal = Some(rejected.quoted_in(error));
+                Err(RunError::Effort(rejected.reason))
+            }
+            Err(rejected) => {
                 let note = Diagnostic::note("solve-for-value-impossible").value("values", words);
-                answer.notes.push(note.value("reason", reason));
+                answer.notes.push(rejected.quoted_in(note));
                 Ok(None)
             }
         }
@@ -208,17 +221,13 @@ impl Question<'_> {
         set: Overrides,
         config: &RunConfig,
         budget: &Budget,
-    ) -> Result<Result<Trial, String>, RunError> {
+    ) -> Result<Result<Trial, Rejected>, RunError> {
         if self.progress.stop().load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
         }
         let scenario = match modification::built(&self.design.with(&set)) {
             Ok(scenario) => scenario,
-            Err(rejected) if rejected.kind == Rejection::Ambiguous => {
-                let (words, reason) = (in_words(&set), rejected.reason);
-                return Err(RunError::Effort(format!("cannot try {words}: {reason}")));
-            }
-            Err(rejected) => return Ok(Err(rejected.reason)),
+            Err(rejected) => return Ok(Err(rejected)),
         };
         let (service, files, progress) = (self.service, self.design.files, self.progress);
         let run = if objective::has_demand(&scenario, service) {
@@ -239,7 +248,11 @@ impl Question<'_> {
             select::simulate_refined(&scenario, files, config, &asked, budget, progress)?
         };
         let Some(found) = run.service(service) else {
-            return Ok(Err(format!("it has no service `{service}`")));
+            return Ok(Err(Rejected {
+                kind: Rejection::Invalid,
+                reason: format!("it has no service `{service}`"),
+                diagnostic: None,
+            }));
         };
         // Wrapped, because a result does not list the diagnostics of a design among its notes.
         let placed = |one| Diagnostic::note("solve-for-placement").value("placement", one);

@@ -1,0 +1,193 @@
+//! The summary of `load`: how many lost nodes the capacity covers, the headroom and the bottleneck.
+
+use super::design::listed;
+use super::targets::{self, LINES, NONE};
+use super::{Summary, SummaryTable, Tone, digits};
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::runner::analysis::load::{CapacityAnalysis, Row};
+use crate::scenario::Scenario;
+
+/// The relative rounding error allowed where a utilisation equals its limit.
+const ROUNDING: f64 = 1e-9;
+
+/// The state of the design after the worst loss of some number of nodes.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum State {
+    WithinLimit,
+    AboveLimit,
+    Overloaded,
+    ServiceDown,
+    /// Within the limit after the losses that were tried, which are not all.
+    Sampled,
+    /// Requests cause no work, so utilisation says nothing.
+    NoWork,
+}
+
+impl State {
+    fn of(row: &Row, limit: f64) -> State {
+        let exceeds = |bound: f64| busiest(row) > bound * (1.0 + ROUNDING);
+        match () {
+            () if !down(row).is_empty() => State::ServiceDown,
+            () if exceeds(1.0) => State::Overloaded,
+            () if exceeds(limit) => State::AboveLimit,
+            () if row.capacity.factor.is_infinite() => State::NoWork,
+            () if is_sample(row) => State::Sampled,
+            () => State::WithinLimit,
+        }
+    }
+
+    fn label(self) -> Diagnostic {
+        message(match self {
+            State::WithinLimit => "load-within-limit",
+            State::AboveLimit => "load-above-limit",
+            State::Overloaded => "load-overloaded",
+            State::ServiceDown => "load-service-down",
+            State::Sampled | State::NoWork => "target-undecided",
+        })
+    }
+}
+
+/// The smallest loss that the design is not known to carry.
+pub(crate) fn first_problem(analysis: &CapacityAnalysis) -> Option<(&Row, State)> {
+    let mut states = (analysis.rows.iter()).map(|row| (row, State::of(row, analysis.limit)));
+    states.find(|(_, state)| *state != State::WithinLimit)
+}
+
+fn busiest(row: &Row) -> f64 {
+    row.cpu.peak_worst.max(row.memory.peak_worst)
+}
+
+fn is_sample(row: &Row) -> bool {
+    (row.choices as f64) < row.of_choices.round()
+}
+
+/// The services that some loss stops, or leaves without a node for their requests.
+fn down(row: &Row) -> Vec<&str> {
+    let unserved = (row.unserved.iter()).filter(|name| !row.capacity.not_up.contains(name));
+    let all = row.capacity.not_up.iter().chain(unserved);
+    all.map(String::as_str).collect()
+}
+
+fn percent(share: f64) -> String {
+    digits::percent(&digits::exact(share))
+}
+
+/// By how much demand may grow, in whole percent, rounded down.
+fn headroom(row: &Row) -> Option<f64> {
+    let factor = row.capacity.factor;
+    let is_known = factor.is_finite() && down(row).is_empty();
+    is_known.then(|| (100.0 * (factor - 1.0) + 1e-6).floor())
+}
+
+fn bottleneck(row: &Row) -> Option<Diagnostic> {
+    headroom(row)?;
+    let resource = message("load-bottleneck").value("node", row.capacity.node.as_ref()?);
+    Some(resource.value("is_cpu", row.capacity.resource? == "cpu"))
+}
+
+pub(crate) fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) -> Summary {
+    let language = wording.language();
+    let mut summary = Summary::new(wording, LINES);
+    let problem = first_problem(analysis);
+    let carried = problem.map_or(analysis.rows.len(), |(row, _)| row.lost);
+    let last = carried
+        .checked_sub(1)
+        .and_then(|lost| analysis.rows.get(lost));
+    let about = |code: &str, row: &Row| {
+        message(code)
+            .value("design", &analysis.scenario)
+            .value("lost", row.lost)
+            .value("busiest", percent(busiest(row)))
+            .value("limit", percent(analysis.limit))
+    };
+    match (last, problem) {
+        (Some(row), _) if row.lost > 0 => {
+            summary.verdict(Tone::Good, &about("load-has-spare", row))
+        }
+        (Some(row), None) => summary.verdict(Tone::Neutral, &about("load-all-up-only", row)),
+        _ => {}
+    }
+    if let Some((row, state)) = problem {
+        let (tone, code) = match (state, row.lost) {
+            (State::NoWork, _) => (Tone::Undecided, "load-no-work"),
+            (State::Sampled, _) => (Tone::Undecided, "load-unconfirmed"),
+            (_, 0) => (Tone::Bad, "load-lacks-capacity"),
+            _ => (Tone::Bad, "load-lacks-spare"),
+        };
+        let why = shortfall(row, analysis.limit, scenario, language);
+        summary.verdict(tone, &about(code, row).value("problem", why));
+    }
+    summary.table(table(analysis, &summary));
+    if let Some(row) = last.or(analysis.rows.first())
+        && let (Some(room), Some(bottleneck)) = (headroom(row), bottleneck(row))
+    {
+        let finding = match (room < 0.0, row.lost) {
+            (true, _) => "load-must-fall",
+            (false, 0) => "load-headroom",
+            (false, _) => "load-headroom-after-loss",
+        };
+        let finding = about(finding, row).value("percent", room.abs());
+        summary.finding(&finding.value("bottleneck", bottleneck));
+    }
+    if let Some(row) = analysis.rows.iter().find(|row| is_sample(row)) {
+        summary.caution(&about("load-sampled", row));
+    }
+    targets::add_cautions(&mut summary, &analysis.diagnostics, scenario, language);
+    summary
+}
+
+/// What goes wrong after a loss.
+fn shortfall(row: &Row, limit: f64, scenario: &Scenario, language: Language) -> Diagnostic {
+    let down = Vec::from_iter(
+        down(row)
+            .into_iter()
+            .map(|name| scenario.label(name, language)),
+    );
+    match down.is_empty() {
+        true => message("load-too-busy")
+            .value("busiest", percent(busiest(row)))
+            .value("is_cpu", row.cpu.peak_worst >= row.memory.peak_worst)
+            .value("limit", percent(limit)),
+        false => message("load-can-be-down").value("services", listed(&down)),
+    }
+}
+
+fn table(analysis: &CapacityAnalysis, summary: &Summary) -> SummaryTable {
+    let has_memory = analysis.rows.iter().any(|row| row.memory.worst > 0.0);
+    let header = [
+        Some("load-column-lost"),
+        Some("load-column-cpu"),
+        has_memory.then_some("load-column-memory"),
+        Some("load-column-headroom"),
+        Some("load-column-bottleneck"),
+        Some("load-column-state"),
+    ];
+    let header = header.into_iter().flatten();
+    let header = Vec::from_iter(header.map(|code| summary.text(&message(code))));
+    let cells = |row: &Row| {
+        // Work that no node takes is missing from the utilisation.
+        let busy = |share| match row.unserved.is_empty() {
+            true => percent(share),
+            false => NONE.to_owned(),
+        };
+        let cells = [
+            Some(row.lost.to_string()),
+            Some(busy(row.cpu.peak_worst)),
+            has_memory.then(|| busy(row.memory.peak_worst)),
+            Some(headroom(row).map_or(NONE.to_owned(), |room| format!("{room:+}%"))),
+            Some(bottleneck(row).map_or(NONE.to_owned(), |one| summary.text(&one))),
+            Some(summary.text(&State::of(row, analysis.limit).label())),
+        ];
+        cells.into_iter().flatten().collect()
+    };
+    let legend = [
+        message("load-legend").value("is_at_once", analysis.how == "at once"),
+        message("load-legend-headroom").value("limit", percent(analysis.limit)),
+    ];
+    SummaryTable {
+        numeric: (1..header.len() - 2).collect(),
+        header,
+        rows: analysis.rows.iter().map(cells).collect(),
+        legend: legend.iter().map(|line| summary.text(line)).collect(),
+    }
+}

@@ -1,0 +1,289 @@
+//! The summary of `plan`: the cheapest design that meets the targets, beside each size.
+
+use super::design::yearly;
+use super::targets::{self, LINES, NONE, money};
+use super::{Summary, SummaryTable, Tone, digits};
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::report::changes;
+use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict};
+use crate::runner::analysis::modification::group_sizes;
+use crate::runner::analysis::plan::TargetKind;
+use crate::scenario::Scenario;
+
+/// Designs of the Pareto front with changes that are shown beside the featured one.
+const ALTERNATIVES: usize = 2;
+/// A longer table may be cut, so it begins with the featured design.
+const SORTED_ROWS: usize = 10;
+/// Notes that say that a cheaper design may have been overlooked.
+const SEARCH_LIMITS: [&str; 2] = ["plan-local-search", "plan-sizes-not-refined"];
+
+pub(crate) fn of(report: &PlanReport, scenario: &Scenario, wording: Wording) -> Summary {
+    let language = wording.language();
+    let plan = Plan::new(report, scenario, wording);
+    let service = scenario.label(&report.target.service, language);
+    let mut summary = Summary::new(wording, LINES);
+    targets::note_interruption(&mut summary, report.interrupted);
+    plan.add_verdict(&mut summary, service);
+    summary.table(plan.table(&summary));
+    if report.why_service.is_some() {
+        summary.finding(&message("target-chosen-service").value("service", service));
+    }
+    plan.add_cautions(&mut summary);
+    targets::caution_if_static(&mut summary, scenario);
+    let of_design = plan.featured.into_iter().flat_map(|one| &one.diagnostics);
+    let of_plan = (report.diagnostics.iter()).filter(|one| !one.is("plan-target-unknown"));
+    targets::add_cautions(&mut summary, of_design.chain(of_plan), scenario, language);
+    summary
+}
+
+struct Plan<'a> {
+    report: &'a PlanReport,
+    wording: Wording,
+    /// The recommended design, or else the closest.
+    featured: Option<&'a DesignReport>,
+    rows: Vec<&'a DesignReport>,
+    /// The changes of the rows with their titles. Their places give them their letters.
+    changes: Vec<(&'a str, String)>,
+}
+
+fn letter(place: usize) -> char {
+    ('A'..='Z').nth(place).unwrap_or('?')
+}
+
+fn target_name(kind: TargetKind) -> Diagnostic {
+    match kind {
+        TargetKind::Availability => message("plan-target-availability"),
+        TargetKind::RequestAvailability => message("plan-target-requests"),
+        TargetKind::Failover => message("plan-target-failover"),
+        TargetKind::Utilisation => message("plan-target-utilisation"),
+    }
+}
+
+impl<'a> Plan<'a> {
+    fn new(report: &'a PlanReport, scenario: &Scenario, wording: Wording) -> Plan<'a> {
+        let featured = report.featured();
+        let is_featured = |one: &DesignReport| featured.is_some_and(|it| std::ptr::eq(it, one));
+        let budget = featured.map_or(0.0, |one| one.cost_per_year);
+        let (mut rows, changed): (Vec<_>, Vec<_>) =
+            (report.shown().into_iter()).partition(|one| one.changes.is_empty());
+        let sizes = group_sizes(scenario);
+        let is_current = |one: &&DesignReport| one.changes.is_empty() && one.groups == sizes;
+        if !rows.iter().any(is_current) {
+            rows.extend(report.designs.iter().find(is_current));
+        }
+        let is_alternative = |one: &&DesignReport| !is_featured(one) && one.cost_per_year <= budget;
+        rows.extend(
+            changed
+                .into_iter()
+                .filter(is_alternative)
+                .rev()
+                .take(ALTERNATIVES),
+        );
+        rows.extend(featured.filter(|one| !one.changes.is_empty()));
+        rows.sort_by(|a, b| a.cost_per_year.total_cmp(&b.cost_per_year));
+        if rows.len() > SORTED_ROWS {
+            rows.sort_by_key(|one| !is_featured(one));
+        }
+        let mut changes: Vec<(&str, String)> = Vec::new();
+        for design in featured.iter().chain(&rows) {
+            for (id, text) in design.changes.iter().zip(&design.change_texts) {
+                if changes.iter().all(|(known, _)| known != id) {
+                    let title = changes::title(id, &design.set, wording.language());
+                    changes.push((id, title.unwrap_or_else(|| text.clone())));
+                }
+            }
+        }
+        Plan {
+            report,
+            wording,
+            featured,
+            rows,
+            changes,
+        }
+    }
+
+    /// The letters of the changes of a design.
+    fn letters(&self, design: &DesignReport) -> Vec<String> {
+        let all = self.changes.iter().enumerate();
+        let own = all.filter(|(_, (id, _))| design.changes.iter().any(|own| own == id));
+        own.map(|(place, _)| letter(place).to_string()).collect()
+    }
+
+    fn size(&self, design: &DesignReport) -> String {
+        let size = |group: &(String, u64)| {
+            message("plan-group-size")
+                .value("group", &group.0)
+                .value("count", group.1)
+        };
+        let sizes = match &design.groups[..] {
+            [] | [_] => vec![message("plan-size").value("count", design.nodes)],
+            groups => groups.iter().map(size).collect(),
+        };
+        Vec::from_iter(sizes.iter().map(|size| size.text(self.wording))).join(", ")
+    }
+
+    /// A design in a sentence: `3 nodes with changes A and B`.
+    fn name(&self, design: &DesignReport) -> String {
+        let letters = self.letters(design);
+        match letters.is_empty() {
+            true => self.size(design),
+            false => message("plan-with-changes")
+                .value("size", self.size(design))
+                .value("changes", letters)
+                .text(self.wording),
+        }
+    }
+
+    fn availability(&self, design: &DesignReport) -> String {
+        let shown = |down| targets::availability(&down, self.report.target.availability);
+        design.judged().map_or(NONE.to_owned(), shown)
+    }
+
+    fn targets(&self) -> Vec<Diagnostic> {
+        let asked = &self.report.target;
+        let failover = asked.failover_p99_s.map(|limit| {
+            message("plan-failover-limit").value("time", digits::duration(&digits::exact(limit)))
+        });
+        let utilisation = asked.utilisation.map(|limit| {
+            message("plan-utilisation-limit")
+                .value("limit", digits::percent(&digits::exact(limit)))
+                .value("lost", asked.lost)
+        });
+        let availability = targets::target(asked.availability, asked.means);
+        [Some(availability), failover, utilisation]
+            .into_iter()
+            .flatten()
+            .collect()
+    }
+
+    fn add_verdict(&self, summary: &mut Summary, service: &str) {
+        let report = self.report;
+        let about = |sentence: Diagnostic| {
+            let sentence = sentence.value("service", service);
+            sentence.value("targets", self.targets())
+        };
+        if report.failure.is_some() {
+            summary.verdict(Tone::Undecided, &message("plan-incomplete"));
+        }
+        let Some(design) = self.featured else {
+            return;
+        };
+        let describe = |sentence: Diagnostic| {
+            about(sentence)
+                .value("design", self.name(design))
+                .value("cost", money(design.cost_per_year))
+                .value("currency", &report.currency)
+                .value("reached", self.availability(design))
+        };
+        let is_complete = report.failure.is_none() && !report.interrupted;
+        let (tone, headline, figures) = match design.verdict {
+            Verdict::Met => (Tone::Good, "plan-cheapest", "plan-reaches"),
+            Verdict::Unknown => (Tone::Undecided, "plan-none-known", "plan-may-meet"),
+            _ if is_complete => (Tone::Bad, "plan-none", "plan-closest"),
+            _ => (Tone::Undecided, "plan-none-so-far", "plan-closest"),
+        };
+        summary.verdict(tone, &describe(message(headline)));
+        summary.verdict(tone, &describe(message(figures)));
+    }
+
+    fn table(&self, summary: &Summary) -> SummaryTable {
+        let asked = &self.report.target;
+        let has_downtime = asked.means == Meaning::Time;
+        let header = [
+            Some(message("column-design")),
+            Some(message("target-column-cost").value("currency", &self.report.currency)),
+            Some(targets::availability_header(asked.means)),
+            has_downtime.then(|| message("column-downtime")),
+            asked
+                .failover_p99_s
+                .map(|_| message("plan-column-failover")),
+            asked
+                .utilisation
+                .map(|_| message("plan-column-utilisation")),
+            Some(message("target-column-result")),
+        ];
+        let header = Vec::from_iter(header.iter().flatten().map(|one| summary.text(one)));
+        let row = |design: &&DesignReport| {
+            let cell = |text: Option<String>| text.unwrap_or(NONE.to_owned());
+            let downtime = design
+                .unavailability
+                .map(|down| digits::duration(&yearly(down)));
+            let is_known = (design.unknown.iter()).all(|one| one.target != TargetKind::Failover);
+            let failover = design
+                .failover_p99_s
+                .filter(|_| is_known)
+                .map(digits::exact);
+            let busiest = design.utilisation.map(digits::exact);
+            let cells = [
+                Some(
+                    [vec![self.size(design)], self.letters(design)]
+                        .concat()
+                        .join(" + "),
+                ),
+                Some(money(design.cost_per_year)),
+                Some(self.availability(design)),
+                has_downtime.then(|| cell(downtime)),
+                (asked.failover_p99_s).map(|_| cell(failover.as_ref().map(digits::duration))),
+                (asked.utilisation).map(|_| cell(busiest.as_ref().map(digits::percent))),
+                Some(summary.text(&self.result(design))),
+            ];
+            cells.into_iter().flatten().collect()
+        };
+        let explained = self.changes.iter().enumerate().map(|(place, (id, title))| {
+            let risk = changes::risk(id, self.wording.language());
+            let risk = risk.map_or(String::new(), |risk| format!(" ({risk})"));
+            format!("{}: {title}{risk}", letter(place))
+        });
+        SummaryTable {
+            numeric: (1..header.len() - 1).collect(),
+            header,
+            rows: self.rows.iter().map(row).collect(),
+            legend: explained
+                .chain([summary.text(&message("plan-legend"))])
+                .collect(),
+        }
+    }
+
+    fn result(&self, design: &DesignReport) -> Diagnostic {
+        let best = self.report.best.map(|place| &self.report.designs[place]);
+        let missed = Vec::from_iter(design.missed.iter().copied().map(target_name));
+        match design.verdict {
+            _ if best.is_some_and(|best| std::ptr::eq(best, design)) => {
+                message("plan-met-cheapest")
+            }
+            Verdict::Met => message("target-met"),
+            Verdict::Missed if self.targets().len() == 1 => message("target-not-met"),
+            Verdict::Missed => message("plan-not-met").value("targets", missed),
+            Verdict::Unknown => message("target-undecided"),
+            Verdict::Impossible => message("plan-impossible"),
+            Verdict::Error => message("plan-error"),
+        }
+    }
+
+    /// What could make another design the right one.
+    fn add_cautions(&self, summary: &mut Summary) {
+        let report = self.report;
+        let best = report.best.map(|place| &report.designs[place]);
+        let budget = best.map_or(f64::INFINITY, |best| best.cost_per_year);
+        let is_open = |one: &&DesignReport| {
+            one.verdict == Verdict::Unknown && one.has_effect && one.cost_per_year < budget
+        };
+        let open = report.designs.iter().find(is_open);
+        let open = self.featured.filter(is_open).or(open);
+        for unknown in open.iter().flat_map(|one| &one.unknown) {
+            let caution = match best {
+                Some(_) => message("plan-cheaper-undecided"),
+                None => message("plan-undecided-because"),
+            };
+            let caution = caution.value("target", target_name(unknown.target));
+            summary.caution(&caution.value("reason", &unknown.diagnostic));
+        }
+        for note in &report.diagnostics {
+            match note.code.as_str() {
+                "plan-size-skipped" => summary.caution(&message("plan-size-skipped-short")),
+                code if SEARCH_LIMITS.contains(&code) => summary.caution(note),
+                _ => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,211 @@
+//! The summary of `solve-for`: the value that reaches the target, among some that were tried.
+
+use super::design::yearly;
+use super::targets::{self, LINES};
+use super::{Summary, SummaryTable, Tone, digits};
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::estimate::Estimate;
+use crate::report::settings;
+use crate::report::text::solve_for::{SolveForReport, TriedReport};
+use crate::scenario::Scenario;
+
+/// Tried values in the table at most.
+const ROWS: usize = 7;
+/// Settings that a sentence names at most.
+const NAMED: usize = 4;
+
+pub(crate) fn of(report: &SolveForReport, scenario: &Scenario, wording: Wording) -> Summary {
+    let language = wording.language();
+    let service = scenario.label(&report.service, language);
+    let has = |code: &str| report.diagnostics.iter().any(|one| one.is(code));
+    let about = |code: &str| {
+        message(code)
+            .value("service", service)
+            .value(
+                "target",
+                targets::target(report.target, report.target_means),
+            )
+            .value("what", variable(report, wording))
+    };
+    let mut summary = Summary::new(wording, LINES);
+    targets::note_interruption(&mut summary, report.interrupted);
+    let answer = report.failed_share.or(report.unavailability);
+    let closest = report.closest().map(|tried| {
+        message("solve-closest")
+            .value("value", tried_value(report, tried, wording))
+            .value("reached", digits::availability(&tried.judged()))
+    });
+    let (tone, headline, figures) = match answer.filter(|_| report.reached) {
+        Some(down) => {
+            let headline = about("solve-reached").value("values", new_values(report, wording));
+            let reached = targets::availability(&down, report.target);
+            (
+                Tone::Good,
+                headline,
+                Some(message("solve-gives").value("reached", reached)),
+            )
+        }
+        None if has("solve-for-always-met") => (Tone::Good, about("solve-always-met"), None),
+        None if has("solve-for-not-reached") && !report.interrupted => {
+            (Tone::Bad, about("solve-not-reached"), closest)
+        }
+        None => (Tone::Undecided, about("solve-undecided"), closest),
+    };
+    summary.verdict(tone, &headline);
+    figures.iter().for_each(|one| summary.verdict(tone, one));
+    summary.table(table(report, &summary, wording));
+    if has("solve-for-default-service") {
+        summary.finding(&message("target-chosen-service").value("service", service));
+    }
+    targets::add_cautions(&mut summary, &report.diagnostics, scenario, language);
+    for note in &report.diagnostics {
+        if note.is("solve-for-over-budget") || note.is("solve-for-placement") {
+            summary.caution(note);
+        }
+    }
+    targets::caution_if_static(&mut summary, scenario);
+    summary
+}
+
+/// What was varied, in words.
+fn variable(report: &SolveForReport, wording: Wording) -> String {
+    match &report.turned[..] {
+        [only] => settings::name(&only.path, wording.language()),
+        _ => match report.what.as_str() {
+            "repair" | "mttr" => "MTTR".to_owned(),
+            "failure" | "mtbf" => "MTBF".to_owned(),
+            what => settings::name(what, wording.language()),
+        },
+    }
+}
+
+/// A value for people. A distribution is shown by its mean, where that is written in it.
+fn value(written: &str) -> String {
+    let table = toml::from_str::<toml::Table>(&format!("value = {written}")).unwrap_or_default();
+    let mean = table
+        .get("value")
+        .and_then(|value| value.get("mean").unwrap_or(value).as_str());
+    settings::value(mean.unwrap_or(written))
+}
+
+/// The settings of the answer, each with its present value.
+fn new_values(report: &SolveForReport, wording: Wording) -> Diagnostic {
+    let mut values = Vec::new();
+    for one in &report.turned {
+        let then = one.then.as_deref().unwrap_or(&one.now);
+        let sentence = match then == one.now {
+            true => message("solve-value-unchanged"),
+            false => message("solve-value").value("now", value(&one.now)),
+        };
+        let sentence = sentence.value("setting", settings::name(&one.path, wording.language()));
+        values.push((then == one.now, sentence.value("value", value(then))));
+    }
+    values.sort_by_key(|(is_unchanged, _)| *is_unchanged);
+    let values = Vec::from_iter(values.into_iter().map(|(_, sentence)| sentence));
+    match values.len().saturating_sub(NAMED) {
+        0 => message("list-whole").value("items", values),
+        more => (message("list-cut").value("items", &values[..NAMED])).value("more", more),
+    }
+}
+
+/// The cell for a set of values, from the value of each path that differs from the present one.
+fn cell<'a>(
+    report: &'a SolveForReport,
+    factor: f64,
+    value_of: impl Fn(&str) -> Option<&'a str>,
+    wording: Wording,
+) -> String {
+    let values = report
+        .turned
+        .iter()
+        .map(|one| (one, value_of(&one.path).unwrap_or(&one.now)));
+    let values = Vec::from_iter(values);
+    match &values[..] {
+        [(_, only)] => value(only),
+        _ if report.is_count() => {
+            let sizes = values.iter().map(|(one, count)| {
+                let group = one
+                    .path
+                    .trim_start_matches("node.")
+                    .trim_end_matches(".count");
+                let size = message("plan-group-size").value("group", group);
+                size.value("count", count).text(wording)
+            });
+            Vec::from_iter(sizes).join(", ")
+        }
+        _ => (message("solve-factor").value("factor", digits::number(&digits::exact(factor))))
+            .text(wording),
+    }
+}
+
+fn tried_value(report: &SolveForReport, tried: &TriedReport, wording: Wording) -> String {
+    let value_of = |path: &str| {
+        let mut set = tried.set.iter();
+        set.find_map(|one| one.strip_prefix(path)?.strip_prefix('='))
+    };
+    cell(report, tried.at, value_of, wording)
+}
+
+fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> SummaryTable {
+    let allowed = 1.0 - report.target;
+    let row = |value: String, judged: Estimate, down: Estimate, is_answer: bool| {
+        let result = match () {
+            () if is_answer => message("solve-met-answer"),
+            () if judged.high <= allowed => message("target-met"),
+            () if judged.low > allowed => message("target-not-met"),
+            () => message("target-undecided"),
+        };
+        let availability = targets::availability(&judged, report.target);
+        vec![
+            value,
+            availability,
+            digits::duration(&yearly(down)),
+            summary.text(&result),
+        ]
+    };
+    let mut rows: Vec<(f64, Vec<String>)> = Vec::new();
+    let answer = report.at.zip(report.unavailability).map(|(at, down)| {
+        let value_of = |path: &str| {
+            let mut turned = report.turned.iter();
+            turned.find(|one| one.path == path)?.then.as_deref()
+        };
+        let value = match report.turned.len() == 1 || report.is_count() {
+            true => cell(report, at.estimate, value_of, wording),
+            false => summary.text(&message("solve-as-above")),
+        };
+        (
+            at.estimate,
+            row(value, report.failed_share.unwrap_or(down), down, true),
+        )
+    });
+    for tried in &report.tried {
+        // The search ends with several runs at almost the same value.
+        let is_near = |at: f64| !report.is_count() && (tried.at / at - 1.0).abs() < 0.1;
+        let value = tried_value(report, tried, wording);
+        let mut known = rows.iter().chain(&answer);
+        if !known.any(|(at, row)| is_near(*at) || row[0] == value) {
+            rows.push((
+                tried.at,
+                row(value, tried.judged(), tried.unavailability, false),
+            ));
+        }
+    }
+    let centre = answer.as_ref().map(|(at, _)| *at);
+    let centre = centre.or(report.closest().map(|one| one.at)).unwrap_or(1.0);
+    rows.sort_by(|(a, _), (b, _)| (a / centre).ln().abs().total_cmp(&(b / centre).ln().abs()));
+    rows.truncate(ROWS);
+    rows.extend(answer);
+    rows.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+    let header = [
+        message("solve-column-value").value("what", variable(report, wording)),
+        targets::availability_header(report.target_means),
+        message("column-downtime"),
+        message("target-column-result"),
+    ];
+    SummaryTable {
+        header: header.iter().map(|one| summary.text(one)).collect(),
+        rows: rows.into_iter().map(|(_, row)| row).collect(),
+        numeric: vec![1, 2],
+        legend: vec![summary.text(&message("solve-legend"))],
+    }
+}

@@ -1,0 +1,96 @@
+//! What the summaries of `advise`, `plan`, `solve-for`, `slo` and `load` share: targets, prices and
+//! cautions.
+
+use super::design::{IMPORTANT_NOTES, listed, short_form};
+use super::{Summary, Tone, digits};
+use crate::diagnostic::{Diagnostic, Language, Severity, message};
+use crate::estimate::Estimate;
+use crate::report::text::numbers::{grouped, trimmed_percent};
+use crate::report::text::target::{self, Meaning};
+use crate::runner::outcome::is_static_model;
+use crate::scenario::Scenario;
+
+/// Lines of each of these summaries at most.
+pub(super) const LINES: usize = 30;
+
+/// Stands for a figure that does not exist.
+pub(super) const NONE: &str = "-";
+
+/// A target as it was typed: `99.99% availability`.
+pub(super) fn target(share: f64, means: Meaning) -> Diagnostic {
+    message("target-availability")
+        .value("percent", trimmed_percent(share))
+        .value("is_time", means == Meaning::Time)
+}
+
+/// The header of a column of availabilities.
+pub(super) fn availability_header(means: Meaning) -> Diagnostic {
+    match means {
+        Meaning::Time => message("column-availability"),
+        Meaning::Requests => message("target-column-request-availability"),
+    }
+}
+
+/// An availability, with more digits where rounding would put it below a target that it meets.
+pub(super) fn availability(down: &Estimate, goal: f64) -> String {
+    let text = digits::availability(down);
+    match down.high <= 1.0 - goal {
+        true => target::not_below(text, down, goal),
+        false => text,
+    }
+}
+
+/// An amount of money: `10,500`, `-3,500`, `12.5`.
+pub(super) fn money(amount: f64) -> String {
+    let sign = if amount < 0.0 { "-" } else { "" };
+    match amount.abs() {
+        small if small < 100.0 => format!("{sign}{}", digits::number(&digits::exact(small))),
+        large => format!("{sign}{}", grouped(large.round() as u64)),
+    }
+}
+
+/// Says first of all that a result is partial.
+pub(super) fn note_interruption(summary: &mut Summary, is_interrupted: bool) {
+    if is_interrupted {
+        summary.verdict(Tone::Undecided, &message("target-interrupted"));
+    }
+}
+
+/// Adds the warnings among `diagnostics`, in their short forms.
+pub(super) fn add_cautions<'a>(
+    summary: &mut Summary,
+    diagnostics: impl IntoIterator<Item = &'a Diagnostic>,
+    scenario: &Scenario,
+    language: Language,
+) {
+    let matters = |one: &&Diagnostic| {
+        one.severity != Severity::Note
+            || IMPORTANT_NOTES.contains(&one.code.as_str()) && !one.is_about_input()
+    };
+    let mut merged: Vec<Diagnostic> = Vec::new();
+    for warning in diagnostics.into_iter().filter(matters) {
+        let alike = merged.iter_mut().find(|known| known.code == warning.code);
+        match alike.filter(|_| short_form(warning).is_some()) {
+            Some(known) => known.services.extend(warning.services.iter().cloned()),
+            None => merged.push(warning.clone()),
+        }
+    }
+    // Warnings about the input were printed when it was read.
+    merged.sort_by_key(Diagnostic::is_about_input);
+    for warning in merged {
+        let names = warning.services.iter();
+        let mut labels: Vec<&str> = names.map(|name| scenario.label(name, language)).collect();
+        labels.dedup();
+        match short_form(&warning).filter(|_| !labels.is_empty()) {
+            Some(short) => summary.caution(&short.value("subject", listed(&labels))),
+            None => summary.caution(&warning),
+        }
+    }
+}
+
+/// Says that the figures of a static k-of-n model are no basis for a decision.
+pub(super) fn caution_if_static(summary: &mut Summary, scenario: &Scenario) {
+    if (scenario.arithmetic).unwrap_or_else(|| is_static_model(scenario)) {
+        summary.caution(&message("target-static-model"));
+    }
+}
