@@ -18,6 +18,7 @@ mod hazard;
 pub mod logarithm;
 pub mod mix;
 pub mod nanos;
+pub(crate) mod narration;
 pub mod node_set;
 pub mod reason;
 pub mod replication;
@@ -103,6 +104,12 @@ pub trait Automaton<const W: usize>: Send + Sync {
     /// system is already recovering by itself.
     fn reasons(&self, _step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         Vec::new()
+    }
+
+    /// What it contributes to timelines. Only the automata of this crate have a narrator.
+    #[doc(hidden)]
+    fn narrator(&self) -> Option<&dyn narration::Narrator<W>> {
+        None
     }
 
     /// Declares symmetry: which nodes it distinguishes, and all of its variables that change.

@@ -55,6 +55,11 @@ impl Waits {
         step.get(self.waiting)
     }
 
+    /// The node that this timer belongs to; `None` for another timer.
+    pub(crate) fn node(self, timer: Timer) -> Option<Node> {
+        self.timers.node(timer)
+    }
+
     /// Ends the wait that this timer belongs to and returns its node; `None` for another timer.
     #[inline(never)]
     pub fn over<const W: usize>(self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {

@@ -1,10 +1,11 @@
-//! `quorate exercise`: say what will happen to a cluster, and see.
+//! `quorate exercise`: predict how a cluster behaves, then check the prediction.
 
 mod collect;
 
 use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output};
+use crate::diagnostic::Language;
 use crate::lab::answer::{self, Answer, Solution};
 use crate::lab::exercise::{self, Exercise, Task};
 use crate::lab::results::{Given, Results, SCHEMA, variation_of};
@@ -26,35 +27,35 @@ use std::path::{Path, PathBuf};
 pub struct ExerciseArguments {
     #[command(subcommand)]
     action: Option<Action>,
-    /// The exercise: a name from the list, or a file of one's own; none: the list
+    /// The name of a built-in exercise, or an exercise file; omit it to list the exercises
     #[arg(value_name = "NAME|FILE")]
     name: Option<String>,
-    /// The answer, in place of a question on the terminal
+    /// Give the answer here instead of being prompted for it
     #[arg(long, value_name = "TEXT")]
     answer: Option<String>,
-    /// Which numbers [default: those that follow from the name of the student, or the first]
+    /// Which variation of the exercise [default: derived from --student, or 1]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     variation: Option<u64>,
-    /// Who answers; with --save it goes into the file
+    /// The name of the student, which --save records
     #[arg(long, value_name = "TEXT", default_value = "")]
     student: String,
-    /// Add the answer to this file of results
+    /// Append the answer to this results file
     #[arg(long, value_name = "FILE")]
     save: Option<PathBuf>,
-    /// What is printed on stdout; json: the question, and with --answer all the rest
+    /// Output format; json gives the question, and with --answer also the solution
     #[arg(long, value_enum, default_value = "human")]
     format: AnswerFormat,
-    /// The language: en or ko
+    /// Language of the exercise and its timeline
     #[arg(long, default_value = "en", value_parser = clap::builder::PossibleValuesParser::new(LANGUAGES))]
     lang: String,
     #[command(flatten)]
     threads: ThreadOptions,
 }
 
-/// What else there is to do.
+/// Subcommands of `quorate exercise`.
 #[derive(Clone, Debug, Subcommand)]
 enum Action {
-    /// The table of a class, from the files of results in a folder
+    /// Grade the results files in a folder and print a table of the class
     Collect(CollectArguments),
 }
 
@@ -72,6 +73,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     }
     let shipped = exercise::shipped().map_err(Failure::Other)?;
     let language = &arguments.lang;
+    let chosen = Language::from_code(language).unwrap_or_default();
     let is_json = arguments.format == AnswerFormat::Json;
     let Some(name) = &arguments.name else {
         if is_json {
@@ -85,7 +87,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
         let list = shipped
             .iter()
             .map(|(name, one)| (*name, one.title(language)));
-        output::print(&report::list(list))?;
+        output::print(&report::list_in(list, chosen))?;
         return Ok(Ending::Ok);
     };
     let known = shipped.into_iter().find(|(one, _)| one == name);
@@ -127,14 +129,14 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
         output::print(&json::indented(&told))?;
         return Ok(Ending::Ok);
     }
-    let solution = answer::solve(&task, &files, &Progress::new(&task.title, true))
+    let solution = answer::solve_in(&task, &files, &Progress::new(&task.title, true), chosen)
         .map_err(|error| Failure::Other(error.to_string()))?;
     let said = match &arguments.answer {
         Some(said) => said.clone(),
         None => ask(&task, &solution.answer, language)?,
     };
     let Some(correct) = solution.answer.is(&said) else {
-        let message = format!("`{said}` is no answer to this question");
+        let message = format!("`{said}` is not a valid answer to this question");
         return Err(Failure::Other(message));
     };
     let Solution { answer, timeline } = &solution;
@@ -161,7 +163,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     Ok(if correct { Ending::Ok } else { Ending::Refuted })
 }
 
-/// Asks until somebody gives an answer that can be understood.
+/// Prompts until the answer can be understood.
 fn ask(task: &Task, right: &Answer, language: &str) -> Result<String, Failure> {
     progress::release();
     let stdin = std::io::stdin();
@@ -171,12 +173,12 @@ fn ask(task: &Task, right: &Answer, language: &str) -> Result<String, Failure> {
         let mut line = String::new();
         let read = stdin.lock().read_line(&mut line);
         if read.map_err(|error| Failure::Other(error.to_string()))? == 0 {
-            let message = "no answer came; say it with --answer".to_owned();
+            let message = "no answer was entered; give it with --answer".to_owned();
             return Err(Failure::Other(message));
         }
         match line.trim() {
             "" | "?" => eprintln!("{}", task.hint),
-            // Nobody is there to be asked again.
+            // Without a terminal there is no second prompt.
             said if right.is(said).is_some() || !stdin.is_terminal() => {
                 return Ok(said.to_owned());
             }

@@ -126,16 +126,26 @@ fn one_outage(
     diagnostics
         .filter(|one| !one.is_about_input())
         .for_each(say::diagnostic);
+    let language = presentation::wording().language();
+    let full = || text::explain::outage::human_in(&report, language);
+    let labels = |service: &str| design.label(service, language).to_owned();
+    let next = Next::new("explain").scenario(&arguments.scenario, &arguments.change);
     output::print(&match arguments.output.format {
-        Format::Human => text::explain::outage::human(&report),
-        Format::Md => code_block(&text::explain::outage::human(&report)),
+        // The summary shows no signals.
+        Format::Human if arguments.all => full(),
+        Format::Human => presentation::human(
+            |wording| summary::outage::of(&report, &labels, wording),
+            Some(next.option("service", &report.service).keeping(&["lang"])),
+            |_| full(),
+        ),
+        Format::Md => code_block(&full()),
         Format::Json => output::json(&report),
         Format::Csv => text::replay::csv(std::slice::from_ref(&report.timeline)),
     })?;
     if let Some(output) = output {
         output.text("explain.json", &output::json(&report))?;
         output.bytes("outage.perfetto-trace", &trace::encode(&report.timeline))?;
-        say::note("outage.perfetto-trace opens in ui.perfetto.dev");
+        say::note("open outage.perfetto-trace in ui.perfetto.dev");
     }
     Ok(Ending::Ok)
 }

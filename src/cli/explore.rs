@@ -1,39 +1,41 @@
-//! `quorate explore`: what is left after every loss, and which faults stop a service.
+//! `quorate explore`: which node losses a design survives, and which faults stop a service.
 
+use super::next::Next;
 use super::options::{Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Failure, Outcome, say};
+use super::{Ending, Failure, Outcome, presentation, say};
 use crate::api::{self, Exploration, ExploreOptions};
 use crate::diagnostic::Diagnosed;
-use crate::report::text::explore as report;
+use crate::report::text::{explore as report, summary};
 use clap::Args;
 use std::path::PathBuf;
 
 /// Arguments of `quorate explore`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct ExploreArguments {
-    /// The scenario (TOML)
+    /// The scenario file (TOML), or @NAME for a built-in one
     scenario: PathBuf,
     #[command(flatten)]
     change: ScenarioOptions,
-    /// Lose up to so many nodes [default: 3, fewer in a large cluster]
+    /// Maximum number of nodes lost together [default: 3, fewer in a large cluster]
     #[arg(long, value_name = "K", value_parser = clap::value_parser!(u64).range(ExploreOptions::LOST))]
     lost: Option<u64>,
-    /// Cut sequences of up to so many faults; 0 looks for none
+    /// Maximum number of faults in a cut sequence; 0 skips the search for them
     #[arg(long, value_name = "N", default_value_t = ExploreOptions::default().order, value_parser = clap::value_parser!(u64).range(ExploreOptions::ORDER))]
     order: u64,
-    /// Combinations of phases that are drawn where all of them are too many
+    /// Timings of heartbeats and health checks to sample if there are too many to try all
     #[arg(long, value_name = "N", default_value_t = ExploreOptions::default().draws, value_parser = clap::value_parser!(u64).range(ExploreOptions::DRAWS))]
     draws: u64,
-    /// Allow so many times the usual work; what exceeds it is left out, with a note
+    /// Multiply the work budget; whatever exceeds it is skipped and reported
     #[arg(long, value_name = "FACTOR", default_value_t = ExploreOptions::default().budget, value_parser = factor)]
     budget: f64,
-    /// Seed of the phases that are drawn [default: the scenario's, or 1]
+    /// Random seed for the sampled timings [default: the scenario's, or 1]
     #[arg(long)]
     seed: Option<u64>,
-    /// Explore only these services: what they do not depend on is left out
+    /// Explore only these services and the parts that they depend on
     #[arg(long = "service", value_name = "NAME,...", value_delimiter = ',')]
     services: Vec<String>,
     #[command(flatten)]
@@ -66,8 +68,14 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
 
     let json = output::json(&exploration);
     exploration.reword(say::FLAGS);
+    let language = presentation::wording().language();
+    let labels = |service: &str| design.label(service, language).to_owned();
     output::print(&match arguments.output.format {
-        Format::Human => report::human_with_hint(&exploration, "--format json"),
+        Format::Human => presentation::human(
+            |wording| summary::explore::of(&exploration, arguments.order > 0, &labels, wording),
+            Some(next(&exploration, arguments)),
+            |_| report::human_with_hint(&exploration, "--format json"),
+        ),
         Format::Json => json.clone(),
         Format::Csv => report::csv(&exploration),
         Format::Md => report::markdown(&exploration),
@@ -83,23 +91,45 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
     })
 }
 
-/// Writes a fault script for each cut sequence, and prints how to replay the first.
+/// A replay of the smallest cut if its script is written, or else the downtime that results.
+fn next(exploration: &Exploration, arguments: &ExploreArguments) -> Next {
+    let next = replay_of_smallest_cut(exploration, arguments)
+        .unwrap_or_else(|| Next::new("run").scenario(&arguments.scenario, &arguments.change));
+    next.keeping(&["lang"])
+}
+
+fn replay_of_smallest_cut(exploration: &Exploration, arguments: &ExploreArguments) -> Option<Next> {
+    let folder = arguments.output.out.as_ref()?;
+    let services = exploration.start.iter();
+    let cuts = services.filter_map(|(name, _)| summary::explore::smallest_cut(exploration, name));
+    let smallest = cuts.map(|(_, cut)| cut).min_by_key(|cut| cut.order);
+    let is_meant = |(_, script): &(String, &str)| smallest.is_none_or(|cut| cut.script == *script);
+    let (file, _) = report::scripts(exploration).find(is_meant)?;
+    let next = Next::new("replay").scenario(&arguments.scenario, &arguments.change);
+    let next = next.path(&folder.join(file));
+    let next = arguments
+        .seed
+        .iter()
+        .fold(next, |next, seed| next.option("seed", seed));
+    // A cut that depends on chance may not stop the service in the first run.
+    Some(match smallest.is_some_and(|cut| cut.depends_on_chance()) {
+        true => next.option("replications", 20),
+        false => next,
+    })
+}
+
+/// Writes a fault script for each cut sequence, and says how to replay one unless the summary has.
 fn scripts(
     output: &Output,
     exploration: &Exploration,
     arguments: &ExploreArguments,
 ) -> Result<(), Failure> {
-    let mut first = None;
     for (name, script) in report::scripts(exploration) {
         output.text(&name, script)?;
-        first.get_or_insert(name);
     }
-    if let (Some(name), Some(folder)) = (first, &arguments.output.out) {
-        say::note(&format!(
-            "each cut sequence is a fault script: quorate replay {} {}",
-            arguments.scenario.display(),
-            folder.join(name).display()
-        ));
+    let has_summary = arguments.output.format == Format::Human && !presentation::wants_details();
+    if let Some(replay) = replay_of_smallest_cut(exploration, arguments).filter(|_| !has_summary) {
+        say::note(&format!("each cut sequence is a fault script: {replay}"));
     }
     Ok(())
 }
@@ -108,7 +138,7 @@ fn factor(text: &str) -> Result<f64, String> {
     match text.parse::<f64>() {
         Ok(factor) if ExploreOptions::is_budget(factor) => Ok(factor),
         _ => Err(format!(
-            "write a factor above 0 and up to {}, e.g. 10",
+            "expected a factor above 0 and at most {}, e.g. 10",
             ExploreOptions::MAX_BUDGET
         )),
     }

@@ -63,9 +63,16 @@ pub(super) fn warn_of_unused_options() {
             let unused = Diagnostic::warning("option-only-for-people").value("name", "details");
             say::diagnostic(&unused.value("format", format));
         }
-        None if wording().language() != Language::English => {
+        None if wording().language() != Language::English && !prints_timeline() => {
             say::diagnostic(&Diagnostic::note("details-in-english"));
         }
         None => {}
     }
+}
+
+/// Whether the details are a timeline, which is translated.
+fn prints_timeline() -> bool {
+    let mut words = invocation::words().into_iter().skip(1);
+    let command = words.find(|word| !word.starts_with('-'));
+    command.as_deref() == Some("replay") || invocation::is_typed("outage")
 }

@@ -1,21 +1,23 @@
 //! `quorate replay`: a fault script decides what breaks, and when.
 
+use super::next::Next;
 use super::options::{Format, ScenarioOptions, ServiceOptions};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, output, say};
+use super::{Ending, Outcome, output, presentation, say};
 use crate::api::{self, ReplayOptions, Source};
 use crate::report::files::markdown::code_block;
 use crate::report::files::replace::replace;
 use crate::report::files::trace;
-use crate::report::text::replay as text;
+use crate::report::text::{replay as text, summary};
 use clap::Args;
 use std::path::PathBuf;
 
 /// Arguments of `quorate replay`.
 #[derive(Clone, Debug, Args)]
+#[command(args = presentation::options())]
 pub struct ReplayArguments {
-    /// The scenario (TOML)
+    /// The scenario file (TOML), or @NAME for a built-in one
     scenario: PathBuf,
     /// The fault script (TOML)
     faults: PathBuf,
@@ -23,19 +25,19 @@ pub struct ReplayArguments {
     change: ScenarioOptions,
     #[command(flatten)]
     services: ServiceOptions,
-    /// Repeat with fresh phases of heartbeats and checks
+    /// Number of simulation runs; each has different timing of heartbeats and health checks
     #[arg(long, value_name = "N", default_value_t = ReplayOptions::default().replications, value_parser = clap::value_parser!(u64).range(ReplayOptions::REPLICATIONS))]
     replications: u64,
-    /// Seed of all random streams [default: the scenario's, or 1]
+    /// Random seed [default: the scenario's, or 1]
     #[arg(long)]
     seed: Option<u64>,
-    /// What is printed on stdout
+    /// Output format
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
-    /// Write the first replication as a trace for ui.perfetto.dev
+    /// Write the first simulation run as a trace for ui.perfetto.dev
     #[arg(long, value_name = "FILE")]
     trace: Option<PathBuf>,
-    /// Show every signal in the human timeline, not only those that services use
+    /// Show the full timeline with every signal, not only those that the services use
     #[arg(long)]
     all: bool,
     #[command(flatten)]
@@ -64,9 +66,19 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
         replace(path, &trace::encode(timeline))
             .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
     }
+    let language = presentation::wording().language();
+    let full = || text::report_in(&replay, language);
+    let labels = |service: &str| design.label(service, language).to_owned();
+    let next = Next::new("explore").scenario(&arguments.scenario, &arguments.change);
     output::print(&match arguments.format {
-        Format::Human => text::report(&replay),
-        Format::Md => code_block(&text::report(&replay)),
+        // The summary shows no signals.
+        Format::Human if arguments.all => full(),
+        Format::Human => presentation::human(
+            |wording| summary::replay::of(&replay, &labels, wording),
+            Some(next.keeping(&["lang"])),
+            |_| full(),
+        ),
+        Format::Md => code_block(&full()),
         Format::Json => output::json(&replay),
         Format::Csv => text::csv(&replay.timelines),
     })?;

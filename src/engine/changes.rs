@@ -1,9 +1,12 @@
 //! Timeline recording: every change of a public signal or service in time order, with the rules
 //! that keep services down. See `docs/methods.md`.
 
+use super::chronicle::{Chronicle, Incident};
 use super::event_loop::EventLoop;
+use super::replication_lag::DataLoss;
 use super::why::{Held, RuleFinder};
-use crate::automaton::{Nanos, NodeSet, Saying, SetId, State};
+use crate::automaton::{Nanos, NodeSet, Reason, Saying, SetId, State};
+use crate::diagnostic::{Language, Wording};
 use crate::model::Model;
 use crate::model::measure::{Condition, Reading};
 
@@ -46,18 +49,42 @@ pub struct Rule<const W: usize> {
     pub services: Vec<usize>,
     /// Whether it explains why a service is still down at the end.
     pub at_end: bool,
+    pub(crate) source: RuleSource,
+}
+
+/// Where the text of a rule comes from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum RuleSource {
+    /// A sentence, here in Korean.
+    Translated(String),
+    /// The false part of the service's expression, for want of a rule.
+    Condition(String),
+}
+
+/// All that was recorded of one replication.
+pub(crate) struct Recording<const W: usize> {
+    pub changes: Vec<Change<W>>,
+    pub incidents: Vec<Incident>,
+    /// Data losses of each replicated system, by name.
+    pub losses: Vec<(String, Vec<DataLoss>)>,
 }
 
 impl<const W: usize> Rule<W> {
     fn new(at: Nanos, model: &Model<W>, held: &Held<'_, W>, services: Vec<usize>) -> Self {
         let name = |by: usize| model.automata().nth(by).map(|part| part.name().to_owned());
+        let part = held.by.and_then(name).unwrap_or_else(|| "proc".to_owned());
+        Rule::of_reason(at, part, &held.reason, services)
+    }
+
+    fn of_reason(at: Nanos, part: String, reason: &Reason<'_, W>, services: Vec<usize>) -> Self {
         Rule {
             at,
-            part: held.by.and_then(name).unwrap_or_else(|| "proc".to_owned()),
-            says: held.reason.to_string(),
-            nodes: held.reason.nodes,
+            part,
+            says: reason.to_string(),
+            nodes: reason.nodes,
             services,
             at_end: false,
+            source: RuleSource::Translated(reason.in_korean()),
         }
     }
 }
@@ -184,6 +211,16 @@ impl<const W: usize> Writer<W> {
 
     /// Ends a replay by recording one reason for each service that is still down.
     pub fn end_at_rest(&mut self, event_loop: &EventLoop<'_, W>, at: Nanos) {
+        self.end(event_loop, at, &Chronicle::new(event_loop.model()));
+    }
+
+    /// Like [`Writer::end_at_rest`], where the incidents so far may be a reason too.
+    pub(super) fn end(
+        &mut self,
+        event_loop: &EventLoop<'_, W>,
+        at: Nanos,
+        chronicle: &Chronicle<'_, W>,
+    ) {
         let down = self.down();
         let (Some(tracker), Some(last)) = (&mut self.tracker, self.changes.last_mut()) else {
             return;
@@ -191,7 +228,7 @@ impl<const W: usize> Writer<W> {
         tracker.state.copy_from(event_loop.state());
         let mut result: Vec<Rule<W>> = Vec::new();
         for service in down {
-            let rule = tracker.why_down(event_loop.model(), service, at);
+            let rule = tracker.why_down(event_loop.model(), service, at, chronicle);
             let same = |known: &&mut Rule<W>| known.part == rule.part && known.says == rule.says;
             match result.iter_mut().find(same) {
                 Some(known) => known.services.push(service),
@@ -242,26 +279,35 @@ impl<const W: usize> RuleTracker<W> {
         new_rules
     }
 
-    /// Returns the most relevant rule, or else names the missing machines or signals.
-    fn why_down(&mut self, model: &Model<W>, service: usize, at: Nanos) -> Rule<W> {
-        let first = self
-            .why
-            .reasons(model, service, &mut self.state)
-            .into_iter()
-            .next();
-        let rule = match first {
-            Some(held) => Rule::new(at, model, &held, vec![service]),
-            None => match self.why.machines(model, service, &self.state) {
-                Some(reason) => Rule {
-                    at,
-                    part: "node".to_owned(),
-                    says: reason.to_string(),
-                    nodes: reason.nodes,
-                    services: vec![service],
-                    at_end: true,
-                },
-                None => missing(model, service, &self.state, at),
-            },
+    /// Returns the most relevant rule, or else an incident, the nodes that are down, or the signals
+    /// that are missing.
+    fn why_down(
+        &mut self,
+        model: &Model<W>,
+        service: usize,
+        at: Nanos,
+        chronicle: &Chronicle<'_, W>,
+    ) -> Rule<W> {
+        let held = self.why.reasons(model, service, &mut self.state);
+        let nodes_down = self.why.machines(model, service, &self.state);
+        let down = nodes_down.map_or(NodeSet::EMPTY, |reason| reason.nodes);
+        let rule = if let Some(held) = held.first() {
+            Rule::new(at, model, held, vec![service])
+        } else if let Some(aftermath) = chronicle.aftermath(service, down) {
+            let korean = aftermath.sentence.text(Wording::neutral(Language::Korean));
+            Rule {
+                at,
+                part: aftermath.part,
+                says: aftermath.sentence.to_string(),
+                nodes: aftermath.nodes,
+                services: vec![service],
+                at_end: true,
+                source: RuleSource::Translated(korean),
+            }
+        } else if let Some(reason) = nodes_down {
+            Rule::of_reason(at, "node".to_owned(), &reason, vec![service])
+        } else {
+            missing(model, service, &self.state, at)
         };
         Rule {
             at_end: true,
@@ -278,15 +324,14 @@ fn missing<const W: usize>(
     at: Nanos,
 ) -> Rule<W> {
     let blame = &model.services()[service].blame;
+    let condition = &blame.causes()[blame.cause(state)];
     Rule {
         at,
         part: model.services()[service].name.clone(),
-        says: format!(
-            "`{}` is not as the service needs it",
-            blame.causes()[blame.cause(state)]
-        ),
+        says: format!("the condition on `{condition}` is not met"),
         nodes: NodeSet::EMPTY,
         services: vec![service],
         at_end: true,
+        source: RuleSource::Condition(condition.clone()),
     }
 }

@@ -15,6 +15,7 @@ pub mod branch;
 pub(crate) mod budget;
 pub mod causes;
 pub mod changes;
+pub(crate) mod chronicle;
 mod clock;
 pub mod components;
 pub mod critical_path;

@@ -2,7 +2,8 @@
 //! outages, and again to record what led to one of them. See `docs/methods.md`.
 
 use super::causes::{Root, Sources, Tracer};
-use super::changes::{Change, Writer};
+use super::changes::{Change, Recording, Writer};
+use super::chronicle::Chronicle;
 use super::critical_path::{CausalTrace, Wait};
 use super::event_loop::{EventLoop, SimulationError};
 use crate::automaton::Nanos;
@@ -169,9 +170,25 @@ pub fn changes<const W: usize>(
     from: Nanos,
     until: Nanos,
 ) -> Result<Vec<Change<W>>, SimulationError> {
+    Ok(record(event_loop, replication, from, until)?.changes)
+}
+
+/// Like [`changes`], but also returns the incidents. Losses are among those only.
+pub(crate) fn record<const W: usize>(
+    event_loop: &mut EventLoop<'_, W>,
+    replication: &Replication,
+    from: Nanos,
+    until: Nanos,
+) -> Result<Recording<W>, SimulationError> {
     event_loop.begin(replication.seed, replication.number)?;
-    while event_loop.advance(from).is_some() {}
+    // The writes that a failover loses may be older than the timeline.
+    let mut chronicle = Chronicle::new(event_loop.model());
+    chronicle.event(event_loop);
+    while event_loop.advance(from).is_some() {
+        chronicle.event(event_loop);
+    }
     event_loop.failure()?;
+    chronicle.start_over(event_loop.state(), from);
     let mut writer = Writer::default();
     writer.write(event_loop);
     for change in &mut writer.changes {
@@ -179,7 +196,12 @@ pub fn changes<const W: usize>(
     }
     while event_loop.advance(until).is_some() {
         writer.write(event_loop);
+        chronicle.event(event_loop);
     }
     event_loop.failure()?;
-    Ok(writer.changes)
+    Ok(Recording {
+        changes: writer.changes,
+        incidents: chronicle.finish(event_loop.state(), (from, until)).0,
+        losses: Vec::new(),
+    })
 }

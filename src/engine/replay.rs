@@ -6,8 +6,9 @@
 //!
 //! Reference: Law, *Simulation Modeling and Analysis*, 5th ed. (2015). See also `docs/methods.md`.
 
-use super::changes::Writer;
 pub use super::changes::{Change, Happening, Rule};
+use super::changes::{Recording, Writer};
+use super::chronicle::Chronicle;
 use super::event_loop::{EventLoop, SimulationError};
 use super::replication_lag::{DataLoss, LagTracker};
 use crate::automaton::{
@@ -446,6 +447,18 @@ impl<const W: usize> Witness<W> for (Writer<W>, Vec<LagTracker<'_, W>>) {
     }
 }
 
+impl<const W: usize> Witness<W> for (Writer<W>, Chronicle<'_, W>) {
+    fn fault(&mut self, event_loop: &EventLoop<'_, W>, index: usize, more_at_once: bool) {
+        Witness::fault(&mut self.0, event_loop, index, more_at_once);
+        self.1.fault(event_loop, more_at_once);
+    }
+
+    fn event(&mut self, event_loop: &EventLoop<'_, W>, arming: Option<(Timer, u64)>) {
+        self.0.event(event_loop, arming);
+        self.1.event(event_loop);
+    }
+}
+
 /// Data losses of each replicated system, by name.
 pub type Losses = Vec<(String, Vec<DataLoss>)>;
 
@@ -457,12 +470,7 @@ pub fn replay<const W: usize>(
     replication: u64,
     max_events: u64,
 ) -> Result<Vec<Change<W>>, SimulationError> {
-    let mut event_loop = EventLoop::new(model, false, max_events);
-    event_loop.begin(seed, replication)?;
-    let mut writer = Writer::default();
-    play(&mut event_loop, plan, &mut writer)?;
-    writer.end_at_rest(&event_loop, plan.until);
-    Ok(writer.changes)
+    Ok(record(model, plan, seed, replication, max_events)?.changes)
 }
 
 /// Like [`replay`], but also returns the lost writes.
@@ -473,17 +481,30 @@ pub fn replay_with_losses<const W: usize>(
     replication: u64,
     max_events: u64,
 ) -> Result<(Vec<Change<W>>, Losses), SimulationError> {
+    let recording = record(model, plan, seed, replication, max_events)?;
+    Ok((recording.changes, recording.losses))
+}
+
+/// Like [`replay`], but also returns the incidents and the lost writes.
+pub(crate) fn record<const W: usize>(
+    model: &Model<W>,
+    plan: &Plan<W>,
+    seed: u64,
+    replication: u64,
+    max_events: u64,
+) -> Result<Recording<W>, SimulationError> {
     let mut event_loop = EventLoop::new(model, false, max_events);
     event_loop.begin(seed, replication)?;
-    let mut witnesses = (Writer::default(), LagTracker::all(model, Nanos::ZERO));
+    let mut witnesses = (Writer::default(), Chronicle::new(model));
     play(&mut event_loop, plan, &mut witnesses)?;
-    let (mut writer, ledgers) = witnesses;
-    writer.end_at_rest(&event_loop, plan.until);
-    let names = model.replicated().iter().map(|one| one.name.clone());
-    let losses = ledgers
-        .into_iter()
-        .map(|mut tracker| tracker.finish(event_loop.state(), plan.until).losses);
-    Ok((writer.changes, names.zip(losses).collect()))
+    let (mut writer, chronicle) = witnesses;
+    writer.end(&event_loop, plan.until, &chronicle);
+    let (incidents, losses) = chronicle.finish(event_loop.state(), (Nanos::ZERO, plan.until));
+    Ok(Recording {
+        changes: writer.changes,
+        incidents,
+        losses,
+    })
 }
 
 /// Replays a script to its end. The replication must have just begun.

@@ -115,9 +115,20 @@ impl<const W: usize> Units<W> {
         indices: &[usize],
         state: &State<W>,
     ) -> Vec<(Reason<'_, W>, Option<Timer>)> {
+        self.reasons_unless_restarted(indices, state, &|_| NodeSet::EMPTY)
+    }
+
+    /// Like [`Units::reasons`], where `restarted` gives the nodes on which something other than
+    /// systemd is going to start a process.
+    pub(super) fn reasons_unless_restarted(
+        &self,
+        indices: &[usize],
+        state: &State<W>,
+        restarted: &dyn Fn(&str) -> NodeSet<W>,
+    ) -> Vec<(Reason<'_, W>, Option<Timer>)> {
         let mut result = Vec::new();
         for unit in indices.iter().map(|index| &self.list[*index]) {
-            let idle = unit.idle(self.up, state);
+            let idle = unit.idle(self.up, state) - restarted(&unit.name);
             let stopped = idle & state.set(unit.stopped);
             let frozen = state.set(unit.frozen) & unit.nodes;
             for (nodes, key) in [

@@ -43,6 +43,14 @@ pub struct RuleFinder<const W: usize> {
     slices: RefCell<BTreeMap<Vec<SetId>, Arc<Slice>>>,
 }
 
+/// What the rules are needed for. Only timelines ask the narrators, so that a sentence never
+/// changes a figure.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    Timeline,
+    Attribution,
+}
+
 /// Backward slice of the false part of a service's expression.
 struct Slice {
     /// Automata, the nearest first.
@@ -103,10 +111,24 @@ impl<const W: usize> RuleFinder<W> {
         service: usize,
         state: &mut State<W>,
     ) -> Vec<Held<'a, W>> {
+        self.find(model, service, state, Purpose::Timeline)
+    }
+
+    fn find<'a>(
+        &'a self,
+        model: &'a Model<W>,
+        service: usize,
+        state: &mut State<W>,
+        purpose: Purpose,
+    ) -> Vec<Held<'a, W>> {
         let slice = self.slice(model, service, state);
         let mut result: Vec<Held<'a, W>> = Vec::new();
         for &part in &slice.parts {
-            let held = model.reasons(part, state).into_iter();
+            let mut held = model.reasons(part, state);
+            if purpose == Purpose::Timeline {
+                held.extend(model.further_reason(part, state));
+            }
+            let held = held.into_iter();
             let matters = |id: &SetId| {
                 let is_read =
                     ones(model.readers(id.0 as usize)).any(|by| slice.parts.contains(&by));
@@ -119,8 +141,19 @@ impl<const W: usize> RuleFinder<W> {
                 somebody: self.somebody[part].filter(|_| reason.needs_somebody),
             }));
         }
-        let world = self.units.reasons(&slice.units, state).into_iter();
-        result.extend(world.map(|(reason, somebody)| Held {
+        let restarted = |process: &str| {
+            let narrators = model.automata().filter_map(|one| one.narrator());
+            narrators.fold(NodeSet::EMPTY, |all, one| {
+                all | one.restarts(process, state)
+            })
+        };
+        let world = match purpose {
+            Purpose::Timeline => {
+                (self.units).reasons_unless_restarted(&slice.units, state, &restarted)
+            }
+            Purpose::Attribution => self.units.reasons(&slice.units, state),
+        };
+        result.extend(world.into_iter().map(|(reason, somebody)| Held {
             by: None,
             reason,
             somebody,
@@ -153,7 +186,9 @@ impl<const W: usize> RuleFinder<W> {
         service: usize,
         state: &mut State<W>,
     ) -> Option<Timer> {
-        self.reasons(model, service, state).first()?.somebody
+        self.find(model, service, state, Purpose::Attribution)
+            .first()?
+            .somebody
     }
 
     fn slice(&self, model: &Model<W>, service: usize, state: &State<W>) -> Arc<Slice> {

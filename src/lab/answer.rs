@@ -3,6 +3,7 @@
 use super::exercise::{Ask, Task};
 use crate::api::{self, Design, DesignOptions, Progress, RunOptions, Source};
 use crate::automaton::Nanos;
+use crate::diagnostic::Language;
 use crate::model::{build, with_width};
 use crate::protocol::CATALOGUE;
 use crate::runner::RunError;
@@ -77,6 +78,16 @@ pub fn solve(
     files: &dyn Files,
     progress: &dyn Progress,
 ) -> Result<Solution, TaskError> {
+    solve_in(task, files, progress, Language::English)
+}
+
+/// [`solve`], with the timeline in a language.
+pub(crate) fn solve_in(
+    task: &Task,
+    files: &dyn Files,
+    progress: &dyn Progress,
+    language: Language,
+) -> Result<Solution, TaskError> {
     let design = design(task, files)?;
     let service = match &task.ask {
         Ask::Nines { service } => return nines(&design, service, progress),
@@ -89,7 +100,7 @@ pub fn solve(
         services: service.into_iter().cloned().collect(),
         progress,
     };
-    stage.solve(&task.ask)
+    stage.solve(&task.ask, language)
 }
 
 /// A design owns its files, so those that the scenario and its model read are copied.
@@ -153,12 +164,12 @@ impl Stage<'_> {
         }
     }
 
-    fn solve(&self, ask: &Ask) -> Result<Solution, TaskError> {
+    fn solve(&self, ask: &Ask, language: Language) -> Result<Solution, TaskError> {
         let replay = self.replay(&self.script, 1)?;
         let shown = &replay.timelines[0];
         Ok(Solution {
             answer: self.answer(ask, shown)?,
-            timeline: shown.lines(&self.services, Some(&replay.signals)),
+            timeline: shown.lines_in(&self.services, Some(&replay.signals), language),
         })
     }
 
@@ -250,7 +261,7 @@ fn longest(shown: &Timeline, wanted: &str) -> f64 {
 /// Words for a state that people use.
 const STATES: [(&str, &[&str]); 4] = [
     ("up", &["up", "yes", "works", "정상", "예"]),
-    ("degraded", &["degraded", "저하"]),
+    ("degraded", &["degraded", "저하", "성능 저하"]),
     (
         "read_only",
         &[

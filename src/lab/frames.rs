@@ -3,6 +3,8 @@
 
 use super::language::Language;
 use crate::automaton::{Nanos, Node, NodeSet, SetId, State, Timer, TimerClass};
+use crate::diagnostic::Wording;
+use crate::engine::chronicle::Chronicle;
 use crate::engine::replay::{self, Plan, Witness};
 use crate::engine::why::RuleFinder;
 use crate::engine::{EventLoop, SimulationError};
@@ -67,6 +69,7 @@ struct Camera<'a, const W: usize> {
     scenario: &'a Scenario,
     language: &'a Language,
     rules: RuleFinder<W>,
+    chronicle: Chronicle<'a, W>,
     state: State<W>,
     signals: Vec<(SetId, Option<NodeSet<W>>)>,
     services: Vec<Option<Seen<W>>>,
@@ -103,6 +106,7 @@ impl<'a, const W: usize> Camera<'a, W> {
             scenario,
             language,
             rules: RuleFinder::new(model),
+            chronicle: Chronicle::new(model),
             state: blueprint.blank_state(),
             signals: shown.map(|id| (id, None)).collect(),
             services: vec![None; model.services().len()],
@@ -161,15 +165,24 @@ impl<'a, const W: usize> Camera<'a, W> {
         }
     }
 
-    /// The rule that explains most, or else which machines or signals are missing.
+    /// The rule that explains most, or else an incident, or the nodes or signals that are missing.
     fn why(&mut self, player: &EventLoop<'_, W>, service: usize) -> Why<W> {
         self.state.copy_from(player.state());
         let (model, rules) = (self.model, &self.rules);
         let held = rules.reasons(model, service, &mut self.state);
         let first = held.first().map(|held| (held.by, held.reason));
         let is_rule = first.is_some();
-        let machines = || Some((None, rules.machines(model, service, &self.state)?));
-        let Some((by, reason)) = first.or_else(machines) else {
+        let nodes_down = rules.machines(model, service, &self.state);
+        let down = nodes_down.map_or(NodeSet::EMPTY, |reason| reason.nodes);
+        if !is_rule && let Some(aftermath) = self.chronicle.aftermath(service, down) {
+            return Why {
+                part: aftermath.part,
+                says: (aftermath.sentence).text(Wording::neutral(self.language.of_texts())),
+                nodes: aftermath.nodes,
+                is_rule,
+            };
+        }
+        let Some((by, reason)) = first.or(nodes_down.map(|reason| (None, reason))) else {
             let Service { name, blame, .. } = &model.services()[service];
             let cause = &blame.causes()[blame.cause(&self.state)];
             let clause = conditions::describe(self.scenario, name, cause);
@@ -270,12 +283,14 @@ impl<'a, const W: usize> Camera<'a, W> {
 impl<const W: usize> Witness<W> for Camera<'_, W> {
     fn fault(&mut self, player: &EventLoop<'_, W>, index: usize, more_at_once: bool) {
         self.frame(player.now()).faults.push(index);
+        self.chronicle.fault(player, more_at_once);
         self.look(player, more_at_once);
         self.trail.clear();
         self.armings = player.armings();
     }
 
     fn event(&mut self, player: &EventLoop<'_, W>, arming: Option<(Timer, u64)>) {
+        self.chronicle.event(player);
         self.look(player, false);
         if let Some((timer, arming)) = arming {
             self.trail.push(Step {

@@ -3,56 +3,31 @@
 use super::answer::Answer;
 use super::exercise::Task;
 use super::results::Results;
+use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::escape::{csv_cell, terminal};
 use crate::report::files::csv::Rows;
 use crate::report::files::markdown::table_row;
 use crate::report::text::layout::{folded, plain_table};
+use crate::report::text::replay::{node_list, said, state};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-/// Words between the texts of an exercise, in English and Korean.
-struct Words {
-    right: &'static str,
-    wrong: &'static str,
-    answer: &'static str,
-    nobody: &'static str,
-    to: &'static str,
-    what: &'static str,
-    rule: &'static str,
-    not_understood: &'static str,
-}
-
-const ENGLISH: Words = Words {
-    right: "Right.",
-    wrong: "Not so.",
-    answer: "The answer",
-    nobody: "nobody",
-    to: "to",
-    what: "What happened",
-    rule: "The rule",
-    not_understood: "I do not understand that; ? gives a hint",
-};
-const KOREAN: Words = Words {
-    right: "맞습니다.",
-    wrong: "아닙니다.",
-    answer: "정답",
-    nobody: "없음",
-    to: "~",
-    what: "일어난 일",
-    rule: "규칙",
-    not_understood: "이해할 수 없는 답입니다. ?를 입력하면 힌트가 나옵니다",
-};
-
-fn words(language: &str) -> &'static Words {
-    match language {
-        "ko" => &KOREAN,
-        _ => &ENGLISH,
-    }
+fn language_of(code: &str) -> Language {
+    Language::from_code(code).unwrap_or_default()
 }
 
 /// All exercises: names and titles.
 pub fn list<'a>(exercises: impl Iterator<Item = (&'a str, String)>) -> String {
-    let mut text = "Exercises, e.g. quorate exercise majority\n".to_owned();
+    list_in(exercises, Language::English)
+}
+
+/// [`list`] in a language.
+pub(crate) fn list_in<'a>(
+    exercises: impl Iterator<Item = (&'a str, String)>,
+    language: Language,
+) -> String {
+    let heading = message("exercise-list").value("command", "quorate exercise majority");
+    let mut text = said(&heading, language) + "\n";
     for (name, title) in exercises {
         let _ = writeln!(text, "  {name:20} {title}");
     }
@@ -68,12 +43,15 @@ pub fn question(task: &Task) -> String {
     ))
 }
 
-/// For an answer that means nothing.
+/// For an answer that cannot be understood.
 pub fn not_understood(language: &str) -> &'static str {
-    words(language).not_understood
+    match language_of(language) {
+        Language::English => "That is not a valid answer. Type ? for a hint",
+        Language::Korean => "올바른 형식의 답이 아닙니다. ?를 입력하면 힌트가 나옵니다",
+    }
 }
 
-/// What is right, what happened, and why.
+/// The correct answer, what happened, and why.
 pub fn reveal(
     task: &Task,
     right: &Answer,
@@ -81,34 +59,53 @@ pub fn reveal(
     correct: bool,
     language: &str,
 ) -> String {
-    let words = words(language);
-    let verdict = if correct { words.right } else { words.wrong };
-    let mut text = format!("{verdict} {}: {}\n", words.answer, said(right, words));
+    let answer = match right {
+        Answer::State(word) => said(&state(word, 1.0), language_of(language)),
+        Answer::Nodes(all) | Answer::Next(all) if all.is_empty() => {
+            node_list(&[], language_of(language))
+        }
+        Answer::Seconds { low, high } => said(&seconds(*low, *high), language_of(language)),
+        other => self::right(other, language),
+    };
+    let language = language_of(language);
+    let verdict = match correct {
+        true => message("exercise-correct"),
+        false => message("exercise-incorrect"),
+    };
+    let mut text = said(&verdict.value("answer", answer), language) + "\n";
     if !timeline.is_empty() {
-        let _ = write!(text, "\n{}:\n{timeline}", words.what);
+        let heading = said(&message("exercise-timeline"), language);
+        let _ = write!(text, "\n{heading}:\n{timeline}");
     }
-    let explanation = folded(&format!("{}\n", terminal(&task.explanation)));
-    let rule = folded(&format!("{}: {}\n", words.rule, terminal(&task.rule)));
-    let _ = write!(text, "\n{explanation}{rule}");
-    text
+    let rule = said(
+        &message("exercise-rule").value("rule", terminal(&task.rule)),
+        language,
+    );
+    text + "\n" + &folded(&format!("{}\n{rule}\n", terminal(&task.explanation)))
 }
 
-/// The right answer in words.
+fn seconds(low: f64, high: f64) -> Diagnostic {
+    match high - low < 0.1 {
+        true => message("exercise-seconds").value("seconds", low),
+        false => message("exercise-range-of-seconds")
+            .value("low", low)
+            .value("high", high),
+    }
+}
+
+/// The correct answer as JSON and the lab page have it. States are in English in every language.
 pub fn right(right: &Answer, language: &str) -> String {
-    said(right, words(language))
-}
-
-fn said(right: &Answer, words: &Words) -> String {
-    let names = |names: &BTreeSet<String>| match names.len() {
-        0 => words.nobody.to_owned(),
-        _ => names.iter().cloned().collect::<Vec<_>>().join(", "),
+    let (no_node, to) = match language_of(language) {
+        Language::English => ("nobody", "to"),
+        Language::Korean => ("없음", "~"),
     };
     match right {
         Answer::State(state) => state.replace('_', " "),
-        Answer::Nodes(all) | Answer::Next(all) => names(all),
+        Answer::Nodes(all) | Answer::Next(all) if all.is_empty() => no_node.to_owned(),
+        Answer::Nodes(all) | Answer::Next(all) => Vec::from_iter(all.iter().cloned()).join(", "),
         Answer::Number(number) => number.to_string(),
         Answer::Seconds { low, high } if high - low < 0.1 => format!("{low:.1} s"),
-        Answer::Seconds { low, high } => format!("{low:.1} {} {high:.1} s", words.to),
+        Answer::Seconds { low, high } => format!("{low:.1} {to} {high:.1} s"),
         Answer::Nines(nines) => format!("{nines:.1}"),
     }
 }
@@ -129,10 +126,10 @@ fn cells(one: &Results, asked: &BTreeSet<&str>, ungraded: &[String]) -> Vec<Stri
             Some((first, _)) if ungraded.contains(&first.exercise) => "not graded".to_owned(),
             Some((first, _)) if first.correct => {
                 points += 1;
-                "right".to_owned()
+                "correct".to_owned()
             }
-            Some((_, 1)) => "wrong".to_owned(),
-            Some((_, count)) => format!("wrong ({count})"),
+            Some((_, 1)) => "incorrect".to_owned(),
+            Some((_, count)) => format!("incorrect ({count})"),
         });
     }
     cells.push(points.to_string());
@@ -164,7 +161,7 @@ pub(crate) fn graded_table(class: &[Results], ungraded: &[String]) -> String {
                 .map(|cell| terminal(cell).into_owned()),
         );
     }
-    format!("{table}\n(the first answer counts; in brackets: how many there were)\n")
+    format!("{table}\n(only the first answer counts; in parentheses: the number of attempts)\n")
 }
 
 /// The same for a spreadsheet.

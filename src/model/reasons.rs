@@ -31,6 +31,16 @@ impl<const W: usize> Model<W> {
         self.automata[automaton].0.reasons(&step)
     }
 
+    /// The rule that an automaton reports in timelines only. The state stays as it is.
+    pub(crate) fn further_reason(
+        &self,
+        automaton: usize,
+        state: &mut State<W>,
+    ) -> Option<Reason<'_, W>> {
+        let narrator = self.automata[automaton].0.narrator()?;
+        narrator.further_reason(&Step::new(state, &self.interest, &mut Silent))
+    }
+
     /// The automata that write each set, one bit each.
     pub fn authors(&self) -> Vec<u128> {
         let owner = |set: usize| self.blueprint.set_info(SetId(set as u32)).owner.0;

@@ -34,9 +34,10 @@ use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::streaming::{self, Diverged, Quorum, Standbys, Streaming};
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Mark, Nanos, Node, NodeSet, Reason, Replication, SetId,
-    Step, Timer, Waits,
+    State, Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
 use crate::{signals, variables};
@@ -301,6 +302,22 @@ impl<const W: usize> FailoverManager<W> {
             .keep(chosen.into_iter().collect(), s.promote, step);
     }
 
+    /// A manager that asks the replicas waits while one of them, or a witness, sees the primary.
+    fn veto_of_replicas(&self, manager: Node, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+        let db = &self.db;
+        if !self.settings.asks_replicas {
+            return None;
+        }
+        let (primary, reach) = (db.newest(step), db.servers.reach(manager, step));
+        let replicas = db.connected(primary, step) & step.get(db.signals.readable);
+        let witnesses = self.settings.witness & self.managers(step);
+        let in_sight = db.servers.reach(primary, step);
+        let in_sight = in_sight.when(step.has(db.signals.primary, primary));
+        let believing = (replicas | witnesses & in_sight) & reach;
+        (!believing.is_empty())
+            .then(|| Reason::keyed("failover_manager.primary_still_visible", believing))
+    }
+
     /// Whom a manager promotes that has given the primary up, or why nobody.
     fn choice(
         &self,
@@ -312,16 +329,8 @@ impl<const W: usize> FailoverManager<W> {
         let standbys = db.followers(primary, step);
         let seen = standbys & reach & step.get(db.signals.readable);
         let witnesses = s.witness & reach & self.managers(step);
-        let in_sight = witnesses
-            & db.servers
-                .reach(primary, step)
-                .when(step.has(db.signals.primary, primary));
-        let believing = seen & db.connected(primary, step) | in_sight;
-        if s.asks_replicas && !believing.is_empty() {
-            return Err(Reason::keyed(
-                "failover_manager.primary_still_visible",
-                believing,
-            ));
+        if let Some(veto) = self.veto_of_replicas(manager, step) {
+            return Err(veto);
         }
         if !self.waits.block_period.nodes(step).is_empty() {
             return Err(Reason::keyed(
@@ -464,9 +473,34 @@ impl<const W: usize> Protocol<W> for FailoverManager<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for FailoverManager<W> {
+    fn fencing(&self, timer: Timer, _: &State<W>, _: &State<W>) -> Option<Remark<'_, W>> {
+        let own = NodeSet::single(self.waits.isolation.node(timer)?);
+        Some(Remark::new("isolated-primary-fences-itself", own).by(own))
+    }
+
+    fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
+        self.db.split_brains(state)
+    }
+
+    /// The primary runs, but only its replicas reach it.
+    fn further_reason(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+        let primary = self.db.newest(step);
+        if !step.has(self.db.signals.primary, primary) || self.db.is_written(primary, step) {
+            return None;
+        }
+        let mut managers = step.get(self.signals.suspecting).iter();
+        managers.find_map(|manager| self.veto_of_replicas(manager, step))
+    }
+}
+
 impl<const W: usize> Automaton<W> for FailoverManager<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

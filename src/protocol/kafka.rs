@@ -23,6 +23,7 @@
 use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site};
+use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Flow, Nanos, Node, NodeSet, Reason, Replication, SetId,
     State, Step, Timer, Waits,
@@ -267,9 +268,20 @@ impl<const W: usize> Protocol<W> for Kafka<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for Kafka<W> {
+    fn fencing(&self, timer: Timer, _: &State<W>, _: &State<W>) -> Option<Remark<'_, W>> {
+        let broker = self.own.session.node(timer)?;
+        Some(Remark::new("broker-fenced", NodeSet::single(broker)))
+    }
+}
+
 impl<const W: usize> Automaton<W> for Kafka<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -21,6 +21,7 @@
 use super::daemons::Daemons;
 use super::streaming::{self, Diverged, Quorum, Streaming};
 use super::{About, Protocol, Resolver, Site, by_node, names};
+use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Flow, Mark, Nanos, Node, NodeSet, Reason, Replication,
     SetId, State, Step, Timer, Waits,
@@ -242,9 +243,19 @@ impl<const W: usize> Protocol<W> for Mongodb<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for Mongodb<W> {
+    fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
+        self.db.split_brains(state)
+    }
+}
+
 impl<const W: usize> Automaton<W> for Mongodb<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -22,9 +22,10 @@
 use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site};
+use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Nanos, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
-    Waits,
+    Automaton, Blueprint, Command, Delay, Nanos, Node, NodeSet, Reason, SetId, Sets, State, Step,
+    Timer, Waits,
 };
 use crate::scenario::error::Result;
 use crate::{signals, variables};
@@ -193,9 +194,31 @@ impl<const W: usize> Protocol<W> for Router<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for Router<W> {
+    fn routing(&self, primaries: NodeSet<W>, state: &State<W>) -> Option<Remark<'_, W>> {
+        let targets = state.set(self.signals.target);
+        // It may be the router of another database, or one for reads.
+        if self.primary.in_state(state) != primaries || targets.is_empty() {
+            return None;
+        }
+        let code = match (self.every_primary, targets.len()) {
+            // Its monitor is about to find the other one.
+            (true, 1) => return None,
+            (false, 1) => "router-writes-to-one-primary",
+            (true, _) => "router-writes-to-every-primary",
+            (false, _) => "routers-disagree",
+        };
+        Some(Remark::new(code, targets))
+    }
+}
+
 impl<const W: usize> Automaton<W> for Router<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -20,9 +20,10 @@
 
 use super::planned::{FaultSigns, MaintenanceSignals};
 use crate::automaton::evaluate::Test;
+use crate::automaton::narration::Narrator;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counter, Delay, Nanos, Node, NodeCommand, NodeSet,
-    ProcessCommand, SetId, Step, StreamId, Timer, TimerClass,
+    ProcessCommand, SetId, State, Step, StreamId, Timer, TimerClass,
 };
 use crate::scenario::maintenance::{MaintenanceSpec, Shows, Work};
 
@@ -487,9 +488,23 @@ impl<const W: usize> Maintenance<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for Maintenance<W> {
+    /// After the work on a node, or with the rollback of a bad version.
+    fn restarts(&self, process: &str, state: &State<W>) -> NodeSet<W> {
+        let is_stopped = self.affected.iter().any(|(name, ..)| name == process);
+        let mut rolled_back = self.bad.iter().flat_map(|bad| &bad.processes);
+        let is_rolled_back = rolled_back.any(|name| name == process);
+        state.set(self.stopped).when(is_stopped) | state.set(self.own.bad).when(is_rolled_back)
+    }
+}
+
 impl<const W: usize> Automaton<W> for Maintenance<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -432,7 +432,7 @@ fn a_claim_that_holds_names_the_nearest_change_that_breaks_it() {
     let words: Vec<&str> = command.split(' ').skip(1).collect();
     let played = run(&words);
     assert_eq!(played.code, Some(0), "{}", played.stderr);
-    assert!(played.stdout.contains("write is down"), "{}", played.stdout);
+    assert!(played.stdout.contains("write: down"), "{}", played.stdout);
 
     // A warning holds whether or not the danger comes.
     let claim = judged(

@@ -111,7 +111,7 @@ fn a_class_answers_and_is_collected() {
     let right = say("=Kim", &kim, "up");
     assert_eq!(right.code, Some(0), "{}", right.stderr);
     assert!(
-        right.stdout.contains("Right. The answer: up"),
+        right.stdout.contains("Correct. The answer: up"),
         "{}",
         right.stdout
     );
@@ -121,7 +121,7 @@ fn a_class_answers_and_is_collected() {
     assert_eq!(say("Lee", &lee, "perhaps").code, Some(2));
     let path = folder.to_string_lossy().into_owned();
     let table = succeeds(&["exercise", "collect", &path]);
-    assert!(table.contains("wrong (2)"), "{table}");
+    assert!(table.contains("incorrect (2)"), "{table}");
     let asked = ["exercise", "majority", "--format", "json"];
     let question: Value = serde_json::from_str(&succeeds(&asked)).expect("JSON");
     assert!(question["question"].is_string() && question["answer"].is_null());
@@ -200,8 +200,8 @@ fn collect_skips_foreign_files_and_believes_no_grade() {
     let ran = run(&words);
     let rows: Vec<&str> = ran.stdout.lines().skip(2).collect();
     let expected = [
-        "| A |  | right | 1 |",
-        "| B |  | wrong | 0 |",
+        "| A |  | correct | 1 |",
+        "| B |  | incorrect | 0 |",
         "| C | not graded |  | 0 |",
     ];
     assert_eq!(rows, expected, "{}", ran.stderr);
@@ -209,11 +209,11 @@ fn collect_skips_foreign_files_and_believes_no_grade() {
         "._a.json",
         "old.json",
         "count once",
-        "marked right",
+        "marked correct",
         "--exercise",
     ] {
         assert!(ran.stderr.contains(words), "{words}: {}", ran.stderr);
     }
     let own = succeeds(&[&words[..], &["--exercise", "exercises/majority.toml"]].concat());
-    assert!(own.contains("| C | right |  | 1 |"), "{own}");
+    assert!(own.contains("| C | correct |  | 1 |"), "{own}");
 }

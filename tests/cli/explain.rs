@@ -62,9 +62,17 @@ fn a_story_begins_before_the_trouble_and_ends_after_it() {
     assert_eq!(states.first(), Some(&"up"), "{states:?}");
     assert_eq!(states.last(), Some(&"up"), "{states:?}");
     assert!(states.contains(&"down"));
-    let text = succeeds(&["explain", FOUR, "--service", "sessions", "--outage", "2"]);
+    let text = succeeds(&[
+        "explain",
+        FOUR,
+        "--service",
+        "sessions",
+        "--outage",
+        "2",
+        "--details",
+    ]);
     assert!(
-        text.contains("** server") && text.contains("=> sessions is down"),
+        text.contains("** server") && text.contains("=> sessions: down"),
         "{text}"
     );
 }

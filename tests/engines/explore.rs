@@ -291,7 +291,7 @@ fn after_a_failover_redis_does_not_survive_what_it_did() {
     }));
     let text = report::human(&found);
     assert!(
-        text.contains("not so once n1 has failed and is back"),
+        text.contains("after n1 has failed and returned, the loss of"),
         "{text}"
     );
     assert!(
@@ -373,10 +373,7 @@ fn dead_ends_name_what_nobody_does() {
     assert_eq!(db.service, "db");
     assert_eq!(db.protocol.as_deref(), Some("galera"));
     assert_eq!(db.action.as_deref(), Some("bootstrap"));
-    assert!(
-        db.after
-            .contains("n1, n2 and n3 have failed one after the other")
-    );
+    assert!(db.after.contains("n1, n2 and n3 fail one after the other"));
     let somebody = "[operator.dba]\nwhen = \"any(node.up) and not any(galera.primary)\"\n\
         notices = { dist = \"exponential\", mean = \"30min\" }\n\
         acts = { dist = \"exponential\", mean = \"30min\" }\n\

@@ -44,7 +44,7 @@ fn every_protocol_says_why() {
     for case in catalogue::cases() {
         let kind = case.kind;
         let (text, json) = play(&case.scenario(), &case.script());
-        if why(&text) != format!("work is still down: {}", case.says()) {
+        if why(&text) != format!("still down (work): {}", case.says()) {
             wrong.push(format!("{kind}:\n{text}"));
         }
         let last = json["reasons"].as_array().expect("a list").last().cloned();
@@ -61,7 +61,7 @@ fn a_rule_of_one_workload_is_not_told_of_another() {
     let more = "[protocol.k8s.workload.web]\n[service.web]\nup = 'any(k8s.web)'\n";
     let (text, json) = play(&(case.scenario() + more), &case.script());
     assert!(
-        text.contains("web is down") && text.contains("StatefulSet"),
+        text.contains("web: down") && text.contains("StatefulSet"),
         "{text}"
     );
     for reason in json["reasons"].as_array().expect("a list") {

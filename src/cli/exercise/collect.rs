@@ -18,12 +18,12 @@ use std::path::{Path, PathBuf};
 /// Arguments of `quorate exercise collect`.
 #[derive(Clone, Debug, Args)]
 pub(super) struct CollectArguments {
-    /// The folder
+    /// The folder with the results files
     folder: PathBuf,
-    /// An exercise of your own, to grade the answers to files of that name (repeatable)
+    /// An exercise file, needed to grade the answers to your own exercise (repeatable)
     #[arg(long, value_name = "FILE")]
     exercise: Vec<PathBuf>,
-    /// What is printed
+    /// Output format
     #[arg(long, value_enum, default_value = "human")]
     format: TableFormat,
 }
@@ -55,7 +55,7 @@ pub(super) fn collect(arguments: &CollectArguments) -> Outcome {
     }
     for file in unused {
         warn(&format!(
-            "--exercise {} has no effect: no answer is to a file of that name",
+            "--exercise {} has no effect: no answer refers to a file of that name",
             file.display()
         ));
     }
@@ -108,7 +108,7 @@ fn read_class(folder: &Path) -> Result<Vec<Results>, Failure> {
             true => read_text(file)
                 .map_err(|_| format!("{name} cannot be read as text"))
                 .and_then(|text| Results::read(&name, &text)),
-            false => Err(format!("{name} is no file")),
+            false => Err(format!("{name} is not a file")),
         };
         match results {
             Ok(results) => add(&mut class, results, &name),
@@ -181,9 +181,9 @@ fn grade(name: &str, class: &mut [Results]) -> Result<(), String> {
             let correct = right.is(&given.said) == Some(true);
             if correct != std::mem::replace(&mut given.correct, correct) {
                 let (is, marked) = if correct {
-                    ("right", "wrong")
+                    ("correct", "incorrect")
                 } else {
-                    ("wrong", "right")
+                    ("incorrect", "correct")
                 };
                 let said = &given.said;
                 warn(&format!(

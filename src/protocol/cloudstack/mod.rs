@@ -46,9 +46,10 @@ mod reasons;
 
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counter, Counters, Delay, Level, Mark, Nanos, Node, NodeCommand,
-    NodeSet, Reason, SetId, Step, Timer, Timers,
+    NodeSet, Reason, SetId, State, Step, Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -374,9 +375,32 @@ impl<const W: usize> Protocol<W> for Cloudstack<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for Cloudstack<W> {
+    fn fencing(&self, timer: Timer, before: &State<W>, after: &State<W>) -> Option<Remark<'_, W>> {
+        if let Some(host) = self.timers.heartbeat.node(timer) {
+            let own = NodeSet::single(host);
+            return Some(Remark::new("host-fences-itself", own).by(own));
+        }
+        let host = self.timers.host.node(timer)?;
+        let has_become = |set| after.has(set, host) && !before.has(set, host);
+        let code = if has_become(self.signals.fenced) {
+            "host-fenced"
+        } else if has_become(self.signals.recovered) {
+            "host-reset"
+        } else {
+            return None;
+        };
+        Some(Remark::new(code, NodeSet::single(host)))
+    }
+}
+
 impl<const W: usize> Automaton<W> for Cloudstack<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -49,9 +49,10 @@ mod sync;
 
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, Replication, SetId, Sets,
-    Step, Timer, TimerClass, Timers,
+    State, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -401,9 +402,21 @@ impl<const W: usize> Protocol<W> for Drbd<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for Drbd<W> {
+    fn fencing(&self, timer: Timer, before: &State<W>, after: &State<W>) -> Option<Remark<'_, W>> {
+        let primary = NodeSet::single(self.timers.fence_peer.node(timer)?);
+        let peers = after.set(self.signals.outdated) - before.set(self.signals.outdated);
+        (!peers.is_empty()).then(|| Remark::new("peer-outdated", peers).by(primary))
+    }
+}
+
 impl<const W: usize> Automaton<W> for Drbd<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn replication(&self) -> Option<&dyn Replication<W>> {

@@ -61,9 +61,10 @@ mod settings;
 
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site};
+use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Delay, KillTarget, Mark, Nanos, Node, NodeSet,
-    ProcessCommand, Reason, SetId, Sets, Step, Timer, Timers,
+    ProcessCommand, Reason, SetId, Sets, State, Step, Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -88,6 +89,7 @@ pub struct Keepalived<const W: usize> {
     process: ProcessSignals,
     /// Nodes that have the address configured.
     address: SetId,
+    address_name: String,
     caches: Caches,
     signals: Signals,
     own: Own,
@@ -207,7 +209,8 @@ impl<const W: usize> Keepalived<W> {
         let group = OptionalSet::read(site, "sync_group", members)?;
         let process = site.process("process")?;
         let name = site.name;
-        let address = blueprint.signal(&settings::address_name(site, blueprint)?, members);
+        let address_name = settings::address_name(site, blueprint)?;
+        let address = blueprint.signal(&address_name, members);
         Ok(Keepalived {
             name: name.to_owned(),
             process_name: site.parameters.text("process")?.to_owned(),
@@ -219,6 +222,7 @@ impl<const W: usize> Keepalived<W> {
             world: site.signals,
             process,
             address,
+            address_name,
             caches: Caches::read(site, address, blueprint)?,
             signals: Signals::register(name, members, blueprint),
             own: Own::register(name, blueprint),
@@ -504,9 +508,20 @@ impl<const W: usize> Protocol<W> for Keepalived<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for Keepalived<W> {
+    fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
+        let remark = Remark::if_several("virtual-ip-held-twice", state.set(self.address));
+        Vec::from_iter(remark.map(|remark| remark.about(&self.address_name)))
+    }
+}
+
 impl<const W: usize> Automaton<W> for Keepalived<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -22,8 +22,8 @@ use super::device::{Agent, Device};
 use super::resource::Resource;
 use super::settings::NoQuorum;
 use crate::automaton::{
-    Blueprint, Command, Counters, Delay, Nanos, Node, NodeCommand, NodeSet, SetId, Sets, Step,
-    Timer, Timers,
+    Blueprint, Command, Counters, Delay, Nanos, Node, NodeCommand, NodeSet, SetId, Sets, State,
+    Step, Timer, Timers,
 };
 use crate::protocol::{Resolver, Site};
 use crate::scenario::error::Result;
@@ -69,6 +69,15 @@ variables! {
     }
 }
 
+/// A fencing action that has taken effect.
+pub(super) struct CarriedOut<const W: usize> {
+    pub target: Node,
+    /// The partitions that asked for it.
+    pub requesters: NodeSet<W>,
+    /// False if the requesters only trust the target's watchdog.
+    pub by_device: bool,
+}
+
 impl<const W: usize> Fencing<W> {
     pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let (name, p) = (site.name, site.parameters);
@@ -107,6 +116,18 @@ impl<const W: usize> Fencing<W> {
             step.is_armed(self.timers.shot.at(*node)) || step.is_armed(self.timers.report.at(*node))
         };
         members.iter().filter(underway).collect()
+    }
+
+    /// The fencing action that takes effect if this timer expires in this state.
+    pub(super) fn carried_out(&self, timer: Timer, state: &State<W>) -> Option<CarriedOut<W>> {
+        let by_device = self.timers.shot.node(timer);
+        let has_no_device = |target: &Node| self.devices_for(*target).next().is_none();
+        let target = by_device.or(self.timers.report.node(timer).filter(has_no_device))?;
+        Some(CarriedOut {
+            target,
+            requesters: state.set(self.known.waiting.at(target)),
+            by_device: by_device.is_some(),
+        })
     }
 
     /// A node that shoots no more; what it has sent is carried out.

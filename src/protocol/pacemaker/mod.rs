@@ -49,6 +49,7 @@
 pub mod constraint;
 mod device;
 mod fence;
+mod narration;
 mod operate;
 mod partition;
 mod reasons;
@@ -59,6 +60,7 @@ mod watchdog;
 
 use super::membership::Membership;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::narration::Narrator;
 use crate::automaton::{
     Automaton, Blueprint, Command, Mark, Node, NodeSet, ProcessCommand, Reason, SetId, Sets, Step,
     Timer, Timers,
@@ -301,6 +303,10 @@ impl<const W: usize> Protocol<W> for Pacemaker<W> {
 impl<const W: usize> Automaton<W> for Pacemaker<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

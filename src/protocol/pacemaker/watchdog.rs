@@ -38,6 +38,11 @@ impl Watchdog {
             timers: WatchdogTimers::register(site.name, blueprint).watchdog,
         })
     }
+
+    /// The node whose watchdog this timer is.
+    pub(super) fn node(&self, timer: Timer) -> Option<Node> {
+        self.timers.node(timer)
+    }
 }
 
 impl<const W: usize> Pacemaker<W> {
@@ -78,7 +83,7 @@ impl<const W: usize> Pacemaker<W> {
 
     /// True if it was the watchdog of a node.
     pub(super) fn bites(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
-        let node: Option<Node> = self.watchdog.timers.node(timer);
+        let node = self.watchdog.node(timer);
         if let Some(node) = node {
             self.switch_off(node, step);
             step.act_by_itself();

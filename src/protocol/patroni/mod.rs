@@ -45,9 +45,10 @@ use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::streaming::{self, Streaming};
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Mark, Node, NodeSet, ProcessCommand, Reason, Replication,
-    SetId, Sets, Step, Timer, Waits,
+    SetId, Sets, State, Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
 use crate::{signals, variables};
@@ -315,9 +316,29 @@ impl<const W: usize> Protocol<W> for Patroni<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for Patroni<W> {
+    fn fencing(&self, timer: Timer, _: &State<W>, _: &State<W>) -> Option<Remark<'_, W>> {
+        let own = NodeSet::single(self.waits.watchdog.node(timer)?);
+        Some(Remark::new("watchdog-fences-leader", own).by(own))
+    }
+
+    fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
+        self.db.split_brains(state)
+    }
+
+    /// A Patroni that is dead or cut off from the store does so later, and has a reason of its own.
+    fn restarts(&self, process: &str, state: &State<W>) -> NodeSet<W> {
+        (self.agents.members - state.set(self.signals.paused)).when(process == self.postgres)
+    }
+}
+
 impl<const W: usize> Automaton<W> for Patroni<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -75,9 +75,10 @@ mod settings;
 
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, SetId, Step, Timer,
-    Timers,
+    Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, SetId, State, Step,
+    Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -367,9 +368,20 @@ impl<const W: usize> Protocol<W> for Slurm<W> {
     }
 }
 
+impl<const W: usize> Narrator<W> for Slurm<W> {
+    fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
+        let controllers = state.set(self.signals.controller);
+        Vec::from_iter(Remark::if_several("second-controller", controllers))
+    }
+}
+
 impl<const W: usize> Automaton<W> for Slurm<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

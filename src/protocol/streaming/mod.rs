@@ -22,6 +22,7 @@ use super::daemons::Daemons;
 use super::generations::Generations;
 use super::optional_set::OptionalSet;
 use super::{Resolver, Site};
+use crate::automaton::narration::Remark;
 use crate::automaton::{
     Blueprint, Counters, Delay, Flow, Nanos, Node, NodeSet, Reason, Replication, SetId, Sets,
     State, Step, Timer, Waits,
@@ -402,6 +403,17 @@ impl<const W: usize> Streaming<W> {
             Reason::keyed("common.commits_wait", NodeSet::single(primary))
                 .with([have, quorum.count])
         })
+    }
+
+    /// Whether the writes of clients arrive at a server.
+    pub(crate) fn is_written(&self, server: Node, step: &Step<'_, W>) -> bool {
+        (self.written.value(step) & step.get(self.servers.world.clients)).contains(server)
+    }
+
+    /// A second primary is reported whether or not it gets writes.
+    pub(crate) fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
+        let primaries = state.set(self.signals.primary);
+        Vec::from_iter(Remark::if_several("second-primary", primaries))
     }
 
     /// Takes the timers that are its own.

@@ -5,6 +5,7 @@ use crate::model::measure::Condition;
 use crate::report::files::markdown::table_row;
 use crate::report::text::layout;
 use crate::report::text::layout::{folded_to, plain_table};
+use crate::report::text::numbers::counted;
 use crate::runner::analysis::choices::binomial;
 use crate::runner::analysis::explore::{
     AfterReturn, CutSequence, DeadEnd, Exploration, FurtherCut, Return, Survival,
@@ -29,14 +30,17 @@ pub fn human(found: &Exploration) -> String {
 /// [`human`], where `hint` tells the reader how to get the sequences that the table omits.
 pub(crate) fn human_with_hint(found: &Exploration, hint: &str) -> String {
     let mut text = fold(&format!(
-        "{}: what is left after the loss of up to {} of {} nodes, at rest, when nobody acts",
+        "{}: service states after the loss of up to {} of {} nodes, once the cluster has settled, \
+         without repairs or operators",
         found.scenario,
         found.lost,
         found.nodes.len()
     ));
     let mut table = plain_table();
     let ways = ways(found);
-    let titles = ways.iter().map(|how| how.replace(" with ", "\nwith "));
+    let titles = ways
+        .iter()
+        .map(|how| title(how).replace(" with ", "\nwith "));
     table.set_header(
         ["service", "lost"]
             .map(str::to_owned)
@@ -49,12 +53,12 @@ pub(crate) fn human_with_hint(found: &Exploration, hint: &str) -> String {
     narrow(&mut table);
     let _ = writeln!(text, "{table}");
     text.push_str(
-        "(of all sets of so many nodes: how many leave the service like that at worst;\n \
-         ?: it depends on phases, chance, or the order",
+        "(numbers: sets of lost nodes with that worst-case state;\n \
+         ?: depends on timing, chance or the order of the losses",
     );
     text.push_str(match found.after_return.is_empty() {
         true => ")\n",
-        false => ";\n *: after another node has failed and is back)\n",
+        false => ";\n *: after another node has failed and returned)\n",
     });
     text.push_str(&sequences(found, hint));
     text.push_str(&fold(&remarks(found)));
@@ -87,6 +91,20 @@ fn ways(found: &Exploration) -> Vec<&'static str> {
         .map(LossOrder::words)
         .filter(tried)
         .collect()
+}
+
+/// A way of losing nodes as the text calls it.
+fn title(how: &str) -> &str {
+    match how {
+        how if how == LossOrder::Stopped.words() => "shut down",
+        how if how == LossOrder::CutOff.words() => "isolated",
+        how if how == LossOrder::WithUsers.words() => "isolated with clients",
+        how => how,
+    }
+}
+
+fn state(condition: Condition) -> String {
+    condition.word().replace('_', "-")
 }
 
 fn services(found: &Exploration) -> impl Iterator<Item = &str> {
@@ -140,7 +158,7 @@ fn line_after_return(
     (!worse.is_empty()).then(|| title.into_iter().chain(line).collect())
 }
 
-fn select<'f>(found: &'f Exploration, how: &str, lost: usize) -> Vec<&'f Survival> {
+pub(super) fn select<'f>(found: &'f Exploration, how: &str, lost: usize) -> Vec<&'f Survival> {
     found
         .survivability
         .iter()
@@ -149,7 +167,7 @@ fn select<'f>(found: &'f Exploration, how: &str, lost: usize) -> Vec<&'f Surviva
 }
 
 /// How many sets of so many nodes can be lost in this way.
-fn sets(found: &Exploration, how: &str, lost: usize) -> usize {
+pub(super) fn sets(found: &Exploration, how: &str, lost: usize) -> usize {
     let is_cut = [LossOrder::CutOff, LossOrder::WithUsers].map(LossOrder::words);
     match lost == found.nodes.len() && is_cut.contains(&how) {
         true => 0,
@@ -177,7 +195,7 @@ fn cell(rows: &[&Survival], service: &str) -> String {
             .filter(|row| row.worst(service) == Some(condition))
             .count();
         if count > 0 {
-            parts.push((condition.word().replace('_', " "), count));
+            parts.push((state(condition), count));
         }
     }
     let depends = rows
@@ -203,8 +221,8 @@ fn remarks(found: &Exploration) -> String {
         if *condition > Condition::Degraded {
             let _ = writeln!(
                 text,
-                "{service} is {} before anything is lost",
-                condition.word()
+                "{service}: {} before any node is lost",
+                state(*condition)
             );
             continue;
         }
@@ -224,7 +242,7 @@ fn remarks(found: &Exploration) -> String {
         let _ = writeln!(text, "{sentence}");
     }
     if found.interrupted {
-        text.push_str("stopped: not everything was tried\n");
+        text.push_str("interrupted: the search is incomplete\n");
     }
     for note in &found.notes {
         let _ = writeln!(text, "note: {note}");
@@ -236,8 +254,8 @@ fn is_served(row: &Survival, service: &str) -> bool {
     row.worst(service).is_some_and(|c| c <= Condition::Degraded)
 }
 
-/// E.g. "login survives every loss of 1 node; of 2 none (at once), all but {a, b} (stopped)".
-/// What users on the side of the lost nodes see is left to the table.
+/// E.g. "login: survives every loss of 1 node; losses of 2 nodes survived: none (at once), all but
+/// {a, b} (shut down)". What clients on the side of the lost nodes see is left to the table.
 fn survives(found: &Exploration, service: &str) -> String {
     let ways: Vec<&str> = (ways(found).into_iter())
         .filter(|how| *how != LossOrder::WithUsers.words())
@@ -252,10 +270,10 @@ fn survives(found: &Exploration, service: &str) -> String {
         })
         .count();
     let mut text = match every {
-        0 => format!("{service} does not survive every loss of 1 node"),
-        n if is_complete_to(found, n) => format!("{service} survives every loss of {}", up_to(n)),
+        0 => format!("{service}: does not survive every loss of 1 node"),
+        n if is_complete_to(found, n) => format!("{service}: survives every loss of {}", up_to(n)),
         n => format!(
-            "{service} survives the losses of {} that were tried",
+            "{service}: survives the losses of {} that were tried",
             up_to(n)
         ),
     };
@@ -273,22 +291,23 @@ fn survives(found: &Exploration, service: &str) -> String {
             survived += " of those tried";
         }
         match parts.iter_mut().find(|(known, _)| *known == survived) {
-            Some((_, ways)) => ways.push(how),
-            None => parts.push((survived, vec![how])),
+            Some((_, ways)) => ways.push(title(how)),
+            None => parts.push((survived, vec![title(how)])),
         }
     }
     let parts: Vec<String> = parts
         .into_iter()
         .map(|(survived, ways)| format!("{survived} ({})", ways.join(", ")))
         .collect();
-    let _ = write!(text, "; of {}: {}", every + 1, parts.join(", "));
+    let nodes = counted(every + 1, "node");
+    let _ = write!(text, "; losses of {nodes} survived: {}", parts.join(", "));
     text
 }
 
 fn survived(rows: &[&Survival], service: &str) -> String {
     let lost: Vec<&&Survival> = rows.iter().filter(|row| !is_served(row, service)).collect();
     match lost.len() {
-        0 => "every one".to_owned(),
+        0 => "all".to_owned(),
         n if n == rows.len() => "none".to_owned(),
         n if n <= NAMED => {
             let sets: Vec<String> = lost.iter().map(|row| braces(&row.lost)).collect();
@@ -298,8 +317,8 @@ fn survived(rows: &[&Survival], service: &str) -> String {
     }
 }
 
-/// What a loss and return has taken from a service: "not so once n1 has failed and is back: then
-/// the loss of n2 alone stops login".
+/// What a loss and return has taken from a service: "after n1 has failed and returned, the loss of
+/// n2 is enough to stop login".
 fn after_return(found: &Exploration, service: &str) -> Option<String> {
     let stops = |row: &&AfterReturn| row.service == service && row.ends > Condition::Degraded;
     let rows = || found.after_return.iter().filter(stops);
@@ -316,27 +335,26 @@ fn after_return(found: &Exploration, service: &str) -> Option<String> {
     let (first, others) = alike.split_first()?;
     let how = match first.how {
         how if how == LossOrder::AtOnce.words() => String::new(),
-        how => format!(" ({how})"),
+        how => format!(" ({})", title(how)),
     };
     let others = match others.len() {
         0 => String::new(),
-        n => format!(" ({n} more such cases)"),
+        n => format!(" (and {})", counted(n, "similar case")),
     };
     Some(format!(
-        "not so once {}: then the loss of {}{how} is enough to stop {service}{others}",
-        history(&first.after, "has"),
+        "after {}, the loss of {}{how} is enough to stop {service}{others}",
+        history(&first.after),
         first.lost.join(" and "),
     ))
 }
 
-/// `n1 has failed and is back`.
-fn history(after: &Return, has: &str) -> String {
+/// `n1 has failed and returned`.
+fn history(after: &Return) -> String {
     let what = match after.how {
-        how if how == LossOrder::AtOnce.words() => format!("{has} failed"),
-        how if how == LossOrder::Stopped.words() => "was shut down".to_owned(),
-        how => format!("was {how}"),
+        how if how == LossOrder::AtOnce.words() => "has failed and".to_owned(),
+        how => format!("was {} and has", title(how)),
     };
-    format!("{} {what} and is back", after.lost)
+    format!("{} {what} returned", after.lost)
 }
 
 fn up_to(nodes: usize) -> String {
@@ -364,8 +382,8 @@ fn window(found: &Exploration, service: &str) -> Option<String> {
         n => format!(" (and {n} more pairs)"),
     };
     Some(format!(
-        "{service}: {}{others} stop it if the second fails within {shortest:.1} to {longest:.1} s \
-         of the first",
+        "{service}: stopped by {}{others} if the second node fails within {shortest:.1} to \
+         {longest:.1} s of the first",
         braces(&first.lost)
     ))
 }
@@ -384,13 +402,13 @@ fn stays(found: &Exploration, service: &str) -> Option<String> {
                 })
                 .count();
             if stays > 0 {
-                parts.push(format!("{lost} {how} ({stays} of {})", rows.len()));
+                parts.push(format!("{lost} {} ({stays} of {})", title(how), rows.len()));
             }
         }
     }
     (!parts.is_empty()).then(|| {
         format!(
-            "{service} may stay away after all nodes are back, until somebody acts: {}",
+            "{service}: may stay down after all nodes have returned, until an operator acts: {}",
             parts.join(", ")
         )
     })
@@ -412,7 +430,7 @@ fn sequences(found: &Exploration, hint: &str) -> String {
     for cut in &found.minimal_cut_sequences {
         let known = rows.iter_mut().find(|row| {
             let first = row.cut;
-            first.service == cut.service && shape(first) == shape(cut) && first.ends == cut.ends
+            first.service == cut.service && first.shape() == cut.shape() && first.ends == cut.ends
         });
         match known {
             Some(row) => row.count += 1,
@@ -437,16 +455,18 @@ fn sequences(found: &Exploration, hint: &str) -> String {
         return String::new();
     }
     let mut text = String::from(
-        "the shortest sequences of faults that stop a service, without repairs between:\n",
+        "minimal cut sequences: the fewest faults that stop a service, without repairs:\n",
     );
     let mut table = plain_table();
     table.set_header([
         "service",
         "faults",
-        "e.g. (+: at once; then: after a rest)",
-        "ends",
-        "alike",
+        "example (+: at the same time)",
+        "state",
+        "similar",
+        "reason",
     ]);
+    let mut reasons: Vec<String> = Vec::new();
     let mut last = "";
     for row in &rows {
         let cut = row.cut;
@@ -461,21 +481,28 @@ fn sequences(found: &Exploration, hint: &str) -> String {
             stages[0] += " is killed";
         }
         stages.splice(0..0, row.before.clone());
-        let depends = if cut.probability < 1.0 - 1e-9 {
-            "?"
-        } else {
-            ""
-        };
+        let depends = if cut.depends_on_chance() { "?" } else { "" };
+        let reason = cut.reason.as_ref().map(|reason| {
+            let text = reason.rule.to_string();
+            let known = reasons.iter().position(|known| *known == text);
+            let place = known.unwrap_or(reasons.len());
+            reasons.extend(known.is_none().then_some(text));
+            format!("[{}]", place + 1)
+        });
         table.add_row([
             name.to_owned(),
             cut.order.to_string(),
             stages.join(", then "),
-            cut.ends.word().replace('_', " ") + depends,
+            state(cut.ends) + depends,
             row.count.to_string(),
+            reason.unwrap_or_else(|| "-".to_owned()),
         ]);
     }
     narrow(&mut table);
     let _ = writeln!(text, "{table}");
+    for (place, reason) in reasons.iter().enumerate() {
+        text.push_str(&fold(&format!("[{}] {reason}", place + 1)));
+    }
     if left_out > 0 {
         let kinds = if left_out == 1 { "kind" } else { "kinds" };
         let _ = writeln!(text, "({left_out} more {kinds}: {hint})");
@@ -491,7 +518,7 @@ fn further_rows<'f>(found: &'f Exploration, service: &str) -> Vec<Row<'f>> {
     for further in found.further_cut_sequences.iter().filter(of_service) {
         let key = |further: &FurtherCut| {
             let how = further.after.as_ref().map(|after| after.how);
-            (how, shape(&further.cut), further.cut.ends)
+            (how, further.cut.shape(), further.cut.ends)
         };
         if let Some((_, row)) = kinds
             .iter_mut()
@@ -500,7 +527,7 @@ fn further_rows<'f>(found: &'f Exploration, service: &str) -> Vec<Row<'f>> {
             row.count += 1;
             continue;
         }
-        let before = further.after.as_ref().map(|after| history(after, "has"));
+        let before = further.after.as_ref().map(history);
         kinds.push((
             further,
             Row {
@@ -514,14 +541,6 @@ fn further_rows<'f>(found: &'f Exploration, service: &str) -> Vec<Row<'f>> {
     let mut rows: Vec<Row<'f>> = kinds.into_iter().map(|(_, row)| row).collect();
     rows.sort_by_key(|row| row.cut.order);
     rows
-}
-
-/// The sorted kinds of faults in each stage. Sequences that differ only in their nodes have the
-/// same shape.
-fn shape(cut: &CutSequence) -> Vec<Vec<String>> {
-    let mut stages = cut.kinds.clone();
-    stages.iter_mut().for_each(|kinds| kinds.sort());
-    stages
 }
 
 /// A file name and a fault script for each cut sequence.
@@ -597,7 +616,10 @@ pub fn csv(found: &Exploration) -> String {
 /// The table of [`human`] for documents.
 pub fn markdown(found: &Exploration) -> String {
     let ways = ways(found);
-    let mut text = format!("| service | lost | {} |\n", ways.join(" | "));
+    let mut text = format!(
+        "| service | lost | {} |\n",
+        Vec::from_iter(ways.iter().map(|how| title(how))).join(" | ")
+    );
     let _ = writeln!(text, "|{}", " --- |".repeat(ways.len() + 2));
     for line in lines(found, &ways) {
         text += &table_row(line);

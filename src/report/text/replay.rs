@@ -1,8 +1,9 @@
 //! The result of a replay as text, and as CSV for comparison with the real daemons.
 
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::engine::chronicle::{Incident, IncidentKind};
 use crate::report::files::csv::Rows;
-use crate::report::text::layout::wrapped;
-use crate::report::text::numbers;
+use crate::report::text::layout::{display_width, wrapped};
 use crate::runner::analysis::replay::{self as analysis, Replay, is_selected};
 use std::fmt::{self, Write};
 
@@ -10,9 +11,21 @@ crate::compat::old_names!(report_text_replay);
 
 /// The timelines of a replay, with the services and signals that it selects.
 pub fn report(replay: &Replay) -> String {
-    let title = format!("{} on {}", replay.script, replay.scenario);
+    report_in(replay, Language::English)
+}
+
+/// [`report`] in a language.
+pub(crate) fn report_in(replay: &Replay, language: Language) -> String {
+    let title = message("timeline-title").value("script", &replay.script);
+    let title = said(&title.value("scenario", &replay.scenario), language);
     let signals = (!replay.all_signals).then_some(replay.signals.as_slice());
-    human(&title, &replay.timelines, &replay.services, signals)
+    human_in(
+        &title,
+        &replay.timelines,
+        &replay.services,
+        signals,
+        language,
+    )
 }
 
 impl fmt::Display for Replay {
@@ -21,102 +34,195 @@ impl fmt::Display for Replay {
     }
 }
 
-/// A timeline for people: one line for each change, one block for each replication.
-/// Of the services those that are asked for, of the signals these (`None`: all).
+/// Timelines as text: one line for each change, one block for each replication. It shows the given
+/// services (empty: all) and signals (`None`: all).
 pub fn human(
     title: &str,
     timelines: &[analysis::Timeline],
     services: &[String],
     signals: Option<&[String]>,
 ) -> String {
-    let any_rule = timelines
-        .iter()
-        .any(|one| one.rules(services).next().is_some());
-    let rules = if any_rule {
-        "; --: the rule behind it"
-    } else {
-        ""
-    };
-    let mut text = format!(
-        "{title}\n(**: the script; =: who is in it from now on; =>: what users notice{rules})\n"
-    );
+    human_in(title, timelines, services, signals, Language::English)
+}
+
+fn human_in(
+    title: &str,
+    timelines: &[analysis::Timeline],
+    services: &[String],
+    signals: Option<&[String]>,
+    language: Language,
+) -> String {
+    let mut more = String::new();
+    if (timelines.iter()).any(|one| one.rules(services).next().is_some()) {
+        more += &said(&message("timeline-key-reasons"), language);
+    }
+    if timelines.iter().any(|one| !one.incidents().is_empty()) {
+        more += &said(&message("timeline-key-incidents"), language);
+    }
+    let key = said(&message("timeline-key").value("more", more), language);
+    let mut text = format!("{title}\n{key}\n");
     for timeline in timelines {
         if timelines.len() > 1 {
-            let _ = writeln!(text, "\nreplication {}", timeline.replication());
+            let run = message("timeline-run").value("number", timeline.replication());
+            let _ = writeln!(text, "\n{}", said(&run, language));
         }
-        text.push_str(&timeline.lines(services, signals));
+        text.push_str(&timeline.lines_in(services, signals, language));
     }
     text
 }
 
 impl analysis::Timeline {
-    /// A line for each change, and one for the end. Of the services those that are asked
-    /// for, of the signals these (`None`: all).
+    /// A line for each change, and one for the end. It shows the given services (empty: all) and
+    /// signals (`None`: all).
     pub fn lines(&self, services: &[String], signals: Option<&[String]>) -> String {
-        let mut text = String::new();
-        let mut rules = self.rules(services).filter(|rule| !rule.at_end).peekable();
+        self.lines_in(services, signals, Language::English)
+    }
+
+    /// [`Timeline::lines`](Self::lines) in a language.
+    pub(crate) fn lines_in(
+        &self,
+        services: &[String],
+        signals: Option<&[String]>,
+        language: Language,
+    ) -> String {
+        let mut lines = Lines::default();
         for (t_s, event) in self.events() {
-            // Rules of one instant come after its changes.
-            while let Some(rule) = rules.next_if(|rule| rule.t_s < t_s) {
-                write_rule(&mut text, rule);
-            }
             let words = match event {
-                analysis::Event::Fault(fault) => format!("** {fault}"),
-                analysis::Event::Signal(name, _)
-                    if signals.is_some_and(|names| !names.contains(name)) =>
+                analysis::Event::Fault(fault) => format!("** {}", self.fault_in(fault, language)),
+                analysis::Event::Signal(name, nodes)
+                    if signals.is_none_or(|names| names.contains(name)) =>
                 {
-                    continue;
+                    format!("   {name} = {}", node_list(nodes, language))
                 }
-                analysis::Event::Signal(name, nodes) if nodes.is_empty() => {
-                    format!("   {name} = nobody")
+                analysis::Event::Service(name, word, success) if is_selected(services, name) => {
+                    format!("=> {name}: {}", said(&state(word, *success), language))
                 }
-                analysis::Event::Signal(name, nodes) => format!("   {name} = {}", nodes.join(", ")),
-                analysis::Event::Service(name, ..) if !is_selected(services, name) => continue,
-                analysis::Event::Service(name, state, success)
-                    if *success < 1.0 && *state == "degraded" =>
-                {
-                    format!(
-                        "=> {name} is degraded: {} of requests succeed",
-                        numbers::percent(*success)
-                    )
-                }
-                analysis::Event::Service(name, state, _) => {
-                    format!("=> {name} is {}", state.replace('_', " "))
-                }
+                _ => continue,
             };
-            let _ = writeln!(text, "{t_s:>10.3} s  {words}");
+            lines.add(t_s, words);
         }
-        for rule in rules {
-            write_rule(&mut text, rule);
-        }
-        let _ = writeln!(text, "{:>10.3} s  end", self.until_s());
-        for (name, losses) in self.losses() {
+        let rules = self.rules(services).filter(|rule| !rule.at_end);
+        lines.explain(self.incidents(), rules, language);
+        lines.add(self.until_s(), said(&message("timeline-end"), language));
+        let mut text = lines.text(|t_s| format!("{t_s:>10.3} s"));
+        for (part, losses) in self.losses() {
             for loss in losses {
-                let (lost, at) = (numbers::length(loss.lost.seconds()), loss.at.seconds());
+                let lost = message("timeline-loss").value("part", part);
+                let lost = lost.value("lost", loss.lost.seconds());
                 let _ = writeln!(
                     text,
-                    "{name} lost {lost} of acknowledged writes at {at:.3} s"
+                    "{}",
+                    said(&lost.value("at", loss.at.seconds()), language)
                 );
             }
         }
         for rule in self.rules(services).filter(|rule| rule.at_end) {
-            let names = rule
-                .services
-                .iter()
-                .filter(|name| is_selected(services, name));
-            let names: Vec<&str> = names.map(String::as_str).collect();
-            let are = if names.len() == 1 { "is" } else { "are" };
-            let _ = writeln!(text, "{} {are} still down: {rule}", names.join(", "));
+            let names = rule.services.iter();
+            let names = names.filter(|name| is_selected(services, name));
+            let line = message("timeline-still-down").services(names);
+            let line = line.value("reason", full_reason(rule, language));
+            let _ = writeln!(text, "{}", said(&line, language));
         }
         text
     }
 }
 
-/// A rule on a line of its own, or several.
-fn write_rule(text: &mut String, rule: &analysis::RuleLine) {
-    let lead = format!("{:>10.3} s  -- ", rule.t_s);
-    let indent = lead.chars().count();
-    let _ = writeln!(text, "{lead}{}", wrapped(&rule.to_string(), indent, indent));
+/// The lines of a full timeline. Those of one instant keep the order in which they were added.
+#[derive(Default)]
+pub(super) struct Lines {
+    /// The time, the text, and whether it is a sentence that may be wrapped.
+    lines: Vec<(f64, String, bool)>,
+}
+
+impl Lines {
+    pub fn add(&mut self, t_s: f64, words: String) {
+        self.lines.push((t_s, words, false));
+    }
+
+    /// Adds incidents and reasons, after the changes of their instants.
+    pub fn explain<'a>(
+        &mut self,
+        incidents: &[Incident],
+        rules: impl Iterator<Item = &'a analysis::RuleLine>,
+        language: Language,
+    ) {
+        for one in incidents {
+            let kind = said(&incident_kind(one), language);
+            let words = format!("!! {kind} - {}", incident(one, language));
+            self.lines.push((one.t_s, words, true));
+        }
+        for rule in rules {
+            let words = format!("-- {}", full_reason(rule, language));
+            self.lines.push((rule.t_s, words, true));
+        }
+    }
+
+    /// All lines in the order of time, each after its `time`.
+    pub fn text(mut self, time: impl Fn(f64) -> String) -> String {
+        self.lines.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let mut text = String::new();
+        for (t_s, words, is_sentence) in self.lines {
+            let lead = format!("{}  ", time(t_s));
+            let begun = display_width(&lead);
+            let _ = match is_sentence {
+                true => writeln!(text, "{lead}{}", wrapped(&words, begun, begun + 3)),
+                false => writeln!(text, "{lead}{words}"),
+            };
+        }
+        text
+    }
+}
+
+/// The text of a message that names no option.
+pub(crate) fn said(message: &Diagnostic, language: Language) -> String {
+    message.text(Wording::neutral(language))
+}
+
+/// The state of a service, from its word in JSON and the share of requests that succeed.
+pub(crate) fn state(word: &str, success: f64) -> Diagnostic {
+    match word {
+        "up" => message("state-up"),
+        "degraded" if success < 1.0 => message("state-degraded-to").value("success", success),
+        "degraded" => message("state-degraded"),
+        "read_only" => message("state-read-only"),
+        _ => message("state-down"),
+    }
+}
+
+pub(crate) fn node_list(nodes: &[String], language: Language) -> String {
+    match nodes {
+        [] => said(&message("timeline-no-nodes"), language),
+        nodes => nodes.join(", "),
+    }
+}
+
+pub(super) fn incident_kind(incident: &Incident) -> Diagnostic {
+    match incident.kind {
+        IncidentKind::Fencing => message("timeline-fencing"),
+        IncidentKind::LostWrites => message("timeline-lost-writes"),
+        _ => message("timeline-split-brain"),
+    }
+}
+
+pub(super) fn incident(incident: &Incident, language: Language) -> String {
+    format!("{}: {}", incident.part, said(&incident.sentence, language))
+}
+
+/// A reason after the name of its protocol, if it has one, and with the nodes that it does not name.
+pub(super) fn reason(rule: &analysis::RuleLine, language: Language) -> String {
+    let has_protocol = !["node", "proc"].contains(&rule.part.as_str()) && !rule.is_condition;
+    match has_protocol {
+        true => format!("{}: {}", rule.part, rule.with_nodes(language)),
+        false => rule.with_nodes(language),
+    }
+}
+
+/// English timelines also name the parts of the environment, as JSON does.
+fn full_reason(rule: &analysis::RuleLine, language: Language) -> String {
+    match language {
+        Language::English => rule.to_string(),
+        _ => reason(rule, language),
+    }
 }
 
 /// A row `replication,t_s,kind,name,value` for every change; nodes are separated by spaces.

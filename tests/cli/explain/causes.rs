@@ -224,7 +224,15 @@ fn the_switch_leads_the_causes_of_a_stack_and_its_story() {
         found["root_causes"][0]["cause"],
         "failure of top_of_rack_switch"
     );
-    let story = succeeds(&["explain", STACK, "--outage", "1", "--at-least", "1h"]);
+    let story = succeeds(&[
+        "explain",
+        STACK,
+        "--outage",
+        "1",
+        "--at-least",
+        "1h",
+        "--details",
+    ]);
     assert!(story.contains("** top_of_rack_switch fails"), "{story}");
     assert!(
         story.contains("** root cause: failure of top_of_rack_switch"),

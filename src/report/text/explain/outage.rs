@@ -1,8 +1,11 @@
 //! An [`OutageReport`] as text: the changes from the root cause until the service is back.
 
+use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::text::numbers;
-use crate::runner::analysis::explain::outage::{COMPONENT, OutageReport};
+use crate::report::text::replay::{Lines, node_list, said, state};
+use crate::runner::analysis::explain::outage::{COMPONENT, OutageReport, OutageWait, RootEvent};
 use crate::runner::analysis::replay::Event;
+use crate::runner::causes::{root_text, wait_text};
 use std::collections::BTreeMap;
 use std::fmt::{self, Write};
 
@@ -17,84 +20,99 @@ impl fmt::Display for OutageReport {
     }
 }
 
-/// The timeline for people, followed by the critical path.
+/// The timeline as text, followed by the critical path.
 pub fn human(report: &OutageReport) -> String {
-    let (timeline, signals) = (&report.timeline, &report.signals);
+    human_in(report, Language::English)
+}
+
+/// [`human`] in a language.
+pub(crate) fn human_in(report: &OutageReport, language: Language) -> String {
     let outage = &report.outage;
-    let lasts = match outage.is_over {
-        true => format!("lasts {}", numbers::length(outage.lasted_s)),
-        false => format!(
-            "is not over after {}, at the end of the replication",
-            numbers::length(outage.lasted_s)
-        ),
+    let title = match outage.is_over {
+        true => message("outage-title"),
+        false => message("outage-title-unfinished"),
     };
-    let mut text = format!(
-        "{}: outage {} of {} (replication {}, after {}) {lasts}\n",
-        report.scenario,
-        outage.number,
-        report.service,
-        outage.replication,
-        numbers::years(outage.began_s / crate::automaton::Nanos::SECONDS_PER_YEAR),
-    );
-    let mut before: BTreeMap<&str, &[String]> = BTreeMap::new();
-    let mut rules = report.reasons.iter().peekable();
-    let mut root = report.root_cause.as_ref();
-    if let Some(root) = root.take_if(|root| root.t_s < 0.0) {
-        let earlier = numbers::length(-root.t_s);
-        let _ = writeln!(
-            text,
-            "{:>15}  ** root cause, {earlier} earlier: {}",
-            "", root.cause
-        );
+    let title = title
+        .value("scenario", &report.scenario)
+        .value("number", outage.number)
+        .value("service", &report.service)
+        .value("run", outage.replication)
+        .value("began", outage.began_s)
+        .value("lasted", outage.lasted_s);
+    let mut text = format!("{}\n", said(&title, language));
+    let mut lines = Lines::default();
+    if let Some(root) = &report.root_cause {
+        let line = match root.t_s < 0.0 {
+            true => message("outage-earlier-root").value("earlier", -root.t_s),
+            false => message("outage-root"),
+        };
+        let line = said(&line.value("cause", root_cause(root, language)), language);
+        lines.add(just_before(root), format!("** {line}"));
     }
-    for (t_s, event) in timeline.events() {
-        while let Some(rule) = rules.next_if(|rule| rule.t_s < t_s) {
-            let _ = writeln!(text, "{:>15}  -- {rule}", clock(rule.t_s));
-        }
-        if let Some(root) = root.take_if(|root| root.t_s <= t_s + SAME_INSTANT_S) {
-            let _ = writeln!(
-                text,
-                "{:>15}  ** root cause: {}",
-                clock(root.t_s),
-                root.cause
-            );
-        }
+    let mut before: BTreeMap<&str, &[String]> = BTreeMap::new();
+    for (t_s, event) in report.timeline.events() {
         let words = match event {
-            Event::Fault(fault) => Some(fault.clone()),
-            Event::Signal(name, _) if !signals.contains(name) => None,
-            Event::Signal(name, nodes) => {
-                let known = before.insert(name, nodes);
-                match known {
-                    Some(known) => change(name, known, nodes),
-                    None if name.starts_with(COMPONENT) && !nodes.is_empty() => None,
-                    None => Some(standing(name, nodes)),
+            Event::Signal(name, nodes) if report.signals.contains(name) => {
+                match before.insert(name, nodes) {
+                    Some(known) => change(name, known, nodes, language),
+                    None if name.starts_with(COMPONENT) && !nodes.is_empty() => continue,
+                    None => format!("   {name}: {}", node_list(nodes, language)),
                 }
             }
-            Event::Service(name, state, _) if *name == report.service => {
-                Some(format!("=> {name} is {}", state.replace('_', " ")))
+            Event::Service(name, word, _) if *name == report.service => {
+                format!("=> {name}: {}", said(&state(word, 1.0), language))
             }
-            Event::Service(..) => None,
+            Event::Fault(fault) => fault.clone(),
+            _ => continue,
         };
-        if let Some(words) = words {
-            let _ = writeln!(text, "{:>15}  {words}", clock(t_s));
-        }
+        lines.add(t_s, words);
     }
-    for rule in rules {
-        let _ = writeln!(text, "{:>15}  -- {rule}", clock(rule.t_s));
-    }
+    lines.explain(report.timeline.incidents(), report.reasons.iter(), language);
+    text += &lines.text(|t_s| format!("{:>15}", clock(t_s)));
     if !outage.waited_for.is_empty() {
-        text.push_str("while it was down it waited for\n");
+        let _ = writeln!(text, "{}", said(&message("outage-critical-path"), language));
     }
-    for wait in &outage.waited_for {
-        let node = wait.node.as_ref().map(|node| format!(" [{node}]"));
-        let (lasted, node) = (numbers::length(wait.lasted_s), node.unwrap_or_default());
-        let _ = writeln!(text, "{lasted:>15}  {}{node}", wait.rule);
+    for one in &outage.waited_for {
+        let lasted = numbers::length(one.lasted_s);
+        let _ = match language {
+            Language::English => writeln!(
+                text,
+                "{lasted:>15}  {}: {}",
+                one.rule.part,
+                wait(one, language)
+            ),
+            _ => writeln!(text, "{lasted:>15}  {}", wait(one, language)),
+        };
     }
     text
 }
 
-/// Hours, minutes, seconds and milliseconds.
-fn clock(t_s: f64) -> String {
+/// A time at which the root cause sorts before the changes of its instant.
+pub(in crate::report::text) fn just_before(root: &RootEvent) -> f64 {
+    root.t_s - SAME_INSTANT_S
+}
+
+pub(in crate::report::text) fn root_cause(root: &RootEvent, language: Language) -> String {
+    let text = root_text(root.kind, &root.subject);
+    text.map_or_else(|| root.cause.clone(), |text| text.get(language).to_owned())
+}
+
+/// What was waited for, and on which node.
+pub(in crate::report::text) fn wait(wait: &OutageWait, language: Language) -> String {
+    let rule = &wait.rule;
+    let text = wait_text(&rule.kind, &rule.timer, &rule.about);
+    let words = text.map_or_else(|| rule.words.clone(), |text| text.get(language).to_owned());
+    match &wait.node {
+        Some(node) => format!("{words} [{node}]"),
+        None => words,
+    }
+}
+
+/// Hours, minutes, seconds and milliseconds; nothing for a time before the timeline.
+pub(in crate::report::text) fn clock(t_s: f64) -> String {
+    if t_s < -2.0 * SAME_INSTANT_S {
+        return String::new();
+    }
     let ms = (t_s * 1e3).round() as u64;
     let (s, min, h) = (ms / 1000 % 60, ms / 60_000 % 60, ms / 3_600_000);
     match h {
@@ -103,55 +121,55 @@ fn clock(t_s: f64) -> String {
     }
 }
 
-fn standing(name: &str, nodes: &[String]) -> String {
-    match nodes {
-        [] => format!("   {name}: nobody"),
-        nodes => format!("   {name}: {}", nodes.join(", ")),
+/// The nodes that a signal has lost and gained.
+fn difference<'a>(before: &'a [String], now: &'a [String]) -> [Vec<&'a String>; 2] {
+    [(before, now), (now, before)]
+        .map(|(of, without)| of.iter().filter(|node| !without.contains(node)).collect())
+}
+
+/// The kind of entry and the sentences for a change of nodes or of a shared component; none for
+/// any other signal.
+pub(in crate::report::text) fn hardware_change(
+    signal: &str,
+    before: &[String],
+    now: &[String],
+    language: Language,
+) -> Option<(Diagnostic, String)> {
+    if let Some(component) = signal.strip_prefix(COMPONENT) {
+        let what = match now.is_empty() {
+            true => message("outage-component-fails"),
+            false => message("outage-component-back"),
+        };
+        let text = said(&what.value("component", component), language);
+        return Some((message("timeline-component"), text));
     }
+    let sentences = [message("outage-nodes-down"), message("outage-nodes-up")];
+    let text = || about_nodes(sentences, difference(before, now), language).join("; ");
+    (signal == NODE_UP).then(|| (message("timeline-node"), text()))
+}
+
+/// Each sentence about its nodes, if there are any.
+fn about_nodes(
+    sentences: [Diagnostic; 2],
+    nodes: [Vec<&String>; 2],
+    language: Language,
+) -> Vec<String> {
+    let pairs = sentences.into_iter().zip(nodes);
+    let pairs = pairs.filter(|(_, nodes)| !nodes.is_empty());
+    pairs
+        .map(|(sentence, nodes)| said(&sentence.value("nodes", nodes), language))
+        .collect()
 }
 
 /// What is new about a signal.
-fn change(name: &str, before: &[String], now: &[String]) -> Option<String> {
-    let list = |of: &[String], without: &[String]| -> Vec<String> {
-        of.iter()
-            .filter(|node| !without.contains(node))
-            .cloned()
-            .collect()
-    };
-    let (come, gone) = (list(now, before), list(before, now));
-    if let Some(component) = name.strip_prefix(COMPONENT) {
-        let what = if now.is_empty() { "fails" } else { "is back" };
-        return (before != now).then(|| format!("** {component} {what}"));
+fn change(name: &str, before: &[String], now: &[String], language: Language) -> String {
+    if let Some((_, text)) = hardware_change(name, before, now, language) {
+        return format!("** {text}");
     }
-    if name == NODE_UP {
-        let fails = |nodes: &[String]| if nodes.len() == 1 { "fails" } else { "fail" };
-        let is_back = |nodes: &[String]| {
-            if nodes.len() == 1 {
-                "is back"
-            } else {
-                "are back"
-            }
-        };
-        let mut words = Vec::new();
-        if !gone.is_empty() {
-            words.push(format!("{} {}", gone.join(", "), fails(&gone)));
-        }
-        if !come.is_empty() {
-            words.push(format!("{} {}", come.join(", "), is_back(&come)));
-        }
-        return (!words.is_empty()).then(|| format!("** {}", words.join("; ")));
-    }
-    let mut words = Vec::new();
-    if !gone.is_empty() {
-        words.push(format!("without {}", gone.join(", ")));
-    }
-    if !come.is_empty() {
-        words.push(format!("with {}", come.join(", ")));
-    }
-    let left = if now.is_empty() {
-        "nobody".to_owned()
-    } else {
-        now.join(", ")
-    };
-    (!words.is_empty()).then(|| format!("   {name} {}: {left}", words.join(", ")))
+    let words = [
+        message("outage-signal-without"),
+        message("outage-signal-with"),
+    ];
+    let words = about_nodes(words, difference(before, now), language).join(", ");
+    format!("   {name} {words}: {}", node_list(now, language))
 }

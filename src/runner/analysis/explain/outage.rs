@@ -11,7 +11,7 @@ use crate::engine::causes::Sources;
 use crate::engine::outage_timeline::{self, Outage, Replication};
 use crate::model::{Model, build, with_width};
 use crate::runner::analysis::error::AnalysisError;
-use crate::runner::analysis::replay::{RuleLine, Timeline, signals_of_services};
+use crate::runner::analysis::replay::{RuleLine, Timeline, incidents, signals_of_services};
 use crate::runner::causes::{self, Names};
 use crate::runner::outcome::SCHEMA;
 use crate::runner::{ProgressObserver, RunError};
@@ -118,9 +118,16 @@ fn reconstruct<const W: usize>(
     let first_event = outage.trouble.min(root_at).max(earliest);
     let from = Nanos(first_event.0.saturating_sub(Nanos::SECOND.0));
     let until = (outage.ended + AFTER).min(replication.end);
-    let changes = outage_timeline::changes(event_loop, replication, from, until).map_err(failed)?;
+    let recording =
+        outage_timeline::record(event_loop, replication, from, until).map_err(failed)?;
     let (from_s, until_s) = (from.seconds(), until.seconds());
-    let timeline = Timeline::of_chance(model, replication.number, &changes, from_s, until_s);
+    let timeline = Timeline::of_recording(
+        (model, scenario),
+        None,
+        replication.number,
+        recording,
+        (from_s, until_s),
+    );
     let signals = match question.all_signals {
         true => timeline.signals(),
         false => relevant_signals(model, name, &timeline),
@@ -223,12 +230,18 @@ pub struct OutageReport {
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Map::is_empty")]
     pub settings: Map<String, Value>,
-    /// The changes of all signals and services. JSON has the selected ones in `outage.timeline`.
-    #[serde(skip)]
+    /// The changes of all signals and services. JSON has the selected ones in `outage.timeline`,
+    /// and fencing, split brains and lost writes in `events`.
+    #[serde(rename = "events", serialize_with = "incidents")]
+    #[serde(skip_serializing_if = "has_no_incidents")]
     pub timeline: Timeline,
     /// The selected signals.
     #[serde(skip)]
     pub signals: Vec<String>,
+}
+
+fn has_no_incidents(timeline: &Timeline) -> bool {
+    timeline.incidents().is_empty()
 }
 
 /// The root cause of one outage.

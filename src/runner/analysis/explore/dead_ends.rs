@@ -265,7 +265,7 @@ fn of_group<const W: usize>(
             let remedy = rescue::remedy(explorer, &states, position)?;
             let name = &scenario.services[services[position]].name;
             let timeline = sequences::timeline(&steps, end(&states, position, name));
-            let title = format!("A dead end of {}", scenario.name);
+            let title = format!("An unrecoverable state of {}", scenario.name);
             let script_name = format!("{name} stays down");
             let titles = (title.as_str(), script_name.as_str());
             let script = sequences::script(titles, healthy.after, &steps, &timeline);

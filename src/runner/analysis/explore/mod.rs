@@ -12,6 +12,7 @@ mod further;
 mod left_out;
 mod losses;
 pub mod outcome;
+mod reasons;
 mod schedule;
 mod sequences;
 mod windows;
@@ -134,7 +135,14 @@ fn search_within(
     further: bool,
     budget: u64,
 ) -> Result<Exploration, AnalysisError> {
-    with_width!(scenario, W => Search::<W>::new(scenario, files, question, progress, budget)?.run(further))
+    with_width!(scenario, W => {
+        let search = Search::<W>::new(scenario, files, question, progress, budget)?;
+        let mut exploration = search.run(further)?;
+        // The whole model, as in a replay.
+        let model: Model<W> = build::model(scenario, files)?;
+        reasons::add(&mut exploration, &model, scenario, progress);
+        Ok(exploration)
+    })
 }
 
 /// Maximum number of faults in a sequence of [`short_cuts`].
@@ -237,7 +245,7 @@ impl<'a, const W: usize> Search<'a, W> {
         let groups = groups(scenario, files, &question.services)?;
         if groups.is_empty() {
             return Err(RunError::Explore(format!(
-                "`{}` has no service: there is nothing that could fail; add one, e.g. \
+                "`{}` has no service, so there is nothing to explore; add one, e.g. \
                  [service.web] up = \"any(node.up)\"",
                 scenario.name
             ))

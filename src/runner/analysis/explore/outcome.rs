@@ -1,10 +1,12 @@
 //! The result of an exploration. Field names are JSON keys; docs/methods.md describes the search.
 
 use super::DeadEnd;
+use crate::data::words::Text;
 use crate::diagnostic::{Diagnostic, diagnosed};
 use crate::model::measure::Condition;
+use crate::runner::analysis::replay::RuleLine;
 use crate::runner::outcome::in_order;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
 
 /// The result of one search.
@@ -191,6 +193,53 @@ pub struct CutSequence {
     pub timeline: Vec<String>,
     /// A fault script for `replay`.
     pub script: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) reason: Option<CutReason>,
+}
+
+impl CutSequence {
+    /// The sorted kinds of faults in each stage. Sequences that differ only in their nodes have the
+    /// same shape.
+    pub(crate) fn shape(&self) -> Vec<Vec<String>> {
+        let mut stages = self.kinds.clone();
+        stages.iter_mut().for_each(|kinds| kinds.sort());
+        stages
+    }
+
+    /// Whether some timer offsets or random outcomes leave the service up.
+    pub(crate) fn depends_on_chance(&self) -> bool {
+        self.probability < 1.0 - 1e-9
+    }
+}
+
+/// Why the service is still down at the end of a replay of a cut sequence.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct CutReason {
+    /// The first replication in which it is.
+    pub replication: u64,
+    pub rule: RuleLine,
+}
+
+impl Serialize for CutReason {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        #[derive(Serialize)]
+        struct Json<'a> {
+            part: &'a str,
+            nodes: &'a [String],
+            text: Text,
+            replication: u64,
+        }
+        let json = Json {
+            part: &self.rule.part,
+            nodes: &self.rule.nodes,
+            text: Text {
+                en: self.rule.says.clone(),
+                ko: self.rule.korean.clone(),
+            },
+            replication: self.replication,
+        };
+        json.serialize(to)
+    }
 }
 
 impl Survival {

@@ -40,11 +40,14 @@ impl Step {
             LossOrder::AtOnce | LossOrder::InSequence => (["fails", "fail"], of_nodes("power_off")),
             LossOrder::Stopped => (["is shut down", "are shut down"], of_nodes("stop")),
             LossOrder::CutOff => (
-                ["is cut off", "are cut off"],
+                ["is isolated", "are isolated"],
                 split(lost, &[&rest[..], &users].concat()),
             ),
             LossOrder::WithUsers => (
-                ["is cut off with the users", "are cut off with the users"],
+                [
+                    "is isolated with the clients",
+                    "are isolated with the clients",
+                ],
                 split(&[lost, &users].concat(), &rest),
             ),
         };
@@ -116,17 +119,17 @@ pub fn timeline(steps: &[Step], end: End<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for step in steps {
         lines.push(step.description.clone());
-        let rests = format!("the cluster rests within {:.1} s", step.after.seconds());
+        let rests = format!("the cluster settles within {:.1} s", step.after.seconds());
         lines.push(rests);
     }
-    let (service, word) = (end.service, end.worst.word().replace('_', " "));
+    let (service, word) = (end.service, end.worst.word().replace('_', "-"));
     lines.push(if end.probability < 1.0 - 1e-9 {
         format!(
-            "{service} is {word}, in {:.3}% of the ways in which chance and phases fall",
+            "{service}: {word}, with a probability of {:.3}%",
             100.0 * end.probability
         )
     } else {
-        format!("{service} is {word}")
+        format!("{service}: {word}")
     });
     lines
 }
@@ -238,8 +241,9 @@ impl<'a> Naming<'a> {
             self.scenario.name
         );
         let name = match before.first() {
-            None => format!("{service} cut by {order} faults"),
-            Some(first) => format!("{service} out of order after {}", first.description),
+            None if order == 1 => format!("1 fault stops {service}"),
+            None => format!("{order} faults stop {service}"),
+            Some(first) => format!("{service} stops after {}", first.description),
         };
         CutSequence {
             service: service.to_owned(),
@@ -250,6 +254,7 @@ impl<'a> Naming<'a> {
             timeline,
             ends: sequence.worst,
             probability: sequence.probability,
+            reason: None,
         }
     }
 

@@ -1,6 +1,9 @@
 //! The JSON form of timelines, as docs/output.md describes it. See docs/methods.md for replay.
 
 use super::timeline::{Event, RuleLine, Timeline, is_selected};
+use crate::data::words::Text;
+use crate::diagnostic::{Language, Wording};
+use crate::engine::chronicle::{Incident, IncidentKind};
 use crate::engine::replication_lag::DataLoss;
 use crate::runner::outcome::{SCHEMA, in_order};
 use serde::{Serialize, Serializer};
@@ -53,8 +56,51 @@ struct JsonTimeline<'a> {
     services: BTreeMap<&'a str, Vec<JsonState<'a>>>,
     signals: BTreeMap<&'a str, Vec<JsonNodes<'a>>>,
     reasons: Vec<&'a RuleLine>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    events: Vec<JsonIncident<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
     data_loss: Vec<(String, JsonLoss)>,
+}
+
+/// Serialises only the incidents of a timeline.
+pub(crate) fn incidents<S: Serializer>(timeline: &Timeline, to: S) -> Result<S::Ok, S::Error> {
+    to.collect_seq(timeline.incidents().iter().map(JsonIncident::new))
+}
+
+#[derive(Serialize)]
+struct JsonIncident<'a> {
+    t_s: f64,
+    kind: &'static str,
+    part: &'a str,
+    nodes: &'a [String],
+    by: &'a [String],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lost_seconds: Option<f64>,
+    text: Text,
+}
+
+impl<'a> JsonIncident<'a> {
+    fn new(incident: &'a Incident) -> Self {
+        let text = |language| incident.sentence.text(Wording::neutral(language));
+        JsonIncident {
+            t_s: incident.t_s,
+            kind: match incident.kind {
+                IncidentKind::Fencing => "fencing",
+                IncidentKind::SplitBrain => "split_brain",
+                IncidentKind::SplitBrainEnd => "split_brain_end",
+                IncidentKind::Routing => "routing",
+                IncidentKind::LostWrites => "lost_writes",
+            },
+            part: &incident.part,
+            nodes: &incident.nodes,
+            by: &incident.by,
+            lost_seconds: incident.lost_s,
+            text: Text {
+                en: text(Language::English),
+                ko: text(Language::Korean),
+            },
+        }
+    }
 }
 
 #[derive(Serialize)]
@@ -125,6 +171,7 @@ impl<'a> JsonTimeline<'a> {
             services: BTreeMap::new(),
             signals: BTreeMap::new(),
             reasons: timeline.rules(&[]).collect(),
+            events: timeline.incidents().iter().map(JsonIncident::new).collect(),
         };
         for (t_s, event) in timeline.events() {
             json.add(t_s, event);

@@ -2,14 +2,17 @@
 //! ones, and records every change. Replications differ in the timer offsets of heartbeats and
 //! checks. See docs/methods.md.
 
+mod course;
 mod json;
 mod timeline;
 
-pub(crate) use json::one_or_many;
+pub(crate) use course::{Course, ServiceChange};
+pub(crate) use json::{incidents, one_or_many};
 pub(crate) use timeline::is_selected;
 pub use timeline::{Event, RuleLine, Timeline, signals_of_services};
 
 use crate::diagnostic::Diagnostic;
+use crate::engine::SimulationError;
 use crate::engine::replay::{self, Plan};
 use crate::model::{Model, build, with_width};
 use crate::runner::{ProgressObserver, RunError, parallel};
@@ -32,7 +35,7 @@ pub(crate) struct Question {
     pub(crate) services: Vec<String>,
     /// Show every signal, not only those that these services read.
     pub(crate) all_signals: bool,
-    /// Track the acknowledged writes that replicated systems lose.
+    /// Report the totals of acknowledged writes that replicated systems lose.
     pub(crate) data_loss: bool,
 }
 
@@ -129,14 +132,12 @@ fn timelines<const W: usize>(
         if is_stopped() {
             return Ok(None);
         }
-        let (changes, losses) = match question.data_loss {
-            true => replay::replay_with_losses(model, &plan, seed, number, max_events),
-            false => replay::replay(model, &plan, seed, number, max_events)
-                .map(|changes| (changes, Vec::new())),
-        }
-        .map_err(|error| RunError::of_replication(number, error))?;
-        let timeline = Timeline::new(model, &plan, number, &changes);
-        Ok::<_, RunError>(Some(timeline.with_losses(losses)))
+        let timeline = timeline_of(model, scenario, &plan, (seed, number), max_events)
+            .map_err(|error| RunError::of_replication(number, error))?;
+        Ok::<_, RunError>(Some(match question.data_loss {
+            true => timeline,
+            false => timeline.with_losses(Vec::new()),
+        }))
     };
     let numbers: Vec<u64> = question.replications.clone().collect();
     let mut timelines = Vec::new();
@@ -149,4 +150,23 @@ fn timelines<const W: usize>(
         }
     }
     Ok(timelines)
+}
+
+/// Replays a script once.
+pub(crate) fn timeline_of<const W: usize>(
+    model: &Model<W>,
+    scenario: &Scenario,
+    plan: &Plan<W>,
+    (seed, replication): (u64, u64),
+    max_events: u64,
+) -> Result<Timeline, SimulationError> {
+    let recording = replay::record(model, plan, seed, replication, max_events)?;
+    let span = (0.0, plan.until().seconds());
+    Ok(Timeline::of_recording(
+        (model, scenario),
+        Some(plan),
+        replication,
+        recording,
+        span,
+    ))
 }

@@ -2,10 +2,15 @@
 //! docs/methods.md for replay.
 
 use crate::automaton::{Node, NodeSet, SetId};
-use crate::engine::changes::{Change, Happening, Rule};
+use crate::diagnostic::Language;
+use crate::engine::changes::{Change, Happening, Recording, Rule, RuleSource};
+use crate::engine::chronicle::Incident;
 use crate::engine::replay::{Losses, Plan};
 use crate::model::Model;
+use crate::runner::conditions;
+use crate::scenario::Scenario;
 use serde::Serialize;
+use std::collections::BTreeMap;
 
 /// The changes of signals and services in one replication, in the order of time.
 #[derive(Clone, Debug)]
@@ -14,6 +19,9 @@ pub struct Timeline {
     until_s: f64,
     lines: Vec<Line>,
     losses: Losses,
+    incidents: Vec<Incident>,
+    /// The faults of the script in Korean, by their English text.
+    korean_faults: BTreeMap<String, String>,
 }
 
 #[derive(Clone, Debug)]
@@ -39,15 +47,31 @@ pub struct RuleLine {
     pub services: Vec<String>,
     /// Whether it still keeps a service down at the end.
     pub at_end: bool,
+    #[serde(skip)]
+    pub(crate) korean: String,
+    /// Whether it is only the false part of the service's expression.
+    #[serde(skip)]
+    pub(crate) is_condition: bool,
+}
+
+impl RuleLine {
+    /// The sentence, followed by its nodes unless it names them all.
+    pub(crate) fn with_nodes(&self, language: Language) -> String {
+        let says = match language {
+            Language::English => &self.says,
+            Language::Korean => &self.korean,
+        };
+        let is_named = |node: &String| says.split([' ', ',', ':']).any(|word| word == node);
+        match self.nodes.len() > 1 && self.nodes.iter().all(is_named) || self.nodes.is_empty() {
+            true => says.clone(),
+            false => format!("{says} [{}]", self.nodes.join(", ")),
+        }
+    }
 }
 
 impl std::fmt::Display for RuleLine {
     fn fmt(&self, to: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(to, "{}: {}", self.part, self.says)?;
-        match self.nodes.as_slice() {
-            [] => Ok(()),
-            nodes => write!(to, " [{}]", nodes.join(", ")),
-        }
+        write!(to, "{}: {}", self.part, self.with_nodes(Language::English))
     }
 }
 
@@ -71,9 +95,14 @@ impl Timeline {
         replication: u64,
         changes: &[Change<W>],
     ) -> Timeline {
-        let until_s = plan.until().seconds();
-        let fault = |index| plan.fault_words(index).to_string();
-        Timeline::named(model, replication, changes, (0.0, until_s), fault)
+        Timeline::named(
+            model,
+            None,
+            Some(plan),
+            replication,
+            changes,
+            (0.0, plan.until().seconds()),
+        )
     }
 
     /// Builds the timeline of an interval of a random simulation. Times are relative to `from_s`.
@@ -85,17 +114,50 @@ impl Timeline {
         from_s: f64,
         until_s: f64,
     ) -> Timeline {
-        let nothing = |_| String::new();
-        Timeline::named(model, replication, changes, (from_s, until_s), nothing)
+        Timeline::named(model, None, None, replication, changes, (from_s, until_s))
+    }
+
+    /// Builds a timeline with its incidents and losses, of a script or else of a random simulation.
+    pub(crate) fn of_recording<const W: usize>(
+        (model, scenario): (&Model<W>, &Scenario),
+        plan: Option<&Plan<W>>,
+        replication: u64,
+        mut recording: Recording<W>,
+        span: (f64, f64),
+    ) -> Timeline {
+        for incident in &mut recording.incidents {
+            incident.t_s -= span.0;
+        }
+        let changes = &recording.changes;
+        Timeline {
+            incidents: recording.incidents,
+            losses: recording.losses,
+            ..Timeline::named(model, Some(scenario), plan, replication, changes, span)
+        }
     }
 
     fn named<const W: usize>(
         model: &Model<W>,
+        scenario: Option<&Scenario>,
+        plan: Option<&Plan<W>>,
         replication: u64,
         changes: &[Change<W>],
         (from_s, until_s): (f64, f64),
-        fault: impl Fn(usize) -> String,
     ) -> Timeline {
+        let fault = |index| plan.map_or("", |plan| plan.fault_text(index)).to_owned();
+        let faults = plan.into_iter().flat_map(|plan| {
+            let words = (0..plan.faults()).map(|index| plan.fault_words(index));
+            words.map(|words| (words.to_string(), words.in_korean()))
+        });
+        let sentence = |rule: &Rule<W>, language| match (&rule.source, scenario) {
+            (RuleSource::Condition(condition), Some(scenario)) => {
+                conditions::describe(scenario, &rule.part, condition)
+                    .get(language)
+                    .to_owned()
+            }
+            (RuleSource::Translated(korean), _) if language == Language::Korean => korean.clone(),
+            _ => rule.says.clone(),
+        };
         let name = |set: NodeSet<W>| -> Vec<String> {
             set.iter()
                 .map(|n: Node| model.blueprint().node_name(n).to_owned())
@@ -105,7 +167,9 @@ impl Timeline {
             // A rule may have applied since before the timeline starts.
             t_s: (rule.at.seconds() - from_s).max(0.0),
             part: rule.part.clone(),
-            says: rule.says.clone(),
+            says: sentence(rule, Language::English),
+            korean: sentence(rule, Language::Korean),
+            is_condition: matches!(rule.source, RuleSource::Condition(_)),
             nodes: name(rule.nodes),
             services: (rule.services.iter())
                 .map(|service| model.services()[*service].name.clone())
@@ -135,6 +199,8 @@ impl Timeline {
             until_s: until_s - from_s,
             lines,
             losses: Vec::new(),
+            incidents: Vec::new(),
+            korean_faults: faults.collect(),
         }
     }
 
@@ -176,6 +242,19 @@ impl Timeline {
     /// The replication that it shows.
     pub fn replication(&self) -> u64 {
         self.replication
+    }
+
+    /// Fencing, split brains and lost writes, in the order of time.
+    pub(crate) fn incidents(&self) -> &[Incident] {
+        &self.incidents
+    }
+
+    /// The text of an [`Event::Fault`] in a language.
+    pub(crate) fn fault_in<'a>(&'a self, fault: &'a str, language: Language) -> &'a str {
+        let korean = self.korean_faults.get(fault);
+        korean
+            .filter(|_| language == Language::Korean)
+            .map_or(fault, String::as_str)
     }
 
     /// The acknowledged writes that each replicated system has lost.

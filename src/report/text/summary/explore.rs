@@ -1,0 +1,357 @@
+//! The summary of an exploration: the node failures that each service tolerates, the single points
+//! of failure, and the smallest cut of each service with its reason.
+
+use super::timeline::{Labels, MAX_LINES, at_most};
+use super::{Summary, SummaryTable, Tone};
+use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
+use crate::engine::explore::survive::LossOrder;
+use crate::model::measure::Condition;
+use crate::report::text::explore::{select, sets};
+use crate::report::text::replay::{reason, said};
+use crate::runner::analysis::explore::{CutSequence, DeadEnd, Exploration, Return};
+
+/// The ways in which nodes fail, as opposed to being shut down or cut off.
+const FAILURES: [LossOrder; 2] = [LossOrder::AtOnce, LossOrder::InSequence];
+
+/// How many node failures a service tolerates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Tolerance {
+    /// Every loss of so many nodes was tried, and leaves it up.
+    count: usize,
+    /// False if no loss of one more node is known to stop it.
+    is_exact: bool,
+}
+
+impl Tolerance {
+    /// `2`, `at least 2` or `unknown`.
+    fn number(self) -> Diagnostic {
+        let number = match (self.is_exact, self.count) {
+            (true, _) => message("explore-count"),
+            (false, 0) => message("explore-unknown"),
+            (false, _) => message("explore-at-least"),
+        };
+        number.value("count", self.count)
+    }
+
+    /// `2 node failures`; none if it is unknown.
+    fn failures(self) -> Option<Diagnostic> {
+        let failures = match (self.is_exact, self.count) {
+            (true, 0) => message("explore-no-failure"),
+            (true, _) => message("explore-failures"),
+            (false, 0) => return None,
+            (false, _) => message("explore-at-least-failures"),
+        };
+        Some(failures.value("count", self.count))
+    }
+}
+
+/// `has_cuts` is false if no cut sequences were searched for.
+pub(crate) fn of(
+    found: &Exploration,
+    has_cuts: bool,
+    labels: Labels<'_>,
+    wording: Wording,
+) -> Summary {
+    let (up, down): (Vec<_>, Vec<_>) = (found.start.iter()).partition(|(_, state)| !stops(*state));
+    let mut services = Vec::from_iter(
+        up.iter()
+            .map(|(name, _)| (name.as_str(), tolerance(found, name))),
+    );
+    services.sort_by_key(|(_, tolerance)| *tolerance);
+    let view = View {
+        found,
+        services,
+        labels,
+        language: wording.language(),
+    };
+    let mut summary = Summary::new(wording, MAX_LINES);
+    if !down.is_empty() {
+        let list = view.list(down.iter().map(|(name, _)| name.as_str()));
+        summary.verdict(
+            Tone::Bad,
+            &message("explore-down-at-start").value("list", list),
+        );
+    }
+    if !view.services.is_empty() {
+        view.add_verdict(&mut summary, has_cuts);
+        summary.table(view.table(&summary));
+        view.add_worse_losses(&mut summary);
+    }
+    if found.interrupted {
+        summary.verdict(Tone::Undecided, &message("explore-interrupted"));
+    } else if !found.complete {
+        summary.verdict(Tone::Undecided, &message("explore-incomplete"));
+    }
+    for mut warning in DeadEnd::warnings(&found.dead_ends) {
+        warning.services = view.list(warning.services.iter().map(String::as_str));
+        summary.caution(&warning);
+    }
+    // The verdict stands for the omissions after a loss and return, which nearly every search has.
+    let is_omission = |one: &Diagnostic| {
+        found.left_out.contains(&one.to_string()) && !one.code.starts_with("histories")
+    };
+    let own = found.diagnostics.iter().filter(|one| !one.is_about_input());
+    own.filter(|one| one.severity != Severity::Note || is_omission(one))
+        .for_each(|one| summary.caution(one));
+    summary
+}
+
+fn stops(state: Condition) -> bool {
+    state > Condition::Degraded
+}
+
+/// The fewest nodes whose loss in one of these ways stops a service, also after an earlier loss.
+fn fewest_lost(found: &Exploration, service: &str, ways: &[LossOrder]) -> Option<usize> {
+    let is_meant = |how: &str| ways.iter().any(|way| way.words() == how);
+    let fresh = found.survivability.iter();
+    let fresh = fresh.filter(|row| is_meant(row.how) && row.worst(service).is_some_and(stops));
+    let later = found.after_return.iter();
+    let later = later.filter(|row| is_meant(row.how) && row.service == service && stops(row.ends));
+    (fresh.map(|row| row.lost.len()))
+        .chain(later.map(|row| row.lost.len()))
+        .min()
+}
+
+fn tolerance(found: &Exploration, service: &str) -> Tolerance {
+    let of_nodes = |cut: &&CutSequence| cut.kinds.iter().flatten().all(String::is_empty);
+    let cuts = cuts_of(found, service).map(|(_, cut)| cut).filter(of_nodes);
+    let losses = fewest_lost(found, service, &FAILURES);
+    let fatal = cuts.map(|cut| cut.order).chain(losses).min();
+    let is_complete = |lost: &usize| {
+        FAILURES.map(LossOrder::words).iter().all(|how| {
+            let rows = select(found, how, *lost).into_iter();
+            rows.filter(|row| row.worst(service).is_some()).count() == sets(found, how, *lost)
+        })
+    };
+    let tried = (1..=found.lost).take_while(is_complete).count();
+    let count = fatal.map_or(tried, |fatal| tried.min(fatal.saturating_sub(1)));
+    Tolerance {
+        count,
+        is_exact: fatal == Some(count + 1) || count == found.nodes.len(),
+    }
+}
+
+/// The cut sequences of a service, each with the loss and return that it needs first.
+fn cuts_of<'a>(
+    found: &'a Exploration,
+    service: &'a str,
+) -> impl Iterator<Item = (Option<&'a Return>, &'a CutSequence)> {
+    let minimal = found.minimal_cut_sequences.iter().map(|cut| (None, cut));
+    let further = found.further_cut_sequences.iter();
+    let all = minimal.chain(further.map(|one| (one.after.as_ref(), &one.cut)));
+    all.filter(move |(_, cut)| cut.service == service)
+}
+
+/// The cut with the fewest faults; of those, one that always stops the service.
+pub(crate) fn smallest_cut<'a>(
+    found: &'a Exploration,
+    service: &'a str,
+) -> Option<(Option<&'a Return>, &'a CutSequence)> {
+    cuts_of(found, service).min_by_key(|(after, cut)| {
+        (
+            cut.order + usize::from(after.is_some()),
+            cut.depends_on_chance(),
+        )
+    })
+}
+
+struct View<'a> {
+    found: &'a Exploration,
+    /// The services that are up without faults, the least tolerant first.
+    services: Vec<(&'a str, Tolerance)>,
+    labels: Labels<'a>,
+    language: Language,
+}
+
+impl View<'_> {
+    fn list<'n>(&self, services: impl Iterator<Item = &'n str>) -> Vec<String> {
+        at_most(services.map(self.labels).collect(), self.language)
+    }
+
+    fn add_verdict(&self, summary: &mut Summary, has_cuts: bool) {
+        let points = self.single_points();
+        let tone = match (points.is_empty(), self.found.complete && has_cuts) {
+            (false, _) => Tone::Bad,
+            (true, true) => Tone::Good,
+            (true, false) => Tone::Neutral,
+        };
+        let groups: Vec<_> = self.services.chunk_by(|a, b| a.1 == b.1).collect();
+        let shared = self.services[0].1.failures().filter(|_| groups.len() == 1);
+        let sentence = match (shared, &self.services[..]) {
+            (Some(failures), [(only, _)]) => message("explore-service-tolerates")
+                .value("service", (self.labels)(only))
+                .value("failures", failures),
+            (Some(failures), all) if all.len() == self.found.start.len() => {
+                message("explore-all-tolerate")
+                    .value("count", all.len())
+                    .value("failures", failures)
+            }
+            _ => {
+                let group = |group: &&[(&str, Tolerance)]| {
+                    message("explore-tolerance-of-services")
+                        .value("count", group[0].1.number())
+                        .value("list", self.list(group.iter().map(|(name, _)| *name)))
+                };
+                message("explore-tolerances")
+                    .value("groups", Vec::from_iter(groups.iter().map(group)))
+            }
+        };
+        summary.verdict(tone, &sentence);
+        if !points.is_empty() {
+            let points = at_most(points, self.language);
+            summary.verdict(
+                tone,
+                &message("explore-single-points").value("faults", points),
+            );
+        } else if has_cuts {
+            summary.verdict(tone, &message("explore-no-single-point"));
+        }
+        if !has_cuts {
+            summary.verdict(tone, &message("explore-only-nodes-tried"));
+        }
+    }
+
+    /// The faults that stop a service by themselves. Shared components come before nodes.
+    fn single_points(&self) -> Vec<String> {
+        let mut points = Vec::new();
+        for (service, _) in &self.services {
+            let cuts = cuts_of(self.found, service);
+            let single = cuts.filter(|(after, cut)| after.is_none() && cut.order == 1);
+            points.extend(
+                single.map(|(_, cut)| (cut.kinds[0][0].is_empty(), self.faults(None, cut))),
+            );
+            let losses = select(self.found, LossOrder::AtOnce.words(), 1).into_iter();
+            let fatal = losses.filter(|row| row.worst(service).is_some_and(stops));
+            points.extend(fatal.map(|row| (true, row.lost.join(" + "))));
+        }
+        points.sort_by_key(|(is_node, _)| *is_node);
+        let mut names: Vec<String> = Vec::new();
+        for (_, name) in points {
+            if !names.contains(&name) {
+                names.push(name);
+            }
+        }
+        names
+    }
+
+    /// The faults of a cut: `db1 + db2, then nginx on db3`.
+    fn faults(&self, after: Option<&Return>, cut: &CutSequence) -> String {
+        let stage = |(names, kinds): (&Vec<String>, &Vec<String>)| {
+            let faults = names.iter().zip(kinds);
+            Vec::from_iter(faults.map(|(name, kind)| self.fault(name, kind))).join(" + ")
+        };
+        let earlier =
+            after.map(|after| message("explore-node-returned").value("node", &after.lost));
+        let earlier = earlier.map(|earlier| said(&earlier, self.language));
+        let stages = earlier
+            .into_iter()
+            .chain(cut.stages.iter().zip(&cut.kinds).map(stage));
+        let then = |first: String, second: String| {
+            let both = message("explore-then").value("first", first);
+            said(&both.value("second", second), self.language)
+        };
+        stages.reduce(then).unwrap_or_default()
+    }
+
+    /// One fault, from its name and its [kind](CutSequence::kinds).
+    fn fault(&self, name: &str, kind: &str) -> String {
+        let node = name
+            .strip_prefix(kind)
+            .and_then(|rest| rest.strip_prefix(" on "));
+        let words = match (node, name.split_once('.')) {
+            (Some(node), _) => message("explore-process")
+                .value("process", kind)
+                .value("node", node),
+            (_, Some((name, "shock"))) => message("explore-shock").value("name", name),
+            (_, Some((name, "partition"))) => message("explore-partition").value("name", name),
+            (_, Some((component, "failure"))) => return component.to_owned(),
+            _ => return name.to_owned(),
+        };
+        said(&words, self.language)
+    }
+
+    /// The smallest cut and its reason. Where the search for cuts has missed the smallest loss of
+    /// nodes, as with nodes that have no failure rate, that loss.
+    fn cut_cells(&self, service: &str) -> [String; 2] {
+        let rows = self.found.survivability.iter();
+        let loss = rows
+            .filter(|row| {
+                row.how == LossOrder::AtOnce.words() && row.worst(service).is_some_and(stops)
+            })
+            .min_by_key(|row| row.lost.len());
+        let cut = smallest_cut(self.found, service);
+        let cut = cut.filter(|(_, cut)| loss.is_none_or(|loss| cut.order <= loss.lost.len()));
+        match (cut, loss) {
+            (Some((after, cut)), _) => {
+                let mark = if cut.depends_on_chance() { " ?" } else { "" };
+                let why = cut
+                    .reason
+                    .as_ref()
+                    .map(|why| reason(&why.rule, self.language));
+                [
+                    self.faults(after, cut) + mark,
+                    why.unwrap_or_else(|| "-".to_owned()),
+                ]
+            }
+            (None, Some(loss)) => [loss.lost.join(" + "), "-".to_owned()],
+            (None, None) => [
+                said(&message("explore-no-cut"), self.language),
+                "-".to_owned(),
+            ],
+        }
+    }
+
+    /// Services of which the same is to be said share a row.
+    fn table(&self, summary: &Summary) -> SummaryTable {
+        let mut rows: Vec<Vec<String>> = Vec::new();
+        for (service, tolerance) in &self.services {
+            let [cut, why] = self.cut_cells(service);
+            let row = vec![
+                (self.labels)(service),
+                summary.text(&tolerance.number()),
+                cut,
+                why,
+            ];
+            match rows.iter_mut().find(|known| known[1..] == row[1..]) {
+                Some(known) => known[0] += &format!(", {}", row[0]),
+                None => rows.push(row),
+            }
+        }
+        let header = [
+            message("timeline-service"),
+            message("explore-column-tolerates"),
+            message("explore-column-cut"),
+            message("explore-column-reason"),
+        ];
+        SummaryTable {
+            header: header.iter().map(|label| summary.text(label)).collect(),
+            rows,
+            numeric: vec![1],
+            legend: vec![summary.text(&message("explore-legend"))],
+        }
+    }
+
+    /// Shutdowns and partitions that stop a service although as many failures do not.
+    fn add_worse_losses(&self, summary: &mut Summary) {
+        for (way, sentence) in [
+            (LossOrder::Stopped, message("explore-shutdown-is-worse")),
+            (LossOrder::CutOff, message("explore-partition-is-worse")),
+        ] {
+            let worse = self.services.iter().filter_map(|(service, tolerance)| {
+                let lost = fewest_lost(self.found, service, &[way])?;
+                (lost <= tolerance.count).then_some((lost, *service))
+            });
+            let Some((fewest, _)) = worse.clone().min() else {
+                continue;
+            };
+            let names = worse
+                .filter(|(lost, _)| *lost == fewest)
+                .map(|(_, name)| name);
+            summary.finding(
+                &sentence
+                    .value("count", fewest)
+                    .value("list", self.list(names)),
+            );
+        }
+    }
+}

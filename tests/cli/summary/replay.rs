@@ -1,0 +1,188 @@
+//! The summaries and Korean timelines of `replay`, `explain --outage` and `exercise`.
+
+use super::incidents::{CUT_PAIR, PAIR, script};
+use super::{assert_colour, file, follow, korean, summary, unwrapped};
+use crate::support::program::{run, succeeds};
+
+const PATRONI: &str = "@patroni/three-nodes";
+const PRIMARY_OFF: &str = "scenarios/patroni/faults/primary-off.toml";
+
+/// Checks that a Korean text has no English words other than these.
+pub(super) fn assert_no_english(text: &str, names: &[&str]) {
+    let prose = text.lines().filter(|line| !line.starts_with("다음 단계"));
+    let words = prose.flat_map(|line| line.split(|c: char| !c.is_ascii_alphabetic()));
+    let allowed = ["", "s", "ms", "min", "h", "d", "details"];
+    let mut english = words.filter(|word| !allowed.contains(word) && !names.contains(word));
+    assert_eq!(english.next(), None, "{text}");
+}
+
+#[test]
+fn a_replay_begins_with_the_outage_and_the_lost_writes() {
+    let arguments = ["replay", PATRONI, PRIMARY_OFF];
+    let text = summary(&arguments, 30);
+    let verdict: Vec<&str> = text.lines().take(2).collect();
+    assert!(
+        verdict[0].starts_with("The write service was read-only for "),
+        "{text}"
+    );
+    assert!(verdict[0].ends_with(" s and recovered."), "{text}");
+    assert_eq!(verdict[1], "pg lost 10.0 ms of acknowledged writes.");
+    for wanted in [
+        "power off db1",
+        "write: read-only",
+        "leader key",
+        "Left out: changes of signals",
+    ] {
+        assert!(unwrapped(&text).contains(wanted), "{wanted} in {text}");
+    }
+    assert!(!text.contains("node.up"), "{text}");
+    follow(&text, &["--lost", "1", "--order", "0"]);
+    assert_colour(&arguments);
+    for flag in ["--details", "--all"] {
+        let full = succeeds(&["replay", PATRONI, PRIMARY_OFF, flag]);
+        assert!(
+            full.contains("node.up = db2, db3") && full.contains("!! Lost writes"),
+            "{full}"
+        );
+    }
+}
+
+#[test]
+fn a_service_that_stays_down_has_its_display_name_and_a_reason() {
+    let labelled = format!("{PAIR}label = {{ en = 'File share', ko = '파일 공유' }}\n");
+    let (design, faults) = (
+        file("labelled.toml", &labelled),
+        script("labelled", CUT_PAIR),
+    );
+    let text = unwrapped(&summary(&["replay", &design, &faults], 30));
+    assert!(
+        text.starts_with("The File share service was down for"),
+        "{text}"
+    );
+    assert!(
+        text.contains("had not recovered when the script ended"),
+        "{text}"
+    );
+    assert!(
+        text.contains("Still down (File share): crm: fs1 and fs2 fenced each other"),
+        "{text}"
+    );
+    let text = korean(&["replay", &design, &faults], 30);
+    assert!(text.starts_with("파일 공유 서비스는"), "{text}");
+    assert_no_english(&text, &["crm", "fs"]);
+}
+
+#[test]
+fn a_calm_script_says_so() {
+    let replica = script(
+        "replica",
+        r#"{ at = "60s", do = "stop", process = "postgres", nodes = ["db3"] }"#,
+    );
+    let text = summary(&["replay", PATRONI, &replica], 30);
+    assert!(
+        text.starts_with("No service went down during the 10.0 min"),
+        "{text}"
+    );
+}
+
+#[test]
+fn only_a_long_script_gets_a_long_timeline() {
+    let design =
+        "schema = 1\nname = 'one'\nnode = [{ name = 'n' }]\nservice.s.up = 'any(node.up)'\n";
+    let design = file("flapping.toml", design);
+    let flapping = |steps: usize| {
+        let step = |n: usize| {
+            let verb = ["crash", "start"][n % 2];
+            format!(
+                r#"{{ at = "{}s", do = "{verb}", nodes = ["n"] }}"#,
+                10 * (n + 1)
+            )
+        };
+        script(
+            &format!("flapping-{steps}"),
+            &Vec::from_iter((0..steps).map(step)).join(","),
+        )
+    };
+    let text = summary(&["replay", &design, &flapping(20)], 30);
+    assert!(
+        unwrapped(&text).contains("more entries (see --details)"),
+        "{text}"
+    );
+    let text = summary(&["replay", &design, &flapping(40)], 110);
+    assert_eq!(text.matches("Script").count(), 40, "{text}");
+    assert!(!text.contains("more entries"), "{text}");
+
+    let many = [
+        "replay",
+        "@full-copy/4-node",
+        "scenarios/full-copy/faults/one-after-the-other.toml",
+    ];
+    assert!(summary(&many, 30).starts_with("7 of 8 services had an outage"));
+    korean(&many, 30);
+}
+
+#[test]
+fn several_runs_are_counted() {
+    let arguments = ["replay", PATRONI, PRIMARY_OFF, "--replications", "5"];
+    let text = unwrapped(&summary(&arguments, 30));
+    assert!(
+        text.starts_with("An outage occurred in 5 of 5 simulation runs, and"),
+        "{text}"
+    );
+    assert!(
+        text.contains("pg lost acknowledged writes in 5 runs"),
+        "{text}"
+    );
+    assert!(text.contains("write 5 0 "), "{text}");
+    assert_no_english(&korean(&arguments, 30), &["write", "pg"]);
+}
+
+#[test]
+fn an_outage_begins_with_its_length_and_root_cause() {
+    let arguments = ["explain", PATRONI, "--outage", "1", "--at-least", "20s"];
+    let text = summary(&arguments, 30);
+    assert!(
+        text.starts_with("Outage 1 of the write service lasted "),
+        "{text}"
+    );
+    for wanted in [
+        "\nRoot cause: ",
+        "write: up",
+        "Longest step of the recovery",
+    ] {
+        assert!(text.contains(wanted), "{wanted} in {text}");
+    }
+    follow(&text, &["--outage", "1"]);
+    let json = succeeds(&[&arguments[..], &["--format", "json"]].concat());
+    assert!(
+        json.contains("\"lost_writes\"") && text.contains("pg lost"),
+        "{text}"
+    );
+}
+
+#[test]
+fn every_timeline_is_available_in_korean() {
+    let names = [
+        "db", "pg", "etcd", "write", "ttl", "net", "clients", "node", "up", "readable", "writable",
+        "three", "Patroni", "nodes",
+    ];
+    let faults = script(
+        "korean",
+        r#"{ at = "60s", do = "power_off", nodes = ["db1"] }"#,
+    );
+    let outage = ["explain", PATRONI, "--outage", "1", "--at-least", "20s"];
+    for arguments in [&["replay", PATRONI, &faults][..], &outage] {
+        assert_no_english(&korean(arguments, 30), &names);
+        let full = run(&[arguments, &["--details", "--lang", "ko"]].concat());
+        assert_no_english(&full.stdout, &names);
+        assert!(full.stdout.contains("write: 읽기 전용"), "{}", full.stdout);
+        assert!(!full.stderr.contains("영어"), "{}", full.stderr);
+    }
+    let asked = ["exercise", "majority", "--variation", "1", "--lang", "ko"];
+    let text = run(&[&asked[..], &["--answer", "중단"]].concat()).stdout;
+    assert!(text.contains("틀렸습니다. 정답: 정상"), "{text}");
+    let names = [
+        "etcd", "cluster", "writable", "server", "net", "clients", "node", "up", "data",
+    ];
+    assert_no_english(&text, &names);
+}
