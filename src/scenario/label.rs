@@ -63,7 +63,7 @@ fn one_line(item: &Item) -> Result<&str> {
     if text.is_empty() || text.chars().count() > LONGEST || text.chars().any(char::is_control) {
         return Err(ScenarioError::at(
             &item.origin,
-            "a label must be one short line",
+            "a label must be short and on one line",
             format!("1 to {LONGEST} characters"),
         ));
     }
