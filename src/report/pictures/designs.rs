@@ -52,7 +52,7 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
             durations(
                 designs,
                 all,
-                caption("Failover time and the share of faults that fail over"),
+                caption("Failover time and success rate"),
                 DurationsOf::Failovers,
             ),
         ),
@@ -162,6 +162,7 @@ fn availability(
 fn attribution(designs: &[RunOutcome], caption: Caption) -> Option<Chart> {
     let bases = rows(designs).map(|(design, _, service)| Basis {
         downtime: digits::duration(&service.downtime_s_per_year),
+        is_bound: digits::is_bound(&service.downtime_s_per_year),
         outages: (design.engine == "simulate" && service.outages_after_fault.is_some())
             .then(|| service.outage_s.map_or(0, |lengths| lengths.count)),
     });

@@ -150,6 +150,8 @@ const TOTAL_NAME: [&str; 2] = ["downtime", "per year"];
 pub(crate) struct Basis {
     /// Downtime per year, with the digits that its interval supports.
     pub downtime: String,
+    /// Whether that is only an upper bound.
+    pub is_bound: bool,
     /// The number of simulated outages; none if the shares were computed.
     pub outages: Option<u64>,
 }
@@ -166,6 +168,7 @@ impl Attribution {
     pub fn chart(&self) -> Option<Chart> {
         let basis = |row: &AttributionRow| Basis {
             downtime: duration::rough(row.total()),
+            is_bound: false,
             outages: None,
         };
         self.clone().chart_on(self.rows.iter().map(basis).collect())
@@ -218,7 +221,13 @@ impl Attribution {
             let total = Label::new(&basis.downtime, page.right(), y + 5.0);
             scene.text(total.anchor(Anchor::End));
         }
-        page.finish(scene, &ranking.key(), bottom + 58.0)
+        let mut key = ranking.key();
+        let mut all = self.rows.iter().zip(bases);
+        if all.any(|(row, basis)| basis.is_bound && row.total() > 0.0) {
+            let note = "< marks an upper bound. The shares in such a row are uncertain too.";
+            key.add_line(Picture::Note, note);
+        }
+        page.finish(scene, &key, bottom + 58.0)
     }
 }
 

@@ -69,7 +69,7 @@ impl Failover {
             DurationsOf::Outages => (
                 "time since the outage began",
                 "share of outages that have ended",
-                vec!["outages", "p50", "p99"],
+                vec!["outages", "p50", "p90", "p99"],
             ),
         };
         let panels = StepPanels {
@@ -158,6 +158,11 @@ fn curve(one: &FailoverLatency, of: DurationsOf, style: Style) -> Curve {
         }
     };
     cells.extend(shown.map(|seconds| seconds.map_or(NOT_SHOWN.to_owned(), duration::rough)));
+    if of == DurationsOf::Outages {
+        // Brief gaps of failbacks set the median; repairs show only in the tail.
+        let p90 = Some(times.quantile(0.9)).filter(|s| s.is_finite() && supports(all, 0.9));
+        cells.insert(2, p90.map_or(NOT_SHOWN.to_owned(), duration::rough));
+    }
     let marker = |i: usize| shown[i].map(|seconds| (seconds, QUANTILES[i] * reach));
     let mut steps = Vec::new();
     if all >= FEWEST {
@@ -203,6 +208,17 @@ mod tests {
         assert_eq!(curve.cells, ["100", "80%", "200 ms", "–"]);
         assert_eq!(curve.steps.last(), Some(&(0.2, 0.8)));
         assert_eq!(curve.filled, [(0.2, 0.4)]);
+    }
+
+    #[test]
+    fn long_outages_show_beside_a_short_median() {
+        let one = FailoverLatency {
+            design: "d".to_owned(),
+            service: "s".to_owned(),
+            latency: Distribution::from_counts([(2.0, 60), (3600.0, 40)]).unwrap(),
+        };
+        let curve = curve(&one, DurationsOf::Outages, Style::of(0));
+        assert_eq!(curve.cells, ["100", "2 s", "1 h", "–"]);
     }
 
     #[test]

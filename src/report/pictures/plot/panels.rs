@@ -185,7 +185,8 @@ impl Panels {
         }
     }
 
-    /// Designs of the front at even distances along it, the best one among them.
+    /// Designs of the front at even distances along it. A design counts only if the worse end of
+    /// its interval beats that of all cheaper ones: a lucky estimate is no reason to pay more.
     fn named(&self, ends: Ends) -> Vec<&(Dot, String)> {
         let way = |(dot, _): &(Dot, String)| {
             let (x, y) = self.at(ends, dot.x, dot.y);
@@ -197,7 +198,12 @@ impl Panels {
         } else {
             0.0
         };
-        let mut named: Vec<_> = self.front.iter().rev().collect();
+        let mut pairs = self.front.windows(2);
+        let is_falling = pairs.any(|pair| pair[1].0.y < pair[0].0.y);
+        let assured = |(dot, _): &(Dot, String)| if is_falling { -dot.high } else { dot.low };
+        let mut named: Vec<_> = self.front.iter().collect();
+        named.dedup_by(|dearer, kept| assured(dearer) <= assured(kept));
+        named.reverse();
         named.dedup_by(|next, kept| way(kept) - way(next) < step.max(APART));
         named.reverse();
         named

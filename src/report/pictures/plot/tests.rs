@@ -474,6 +474,36 @@ fn a_chosen_height_is_met_unless_the_rows_need_more() {
     assert!(many.scene_at(size("800", "450")).height > 450.0);
 }
 
+#[test]
+fn a_lucky_estimate_on_the_front_is_not_named() {
+    let point = |x: f64, y: f64, low: f64, name: &str| {
+        let dot = Dot {
+            x,
+            y,
+            low,
+            high: y + 0.1,
+            is_bound: false,
+        };
+        (dot, name.to_owned())
+    };
+    let panels = Panels {
+        caption: caption("Pareto front"),
+        interval: String::new(),
+        x: Scale::new("cost", Unit::Number, &[1.0, 3.0]).unwrap(),
+        y: Scale::new("nines", Unit::Nines, &[3.0, 6.0]).unwrap(),
+        series: Vec::new(),
+        panels: Vec::new(),
+        joined: false,
+        front: vec![
+            point(1.0, 3.0, 2.9, "cheap"),
+            point(2.0, 5.0, 4.9, "good"),
+            point(3.0, 6.0, 4.3, "lucky"),
+        ],
+    };
+    let svg = panels.chart().svg().unwrap();
+    assert!(svg.contains("cheap") && svg.contains("good") && !svg.contains("lucky"));
+}
+
 /// Text with its box: left, top, right, bottom.
 fn boxes(scene: &Scene) -> Vec<(String, [f64; 4])> {
     let text_box = |mark: &Mark| match mark {
