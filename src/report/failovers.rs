@@ -4,9 +4,7 @@
 //! still has a few, by coincidence, and they are short. So times are always shown with the share of
 //! faults that they cover, and only where a failover is the usual outcome.
 
-use crate::diagnostic::{Language, Wording, message};
 use crate::runner::outcome::ServiceOutcome;
-use serde_json::Value;
 
 /// Fewer values than this give no percentile, no percentage and no curve.
 pub(crate) const FEWEST: u64 = 20;
@@ -52,17 +50,6 @@ impl Failovers {
         )
     }
 
-    /// The same from the JSON of a service. Earlier releases did not count faults, so their
-    /// results give none.
-    pub(crate) fn saved(service: &Value) -> Option<Failovers> {
-        let times = &service["failover_s"];
-        Failovers::new(
-            service["outages_after_fault"].as_u64()?,
-            times["count"].as_u64().unwrap_or(0),
-            [times["p50"].as_f64(), times["p99"].as_f64()],
-        )
-    }
-
     /// The share of faults that ended in a failover: `99%`, `1.3%`, or `3/5` if there are few. It
     /// is `0%` or `100%` only if it is exactly that.
     pub(crate) fn share_text(&self) -> String {
@@ -78,34 +65,11 @@ impl Failovers {
             _ => "> 99%".to_owned(),
         }
     }
-
-    /// The median and the share in one cell of a table.
-    pub(crate) fn cell(&self, language: Language) -> String {
-        let text = match self.p50 {
-            Some(median) => message("failovers-median").value("median", two_digits(median)),
-            None if self.faults < FEWEST || self.count >= self.faults.div_ceil(2) => {
-                message("failovers-few")
-            }
-            None if self.count == 0 => message("failovers-none"),
-            None => message("failovers-rare"),
-        };
-        text.value("share", self.share_text())
-            .value("count", self.count)
-            .value("faults", self.faults)
-            .text(Wording::neutral(language))
-    }
-}
-
-fn two_digits(seconds: f64) -> String {
-    let (unit, name) = crate::diagnostic::numbers::unit_for(seconds);
-    let number = crate::diagnostic::numbers::significant(seconds / unit, 2);
-    format!("{number} {name}")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     fn failovers(faults: u64, count: u64) -> Failovers {
         Failovers::new(faults, count, [Some(6.17), Some(8.3)]).unwrap()
@@ -122,27 +86,23 @@ mod tests {
 
     #[test]
     fn times_are_shown_only_where_failovers_are_usual_and_many() {
-        for (faults, count, cell, has_p99) in [
-            (27_000, 2, "rare (< 0.1% of faults)", false),
-            (175_000, 2_295, "rare (1.3% of faults)", false),
-            (500, 0, "none", false),
-            (5, 3, "3 of 5 faults", false),
-            (25, 19, "19 of 25 faults", false),
-            (100, 99, "6.2 s (99% of faults)", false),
-            (1_000, 999, "6.2 s (> 99% of faults)", true),
-            (1_000, 1_000, "6.2 s (100% of faults)", true),
+        for (faults, count, share, shown) in [
+            (27_000, 2, "< 0.1%", [false, false]),
+            (175_000, 2_295, "1.3%", [false, false]),
+            (500, 0, "0%", [false, false]),
+            (5, 3, "3/5", [false, false]),
+            (25, 19, "76%", [false, false]),
+            (100, 99, "99%", [true, false]),
+            (1_000, 999, "> 99%", [true, true]),
+            (1_000, 1_000, "100%", [true, true]),
         ] {
             let found = failovers(faults, count);
-            assert_eq!(found.cell(Language::English), cell);
-            assert_eq!(found.p99.is_some(), has_p99, "{cell}");
+            assert_eq!(found.share_text(), share);
+            assert_eq!(
+                [found.p50, found.p99].map(|time| time.is_some()),
+                shown,
+                "{share}"
+            );
         }
-    }
-
-    #[test]
-    fn a_saved_result_without_the_count_of_faults_has_no_failover_times() {
-        let mut service = json!({ "failover_s": { "count": 400, "p50": 6.17, "p99": 8.3 } });
-        assert_eq!(Failovers::saved(&service), None);
-        service["outages_after_fault"] = json!(410);
-        assert_eq!(Failovers::saved(&service), Some(failovers(410, 400)));
     }
 }

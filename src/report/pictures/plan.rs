@@ -43,8 +43,15 @@ pub fn chart(report: &PlanReport, confidence: f64) -> Option<Chart> {
 fn name(design: &DesignReport) -> String {
     let name = design.name();
     let size = name.split(" + ").next().unwrap_or_default().to_owned();
-    let title =
-        |id: &String| changes::title(id, &design.set, Language::English).unwrap_or(id.clone());
+    let title = |id: &String| {
+        let title = changes::title(id, &design.set, Language::English);
+        let mut title = title.unwrap_or_else(|| id.clone());
+        // A title begins with a verb, which continues the name here.
+        if let Some(first) = title.get_mut(..1) {
+            first.make_ascii_lowercase();
+        }
+        title
+    };
     let parts: Vec<String> = std::iter::once(size)
         .chain(design.changes.iter().map(title))
         .collect();
