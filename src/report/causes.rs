@@ -78,11 +78,3 @@ pub(crate) fn sentence(causes: &Causes) -> Option<String> {
 pub(crate) fn with_mechanism(root: &RootCause) -> String {
     with_share_of_wait(root, Language::English)
 }
-
-/// What the service does while a mechanism runs.
-pub(crate) fn waiting(wait: &MechanismShare) -> String {
-    match wait.kind == UNKNOWN {
-        true => "in outages that had not ended".to_owned(),
-        false => format!("waiting for {}", wait.mechanism),
-    }
-}
