@@ -44,14 +44,21 @@ pub(crate) fn human(cost: &StudyCost) -> String {
     }
     let _ = writeln!(
         text,
-        "\nabout {} of CPU time, {} on {}, and {:.1} MB of CSV (estimated from {})",
+        "\nabout {} of CPU time, {} on {}, and {} of CSV (estimated from {})",
         length(cost.cpu_s),
         length(cost.cpu_s / cost.threads as f64),
         counted(cost.threads, "thread"),
-        cost.csv_bytes / 1e6,
+        size(cost.csv_bytes),
         counted(cost.points_tried, "trial point")
     );
     text
+}
+
+fn size(bytes: f64) -> String {
+    match bytes < 1e6 {
+        true => format!("{} kB", (bytes / 1e3).ceil()),
+        false => format!("{:.1} MB", bytes / 1e6),
+    }
 }
 
 /// The text that the command line prints.

@@ -92,6 +92,19 @@ pub(super) fn key(value: &Estimate) -> f64 {
     if shown.is_nan() { f64::INFINITY } else { shown }
 }
 
+/// The larger of two uncertain values: either may be the larger one in truth.
+fn maximum(a: Estimate, b: Estimate) -> Estimate {
+    match [a, b].into_iter().find(|one| key(one).is_infinite()) {
+        Some(unknown) => unknown,
+        None => Estimate {
+            estimate: a.estimate.max(b.estimate),
+            low: a.low.max(b.low),
+            high: a.high.max(b.high),
+            ..a
+        },
+    }
+}
+
 /// One combination of settings. Failure profiles and fault scripts are no choice of the user, so
 /// a setting has the worst of its results under them.
 pub(super) struct Setting {
@@ -193,12 +206,12 @@ impl<'a> Scores<'a> {
         if setting.results.len() <= service {
             setting.results.resize(service + 1, None);
         }
-        if setting.results[service].is_none_or(|known| key(&value) > key(&known)) {
-            setting.results[service] = Some(value);
-        }
+        let known = setting.results[service];
+        setting.results[service] = Some(known.map_or(value, |known| maximum(known, value)));
         if key(&value) > key(&setting.worst.0) {
-            (setting.point, setting.worst) = (point, (value, service));
+            (setting.point, setting.worst.1) = (point, service);
         }
+        setting.worst.0 = maximum(setting.worst.0, value);
     }
 
     /// The setting whose worst service is best.

@@ -9,11 +9,12 @@ use crate::report::files::sweep::Row;
 use crate::report::text::numbers::{grouped, significant};
 use crate::report::text::sweep::told_apart;
 use crate::report::text::sweep_table::SweepTable;
+use crate::scenario::study::{FAULTS, PROFILE, SCENARIO};
 use std::collections::BTreeSet;
 
 const MAX_LINES: usize = 30;
 /// Rows that fit beside the other parts of the summary.
-const MAX_ROWS: usize = 16;
+const MAX_ROWS: usize = 14;
 
 /// The indices of the settings in a table, and the sentence that says how they were chosen.
 type Selection = (Vec<usize>, Option<Diagnostic>);
@@ -38,7 +39,7 @@ pub(crate) fn of(scores: &Scores<'_>, wording: Wording) -> Summary {
         &unbeaten,
         scores.space.name.unwrap_or(sample.scenario()),
     );
-    let (chosen, how) = select(scores);
+    let (chosen, how) = select(scores, &unbeaten);
     let mut table = table(
         &summary,
         scores,
@@ -70,6 +71,9 @@ pub(crate) fn of(scores: &Scores<'_>, wording: Wording) -> Summary {
     summary.table(table);
     if scores.hides_failed_requests {
         summary.caution(&message("sweep-ranked-by-requests"));
+    }
+    if digits::is_bound(&best.worst.0) && key(&best.worst.0).is_finite() {
+        summary.caution(&message("sweep-best-is-bound"));
     }
     if scores.points_with_warnings > 0 {
         summary.caution(&message("sweep-warnings").value("count", scores.points_with_warnings));
@@ -111,19 +115,30 @@ fn verdict(
         summary.verdict(Tone::Neutral, &message("sweep-services-disagree"));
     }
     summary.verdict(tone, &sentence);
-    let tied = scores.settings.iter().zip(unbeaten).filter(|(_, is)| **is);
-    let costs = tied.filter_map(|(setting, _)| Some((scores.cost(setting)?, setting)));
-    if let Some((cost, cheapest)) = costs.min_by(|(a, _), (b, _)| a.total_cmp(b)) {
+    if let Some(cheapest) = cheapest(scores, unbeaten).map(|index| &scores.settings[index]) {
         let unit = scores.space.costs.map_or("", |(unit, _)| unit);
-        let sentence = match cheapest.point == best.point {
-            true => message("sweep-cost"),
-            false => message("sweep-cheapest-tie").value("point", cheapest.point + 1),
+        let cost = |setting: &Setting| {
+            let cost = format!("{} {unit}", money(scores.cost(setting).unwrap_or_default()));
+            cost.trim_end().to_owned()
         };
-        let cost = format!("{} {unit}", money(cost));
-        summary.verdict(Tone::Neutral, &sentence.value("cost", cost.trim_end()));
+        let sentence = match scores.cost(cheapest) < scores.cost(best) {
+            true => message("sweep-cheapest-tie")
+                .value("point", cheapest.point + 1)
+                .value("lower_cost", cost(cheapest))
+                .value("result", measure.text(&cheapest.worst.0)),
+            false => message("sweep-cost"),
+        };
+        summary.verdict(Tone::Neutral, &sentence.value("cost", cost(best)));
     } else if is_decided && ties > 0 {
         summary.verdict(Tone::Neutral, &message("sweep-ties").value("count", ties));
     }
+}
+
+/// The cheapest of the settings that are not clearly worse than the best, if there are costs.
+fn cheapest(scores: &Scores<'_>, unbeaten: &[bool]) -> Option<usize> {
+    let tied = (0..unbeaten.len()).filter(|&index| unbeaten[index]);
+    let costs = tied.filter_map(|index| Some((scores.cost(&scores.settings[index])?, index)));
+    Some(costs.min_by(|(a, _), (b, _)| a.total_cmp(b))?.1)
 }
 
 /// Whether every setting is clearly worse than another for some service.
@@ -185,7 +200,7 @@ fn method(row: &Row) -> Diagnostic {
 }
 
 /// All settings if they fit; else the cost frontier if there are costs; else the best.
-fn select(scores: &Scores<'_>) -> Selection {
+fn select(scores: &Scores<'_>, unbeaten: &[bool]) -> Selection {
     let settings = &scores.settings;
     let mut chosen: Vec<usize> = (0..settings.len()).collect();
     if chosen.len() <= MAX_ROWS {
@@ -201,10 +216,10 @@ fn select(scores: &Scores<'_>) -> Selection {
             Some(message("sweep-legend-best-only").value("count", settings.len())),
         );
     }
-    let mut cheapest = f64::INFINITY;
+    let mut least = f64::INFINITY;
     chosen.retain(|&index| {
-        let is_cheaper = cost(index) < cheapest;
-        cheapest = cheapest.min(cost(index));
+        let is_cheaper = cost(index) < least;
+        least = least.min(cost(index));
         is_cheaper
     });
     let frontier = message("sweep-legend-frontier").value("count", chosen.len());
@@ -213,6 +228,11 @@ fn select(scores: &Scores<'_>) -> Selection {
         chosen = (0..MAX_ROWS)
             .map(|row| chosen[row * last / (MAX_ROWS - 1)])
             .collect();
+    }
+    // The verdict names this point.
+    if let Some(named) = cheapest(scores, unbeaten).filter(|named| !chosen.contains(named)) {
+        let place = chosen.partition_point(|&index| cost(index) > cost(named));
+        chosen.insert(place, named);
     }
     (chosen, Some(frontier))
 }
@@ -334,7 +354,12 @@ fn path_columns(scores: &Scores<'_>, chosen: &[usize], is_short: bool) -> Vec<Co
     let values = |&index: &usize| (scores.space.values)(scores.settings[index].point);
     let points: Vec<Vec<String>> = chosen.iter().map(values).collect();
     let column = |(place, path): (usize, &String)| {
-        let values = || points.iter().map(|values| values[place].as_str());
+        let whole = || points.iter().map(|values| values[place].as_str());
+        // Files are told apart by their names, unless two have the same.
+        let count = |values: &mut dyn Iterator<Item = &str>| BTreeSet::from_iter(values).len();
+        let is_file = [SCENARIO, PROFILE, FAULTS].contains(&path.as_str());
+        let by_name = is_file && count(&mut whole().map(file_name)) == count(&mut whole());
+        let values = || whole().map(|value| if by_name { file_name(value) } else { value });
         let shown = told_apart(&Vec::from_iter(BTreeSet::from_iter(values())));
         let title = if is_short {
             unique_end(path, paths)
@@ -345,6 +370,10 @@ fn path_columns(scores: &Scores<'_>, chosen: &[usize], is_short: bool) -> Vec<Co
         [title.to_owned()].into_iter().chain(cells).collect()
     };
     paths.iter().enumerate().map(column).collect()
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
 }
 
 /// The shortest end of a path that is no short word such as `mean`, and that no other path has.
