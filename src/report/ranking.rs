@@ -33,7 +33,7 @@ pub(crate) struct Ranking {
     pub services: Vec<ServiceRanking>,
 }
 
-/// The competing designs, divided by their result for one service.
+/// The competing designs that have a service, divided by their result for it.
 #[derive(Clone, Debug)]
 pub(crate) struct ServiceRanking {
     pub service: String,
@@ -41,8 +41,6 @@ pub(crate) struct ServiceRanking {
     pub best: Vec<usize>,
     /// The others, in the same order.
     pub worse: Vec<usize>,
-    /// Those without a result for the service.
-    pub missing: Vec<usize>,
 }
 
 impl ServiceRanking {
@@ -154,15 +152,10 @@ fn rank(
             false => best.push(design.0),
         }
     }
-    let missing = competing
-        .iter()
-        .copied()
-        .filter(|&index| result(index).is_none());
     ServiceRanking {
         service: service.to_owned(),
         best,
         worse,
-        missing: missing.collect(),
     }
 }
 

@@ -327,8 +327,8 @@ fn target(config: &RunConfig, services: usize, max_replications: u64) -> Result<
     if config.replications > max_replications {
         let gigabytes = (max_replications as f64 * row_bytes(services) / 1e9).ceil();
         return Err(RunError::Effort(format!(
-            "{} replications are too many: each leaves a row, and {max_replications} are allowed here, whose rows \
-             take {gigabytes} GB of memory; a longer horizon needs fewer of them",
+            "{} simulation runs are too many: the limit here is {max_replications}, whose results \
+             take {gigabytes} GB of memory; use fewer runs with a longer horizon",
             config.replications
         )));
     }

@@ -105,32 +105,6 @@ pub(crate) fn signed_duration(seconds: &Estimate) -> String {
     format!("{} {name}", signed(text))
 }
 
-/// The interval of [`signed_duration`]: `-12 to +23 min`. Empty for an exact result.
-pub(crate) fn signed_duration_interval(seconds: &Estimate, language: Language) -> String {
-    let widest = seconds.low.abs().max(seconds.high.abs());
-    if !widest.is_finite() || is_exact(seconds) || widest < LEAST {
-        return String::new();
-    }
-    let is_wide = is_bound(seconds);
-    let (unit, name) = unit_for(if is_wide {
-        widest
-    } else {
-        seconds.estimate.abs()
-    });
-    let value = seconds.scaled(1.0 / unit);
-    let place = match is_wide {
-        true => Place::of_bound(widest / unit),
-        false => Place::of(&value),
-    };
-    // Rounding a bound to zero would hide on which side of zero it lies.
-    let of = |bound: f64| match bound.abs() * unit < LEAST {
-        true => place,
-        false => place.min(Place::leading(bound)),
-    };
-    let (low, high) = (of(value.low).down(value.low), of(value.high).up(value.high));
-    format!("{} {name}", range(&signed(low), &signed(high), language))
-}
-
 /// An availability, from the unavailability: `99.9987%`, `> 99.9995%`. It is rounded down, so it
 /// never gains a nine and is never 100%.
 pub(crate) fn availability(unavailability: &Estimate) -> String {
@@ -330,10 +304,8 @@ mod tests {
     fn differences_keep_their_signs() {
         let unclear = within(5.21, -11.5, 23.0).scaled(60.0);
         assert_eq!(signed_duration(&unclear), "+5 min");
-        assert_eq!(signed_duration_interval(&unclear, EN), "-12 to +23 min");
         let saving = within(-26.8, -51.8, -0.42).scaled(60.0);
         assert_eq!(signed_duration(&saving), "-30 min");
-        assert_eq!(signed_duration_interval(&saving, EN), "-60 to -0.4 min");
     }
 
     #[test]

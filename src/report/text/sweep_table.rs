@@ -1,6 +1,6 @@
 //! Finished points of a sweep or study as a whole table: title, downtime and requests.
 
-use super::{load, sweep};
+use super::{load, numbers, sweep};
 use crate::report::files::sweep::{Columns, Row};
 use std::fmt;
 
@@ -28,7 +28,7 @@ pub(crate) fn human(table: &SweepTable) -> String {
     let rows: Vec<&Row> = table.rows.iter().collect();
     let title = match rows.first() {
         Some(row) => sweep::title(row, table.finished, table.points),
-        None => format!("none of {} points is finished", table.points),
+        None => format!("0 of {} finished", numbers::counted(table.points, "point")),
     };
     let mut text = sweep::human(&title, &table.columns, &rows) + &requests(table, false);
     if table.finished > table.shown {

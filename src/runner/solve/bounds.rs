@@ -175,10 +175,10 @@ impl<const W: usize> Solver<'_, W> {
                 .value("unavailability", cut.of),
             false => truncation,
         };
+        let nodes = self.scenario.nodes.len();
         let depends = format!(
-            "It depends on {} nodes and {} parts: {}",
-            self.scenario.nodes.len(),
-            parts.len(),
+            "It depends on {nodes} node{} and these parts: {}",
+            if nodes == 1 { "" } else { "s" },
             parts.join(", "),
         );
         let help = "help: remove nodes or components from the scenario, make distributions exponential, \
