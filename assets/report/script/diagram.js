@@ -1,5 +1,5 @@
 // The diagram of a design: a column for each server, and a bar for each system that runs on it.
-const DIAGRAM = { columns: 6, rows: 7, row: 14, font: 9, gap: 3 };
+const DIAGRAM = { columns: 6, rows: 7, row: 14, font: 9, gap: 3, squeeze: 1.4 };
 
 // One column for each server; in a large design, one for each kind of server.
 const columnsOf = (nodes, width) => {
@@ -38,18 +38,21 @@ const diagram = ({ title, nodes, shared }, width) => {
   const every = barsOf(columns);
   const shown = every.slice(0, DIAGRAM.rows);
   const hasSites = columns.some((column) => column.site !== null);
-  const step = Math.min(width / columns.length, columns.length === 1 ? 120 : 76);
+  // A column that stands for several servers is wider.
+  const weights = columns.map((column) => Math.min(column.count, 1.4));
+  const units = (i) => weights.slice(0, i).reduce((sum, weight) => sum + weight, 0);
+  const step = Math.min(width / units(columns.length), columns.length === 1 ? 120 : 76);
   const inset = hasSites ? 2 * gap : gap;
-  const left = (i) => (width - step * columns.length) / 2 + i * step + inset / 2;
-  const right = (i) => left(i) + step - inset;
+  const left = (i) => (width - step * units(columns.length)) / 2 + units(i) * step + inset / 2;
+  const right = (i) => left(i) + weights[i] * step - inset;
   const top = hasSites ? row + 1 : 1;
   const barsTop = top + 2 * row + 2;
   const bottom = barsTop + shown.length * row + 1;
+  const length = (s) => [...s].reduce((sum, c) => sum + (c > "\u10ff" ? 1 : 0.54) * font, 0);
   // Text is centred, kept inside the picture, and cut where it would be unreadable when squeezed.
   const text = (content, from, to, y, room = to - from, kind = "") => {
-    const length = (s) => [...s].reduce((sum, c) => sum + (c > "\u10ff" ? 1 : 0.56) * font, 0);
-    let cut = content;
-    while (length(cut) > 1.25 * room && cut.length > 2) cut = `${cut.slice(0, -2)}\u2026`;
+    let cut = length(content) > DIAGRAM.squeeze * room ? content.replace(/^site[_-]| with .*/, "") : content;
+    while (length(cut) > DIAGRAM.squeeze * room && cut.length > 2) cut = `${cut.slice(0, -2)}\u2026`;
     const half = Math.min(length(cut), room) / 2;
     const squeezed = length(cut) > room ? { textLength: room, lengthAdjust: "spacingAndGlyphs" } : {};
     return svg("text", { x: Math.min(Math.max((from + to) / 2, half), width - half), y, class: kind, ...squeezed }, cut, svg("title", {}, content));
@@ -66,7 +69,7 @@ const diagram = ({ title, nodes, shared }, width) => {
   const names = runsOf(columns, (column) => `${column.site}/${nameOf(column)}/${column.count > 1 ? columns.indexOf(column) : ""}`).flatMap(([, first, last]) => {
     const column = columns[first];
     const name = column.count > 1 ? `${nameOf(column)} \u00d7${column.count}` : nameOf(column);
-    const fits = name.length * 0.5 * font < step;
+    const fits = length(name) <= DIAGRAM.squeeze * (step - inset);
     const spans = fits ? Array.from({ length: last - first + 1 }, (_, i) => [first + i, first + i]) : [[first, last]];
     return spans.map(([a, b]) => text(name, left(a), right(b), top + 2 * row - 4, undefined, "dim"));
   });
@@ -75,7 +78,7 @@ const diagram = ({ title, nodes, shared }, width) => {
     const [, first, last] = runs.reduce((a, b) => (b[2] - b[1] > a[2] - a[1] ? b : a));
     const y = barsTop + i * row;
     return [runs.map(([, a, b]) => box(bar.isProcess ? "process" : "system", left(a) + 2, right(b) - 2, y, row - 2)),
-      text(bar.name, left(first), right(last), y + row - 5, Math.max(right(last) - left(first) - 6, Math.min(width - 6, 96)))];
+      text(bar.name, left(first), right(last), y + row - 5, right(last) - left(first) - 5)];
   });
   const link = bottom + 7;
   const links = shared ? [svg("path", { class: "icon link", d: `${columns.map((_, i) => `M${(left(i) + right(i)) / 2} ${bottom}V${link}`).join("")}M${left(0) + 3} ${link}H${right(columns.length - 1) - 3}` })] : [];

@@ -89,9 +89,10 @@ mod tests {
                     assert_eq!(text.contains(slot), wanted, "{slot} of {key} in {language}");
                 }
             }
-            // Conditions, units and ways of losing nodes are looked up by what the data say.
+            // States, units, engines and ways of losing nodes are looked up by values in the data.
             let by_data = [
                 "unit_",
+                "engine_",
                 "up",
                 "down",
                 "read_only",

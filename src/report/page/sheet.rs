@@ -123,6 +123,15 @@ impl Words {
         format!("{}.", self.text(message).trim_end_matches('.'))
     }
 
+    /// English starts with a capital. In Korean, a leading Latin letter belongs to a name.
+    pub fn capitalised(self, mut text: String) -> String {
+        let is_english = self.language() == Language::English;
+        if let Some(first) = text.get_mut(..1).filter(|_| is_english) {
+            first.make_ascii_uppercase();
+        }
+        text
+    }
+
     pub fn answer(self, tone: Tone, message: Diagnostic) -> Cell {
         Cell::new(self.sentence(message)).tone(tone)
     }
@@ -170,13 +179,6 @@ impl Words {
 /// A name within a sentence, where it could be read as an ordinary word.
 pub fn quoted(name: &str) -> String {
     format!("\u{201c}{name}\u{201d}")
-}
-
-pub fn capitalised(mut text: String) -> String {
-    if let Some(first) = text.get_mut(..1) {
-        first.make_ascii_uppercase();
-    }
-    text
 }
 
 /// A target or a claim, as it was typed.

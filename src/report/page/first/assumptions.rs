@@ -4,9 +4,10 @@ use super::Composer;
 use super::designs::Designs;
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::saved::description;
-use crate::report::page::sheet::{Sheet, Words, capitalised, money, quoted};
+use crate::report::page::sheet::{Sheet, Words, money, quoted};
 use crate::runner::description::{Description, Recurring};
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// Entries of one list; a count stands for the rest.
 const MAX_LISTED: usize = 4;
@@ -53,7 +54,7 @@ pub fn add(
             if is_named {
                 sentence
             } else {
-                capitalised(sentence)
+                words.capitalised(sentence)
             }
         });
         sentences.collect::<Vec<_>>().join(" ")
@@ -63,14 +64,10 @@ pub fn add(
             sheet.assumptions.push((words.text(term), text));
         }
     };
-    let unrecorded = subjects
-        .iter()
-        .filter(|(_, one)| one.get("design").is_none());
-    let unrecorded = unrecorded.map(|(name, one)| match one["profile"].as_str() {
-        Some(profile) => words.text(with_profile(name, profile)),
-        None => name.clone(),
-    });
-    let unrecorded: Vec<String> = unrecorded.collect();
+    let (unrecorded, profiles): (Vec<&String>, BTreeSet<Option<&str>>) = (subjects.iter())
+        .filter(|(_, result)| result.get("design").is_none())
+        .map(|(name, result)| (name, result["profile"].as_str()))
+        .unzip();
     add(
         message("report-term-servers"),
         by_design(&|one| servers(one, words)),
@@ -93,6 +90,10 @@ pub fn add(
     );
     if !unrecorded.is_empty() {
         let text = message("report-not-recorded").value("designs", unrecorded);
+        let text = match Vec::from_iter(profiles)[..] {
+            [Some(profile)] => with_profile(text, profile),
+            _ => text,
+        };
         add(message("report-term-not-recorded"), words.sentence(text));
     }
     add(message("report-term-cost"), prices(page, designs));
@@ -100,7 +101,7 @@ pub fn add(
     add(message("report-term-uncertainty"), uncertainty);
 }
 
-fn with_profile(text: impl serde::Serialize, profile: &str) -> Diagnostic {
+fn with_profile(text: Diagnostic, profile: &str) -> Diagnostic {
     (message("report-with-profile").value("text", text)).value("profile", profile)
 }
 

@@ -157,8 +157,11 @@ impl<'a> Composer<'a> {
                 }
             }
         }
+        let designs = self.found.designs();
         let sentences = remarks.into_iter().map(|(text, mut names)| {
-            names.retain(|name| !name.is_empty());
+            let is_shared =
+                designs.len() > 1 && designs.iter().all(|one| names.contains(&one.name));
+            names.retain(|name| !is_shared && !name.is_empty());
             let remark = message("report-about").value("designs", names);
             self.words.sentence(remark.value("text", text))
         });

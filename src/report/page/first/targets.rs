@@ -89,25 +89,30 @@ impl<'b> Plan<'_, 'b> {
     fn title(&self, design: &Value) -> String {
         let words = self.page.words;
         let groups: Vec<_> = entries(&design["groups"]).collect();
-        let mut parts = vec![match groups.len() {
+        let size = match groups.len() {
             0 | 1 => words.text(message("report-servers").value("count", &design["nodes"])),
             _ => (groups
                 .iter()
                 .map(|(group, n)| format!("{group} \u{d7} {n}")))
             .collect::<Vec<_>>()
             .join(", "),
-        }];
+        };
+        let mut parts = Vec::new();
         let set = texts(&design["set"]);
         for (index, id) in list(&design["changes"]).map(text).enumerate() {
             let saved = design["change_texts"][index].as_str().unwrap_or(id);
             let title = changes::title(id, &set, words.language());
             let title = title.unwrap_or_else(|| saved.to_owned());
             parts.push(match changes::risk(id, words.language()) {
-                Some(risk) => format!("{title} ({risk})"),
+                Some(risk) => format!("{title}: {risk}"),
                 None => title,
             });
         }
-        parts.join(" + ")
+        if parts.is_empty() {
+            return size;
+        }
+        let changed = message("report-with-changes").value("size", size);
+        words.text(changed.value("changes", parts))
     }
 
     fn cost(&self, design: &Value) -> String {

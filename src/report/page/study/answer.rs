@@ -4,7 +4,7 @@
 use super::points::{Findings, Point, Service};
 use super::tables::Writer;
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::page::sheet::{Cell, Sheet, Tone, Words, capitalised, quoted, target};
+use crate::report::page::sheet::{Cell, Sheet, Tone, Words, quoted, target};
 use crate::report::settings;
 use crate::report::text::numbers::percent;
 use crate::scenario::study::amount;
@@ -234,7 +234,7 @@ fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
         message("report-term-uncertainty"),
         message("report-uncertainty"),
     ));
-    let in_words = |(term, text)| (words.text(term), capitalised(words.sentence(text)));
+    let in_words = |(term, text)| (words.text(term), words.capitalised(words.sentence(text)));
     all.into_iter().map(in_words).collect()
 }
 

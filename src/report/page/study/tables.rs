@@ -2,9 +2,7 @@
 
 use super::points::{Findings, Point, Service};
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::page::sheet::{
-    Cell, Table, Tone, Words, amount, capitalised, money, quoted, target,
-};
+use crate::report::page::sheet::{Cell, Table, Tone, Words, amount, money, quoted, target};
 use crate::report::settings;
 use crate::report::text::digits;
 use crate::scenario::study::{FAULTS, PROFILE, SCENARIO, is_time};
@@ -66,7 +64,13 @@ impl Writer<'_> {
     }
 
     pub fn cost(&self, point: &Point) -> Option<String> {
-        Some(money(point.cost?, self.found.cost_unit?))
+        let (cost, unit) = (point.cost?, self.found.cost_unit?);
+        // The unit is the user's text, but its usual ending can be translated.
+        let currency = unit
+            .strip_suffix(" a year")
+            .or(unit.strip_suffix(" per year"));
+        let yearly = |currency| message("study-page-yearly").value("cost", money(cost, currency));
+        Some(currency.map_or_else(|| money(cost, unit), |one| self.words.text(yearly(one))))
     }
 
     /// The value of a path; of a file its name.
@@ -227,6 +231,6 @@ impl Writer<'_> {
 fn heading(path: &str, words: Words) -> String {
     match settings::name(path, words.language()) {
         key if key.contains(['.', '_']) => key,
-        name => capitalised(name),
+        name => words.capitalised(name),
     }
 }
