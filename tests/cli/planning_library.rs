@@ -187,7 +187,7 @@ fn advice_is_the_same_on_the_command_line_which_names_flags() {
         "--replications",
         "8",
     ];
-    let text = succeeds(&command).replace("\n  ", " ");
+    let text = succeeds(&[&command[..], &["--details"]].concat()).replace("\n  ", " ");
     assert!(
         text.contains("--service NAME") && text.contains("--cost"),
         "{text}"
