@@ -96,12 +96,17 @@ export interface Studied {
   confidence: number;
   services: {
     name: string;
+    /** The display name, or else `name`. */
+    label: string;
     nines: Interval;
     downtime_s_per_year: Interval;
     outages_per_year: Interval;
     failover_s: [number, number, number] | null;
     failover_steps: [number, number][];
+    /** `p50_s` is null if the failovers are too few to describe what a fault does. */
+    failovers: { faults: number; count: number; p50_s: number | null } | null;
     because: string | null;
+    main_cause: string | null;
     root_cause: { kind: string; share: number; says: string } | null;
   }[];
   diagnostics: Diagnostic[];

@@ -64,7 +64,7 @@ export function Studies({ menu, subject, title, service, studies, keep, close }:
           disabled={state === "busy"}
           onClick={() => study(subject, title)}
         >
-          {title}
+          {words.start_study(title)}
         </button>
         {template &&
           counts.length > 1 &&
@@ -133,33 +133,43 @@ function Result({ service, isMain }: { service: Studied["services"][number]; isM
   const words = useWords();
   const [nines, low, high] = service.nines;
   const [down] = service.downtime_s_per_year;
+  const { failovers } = service;
   return (
     <details open={isMain}>
       <summary>
-        <b>{service.name}</b> {words.nines(nines === null ? "∞" : nines.toFixed(2))}{" "}
+        <b>{service.label}</b> {words.nines(nines === null ? "∞" : nines.toFixed(2))}{" "}
         <small>
           {low?.toFixed(2) ?? "?"}–{high?.toFixed(2) ?? "∞"}
         </small>
       </summary>
       {nines !== null && <Nines count={nines} />}
-      <p>
-        {words.down_a_year(duration(down ?? 0, words))}
-        {service.root_cause && (
-          <span class="soft">, {words.held_back(service.root_cause.says)}</span>
-        )}
-      </p>
-      <Failovers steps={service.failover_steps} />
+      <p>{words.down_a_year(duration(down ?? 0, words))}</p>
+      {service.main_cause && <p class="soft">{words.main_cause(service.main_cause)}</p>}
+      {failovers?.count ? (
+        <>
+          <p class="soft">
+            {words.failover_share(
+              failovers.count.toLocaleString(words.code),
+              failovers.faults.toLocaleString(words.code),
+            )}{" "}
+            {failovers.p50_s === null && words.few_failovers}
+          </p>
+          {failovers.p50_s !== null && <Failovers steps={service.failover_steps} />}
+        </>
+      ) : (
+        <p class="soft">{words.no_failover}</p>
+      )}
     </details>
   );
 }
 
-/** The share of failovers that are over by a time, with somebody's guess marked in it. */
+/** The distribution of failover times, with the user's guess marked. */
 function Failovers({ steps }: { steps: [number, number][] }) {
   const words = useWords();
   const [guess, setGuess] = useState("");
   const last = steps.at(-1)?.[0] ?? 0;
   if (last <= 0) {
-    return <p class="soft">{words.no_failover}</p>;
+    return null;
   }
   const said = Number(guess.replace(",", "."));
   const end = Math.max(last, said || 0) * 1.05;

@@ -16,13 +16,13 @@ const state = (page: Page) => page.locator(".verdict .state");
 
 test("two machines of three are off: no quorum, and the rule is told", async ({ page }) => {
   await open(page);
-  await expect(state(page)).toContainText("write is up");
-  await page.getByLabel("Cut the power of etcd1").click();
-  await page.getByLabel("Cut the power of etcd2").click();
-  await expect(state(page)).toContainText("write is down");
+  await expect(state(page)).toContainText("write: up");
+  await page.getByLabel("Power off etcd1").click();
+  await page.getByLabel("Power off etcd2").click();
+  await expect(state(page)).toContainText("write: down");
   await expect(page.getByRole("status").first()).toContainText("1 of 3 members is not a majority");
-  await page.getByLabel("Switch etcd1 on").click();
-  await expect(state(page)).toContainText("write is up", { timeout: 20_000 });
+  await page.getByLabel("Power on etcd1").click();
+  await expect(state(page)).toContainText("write: up", { timeout: 20_000 });
 });
 
 test("a line across the cables splits the network, and it heals", async ({ page }) => {
@@ -37,14 +37,14 @@ test("a line across the cables splits the network, and it heals", async ({ page 
   await page.mouse.move(box.x + box.width - 5, below.y - 5, { steps: 4 });
   await page.mouse.up();
   await expect(page.locator(".split")).toContainText("B: etcd3");
-  await expect(state(page)).toContainText("write is up");
-  await page.getByRole("button", { name: "Mend all cables" }).click();
+  await expect(state(page)).toContainText("write: up");
+  await page.getByRole("button", { name: "Restore all links" }).click();
   await expect(page.locator(".split")).toHaveCount(0);
 });
 
 test("back and forth in time, everything stands as it did", async ({ page }) => {
   await open(page, "#%7B%22subject%22%3A%7B%22template%22%3A%22galera%22%7D%7D");
-  await page.getByLabel("Cut the power of db1").click();
+  await page.getByLabel("Power off db1").click();
   await expect(page.getByRole("button", { name: "Play" })).toBeDisabled({ timeout: 20_000 });
   const time = page.getByRole("slider", { name: "Time" });
   const states: string[][] = [await said(page)];
@@ -64,23 +64,23 @@ test("back and forth in time, everything stands as it did", async ({ page }) => 
 
 test("several things at the same moment, and undone", async ({ page }) => {
   await open(page);
-  await page.getByLabel("Several things at the same moment").check();
-  await page.getByLabel("Cut the power of etcd1").click();
-  await page.getByLabel("Cut the power of etcd2").click();
+  await page.getByLabel("Simultaneous faults").check();
+  await page.getByLabel("Power off etcd1").click();
+  await page.getByLabel("Power off etcd2").click();
   const entry = page.locator(".log > ol > li").first();
   await expect(entry).toContainText("power off etcd1");
   await expect(entry).toContainText("power off etcd2");
   await page.getByRole("button", { name: "Undo" }).click();
   await page.getByRole("button", { name: "Undo" }).click();
-  await expect(state(page)).toContainText("write is up");
+  await expect(state(page)).toContainText("write: up");
 });
 
 test("a link brings others to the same situation", async ({ page, context }) => {
   await open(page);
-  await page.getByLabel("Cut the power of etcd1").click();
-  await page.getByLabel("Cut the power of etcd2").click();
+  await page.getByLabel("Power off etcd1").click();
+  await page.getByLabel("Power off etcd2").click();
   // Until the story of these cuts has come, there is nothing to play either.
-  await expect(state(page)).toContainText("write is down", { timeout: 20_000 });
+  await expect(state(page)).toContainText("write: down", { timeout: 20_000 });
   await expect(page.getByRole("button", { name: "Play" })).toBeDisabled({ timeout: 20_000 });
   const here = await said(page);
   await page.getByRole("button", { name: "Share" }).click();
@@ -88,7 +88,7 @@ test("a link brings others to the same situation", async ({ page, context }) => 
   const address = await page.getByLabel("Copy a link").last().inputValue();
   const other = await context.newPage();
   await other.goto(address);
-  await expect(state(other)).toContainText("write is down", { timeout: 20_000 });
+  await expect(state(other)).toContainText("write: down", { timeout: 20_000 });
   expect(await said(other)).toEqual(here);
 });
 
@@ -114,12 +114,12 @@ up = "any(node.up)"
   await expect(page.getByRole("alert")).toContainText("mine:10:");
   await expect(page.getByRole("alert")).toContainText('up = "ayn(node.up)"');
   await give(right);
-  await expect(state(page)).toContainText("web is up");
+  await expect(state(page)).toContainText("web: up");
 });
 
 test("by keyboard alone", async ({ page }) => {
   await open(page);
-  const off = page.getByLabel("Cut the power of etcd3");
+  const off = page.getByLabel("Power off etcd3");
   for (let presses = 0; presses < 40; presses++) {
     await page.keyboard.press("Tab");
     if (await off.evaluate((button) => button === document.activeElement)) {
@@ -133,8 +133,8 @@ test("by keyboard alone", async ({ page }) => {
 test("in Korean no sentence is left in English", async ({ page }) => {
   await open(page);
   await page.getByRole("button", { name: "한국어" }).click();
-  await page.getByLabel("etcd1 전원 끊기").click();
-  await page.getByLabel("etcd2 전원 끊기").click();
+  await page.getByLabel("etcd1 전원 끄기").click();
+  await page.getByLabel("etcd2 전원 끄기").click();
   await expect(page.locator(".why")).toContainText("과반수가 아닙니다");
   const text = await page.locator("main").innerText();
   // Names are what they are; three English words in a row are a sentence.
@@ -149,6 +149,10 @@ test("how many nines, side by side, and a guess", async ({ page }) => {
   await page.getByRole("button", { name: "with 5" }).click();
   await expect(page.locator("article")).toHaveCount(2, { timeout: 30_000 });
   await expect(page.locator("article").first()).toContainText(/\d\.\d+ nines/);
+  await expect(page.locator("article").first()).toContainText("Main cause: ");
+  await expect(page.locator("article").first()).toContainText("ended in a failover");
   await page.getByLabel("Your guess in seconds").first().fill("1,5");
-  await expect(page.locator("article").first()).toContainText("of all failovers are over by then");
+  await expect(page.locator("article").first()).toContainText(
+    "of failovers complete within that time",
+  );
 });

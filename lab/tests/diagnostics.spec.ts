@@ -58,7 +58,7 @@ test("a study says why its interval is wide, in both languages", async ({ page }
 
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "한국어" }).click();
-  await page.getByRole("button", { name: "9가 몇 개?" }).click();
+  await page.getByRole("button", { name: "가용성은 몇 나인?" }).click();
   await expect(shown).toHaveText(warnings.map((one) => `경고: ${one.text.ko}`));
   await expect(shown.first()).toContainText(/경고: .*[가-힣]/);
 });

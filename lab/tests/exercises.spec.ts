@@ -26,7 +26,7 @@ async function say(page: Page, what: What, said: string): Promise<void> {
     await panel.locator("button[type=submit]").click();
   } else {
     await panel.getByLabel("Your answer").fill(said);
-    await panel.getByRole("button", { name: "That is my answer" }).click();
+    await panel.getByRole("button", { name: "Submit" }).click();
   }
 }
 
@@ -56,8 +56,8 @@ for (const { name, title } of exercises) {
     };
     await page.goto("");
     for (const [said, verdict] of [
-      [wrong[what], "Not so."],
-      [right.split(", ")[0] && what === "next" ? (right.split(", ")[0] ?? "") : right, "Right."],
+      [wrong[what], "Incorrect."],
+      [right.split(", ")[0] && what === "next" ? (right.split(", ")[0] ?? "") : right, "Correct."],
     ] as const) {
       await page.getByRole("button", { name: "Exercises" }).click();
       await page.getByRole("dialog").getByRole("button", { name: title }).first().click();

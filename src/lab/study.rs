@@ -7,6 +7,7 @@ use super::language::Language;
 use super::rounding::rounded;
 use crate::api::{self, Estimate, NoProgress, RunOptions};
 use crate::report::causes;
+use crate::report::failovers::Failovers;
 use crate::report::text::numbers::percent;
 use crate::runner::causes::RootCause;
 use serde::Deserialize;
@@ -50,6 +51,10 @@ pub(super) fn study(request: &Request, language: &Language) -> Result<Value, Fai
         let nines = [down.estimate, down.high, down.low].map(|share| rounded(-share.log10()));
         let failover = found.failover_s.as_ref();
         let failover = failover.map(|seen| [seen.p50, seen.p95, seen.p99].map(rounded));
+        let failovers = Failovers::of(found).map(|seen| {
+            let median = seen.p50.and_then(rounded);
+            json!({ "faults": seen.faults, "count": seen.count, "p50_s": median })
+        });
         json!({
             "name": name,
             "label": outcome.label(name, language.of_texts()),
@@ -59,6 +64,7 @@ pub(super) fn study(request: &Request, language: &Language) -> Result<Value, Fai
             "outages_per_year": interval(found.outages_per_year),
             "failover_s": failover,
             "failover_steps": thinned(&found.failover_steps),
+            "failovers": failovers,
             "because": found.attribution.first().map(|first| &first.cause),
             "main_cause": causes::main_cause(&found.causes, language.of_texts()),
             "root_cause": found.causes.root_causes.first().map(|root| root_cause(root, language)),
