@@ -1,10 +1,10 @@
-"""How many nines does this cluster really have, and why not more?
+"""Estimate the availability of a cluster design, and find what limits it.
 
     >>> import quorate
     >>> result = quorate.run("@full-copy/4-node", replications=100)
     >>> result["database_write"].downtime
 
-The numbers are those of the program `quorate`: same engine, same defaults, same seed. The manual is
+Results match the `quorate` command: the engine, defaults and seed are the same. The manual is
 `docs/python.md`.
 """
 
@@ -26,6 +26,7 @@ from ._stories import (
     Component,
     CutSequence,
     Exploration,
+    Incident,
     Influence,
     Loss,
     Outage,
@@ -63,6 +64,7 @@ __all__ = [
     "Figure",
     "Finding",
     "Import",
+    "Incident",
     "Influence",
     "Load",
     "LoadAfterLoss",
@@ -123,10 +125,10 @@ __version__ = _engine.version
 
 
 def designs() -> dict[str, str]:
-    """Name the designs that come with Quorate, as `run` takes them, each with a sentence."""
+    """List the shipped designs by the name that `run` accepts, each with a description."""
     return dict(_engine.designs())
 
 
 def profiles() -> list[str]:
-    """Name the built-in failure profiles."""
+    """List the built-in failure profiles."""
     return _engine.profiles()

@@ -1,4 +1,4 @@
-"""The `quorate` command: the command line of the Rust program, run inside the extension."""
+"""The `quorate` command: the Rust program's command line, run inside the extension module."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Asks the engine, and turns what goes wrong into exceptions."""
+"""Calls the engine and converts its errors to exceptions."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from ._progress import Bar
 from ._result import read_diagnostics
 
 Progress: TypeAlias = "bool | Callable[[int, int, str], object] | None"
-"""`True` for a bar, or a function that is told how much of how much is done, and what."""
+"""`True` for a progress bar, or a callback `f(done, of, about)`."""
 
 _CALLER = 3
 
 
 def ask(command: str, progress: Progress, **arguments: object) -> tuple[dict[str, Any], str]:
-    """Call a function of `quorate::api`; return its result as JSON and as a text for people.
+    """Call a function of `quorate::api`; return its result as JSON and as readable text.
 
     Only public functions may call this, because warnings are attributed to their caller.
     """

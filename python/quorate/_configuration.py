@@ -12,7 +12,7 @@ from ._table import Table, columns_of, row_of
 
 @dataclass(frozen=True)
 class Finding:
-    """A place in a configuration file that breaks an audit rule."""
+    """A violation of an audit rule in a configuration file."""
 
     code: str
     """The rule, e.g. `Q0101`."""
@@ -20,19 +20,19 @@ class Finding:
     """`error`, `warning` or `note`."""
     file: str
     line: int
-    """Counted from 1."""
+    """Line number, from 1."""
     column: int
-    """Counted from 1."""
+    """Column number, from 1."""
     message: str
     """What is wrong, and its effect."""
     write: str | None
-    """What to write instead."""
+    """The suggested fix."""
     about_data: bool
     """Whether data may be lost."""
     service: str | None
-    """The service that it costs most; `None` if no cost was simulated."""
+    """The service most affected; `None` if the impact was not simulated."""
     cost: Estimate | None
-    """Seconds of downtime a year that a fix saves this service."""
+    """Downtime that the fix saves this service, in seconds per year."""
 
 
 def _finding(raw: dict[str, Any]) -> Finding:
@@ -60,7 +60,7 @@ class Audit(Result, Table):
         return [_finding(one) for one in self.raw["findings"]]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
 
         def row(raw: dict[str, Any]) -> dict[str, Any]:
             names = ("code", "severity", "file", "line", "column", "message", "write")
@@ -76,14 +76,14 @@ class ConfigurationValue:
 
     file: str
     line: int
-    """Counted from 1."""
+    """Line number, from 1."""
     key: str
     value: str | float | None
     """`None` for a secret."""
     unit: str | None
-    """The unit of a time."""
+    """The unit, if the value is a duration."""
     used_as: str | None
-    """The path in the scenario that was made from it; `None` if it was ignored."""
+    """The scenario path that it maps to; `None` if it was ignored."""
 
 
 class Import(Result, Table):
@@ -91,7 +91,7 @@ class Import(Result, Table):
 
     @property
     def scenario(self) -> str | None:
-        """The scenario as TOML, as `run` takes it; `None` if the files do not make one."""
+        """The scenario as TOML, ready for `run`; `None` if the files do not define a cluster."""
         text: str | None = self.raw["scenario"]
         return text
 
@@ -107,7 +107,7 @@ class Import(Result, Table):
 
     @property
     def findings(self) -> list[Finding]:
-        """The findings of `audit`, without costs."""
+        """The findings of `audit`, without their downtime impact."""
         return [_finding(one) for one in self.raw["findings"]]
 
     @property
@@ -117,11 +117,11 @@ class Import(Result, Table):
 
     @property
     def unknown(self) -> list[str]:
-        """Systems for which a simpler model stands in."""
+        """Systems that are approximated by a simpler model."""
         return list(self.raw["unknown"])
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         return columns_of([row_of(one, _OF_VALUE) for one in self.raw["values"]], _OF_VALUE)
 
 

@@ -1,4 +1,4 @@
-"""The shards of a study on the workers of a Dask cluster, which need no disk in common."""
+"""Runs the shards of a study on Dask workers, which need no shared file system."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _FILES = ("study.json", "sweep.csv")
 def compute(
     client: Client, manifest: dict[str, Any], shards: int, folder: Path, progress: Progress
 ) -> list[str]:
-    """Compute the shards that are not in the folder yet, and name the folders of all."""
+    """Compute the missing shards and return the folders of all shards."""
     from distributed import as_completed
 
     text = json.dumps(manifest)

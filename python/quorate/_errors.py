@@ -1,4 +1,4 @@
-"""What can go wrong."""
+"""Exceptions and warnings."""
 
 from __future__ import annotations
 
@@ -6,23 +6,23 @@ from ._result import Diagnostic
 
 
 class ScenarioError(ValueError):
-    """A scenario, a fault script or a value in it is wrong, or cannot be read.
+    """A scenario, fault script or value is invalid or unreadable.
 
-    As a text it is what the command line prints: the line, a mark below it, why, and what to do.
+    `str(error)` is the command line's message: the source line, a marker, the problem and the fix.
     """
 
     message: str
     """What is wrong, in one sentence."""
     file: str | None
-    """The file, or what stands for it."""
+    """The file name, or a placeholder if the input was not a file."""
     line: int | None
-    """From 1 on; `None` where the file cannot be read."""
+    """Line number, from 1; `None` if the file cannot be read."""
     column: int | None
-    """In characters, from 1 on; `None` where the file cannot be read."""
+    """Column in characters, from 1; `None` if the file cannot be read."""
     help: str | None
-    """What to do."""
+    """The suggested fix."""
     choices: tuple[str, ...]
-    """The words that would fit, where it is one of a few."""
+    """The valid values, if there is a fixed set."""
 
     def __init__(
         self,
@@ -45,11 +45,11 @@ class ScenarioError(ValueError):
 
 
 class EngineError(RuntimeError):
-    """The question is sound, and the engine that was asked has no answer."""
+    """The request is valid, but the selected engine cannot compute a result."""
 
 
 class QuorateWarning(UserWarning):
-    """The answer is there, and something should be known before it is used."""
+    """A result was computed, but has a caveat that you should read before using it."""
 
     diagnostic: Diagnostic | None
     """The same warning with its code, its values and its Korean text."""

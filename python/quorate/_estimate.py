@@ -1,4 +1,4 @@
-"""Numbers with what is known about their error."""
+"""Estimates with confidence intervals."""
 
 from __future__ import annotations
 
@@ -12,26 +12,25 @@ _MINUTE, _HOUR, _DAY, _YEAR = 60.0, 3_600.0, 86_400.0, 31_557_600.0
 
 @dataclass(frozen=True)
 class Estimate:
-    """A number and the interval around it.
+    """An estimate with its confidence interval. `float(x)` is the point estimate.
 
-    `float(x)` is the estimate. Where nothing was seen the estimate may be `nan`, and an end of the
-    interval infinite.
+    Without observations the estimate may be `nan` and a bound may be infinite.
     """
 
     estimate: float
-    """The number."""
+    """The point estimate."""
     low: float
-    """Lower end of the interval, in the same unit."""
+    """Lower bound of the confidence interval."""
     high: float
-    """Upper end of the interval, in the same unit."""
+    """Upper bound of the confidence interval."""
     confidence: float
-    """How often such an interval holds the true value, e.g. 0.95."""
+    """The confidence level, e.g. 0.95."""
     unit: str = ""
-    """`share` (of time or requests), `nines`, `s`, `s/year`, `1/year`, or nothing."""
+    """`share` (of time or requests), `nines`, `s`, `s/year`, `1/year`, or empty."""
 
     @classmethod
     def read(cls, raw: dict[str, Any], unit: str = "") -> Estimate:
-        """Read an estimate as the engine tells it: what is not finite is null there."""
+        """Read an estimate from the engine's JSON, where non-finite values are null."""
         return cls(
             _number(raw["estimate"], math.nan),
             _number(raw["low"], -math.inf),
@@ -42,11 +41,11 @@ class Estimate:
 
     @property
     def errors(self) -> tuple[float, float]:
-        """Distances to both ends, as `yerr` of matplotlib wants them."""
+        """Distances to the two bounds, in the form of matplotlib's `yerr`."""
         return self.estimate - self.low, self.high - self.estimate
 
     def nines(self) -> Estimate:
-        """Turn a share of downtime into nines: 0.001 are 3."""
+        """Convert an unavailability to nines: 0.001 is 3 nines."""
         low, high = _nines(self.high), _nines(self.low)
         return Estimate(_nines(self.estimate), low, high, self.confidence, "nines")
 
@@ -76,23 +75,23 @@ class Estimate:
 
 @dataclass(frozen=True)
 class Quantiles:
-    """Lengths of many outages or failovers, in seconds."""
+    """The distribution of outage or failover durations, in seconds."""
 
     p50: Estimate
-    """Half of them are no longer."""
+    """The median."""
     p95: Estimate
-    """95% of them are no longer."""
+    """The 95th percentile."""
     p99: Estimate
-    """99% of them are no longer."""
+    """The 99th percentile."""
     mean: Estimate
     max: float
-    """The longest that was seen."""
+    """The longest duration observed."""
     count: int
-    """How many were seen."""
+    """The number of observations."""
 
     @classmethod
     def read(cls, raw: dict[str, Any] | None, confidence: float) -> Quantiles | None:
-        """Read quantiles as the engine tells them."""
+        """Read quantiles from the engine's JSON."""
         if raw is None:
             return None
         ends = raw["intervals"]
@@ -118,7 +117,7 @@ def optional(raw: dict[str, Any] | None, unit: str = "") -> Estimate | None:
 
 
 def from_minutes(raw: dict[str, Any]) -> Estimate:
-    """Read an estimate in minutes a year as seconds a year, the unit of all downtimes here."""
+    """Convert an estimate from minutes per year to seconds per year, the package's unit."""
     minutes = Estimate.read(raw)
     estimate, low, high = (_MINUTE * one for one in (minutes.estimate, minutes.low, minutes.high))
     return Estimate(estimate, low, high, minutes.confidence, "s/year")
@@ -140,13 +139,13 @@ def _nines(share: float) -> float:
 
 
 def _percent(share: float, digits: int) -> str:
-    """Write a share in percent; what would round to 100% becomes a lower bound."""
+    """Format a share as a percentage, or as a lower bound if it would round to 100%."""
     text = f"{share:.{digits}%}"
     return f">{1 - 10 ** -(digits + 2):.{digits}%}" if text.startswith("100") else text
 
 
 def writer(of: Estimate) -> Callable[[float], str]:
-    """Choose how the numbers of an estimate are written, both ends like the number itself."""
+    """Choose one number format for an estimate and both of its bounds."""
     if of.unit == "share":
         # Two digits of what is missing to 100%, or of what there is.
         rest = min(1 - of.estimate, of.estimate)
@@ -167,7 +166,7 @@ def writer(of: Estimate) -> Callable[[float], str]:
 
 
 def duration(seconds: float) -> str:
-    """Write a time in the unit that people would take."""
+    """Format a duration in a readable unit."""
     if not math.isfinite(seconds):
         return "unknown" if math.isnan(seconds) else f"{seconds}"
     size = abs(seconds)

@@ -43,23 +43,24 @@ def advise(
     states: int | None = None,
     progress: Progress = None,
 ) -> Advice:
-    """Try single changes of a design on the same random numbers, and rank them.
+    """Simulate single changes to a design with common random numbers, and rank them.
 
-    They are ranked by `service`; the default is the one that is down longest. `changes` has the ids
-    of the only changes to try, `designs` other scenario files to try as a whole, and `cost` a price
-    list instead of the built-in one. The other arguments are those of `run`.
+    Changes are ranked by the downtime of `service` (default: the service with the most downtime).
+    `changes` restricts the search to these ids, `designs` adds other scenario files as
+    alternatives, and `cost` replaces the built-in price list. The other arguments are those of
+    `run`.
     """
     how = simulation(
-        replications,
-        effort,
-        years,
-        horizon,
-        rel_err,
-        max_replications,
-        seed,
-        engine,
-        method,
-        states,
+        replications=replications,
+        effort=effort,
+        years=years,
+        horizon=horizon,
+        rel_err=rel_err,
+        max_replications=max_replications,
+        seed=seed,
+        engine=engine,
+        method=method,
+        states=states,
     )
     options = given(
         service=service, change=listed(changes), designs=listed(designs), cost=cost, simulation=how
@@ -92,26 +93,27 @@ def plan(
     states: int | None = None,
     progress: Progress = None,
 ) -> Plan:
-    """Search the cheapest design that meets the targets: numbers of nodes, and changes of each.
+    """Find the cheapest design that meets the targets, varying node counts and other changes.
 
-    `target` is the availability, e.g. `"99.99%"`, of `service` (the last of the scenario): of
-    requests if it has a demand, else of time. 99% of failovers must end within `failover`. No node
-    may exceed `utilisation` at the daily peak after `lost` nodes (1) are lost at once. `load`
-    multiplies all demands. `nodes` has the sizes to try, of the first group (`range(2, 6)`) or by
-    group (`{"db": [1, 3]}`); the default is one fewer to one more in every group. `cost` is a price
-    list instead of the built-in one. The other arguments are those of `run`.
+    `target` is the availability target, e.g. `"99.99%"`, for `service` (default: the scenario's
+    last service). It is request availability if the service has a demand, and time-based otherwise.
+    `failover` limits the 99th percentile of the failover time. `utilisation` limits the load of
+    every node at the daily peak after `lost` nodes (default 1) fail at once. `load` multiplies all
+    demands. `nodes` gives the sizes to try, for the first group (`range(2, 6)`) or by group
+    (`{"db": [1, 3]}`); the default is each group's size plus or minus one. `cost` replaces the
+    built-in price list. The other arguments are those of `run`.
     """
     how = simulation(
-        replications,
-        effort,
-        years,
-        horizon,
-        rel_err,
-        max_replications,
-        seed,
-        engine,
-        method,
-        states,
+        replications=replications,
+        effort=effort,
+        years=years,
+        horizon=horizon,
+        rel_err=rel_err,
+        max_replications=max_replications,
+        seed=seed,
+        engine=engine,
+        method=method,
+        states=states,
     )
     options = given(
         target=target,
@@ -155,22 +157,22 @@ def solve_for(
     states: int | None = None,
     progress: Progress = None,
 ) -> Solution:
-    """Find the repair time, timeout or number of nodes that just reaches a target.
+    """Find the MTTR, MTBF, timeout or number of nodes that just meets a target.
 
-    `what` is `"repair"`, `"failure"`, `"nodes"`, or a time, quantity or count by its name or by the
-    path that `set` takes. `target` and `service` are as in `plan`, the other arguments as in `run`.
+    `what` is `"repair"`, `"failure"`, `"nodes"`, or the name or `set` path of a duration, quantity
+    or count. `target` and `service` are as in `plan`, the other arguments as in `run`.
     """
     how = simulation(
-        replications,
-        effort,
-        years,
-        horizon,
-        rel_err,
-        max_replications,
-        seed,
-        engine,
-        method,
-        states,
+        replications=replications,
+        effort=effort,
+        years=years,
+        horizon=horizon,
+        rel_err=rel_err,
+        max_replications=max_replications,
+        seed=seed,
+        engine=engine,
+        method=method,
+        states=states,
     )
     options = given(what=what, target=target, service=service, simulation=how)
     return Solution(

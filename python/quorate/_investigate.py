@@ -30,11 +30,11 @@ def replay(
     all_signals: bool = False,
     progress: Progress = None,
 ) -> Replay:
-    """Simulate a fault script: what breaks, and when, is fixed; all else follows.
+    """Simulate a fault script: the faults are fixed, and the cluster's reaction is simulated.
 
-    `faults` is a path, a shipped script (`"@full-copy/faults/two-at-once"`), TOML as a text, or a
-    dictionary. Each of the `replications` has fresh timer offsets of heartbeats and checks.
-    `all_signals` prints every signal, and not only those that services use.
+    `faults` is a path, a shipped script (`"@full-copy/faults/two-at-once"`), a TOML string or a
+    dictionary. Each of the `replications` simulation runs draws new timer offsets for heartbeats
+    and health checks. `all_signals` prints every signal, not only those that services use.
     """
     options = given(
         replications=whole("replications", replications),
@@ -58,12 +58,12 @@ def explore(
     seed: int | None = None,
     progress: Progress = None,
 ) -> Exploration:
-    """Try every loss of nodes, at once and in every order, and find the faults that stop a service.
+    """Try all simultaneous and sequential node losses, and find the faults that stop a service.
 
-    `lost` is how many nodes are lost at most (3, fewer in a large cluster), `order` how many faults
-    a cut sequence has at most (3; 0 looks for none). `services` leaves out all others. `draws` is
-    how many combinations of timer offsets are sampled where there are too many to try all, and
-    `budget` multiplies the limit on the work.
+    `lost` is the maximum number of lost nodes (default 3, fewer in a large cluster). `order` is the
+    maximum number of faults in a cut sequence (default 3; 0 skips the search). `services` restricts
+    the search to these services. `draws` is the number of timer offset combinations to sample when
+    there are too many to enumerate. `budget` multiplies the work limit.
     """
     options = given(
         lost=whole("lost", lost),
@@ -89,9 +89,9 @@ def explain(
     seed: int | None = None,
     progress: Progress = None,
 ) -> Reasons:
-    """Say why a service is down: what for, who was down with it, and which times it follows.
+    """Break down a service's downtime by cause, component and parameter sensitivity.
 
-    Without a name it is the first service of the scenario.
+    The default is the scenario's first service.
     """
     options = given(
         service=service,
@@ -116,11 +116,11 @@ def outage(
     all_signals: bool = False,
     progress: Progress = None,
 ) -> Outage:
-    """Tell one outage as a story, from the first fault until a minute after its end.
+    """Return the timeline of one outage, from the first fault until a minute after recovery.
 
-    `number` counts the outages of the service from 1 through the replications of a run, leaving out
-    those shorter than `at_least`, e.g. `"1min"`. Without a name it is the first service of the
-    scenario. `all_signals` tells every signal, and not only those that the service uses.
+    `number` selects the outage, counting from 1 across all simulation runs and skipping outages
+    shorter than `at_least`, e.g. `"1min"`. The default service is the scenario's first.
+    `all_signals` includes every signal, not only those that the service uses.
     """
     options = given(
         service=service,
@@ -142,11 +142,12 @@ def claims(
     seed: int | None = None,
     progress: Progress = None,
 ) -> Claims:
-    """Test what documents claim against their designs (`docs/claims.md`).
+    """Test claims against their designs (`docs/claims.md`).
 
-    `places` are files of claims, or folders with `claims.toml` in them or below. `only` has the ids
-    of the claims to test. `replications` counts for each run, `plays` for each fault script and
-    each loss of nodes. A refuted claim is a result, not an exception.
+    `places` are claim files, or folders that are searched recursively for `claims.toml`. `only`
+    restricts the test to these claim ids. `replications` is the number of simulation runs per
+    estimate, and `plays` the number per fault script or node loss. A refuted claim is a result, not
+    an exception.
     """
     options = given(
         claim=listed(only),

@@ -51,39 +51,39 @@ def run(
     states: int | None = None,
     progress: Progress = None,
 ) -> Run:
-    """Find out how available the services of a scenario are.
+    """Estimate the availability of each service in a scenario.
 
     Args:
-        scenario: A path, a shipped design (`"@full-copy/4-node"`), TOML as a text, or a dictionary.
-        set: Other values by their path, e.g. `{"nodes": 3, "galera.evs.suspect_timeout": "3s"}`.
-        profile: Another failure profile: a built-in name or a TOML file.
-        replications: Simulate the horizon exactly this often; the default is the scenario's. With
-            `engine="auto"`, giving it selects plain simulation.
-        effort: `"quick"` or `"thorough"`: a tenth of, or ten times, the usual replications.
-        years: Simulated years of all replications together, instead of `replications`.
-        horizon: Simulated time of one replication, e.g. `"10y"`.
-        rel_err: Go on until every interval is this narrow, e.g. 0.01 or `"1%"`; `replications` is
-            then the minimum.
-        max_replications: With `rel_err`: give up after this many; the default is 10 million.
-        seed: Of all random numbers; the default is the scenario's, or 1.
-        engine: `"auto"` takes the one that suits; `"simulate"`, `"rare"` (rare-event simulation) or
-            `"solve"` (a Markov chain; exact where all times are exponential).
+        scenario: A path, a shipped design (`"@full-copy/4-node"`), a TOML string, or a dictionary.
+        set: Overrides by path, e.g. `{"nodes": 3, "galera.evs.suspect_timeout": "3s"}`.
+        profile: A failure profile: a built-in name or a TOML file.
+        replications: The exact number of simulation runs; the default is the scenario's.
+            With `engine="auto"`, setting it selects plain simulation.
+        effort: `"quick"` or `"thorough"`: a tenth of, or ten times, the default number of runs.
+        years: Total simulated years over all runs, instead of `replications`.
+        horizon: Simulated time per run, e.g. `"10y"`.
+        rel_err: Continue until every confidence interval has this relative error, e.g. 0.01 or
+            `"1%"`; `replications` is then the minimum.
+        max_replications: With `rel_err`: the maximum number of runs; the default is 10 million.
+        seed: The random seed; the default is the scenario's, or 1.
+        engine: `"auto"` chooses among `"simulate"`, `"rare"` (rare-event sampling) and `"solve"`
+            (a Markov chain; exact if all times are exponential).
         method: With `engine="rare"`: `"splitting"` (the default) or `"biasing"`.
         states: With `engine="solve"`: the maximum number of states.
-        progress: `True` shows a bar; a function is called as `progress(done, of, about)`.
+        progress: `True` shows a progress bar; a function is called as `progress(done, of, about)`.
 
     """
     how = simulation(
-        replications,
-        effort,
-        years,
-        horizon,
-        rel_err,
-        max_replications,
-        seed,
-        engine,
-        method,
-        states,
+        replications=replications,
+        effort=effort,
+        years=years,
+        horizon=horizon,
+        rel_err=rel_err,
+        max_replications=max_replications,
+        seed=seed,
+        engine=engine,
+        method=method,
+        states=states,
     )
     return Run(
         *ask("run", progress, design=design(scenario, set, profile), options={"simulation": how})
@@ -99,10 +99,10 @@ def solve(
     states: int | None = None,
     progress: Progress = None,
 ) -> Run:
-    """Compute the exact availability of a scenario in which all times are exponential or instant.
+    """Compute the exact availability of a scenario whose times are all exponential or zero.
 
-    `states` is how many states of the cluster are looked at: the likely ones come first, and what
-    the rest may add is in the interval. Raises `EngineError` where there is no exact answer.
+    `states` limits the number of cluster states. Likely states are visited first, and the interval
+    bounds the contribution of the rest. Raises `EngineError` if there is no exact solution.
     """
     how = given(engine="solve", horizon=horizon, states=whole("states", states))
     return Run(
@@ -127,25 +127,25 @@ def compare(
     states: int | None = None,
     progress: Progress = None,
 ) -> Comparison:
-    """Run several designs on the same random numbers, so that small differences show.
+    """Simulate several designs with common random numbers, so that small differences show.
 
-    The `[run]` settings of the first one count for all. Arguments are those of `run`.
+    The first design's `[run]` settings apply to all. The arguments are those of `run`.
     """
     if isinstance(scenarios, str | Mapping):
         message = "compare takes a list of scenarios"
         raise TypeError(message)
     designs = [design(scenario, set, profile) for scenario in scenarios]
     how = simulation(
-        replications,
-        effort,
-        years,
-        horizon,
-        rel_err,
-        max_replications,
-        seed,
-        engine,
-        method,
-        states,
+        replications=replications,
+        effort=effort,
+        years=years,
+        horizon=horizon,
+        rel_err=rel_err,
+        max_replications=max_replications,
+        seed=seed,
+        engine=engine,
+        method=method,
+        states=states,
     )
     return Comparison(*ask("compare", progress, designs=designs, options={"simulation": how}))
 
@@ -167,10 +167,10 @@ def sweep(
     states: int | None = None,
     progress: Progress = None,
 ) -> Sweep:
-    """Run a scenario at every combination of some values, on the same random numbers.
+    """Simulate every combination of parameter values, with common random numbers.
 
-    `set` has a list (or a range) for each path that is swept, e.g. `{"nodes": range(2, 6)}`; a
-    single value holds for all points. The other arguments are those of `run`.
+    `set` gives a list or range for each swept path, e.g. `{"nodes": range(2, 6)}`; a single value
+    applies to all points. The other arguments are those of `run`.
     """
     swept = {path: plain(values, path) for path, values in set.items() if _is_swept(values)}
     fixed = {path: value for path, value in set.items() if path not in swept}
@@ -178,16 +178,16 @@ def sweep(
     axes = [(path, [argument(one, path) for one in values]) for path, values in swept.items()]
     original = {path: dict(zip(texts, swept[path], strict=True)) for path, texts in axes}
     how = simulation(
-        replications,
-        effort,
-        years,
-        horizon,
-        rel_err,
-        max_replications,
-        seed,
-        engine,
-        method,
-        states,
+        replications=replications,
+        effort=effort,
+        years=years,
+        horizon=horizon,
+        rel_err=rel_err,
+        max_replications=max_replications,
+        seed=seed,
+        engine=engine,
+        method=method,
+        states=states,
     )
     options = given(set=[*changes(fixed), *axes], profile=profile, simulation=how, data_loss=True)
     found, _ = ask("sweep", progress, scenario=written(scenario), options=options)
@@ -220,25 +220,25 @@ def study(
     states: int | None = None,
     progress: Progress = None,
 ) -> Study:
-    """Compute many designs, in this process or on a Dask cluster.
+    """Evaluate many designs, in this process or on a Dask cluster.
 
-    `study` is a path, TOML as a text, or a dictionary (`docs/studies.md`). `out` is a folder for
-    `sweep.csv`, `sweep.parquet`, figures and a page; after Ctrl-C the same call goes on from what
-    is there. With a `client` of `dask.distributed` its workers compute `shards` parts of about
-    the same cost, and the rows are the same. The other arguments are those of `run`, and override
-    what the study says.
+    `study` is a path, a TOML string or a dictionary (`docs/studies.md`). `out` is a folder for
+    `sweep.csv`, `sweep.parquet`, figures and an HTML page; after Ctrl-C the same call resumes from
+    it. With a `dask.distributed` `client`, the workers compute `shards` parts of similar cost and
+    produce the same rows. The other arguments are those of `run`, and override the study's
+    settings.
     """
     how = simulation(
-        replications,
-        effort,
-        years,
-        horizon,
-        rel_err,
-        max_replications,
-        seed,
-        engine,
-        method,
-        states,
+        replications=replications,
+        effort=effort,
+        years=years,
+        horizon=horizon,
+        rel_err=rel_err,
+        max_replications=max_replications,
+        seed=seed,
+        engine=engine,
+        method=method,
+        states=states,
     )
     source = written(study)
     whole("shards", shards, 1, 10_000)
@@ -272,22 +272,22 @@ def slo(
     states: int | None = None,
     progress: Progress = None,
 ) -> Slo:
-    """Find how likely a month or a year is to break its objective, and how bad a bad one is.
+    """Estimate the probability of missing an SLO in a month or a year, and the error budget used.
 
-    `target` is the availability to reach, e.g. `"99.9%"`; the default is what each service claims,
-    or 99.9%. The other arguments are those of `run`.
+    `target` is the availability target, e.g. `"99.9%"`; the default is each service's claimed
+    availability, or 99.9%. The other arguments are those of `run`.
     """
     how = simulation(
-        replications,
-        effort,
-        years,
-        horizon,
-        rel_err,
-        max_replications,
-        seed,
-        engine,
-        method,
-        states,
+        replications=replications,
+        effort=effort,
+        years=years,
+        horizon=horizon,
+        rel_err=rel_err,
+        max_replications=max_replications,
+        seed=seed,
+        engine=engine,
+        method=method,
+        states=states,
     )
     options = given(target=target, simulation=how)
     return Slo(*ask("slo", progress, design=design(scenario, set, profile), options=options))
@@ -304,11 +304,11 @@ def load(
     seed: int | None = None,
     progress: Progress = None,
 ) -> Load:
-    """Find how busy the nodes are after the loss of some of them, and how much demand survives.
+    """Compute node utilisation and the remaining capacity after node losses.
 
-    At least one service needs a demand. Up to `most` nodes are lost (all but one; 7 in a cluster of
-    more than 10), at once unless `how` says otherwise. `limit` is the utilisation that should not
-    be exceeded (the scenario's, or 80%).
+    At least one service must have a demand. Up to `most` nodes are lost (default: all but one, or 7
+    in a cluster of more than 10), simultaneously unless `how` says otherwise. `limit` is the
+    maximum acceptable utilisation (default: the scenario's, or 80%).
     """
     options = given(how=how, most=whole("most", most), limit=limit, seed=whole("seed", seed))
     return Load(*ask("load", progress, design=design(scenario, set, profile), options=options))
@@ -325,9 +325,9 @@ def verify(
     states: int | None = None,
     progress: Progress = None,
 ) -> Verification:
-    """Run every engine that can answer, and check that their intervals overlap.
+    """Run every applicable engine and check that their confidence intervals overlap.
 
-    Disagreement is a result (`agrees`), not an exception. Arguments are those of `run`.
+    Disagreement is a result (`agrees`), not an exception. The arguments are those of `run`.
     """
     options = given(
         replications=whole("replications", replications),

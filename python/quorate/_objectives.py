@@ -21,11 +21,11 @@ class Period:
     budget_used: Estimate
     """Mean downtime divided by the budget."""
     p50: Estimate
-    """Seconds of downtime that half of the periods do not exceed."""
+    """Median downtime per period, in seconds."""
     p95: Estimate
-    """Seconds of downtime that 95% of the periods do not exceed."""
+    """95th percentile of the downtime per period, in seconds."""
     p99: Estimate
-    """Seconds of downtime that 99% of the periods do not exceed."""
+    """99th percentile of the downtime per period, in seconds."""
 
 
 def _period(raw: dict[str, Any]) -> Period:
@@ -44,11 +44,11 @@ class Objective:
     """One service, compared with its service level objective."""
 
     target: float
-    """The availability to reach."""
+    """The availability target."""
     measure: str
     """`requests` if the service has a demand, else `time`."""
     availability: Estimate
-    """Share of time in which it is up."""
+    """Share of time that the service is up."""
     request_availability: Estimate
     """Share of requests that succeed."""
     month: Period
@@ -81,7 +81,7 @@ class Slo(Result, Named[Objective], Table):
         return self.services
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         estimates = ("breach_probability", "budget_used", "p50_s", "p95_s", "p99_s")
         rows = [
             {"service": name, "period": period}
@@ -96,18 +96,18 @@ class Slo(Result, Named[Objective], Table):
 
 @dataclass(frozen=True)
 class Utilisation:
-    """How busy the remaining nodes are; 1 is all that a node has."""
+    """Utilisation of the remaining nodes; 1 is a node's full capacity."""
 
     mean: float
-    """Mean over the nodes and the choices of lost nodes, at the day's mean demand."""
+    """Mean over all nodes and combinations of lost nodes, at the daily mean demand."""
     worst: float
-    """The busiest node in the worst choice, at the day's mean demand."""
+    """The busiest node in the worst combination, at the daily mean demand."""
     peak_mean: float
     """As `mean`, in the busiest hour."""
     peak_worst: float
     """As `worst`, in the busiest hour."""
     documented: float | None
-    """The figure that the scenario quotes from a document."""
+    """The utilisation that the scenario claims."""
 
 
 @dataclass(frozen=True)
@@ -115,7 +115,7 @@ class ServiceLoad:
     """The requests of one service after a loss of nodes."""
 
     up: int
-    """The number of choices of lost nodes after which it is up."""
+    """The number of combinations of lost nodes that the service survives."""
     wait_s: float | None
     """Mean wait in seconds; `None` if it is never up or the queue grows without bound."""
     peak_wait_s: float | None
@@ -131,15 +131,15 @@ class LoadAfterLoss:
     lost: int
     """The number of lost nodes."""
     choices: int
-    """The number of choices of lost nodes that were simulated."""
+    """The number of combinations of lost nodes that were simulated."""
     cpu: Utilisation
     memory: Utilisation
     services: dict[str, ServiceLoad]
     """The services that have a demand."""
     capacity_factor: float | None
-    """The multiple of the demand that stays below the limit; `None` if there is no bound."""
+    """The largest demand multiplier that stays within the limit; `None` if unbounded."""
     unserved: tuple[str, ...]
-    """Services that no node serves after some choice; the utilisation leaves out their work."""
+    """Services that are down in some combination; the utilisation excludes their load."""
 
 
 class Load(Result, Table):
@@ -147,7 +147,7 @@ class Load(Result, Table):
 
     @property
     def limit(self) -> float:
-        """The utilisation that should not be exceeded."""
+        """The maximum acceptable utilisation."""
         return float(self.raw["limit"])
 
     @property
@@ -170,7 +170,7 @@ class Load(Result, Table):
         ]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         rows = [
             row_of(row, ("lost", "choices"))
             | {f"{of}_{name}": row[of][name] for of in ("cpu", "memory") for name in _OF_RESOURCE}

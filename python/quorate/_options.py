@@ -19,7 +19,7 @@ FilePath: TypeAlias = "str | os.PathLike[str]"
 Share: TypeAlias = "float | str"
 """`0.9999` or `"99.99%"`."""
 Duration: TypeAlias = "float | str"
-"""Seconds, or a text such as `"10y"`."""
+"""Seconds, or a string such as `"10y"`."""
 
 
 def given(**options: object) -> dict[str, Any]:
@@ -34,11 +34,12 @@ def listed(values: FilePath | Iterable[FilePath]) -> list[str]:
 
 
 def design(scenario: Scenario, set: Settings, profile: FilePath | None) -> dict[str, Any]:
-    """Say where a design comes from and what is changed in it."""
+    """Build the source and the overrides of a design."""
     return {"source": written(scenario), "options": given(set=changes(set), profile=profile)}
 
 
 def simulation(
+    *,
     replications: int | None,
     effort: Effort | None,
     years: float | None,
@@ -52,7 +53,7 @@ def simulation(
 ) -> dict[str, Any]:
     """Collect the options that all simulating functions share."""
     if engine not in get_args(Engine):
-        message = f"engine is {engine!r}: write one of {', '.join(get_args(Engine))}"
+        message = f"engine is {engine!r}: use one of {', '.join(get_args(Engine))}"
         raise ValueError(message)
     return given(
         replications=whole("replications", replications),

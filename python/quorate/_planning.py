@@ -13,26 +13,26 @@ from ._values import read_overrides
 
 @dataclass(frozen=True)
 class Change:
-    """One change of a design, simulated on the same random numbers as the design itself."""
+    """One change to a design, simulated with the same random numbers as the baseline."""
 
     id: str
-    """Its name, as `changes` of `advise` takes it."""
+    """The id that the `changes` argument of `advise` accepts."""
     text: str
-    """What is different."""
+    """A description of the change."""
     set: dict[str, str]
-    """The overrides that reproduce it, as `set` takes them."""
+    """The overrides that reproduce it, in the form that `set` accepts."""
     applies: bool
-    """Whether it could be tried."""
+    """Whether it could be evaluated."""
     because: str | None
-    """Why it could not be tried."""
+    """Why it could not be evaluated."""
     downtime: Estimate | None
-    """Seconds of downtime a year with the change."""
+    """Downtime with the change, in seconds per year."""
     saved: Estimate | None
-    """Seconds of downtime a year that it saves; negative if it does harm."""
+    """Downtime saved, in seconds per year; negative if the change adds downtime."""
     failed_share: Estimate | None
     """Share of requests that fail with the change, if that was measured."""
     saved_failed_share: Estimate | None
-    """Share of requests that it saves, if that was measured."""
+    """Reduction in the share of failed requests, if that was measured."""
     cost_per_year: float | None
     """In the currency of the price list."""
     cost_per_minute: float | None
@@ -59,7 +59,7 @@ class Advice(Result, Table):
 
     @property
     def downtime(self) -> Estimate:
-        """Seconds of downtime a year of that service without any change."""
+        """Baseline downtime of that service, in seconds per year."""
         return from_minutes(self.raw["baseline"][self.service]["downtime_minutes_per_year"])
 
     @property
@@ -83,7 +83,7 @@ class Advice(Result, Table):
         ]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         plain = ("id", "text", "service", "applies", "because", "cost_per_year", "cost_per_minute")
         estimates = (
             "downtime_minutes_per_year",
@@ -97,14 +97,14 @@ class Advice(Result, Table):
 
 @dataclass(frozen=True)
 class Candidate:
-    """A design that `plan` has tried."""
+    """A design that `plan` evaluated."""
 
     groups: dict[str, int]
     """The number of nodes in each group."""
     changes: tuple[str, ...]
-    """The ids of the changes that it has."""
+    """The ids of the changes applied."""
     set: dict[str, str]
-    """The overrides that reproduce it, as `set` takes them."""
+    """The overrides that reproduce it, in the form that `set` accepts."""
     cost_per_year: float | None
     """In the currency of the price list."""
     unavailability: Estimate | None
@@ -112,9 +112,9 @@ class Candidate:
     failed_share: Estimate | None
     """Share of requests that fail, if the service has a demand."""
     failover_p99_s: float | None
-    """Seconds that 99% of the failovers do not exceed."""
+    """99th percentile of the failover time, in seconds."""
     utilisation: float | None
-    """Of the busiest node at the daily peak, after the loss that the target names."""
+    """Utilisation of the busiest node at the daily peak, after the target's node losses."""
     meets: bool
     """Whether it meets every target."""
     verdict: str
@@ -140,7 +140,7 @@ class Plan(Result, Table):
 
     @property
     def designs(self) -> list[Candidate]:
-        """All designs that were tried, the cheapest first."""
+        """All evaluated designs, cheapest first."""
         return [
             Candidate(
                 dict(one["groups"]),
@@ -166,7 +166,7 @@ class Plan(Result, Table):
         return None if index is None else self.designs[index]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         plain = (
             "nodes",
             "changes",
@@ -185,12 +185,12 @@ class Plan(Result, Table):
 
 @dataclass(frozen=True)
 class Trial:
-    """A value that `solve_for` has tried."""
+    """A value that `solve_for` evaluated."""
 
     at: float
-    """The factor on the present value; for a count, the count."""
+    """The multiplier of the current value; for a count, the count itself."""
     set: dict[str, str]
-    """The overrides that reproduce it, as `set` takes them."""
+    """The overrides that reproduce it, in the form that `set` accepts."""
     unavailability: Estimate
     """Share of time."""
     failed_share: Estimate | None
@@ -212,12 +212,12 @@ class Solution(Result, Table):
 
     @property
     def at(self) -> Estimate | None:
-        """The factor on the present value; for a count, the smallest that is enough."""
+        """The multiplier of the current value; for a count, the smallest sufficient count."""
         return optional(self.raw["at"])
 
     @property
     def set(self) -> dict[str, str]:
-        """The overrides that reach the target, as `set` takes them; empty if none do."""
+        """The overrides that reach the target, in the form that `set` accepts; empty if none do."""
         return {one["path"]: one["then"] for one in self.raw["turned"] if one["then"] is not None}
 
     @property
@@ -244,6 +244,6 @@ class Solution(Result, Table):
         ]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         names = ("at", "set"), ("unavailability", "failed_share")
         return columns_of([row_of(one, *names) for one in self.raw["tried"]], row_of({}, *names))

@@ -1,4 +1,4 @@
-"""A bar on stderr, for terminals and notebooks."""
+"""A progress bar on stderr, for terminals and notebooks."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ _WIDTH = 30
 
 
 class Bar:
-    """Draws one line again and again, and takes it away at the end."""
+    """Redraws a single line, and clears it at the end."""
 
     def __init__(self) -> None:
         self._began = time.monotonic()

@@ -29,12 +29,12 @@ def import_configuration(
     profile: FilePath | None = None,
     name: str | None = None,
 ) -> Import:
-    """Make a scenario from the configuration files of a cluster (`docs/import.md`).
+    """Build a scenario from a cluster's configuration files (`docs/import.md`).
 
-    `paths` are folders with a copy of each host's `/etc`, one host's own, or single files. `hosts`
-    gives files or folders by host, e.g. `{"db1": "copies/galera.cnf"}`. `profile` is the failure
-    profile of the scenario and `name` its name; the default is that of the folder. No file is
-    written: pass `.scenario` of the result to `run`.
+    `paths` are single files, one host's `/etc`, or folders with a copy of each host's `/etc`.
+    `hosts` maps host names to files or folders, e.g. `{"db1": "copies/galera.cnf"}`. `profile` is
+    the scenario's failure profile and `name` its name (default: the folder's name). No file is
+    written: pass the result's `.scenario` to `run`.
     """
     options = given(profile=profile, name=name)
     return Import(*ask("import", None, files=_files(paths, hosts), options=options))
@@ -58,22 +58,22 @@ def audit(
     states: int | None = None,
     progress: Progress = None,
 ) -> Audit:
-    """Find mistakes in the configuration files of a cluster, and what each costs in downtime.
+    """Find mistakes in a cluster's configuration files, and estimate the downtime each causes.
 
-    `no_cost` only reads the files and simulates nothing. `paths`, `hosts` and `profile` are as in
+    `no_cost` checks the files without simulating. `paths`, `hosts` and `profile` are as in
     `import_configuration`, the other arguments as in `run`.
     """
     how = simulation(
-        replications,
-        effort,
-        years,
-        horizon,
-        rel_err,
-        max_replications,
-        seed,
-        engine,
-        method,
-        states,
+        replications=replications,
+        effort=effort,
+        years=years,
+        horizon=horizon,
+        rel_err=rel_err,
+        max_replications=max_replications,
+        seed=seed,
+        engine=engine,
+        method=method,
+        states=states,
     )
     options = given(profile=profile, no_cost=bool(no_cost), simulation=how)
     return Audit(*ask("audit", progress, files=_files(paths, hosts), options=options))

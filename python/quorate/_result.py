@@ -44,8 +44,13 @@ def read_diagnostics(raw: Iterable[dict[str, Any]]) -> list[Diagnostic]:
     ]
 
 
+def english(text: dict[str, str] | None) -> str | None:
+    """Select the English version of an optional bilingual text."""
+    return None if text is None else text["en"]
+
+
 class Result:
-    """The answer to a question. It prints as the command line prints it."""
+    """The base class of results. `print(result)` shows the full text report."""
 
     def __init__(self, raw: dict[str, Any], text: str = "") -> None:
         self.settings: dict[str, Any] = raw.pop("settings", {})
@@ -72,6 +77,11 @@ class Causes:
     """The breakdown of the downtime of one service."""
 
     raw: dict[str, Any]
+
+    @property
+    def main_cause(self) -> str | None:
+        """The main cause in an English sentence; `None` without downtime or a known root cause."""
+        return english(self.raw.get("main_cause"))
 
     @property
     def root_causes(self) -> dict[str, float]:

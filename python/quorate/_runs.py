@@ -1,4 +1,4 @@
-"""What runs, comparisons and sweeps have found."""
+"""Results of `run`, `compare` and `sweep`."""
 
 from __future__ import annotations
 
@@ -8,44 +8,44 @@ from functools import cached_property
 from typing import Any
 
 from ._estimate import Estimate, Quantiles, optional
-from ._result import Causes, Diagnostic, Result
+from ._result import Causes, Diagnostic, Result, english
 from ._table import Named, Table, as_html, as_text, columns_of, row_of
 
 _HEAD = (
     "service",
     "availability",
     "nines",
-    "downtime a year",
-    "outages a year",
+    "downtime per year",
+    "outages per year",
     "failover p50, p99",
 )
 
 
 @dataclass(frozen=True)
 class Year:
-    """The downtime of a single year, taken at random."""
+    """The distribution of the downtime in a single year."""
 
     how: str
     """`exact`, `approximate` or `simulated`."""
     no_downtime: float
     """Probability of a year without downtime."""
     any_downtime: float
-    """Probability of a year with some."""
+    """Probability of a year with any downtime."""
     p50_s: float
-    """Seconds that half of the years do not exceed."""
+    """Median downtime, in seconds."""
     p90_s: float
-    """Seconds that nine years of ten do not exceed."""
+    """90th percentile of the downtime, in seconds."""
     p99_s: float
-    """Seconds that 99 years of a hundred do not exceed."""
+    """99th percentile of the downtime, in seconds."""
 
 
 class Service(Causes):
-    """What was found about one service. A year has 8766 h."""
+    """The results for one service. A year is 8766 h."""
 
     def __init__(self, name: str, raw: dict[str, Any], curves: dict[str, Any]) -> None:
         self.name = name
         self.raw = raw
-        """Everything, as in `services.NAME` of `quorate run --format json`."""
+        """The JSON of `services.NAME` in `quorate run --format json`."""
         self._curves = curves
 
     def _estimate(self, name: str, unit: str) -> Estimate:
@@ -55,43 +55,48 @@ class Service(Causes):
         return optional(self.raw.get(name), unit)
 
     @property
+    def label(self) -> str:
+        """The English display name, or `name` if the scenario gives none."""
+        return english(self.raw.get("label")) or self.name
+
+    @property
     def availability(self) -> Estimate:
-        """Share of time in which it is up."""
+        """Share of time that the service is up."""
         return self._estimate("availability", "share")
 
     @property
     def unavailability(self) -> Estimate:
-        """Share of time in which it is not, which keeps its digits where that is rare."""
+        """Share of time that the service is not up; more precise than `1 - availability`."""
         return self._estimate("unavailability", "share")
 
     @property
     def nines(self) -> Estimate:
-        """Availability in nines: 99.9% are 3."""
+        """Availability in nines: 99.9% is 3."""
         return self.unavailability.nines()
 
     @property
     def downtime(self) -> Estimate:
-        """Seconds of downtime a year."""
+        """Downtime in seconds per year."""
         return self._estimate("downtime_s_per_year", "s/year")
 
     @property
     def outages(self) -> Estimate:
-        """Outages a year."""
+        """Outages per year."""
         return self._estimate("outages_per_year", "1/year")
 
     @property
     def data_loss_events(self) -> Estimate | None:
-        """How often a year its replicated systems lose acknowledged writes; simulation tells."""
+        """Events per year in which acknowledged writes are lost; from simulation only."""
         return self._perhaps("data_loss_events", "1/year")
 
     @property
     def lost_seconds(self) -> Estimate | None:
-        """The writes of how many seconds they lose in a year."""
+        """Seconds of acknowledged writes lost per year."""
         return self._perhaps("lost_seconds", "s/year")
 
     @property
     def planned_downtime(self) -> Estimate | None:
-        """Seconds of planned downtime a year, where there is maintenance."""
+        """Planned downtime in seconds per year, if the scenario has maintenance."""
         return self._perhaps("planned_downtime_s_per_year", "s/year")
 
     @property
@@ -101,23 +106,23 @@ class Service(Causes):
 
     @property
     def failed_share(self) -> Estimate | None:
-        """Share of requests that fail, where the service has a demand."""
+        """Share of requests that fail, if the service has a demand."""
         load = self.raw.get("load")
         return None if load is None else Estimate.read(load["failed_share"], "share")
 
     @property
     def read_only(self) -> Estimate | None:
-        """Share of time in which it is not up but readable, where the scenario has such a rule."""
+        """Share of time that the service is read-only, if it has a `read_only` rule."""
         return self._perhaps("read_only", "share")
 
     @property
     def up_at_end(self) -> Estimate:
-        """Probability that it is up at the horizon."""
+        """Probability that the service is up at the end of the horizon."""
         return self._estimate("up_at_end", "share")
 
     @property
     def no_outage(self) -> Estimate:
-        """Probability that there is no outage up to the horizon."""
+        """Probability of no outage within the horizon."""
         return self._estimate("no_outage", "share")
 
     @property
@@ -127,22 +132,22 @@ class Service(Causes):
 
     @property
     def outage_lengths(self) -> Quantiles | None:
-        """Lengths of the outages in seconds; `None` where there were none."""
+        """Outage durations in seconds; `None` if there was no outage."""
         return Quantiles.read(self.raw["outage_s"], self.availability.confidence)
 
     @property
     def failover(self) -> Quantiles | None:
-        """Seconds from a fault to the service restored, where nothing had to be repaired for it."""
+        """Seconds from a fault to recovery, for outages that ended without a repair."""
         return Quantiles.read(self.raw["failover_s"], self.availability.confidence)
 
     @property
     def outage_curve(self) -> tuple[list[float], list[float]]:
-        """Lengths in seconds, and the share of outages that are no longer: ready for a plot."""
+        """The CDF of outage durations: seconds, and cumulative shares."""
         return self._curve("outage_s")
 
     @property
     def failover_curve(self) -> tuple[list[float], list[float]]:
-        """Times in seconds, and the share of failovers that take no longer: ready for a plot."""
+        """The CDF of failover times: seconds, and cumulative shares."""
         return self._curve("failover_s")
 
     def _curve(self, name: str) -> tuple[list[float], list[float]]:
@@ -151,18 +156,18 @@ class Service(Causes):
 
     @property
     def year(self) -> Year | None:
-        """How good and how bad a single year can be, where the horizon has one."""
+        """The distribution of annual downtime, if the horizon is at least a year."""
         raw = self.raw.get("year")
         return None if raw is None else Year(**raw)
 
     @property
     def nodes_down(self) -> dict[int, float]:
-        """Share of the downtime by nodes down when its outage began; 3 is three or more."""
+        """Share of the downtime by nodes down at the start of the outage; 3 means 3 or more."""
         return {one["nodes"]: one["share"] for one in self.raw["nodes_down"]}
 
     @property
     def claimed(self) -> float | None:
-        """The availability that somebody claimed, as the scenario has it."""
+        """The claimed availability, as stated in the scenario."""
         claimed: float | None = self.raw.get("claimed")
         return claimed
 
@@ -183,7 +188,7 @@ class Service(Causes):
 
 
 class Run(Result, Named[Service], Table):
-    """What was found about a scenario: its services by name.
+    """The results for a scenario, by service name.
 
     As a table it has a row for each service.
     """
@@ -208,31 +213,31 @@ class Run(Result, Named[Service], Table):
 
     @property
     def engine(self) -> str:
-        """The engine that made the numbers."""
+        """The engine that computed the result."""
         return str(self.raw["engine"])
 
     @property
     def seed(self) -> int:
-        """The seed of all random numbers: the same one gives the same result."""
+        """The random seed; the same seed gives the same result."""
         return int(self.raw["seed"])
 
     @property
     def replications(self) -> int:
-        """How often the horizon was played."""
+        """The number of simulation runs."""
         return int(self.raw["replications"])
 
     @property
     def simulated_years(self) -> float:
-        """Years of all replications together."""
+        """Total simulated years over all simulation runs."""
         return float(self.raw["simulated_years"])
 
     @property
     def warnings(self) -> list[str]:
-        """What to read before trusting the numbers."""
+        """Caveats to read before relying on the numbers."""
         return list(self.raw["warnings"])
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         return columns_of(_rows(self, {}))
 
     def __repr__(self) -> str:
@@ -244,7 +249,7 @@ class Run(Result, Named[Service], Table):
 
 @dataclass(frozen=True)
 class Difference:
-    """What one design has more of than another, on the same random numbers."""
+    """The difference between two designs, simulated with common random numbers."""
 
     a: str
     """The first design."""
@@ -252,13 +257,13 @@ class Difference:
     """The second design."""
     service: str
     unavailability: Estimate
-    """Share of time: that of `a` minus that of `b`."""
+    """The unavailability of `a` minus that of `b`."""
     failed_share: Estimate | None = None
-    """The same for the share of failed requests, where both have a demand."""
+    """The same for the share of failed requests, if both have a demand."""
 
 
 class Comparison(Result, Named[Run], Table):
-    """Several designs on the same random numbers: their runs by name.
+    """The results for several designs, by name, simulated with common random numbers.
 
     As a table it has a row for each design and service.
     """
@@ -284,7 +289,7 @@ class Comparison(Result, Named[Run], Table):
         return [read(raw) for raw in self.raw["differences"]]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         return columns_of([row for run in self.values() for row in _rows(run, {})])
 
     def _repr_html_(self) -> str:
@@ -294,7 +299,7 @@ class Comparison(Result, Named[Run], Table):
 
 @dataclass(frozen=True)
 class Point:
-    """One combination of values, and what was found with it."""
+    """One combination of parameter values and its results."""
 
     values: dict[str, Any]
     """The swept values by their path, as they were given."""
@@ -312,7 +317,7 @@ class Sweep(Table):
 
     def __init__(self, points: list[Point], diagnostics: Iterable[Diagnostic] = ()) -> None:
         self.points = points
-        """All points, the last path fastest."""
+        """All points; the last path varies fastest."""
         self.diagnostics = list(diagnostics)
         """Notes and warnings about the whole sweep; the run of each point has its own."""
 
@@ -326,7 +331,7 @@ class Sweep(Table):
         return len(self.points)
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         return columns_of([row for point in self for row in _rows(point.run, point.values)])
 
     def _cells(self) -> tuple[list[str], list[list[str]]]:

@@ -1,4 +1,4 @@
-"""What replays, explorations and explanations have found."""
+"""Results of `replay`, `explore`, `explain` and `outage`."""
 
 from __future__ import annotations
 
@@ -7,16 +7,16 @@ from dataclasses import dataclass
 from typing import Any
 
 from ._estimate import Estimate
-from ._result import Causes, Result
+from ._result import Causes, Result, english
 from ._table import Table, columns_of, row_of
 
 
 @dataclass(frozen=True)
 class State:
-    """How a service is from a moment on."""
+    """The state of a service from a given time until the next change."""
 
     at_s: float
-    """Seconds from the beginning."""
+    """Seconds from the start."""
     state: str
     """`up`, `degraded`, `read_only` or `down`."""
     success: float
@@ -25,43 +25,81 @@ class State:
 
 @dataclass(frozen=True)
 class Reason:
-    """A rule that keeps services down."""
+    """A protocol rule that keeps services down."""
 
     at_s: float
-    """Seconds from the beginning."""
+    """Seconds from the start."""
     part: str
-    """The part of the scenario that has it, e.g. `galera`."""
+    """The part of the scenario that applies the rule, e.g. `galera`."""
     says: str
-    """The rule with its numbers."""
+    """The rule as a sentence, with its values."""
     nodes: tuple[str, ...]
-    """The nodes that it is about."""
+    """The nodes concerned."""
     services: tuple[str, ...]
-    """The services that are down with it."""
+    """The services that are down because of it."""
     at_end: bool
-    """Is it why a service is still down at the end?"""
+    """Whether it still keeps a service down at the end."""
+
+
+@dataclass(frozen=True)
+class Incident:
+    """An event that is reported whether or not a service is down, such as fencing."""
+
+    at_s: float
+    """Seconds from the start."""
+    kind: str
+    """`fencing`, `split_brain`, `split_brain_end`, `routing` or `lost_writes`."""
+    part: str
+    """The part of the scenario in which it happened, e.g. `pacemaker`."""
+    nodes: tuple[str, ...]
+    """The nodes concerned."""
+    by: tuple[str, ...]
+    """The nodes that performed the fencing, or that had acknowledged the lost writes."""
+    lost_seconds: float | None
+    """Seconds of acknowledged writes that were lost, if any."""
+    english: str
+    """The description in English."""
+    korean: str
+    """The description in Korean."""
+
+
+def _incidents(raw: dict[str, Any]) -> list[Incident]:
+    return [
+        Incident(
+            one["t_s"],
+            one["kind"],
+            one["part"],
+            tuple(one["nodes"]),
+            tuple(one["by"]),
+            one.get("lost_seconds"),
+            one["text"]["en"],
+            one["text"]["ko"],
+        )
+        for one in raw.get("events", ())
+    ]
 
 
 class Timeline:
-    """What became of the cluster in one replication of a fault script."""
+    """The timeline of one simulation run of a fault script."""
 
     def __init__(self, raw: dict[str, Any]) -> None:
         self.raw = raw
-        """Everything, as `quorate replay --format json` prints it."""
+        """The JSON that `quorate replay --format json` prints."""
 
     @property
     def until_s(self) -> float:
-        """Seconds from the beginning to the end."""
+        """The length of the timeline in seconds."""
         return float(self.raw["until_s"])
 
     @property
     def faults(self) -> list[tuple[float, str]]:
-        """What the script did: seconds, and words."""
+        """The script's faults: time in seconds, and description."""
         lines = self.raw["timeline"]
         return [(line["t_s"], line["name"]) for line in lines if line["what"] == "fault"]
 
     @property
     def services(self) -> dict[str, list[State]]:
-        """How each service was, change by change."""
+        """The state changes of each service."""
         return {
             name: [State(one["t_s"], one["state"], one["success"]) for one in states]
             for name, states in self.raw["services"].items()
@@ -69,7 +107,7 @@ class Timeline:
 
     @property
     def signals(self) -> dict[str, list[tuple[float, tuple[str, ...]]]]:
-        """For each signal the nodes that have it, change by change: seconds, and names."""
+        """The changes of each signal: time in seconds, and the nodes on which it is true."""
         return {
             name: [(one["t_s"], tuple(one["nodes"])) for one in changes]
             for name, changes in self.raw["signals"].items()
@@ -90,8 +128,13 @@ class Timeline:
             for one in self.raw["reasons"]
         ]
 
+    @property
+    def events(self) -> list[Incident]:
+        """Fencing, split brain, lost writes and other incidents, in order of time."""
+        return _incidents(self.raw)
+
     def outages(self, service: str) -> list[tuple[float, float]]:
-        """When the service was not up: seconds from, and seconds to."""
+        """List the outages of a service: start and end in seconds."""
         found: list[tuple[float, float]] = []
         began = None
         for one in self.services[service]:
@@ -104,18 +147,18 @@ class Timeline:
         return found if began is None else [*found, (began, self.until_s)]
 
     def downtime(self, service: str) -> float:
-        """Seconds in which the service was not up."""
+        """Total seconds that the service was not up."""
         return sum(end - begin for begin, end in self.outages(service))
 
 
 class Replay(Result):
-    """A fault script, played once or several times with fresh phases of heartbeats and checks."""
+    """One or more simulation runs of a fault script, each with new timer offsets."""
 
     def __init__(self, raw: dict[str, Any], text: str) -> None:
         super().__init__(raw, text)
-        # A single replication stands there by itself.
+        # The JSON of a single simulation run is not wrapped in a list.
         self.timelines = [Timeline(one) for one in raw.get("replications", [raw])]
-        """One for each replication."""
+        """One timeline per simulation run."""
         self.scenario: str = raw.pop("scenario")
         self.script: str = raw.pop("script")
         self.seed: int = raw.pop("seed")
@@ -133,35 +176,37 @@ class Replay(Result):
 
 @dataclass(frozen=True)
 class Loss:
-    """What is left after the loss of some nodes, with nothing repaired and nobody acting."""
+    """The outcome of losing some nodes, with no repair and no operator action."""
 
     lost: tuple[str, ...]
-    """The nodes."""
+    """The lost nodes."""
     how: str
-    """How they are lost, e.g. at once or one after the other."""
+    """How they are lost, e.g. simultaneously or in sequence."""
     services: dict[str, str]
-    """The worst that each service can come to: `up`, `degraded`, `read_only` or `down`."""
+    """The worst final state of each service: `up`, `degraded`, `read_only` or `down`."""
     rests_within_s: float
-    """The longest time in seconds until nothing changes any more."""
+    """The longest time until the cluster is stable, in seconds."""
 
 
 @dataclass(frozen=True)
 class CutSequence:
-    """Faults after which a service does not work; none of them can be left out."""
+    """A minimal sequence of faults that stops a service."""
 
     service: str
     stages: tuple[tuple[str, ...], ...]
-    """Stages after one another; in each what fails at one instant."""
+    """The stages in order; the faults within a stage are simultaneous."""
     ends: str
-    """The worst that the service comes to."""
+    """The worst final state of the service."""
     probability: float
-    """How likely it does not work then, with phases as they may come."""
+    """Probability that these faults stop the service, over random timer offsets."""
     script: str
     """A fault script (TOML) for `quorate.replay`."""
+    reason: str | None = None
+    """Why the service is down at the end of `script`, in English; `None` if not determined."""
 
 
 class Exploration(Result, Table):
-    """What is left of each service after every loss, and the shortest ways to stop one.
+    """The state of each service after every node loss, and the minimal cut sequences.
 
     As a table it has a row for each loss and service.
     """
@@ -176,12 +221,12 @@ class Exploration(Result, Table):
 
     @property
     def distance(self) -> dict[str, int | None]:
-        """The fewest faults that stop each service; `None` where none were found."""
+        """The fewest faults that stop each service; `None` if no cut sequence was found."""
         return dict(self.raw["distance"])
 
     @property
     def cut_sequences(self) -> list[CutSequence]:
-        """The shortest sequences of faults that stop a service, the shortest first."""
+        """The minimal cut sequences, shortest first."""
         return [
             CutSequence(
                 one["service"],
@@ -189,12 +234,13 @@ class Exploration(Result, Table):
                 one["ends"],
                 one["probability"],
                 one["script"],
+                english(one["reason"]["text"]) if one.get("reason") else None,
             )
             for one in self.raw["minimal_cut_sequences"]
         ]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name."""
+        """Return the columns by name."""
         rows = [
             {
                 "lost": len(loss.lost),
@@ -212,40 +258,45 @@ class Exploration(Result, Table):
 
 @dataclass(frozen=True)
 class Influence:
-    """How much the downtime follows one time or quantity."""
+    """The sensitivity of the downtime to one parameter."""
 
     parameter: str
-    """Its path, as `set` takes it."""
+    """Its path, in the form that `set` accepts."""
     value: str
-    """As it is."""
+    """Its current value."""
     elasticity: Estimate
-    """With 1 the downtime grows as the value does, with 0 it does not care."""
+    """1 means that downtime is proportional to the value, 0 that it is independent of it."""
 
 
 @dataclass(frozen=True)
 class Component:
-    """What a node, a process or a shared part means to a service."""
+    """The importance of a node, process or shared component to a service."""
 
     name: str
     kind: str
     """`node`, `process`, `shared` or `network`."""
     fussell_vesely: Estimate
-    """Share of the downtime during which it was down as well."""
+    """Share of the service's downtime during which the component was also down."""
     birnbaum: Estimate
-    """How much more likely the service is down while it is."""
+    """Increase in the probability that the service is down when the component is down."""
 
 
 class Reasons(Result, Causes):
-    """Why a service is down: causes, waits, components, and the times that matter."""
+    """The breakdown of a service's downtime: causes, waits, components and sensitivities."""
 
     @property
     def service(self) -> str:
-        """The service that this is about."""
+        """The name of the service."""
         return str(self.raw["service"])
 
     @property
+    def label(self) -> str:
+        """The service's English display name, or `service` if the scenario gives none."""
+        return english(self.raw.get("label")) or self.service
+
+    @property
     def downtime(self) -> Estimate:
-        """Seconds of downtime a year."""
+        """Downtime in seconds per year."""
         return Estimate.read(self.raw["downtime_s_per_year"], "s/year")
 
     @property
@@ -260,7 +311,7 @@ class Reasons(Result, Causes):
 
     @property
     def components(self) -> list[Component]:
-        """Everything that was ever down, the most important first."""
+        """All components that failed, most important first."""
         return [
             Component(
                 one["component"],
@@ -273,7 +324,7 @@ class Reasons(Result, Causes):
 
     @property
     def influences(self) -> list[Influence]:
-        """Times and quantities that the downtime follows, the strongest first."""
+        """Parameter sensitivities, strongest first."""
         return [
             Influence(one["parameter"], one["value"], Estimate.read(one["elasticity"]))
             for one in self.raw["sensitivity"]
@@ -285,18 +336,18 @@ class Wait:
     """A step on the critical path of an outage."""
 
     from_s: float
-    """Seconds from the beginning of the story."""
+    """Seconds from the start of the timeline."""
     lasted_s: float
     node: str | None
     """The node whose timer ran."""
     part: str
     """The part of the scenario that has the timer, e.g. `galera`."""
     words: str
-    """What was waited for."""
+    """What the service waited for."""
 
 
 class Outage(Result, Table):
-    """One outage as a story. As a table it has a row for each event of the timeline."""
+    """The timeline of one outage. As a table it has a row for each event."""
 
     @property
     def service(self) -> str:
@@ -305,29 +356,34 @@ class Outage(Result, Table):
 
     @property
     def replication(self) -> int:
-        """The replication in which it happened, counted from 0."""
+        """The simulation run in which it happened, counted from 0."""
         return int(self.raw["outage"]["replication"])
 
     @property
     def began_s(self) -> float:
-        """Seconds from the start of the replication to the outage."""
+        """Seconds from the start of the simulation run to the outage."""
         return float(self.raw["outage"]["began_s"])
 
     @property
     def lasted_s(self) -> float:
-        """Seconds in which the service was not up."""
+        """The duration of the outage in seconds."""
         return float(self.raw["outage"]["lasted_s"])
 
     @property
     def is_over(self) -> bool:
-        """Whether it ended before the replication did."""
+        """Whether it ended before the simulation run did."""
         return bool(self.raw["outage"]["is_over"])
 
     @property
     def root_cause(self) -> str | None:
-        """The event that began it."""
+        """The event that started the outage."""
         cause = self.raw.get("root_cause")
         return str(cause["cause"]) if cause else None
+
+    @property
+    def events(self) -> list[Incident]:
+        """Fencing, split brain, lost writes and other incidents, in order of time."""
+        return _incidents(self.raw)
 
     @property
     def waited_for(self) -> list[Wait]:
@@ -336,6 +392,6 @@ class Outage(Result, Table):
         return [Wait(**row_of(one, names)) for one in self.raw["outage"]["waited_for"]]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; times count from the beginning of the story."""
+        """Return the columns by name; times count from the start of the timeline."""
         names = ("t_s", "what", "name", "nodes", "state")
         return columns_of([row_of(one, names) for one in self.raw["outage"]["timeline"]])

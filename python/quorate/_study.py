@@ -18,7 +18,7 @@ _UNITS = {"_s": "s", "_s_per_year": "s/year", "_per_year": "1/year"}
 
 @dataclass(frozen=True)
 class Figure:
-    """A figure of a study; a notebook shows it."""
+    """A figure of a study; notebooks display it inline."""
 
     svg: str = field(repr=False)
     """The text of an SVG file."""
@@ -42,13 +42,13 @@ class Study:
             self.table: pa.Table = file.read()
             """All rows."""
         self.paths: list[str] = found["paths"]
-        """What differs among the points."""
+        """The names of the varied parameters."""
         self.measures: list[str] = found["measures"]
-        """What was found; each is a column, beside those that end in `_low` and `_high`."""
+        """The names of the measures; each also has a `_low` and a `_high` column."""
         self.diagnostics = read_diagnostics(found["diagnostics"])
         """All notes and warnings, with their codes."""
         self.notes = [one.english for one in self.diagnostics]
-        """Their texts, such as how many points were there already."""
+        """The texts of the diagnostics, e.g. how many points were reused."""
         self.figures = {
             name: Figure(
                 (folder / f"{name}.svg").read_text(encoding="utf-8"),
@@ -59,14 +59,14 @@ class Study:
         """Figures by the names of their files, e.g. `study-1-orders`."""
 
     def estimate(self, row: int, measure: str) -> Estimate:
-        """Give a measure of a row, counted from 0, with its interval and unit."""
+        """Return one measure of a row (counted from 0), with its confidence interval and unit."""
         ends = {"estimate": "", "low": "_low", "high": "_high"}
         raw = {key: self.table[measure + end][row].as_py() for key, end in ends.items()}
         unit = next((unit for end, unit in _UNITS.items() if measure.endswith(end)), "share")
         return Estimate.read(raw | {"confidence": self.table["confidence"][row].as_py()}, unit)
 
     def to_pandas(self) -> pd.DataFrame:
-        """Make a data frame; pandas has to be installed."""
+        """Convert to a data frame; requires pandas."""
         return self.table.to_pandas()
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> object:

@@ -34,9 +34,9 @@ Row = TypeVar("Row")
 
 
 class Named(Generic[Row]):
-    """Things by their name, in order, as a dictionary has them.
+    """An ordered collection with look-up by name.
 
-    No `Mapping`: data frames would take the names for columns.
+    It is not a `Mapping`, because data frame libraries would treat the names as columns.
     """
 
     def _named(self) -> dict[str, Row]:
@@ -55,27 +55,27 @@ class Named(Generic[Row]):
         return len(self._named())
 
     def keys(self) -> KeysView[str]:
-        """Give the names."""
+        """Return the names."""
         return self._named().keys()
 
     def values(self) -> ValuesView[Row]:
-        """Give what the names stand for."""
+        """Return the values."""
         return self._named().values()
 
     def items(self) -> ItemsView[str, Row]:
-        """Give names, and what they stand for."""
+        """Return pairs of name and value."""
         return self._named().items()
 
 
 class Table:
-    """Something with rows and columns.
+    """A result with rows and columns.
 
-    `polars.DataFrame(x)`, `pandas.DataFrame.from_arrow(x)`, `pyarrow.table(x)` and all else that
-    knows the Arrow PyCapsule interface take it as it is.
+    `polars.DataFrame(x)`, `pandas.DataFrame.from_arrow(x)`, `pyarrow.table(x)` and any other
+    consumer of the Arrow PyCapsule interface accept it directly.
     """
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         raise NotImplementedError
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> object:
@@ -85,7 +85,7 @@ class Table:
         )
 
     def to_pandas(self) -> pd.DataFrame:
-        """Make a data frame; pandas has to be installed."""
+        """Convert to a data frame; requires pandas."""
         import pandas as pd
 
         columns = self.columns()
@@ -119,7 +119,7 @@ def row_of(
 def columns_of(
     rows: Sequence[dict[str, Any]], if_empty: Iterable[str] = ()
 ) -> dict[str, list[Any]]:
-    """Turn rows into columns. Where values of several kinds meet, all become texts.
+    """Transpose rows into columns. A column of mixed types is converted to strings.
 
     `if_empty` names the columns of a table without rows.
     """
@@ -132,7 +132,7 @@ def columns_of(
 
 
 def as_text(head: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
-    """Write a table for a terminal."""
+    """Format a table for a terminal."""
     shown = [list(head), *map(list, rows[:_MANY])]
     widths = [max(len(row[at]) for row in shown) for at in range(len(head))]
     lines = [
@@ -144,7 +144,7 @@ def as_text(head: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
 
 
 def as_html(head: Sequence[str], rows: Sequence[Sequence[str]], remarks: Iterable[str] = ()) -> str:
-    """Write a table for a notebook."""
+    """Format a table for a notebook."""
 
     def line(cells: Iterable[str], tag: str) -> str:
         inner = "".join(f'<{tag} style="text-align:left">{escape(cell)}</{tag}>' for cell in cells)

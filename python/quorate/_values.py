@@ -1,4 +1,4 @@
-"""Scenarios and values as Python has them, in the words of a scenario file."""
+"""Converts Python scenarios and values to their TOML form."""
 
 from __future__ import annotations
 
@@ -10,16 +10,16 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 Scenario: TypeAlias = "str | os.PathLike[str] | Mapping[str, Any]"
-"""A path, a shipped design (`"@full-copy/4-node"`), TOML as a text, or a dictionary."""
+"""A path, a shipped design (`"@full-copy/4-node"`), a TOML string, or a dictionary."""
 
 
 def written(what: Scenario) -> dict[str, Any]:
-    """Say where a scenario or a fault script comes from."""
+    """Describe the source of a scenario or fault script for the engine."""
     if isinstance(what, Mapping):
         return {"table": plain(what, "")}
     text = os.fspath(what)
     if not isinstance(text, str):
-        message = f"a scenario is a path, a text or a dictionary, not {type(what).__name__}"
+        message = f"a scenario must be a path, a string or a dictionary, not {type(what).__name__}"
         raise TypeError(message)
     # No path has a line break in it; what is set in one line could also be a strange name.
     is_text = "\n" in text or ("=" in text and not Path(text).exists())
@@ -29,7 +29,7 @@ def written(what: Scenario) -> dict[str, Any]:
 
 
 def changes(values: Mapping[str, Any] | None) -> list[tuple[str, str]]:
-    """Make `--set` arguments of a dictionary."""
+    """Convert a dictionary to `--set` arguments."""
     return [(path, argument(value, path)) for path, value in (values or {}).items()]
 
 
@@ -40,7 +40,7 @@ def read_overrides(assignments: Iterable[str]) -> dict[str, str]:
 
 
 def argument(value: object, path: str) -> str:
-    """Write a value as `--set` takes it: texts as they are, all else as TOML."""
+    """Format a value for `--set`: strings unchanged, everything else as TOML."""
     value = plain(value, path)
     return value if isinstance(value, str) else _toml(value)
 
@@ -51,17 +51,17 @@ def whole(name: str, value: int | None, least: int = 0, most: int = 2**64 - 1) -
         return None
     number = operator.index(value)
     if not least <= number <= most:
-        message = f"{name} is {number}: write a whole number from {least} to {most}"
+        message = f"{name} is {number}: use an integer from {least} to {most}"
         raise ValueError(message)
     return number
 
 
 def plain(value: object, path: str) -> Any:  # noqa: ANN401
-    """Reduce a value to what TOML knows."""
+    """Convert a value to TOML types."""
     if type(value) in (str, bool, int, float):
         return value
     if value is None:
-        message = f"{path} is None, and a scenario has no word for that: leave it out"
+        message = f"{path} is None, which TOML cannot represent: omit it"
         raise ValueError(message)
     if isinstance(value, Mapping):
         return {str(key): plain(one, f"{path}.{key}".lstrip(".")) for key, one in value.items()}
@@ -75,7 +75,7 @@ def plain(value: object, path: str) -> Any:  # noqa: ANN401
         return str(value)
     if isinstance(value, Iterable):
         return [plain(one, path) for one in value]
-    message = f"{path} is a {type(value).__name__}, which no scenario can hold"
+    message = f"{path} is a {type(value).__name__}, which TOML cannot represent"
     raise TypeError(message)
 
 

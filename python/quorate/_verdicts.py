@@ -16,10 +16,10 @@ class CrossCheck:
     """One quantity as several engines estimate it."""
 
     of: str
-    """The service or tally."""
+    """The service or time-weighted statistic."""
     quantity: str
     values: dict[str, Estimate]
-    """By engine."""
+    """The estimates by engine."""
     disagree: tuple[tuple[str, str], ...]
     """Pairs of engines whose intervals do not overlap."""
 
@@ -34,7 +34,7 @@ class Verification(Result, Table):
 
     @property
     def engines(self) -> dict[str, str | None]:
-        """For each engine, why it has no answer; `None` if it has one."""
+        """For each engine, why it has no result; `None` if it has one."""
         return {one["engine"]: one["because"] for one in self.raw["engines"]}
 
     @property
@@ -56,7 +56,7 @@ class Verification(Result, Table):
         ]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         rows = [
             row_of(one, ("of", "quantity")) | row_of(found, ("engine",), ("value",))
             for one in self.raw["comparisons"]
@@ -76,12 +76,12 @@ class Counterexample:
     set: dict[str, str]
     seed: int
     replication: int
-    """The replication that shows it, counted from 0."""
+    """The simulation run that shows it, counted from 0."""
 
 
 @dataclass(frozen=True)
 class Claim:
-    """A statement of a document, with its verdict."""
+    """A claim with its verdict."""
 
     document: str
     id: str
@@ -98,7 +98,7 @@ class Claim:
 
 
 class Claims(Result, Table):
-    """Verdicts on the claims of documents. As a table it has a row for each claim."""
+    """The verdicts on a set of claims. As a table it has a row for each claim."""
 
     @property
     def summary(self) -> dict[str, int]:
@@ -123,7 +123,7 @@ class Claims(Result, Table):
         ]
 
     def columns(self) -> dict[str, list[Any]]:
-        """Give the columns by name; what is unknown is `None`."""
+        """Return the columns by name; unknown values are `None`."""
         names = ("document", "id", "text", "verdict", "because", "condition", "not_if")
         claims = self.claims
         return {name: [getattr(claim, name) for claim in claims] for name in names}

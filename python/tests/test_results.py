@@ -96,3 +96,28 @@ def test_comparisons_and_explorations_are_tables(pair):
     assert float(compared.differences[0].unavailability) == 0
     explored = pl.DataFrame(quorate.explore(pair, order=0))
     assert explored.filter(pl.col("lost") == 2)["state"].unique().to_list() == ["down"]
+
+
+def test_labels_and_main_causes(pair):
+    text = pair.replace("[service.both]", '[service.both]\nlabel = "Checkout"')
+    result = quorate.run(text, replications=20)
+    explained = quorate.explain(text, "both", replications=20)
+    assert result["site"].label == "site"
+    for found in (result["both"], explained):
+        assert found.label == "Checkout"
+        assert "Checkout" in found.main_cause
+
+
+def test_cut_sequences_have_reasons():
+    found = quorate.explore("@stores/consul", lost=2, order=2)
+    assert any("majority" in (cut.reason or "") for cut in found.cut_sequences)
+
+
+def test_timelines_list_incidents(pair):
+    script = "@pacemaker-drbd/faults/partition"
+    (timeline,) = quorate.replay("@pacemaker-drbd/with-fencing-delay", script)
+    fencing = next(one for one in timeline.events if one.kind == "fencing")
+    assert (fencing.nodes, fencing.by) == (("node2",), ("node1",))
+    assert "node2" in fencing.english
+    assert "펜싱" in fencing.korean
+    assert quorate.outage(pair, "both").events == []
