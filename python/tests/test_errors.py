@@ -72,6 +72,6 @@ def test_services_that_are_not_there(pair):
 
 
 def test_a_precision_that_is_not_reached_is_told(pair):
-    with pytest.warns(quorate.QuorateWarning, match="asked precision"):
+    with pytest.warns(quorate.QuorateWarning, match="requested precision"):
         found = quorate.run(pair, rel_err="0.1%", max_replications=300, engine="simulate")
     assert found.replications == 300

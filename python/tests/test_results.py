@@ -116,8 +116,8 @@ def test_cut_sequences_have_reasons():
 def test_timelines_list_incidents(pair):
     script = "@pacemaker-drbd/faults/partition"
     (timeline,) = quorate.replay("@pacemaker-drbd/with-fencing-delay", script)
-    fencing = next(one for one in timeline.events if one.kind == "fencing")
-    assert (fencing.nodes, fencing.by) == (("node2",), ("node1",))
+    fencing = next(one for one in timeline.events if one.part == "pacemaker" and one.by)
+    assert (fencing.kind, fencing.nodes, fencing.by) == ("fencing", ("node2",), ("node1",))
     assert "node2" in fencing.english
     assert "펜싱" in fencing.korean
     assert quorate.outage(pair, "both").events == []
