@@ -43,7 +43,7 @@ pub struct Causes {
 pub struct RootCause {
     /// In words, e.g. `failure of rack1`.
     pub cause: String,
-    /// What happened, e.g. `component` or `primary_crash`; docs/output.md lists them.
+    /// What happened, e.g. `component` or `primary_crash`; docs/causes.md lists them.
     pub kind: &'static str,
     /// The name in the scenario of what failed or acted; may be empty.
     pub subject: String,
