@@ -92,31 +92,31 @@ fn cases() -> Vec<Case> {
     let majority = |u: f64| 3.0 * u * u - 2.0 * u * u * u;
     vec![
         case(
-            "a server",
+            "one server",
             nodes(1, &exponential("990h"), &exponential("10h")),
             "any(node.up)",
             Truth::Known(0.01),
         ),
         case(
-            "one that is seldom down",
+            "one server, rare failures",
             nodes(1, &exponential("9990h"), &lognormal("10h")),
             "any(node.up)",
             Truth::Known(0.001),
         ),
         case(
-            "a pair with long repairs",
+            "two servers, long repairs",
             nodes(2, &exponential("4950h"), &lognormal("50h")),
             "any(node.up)",
             Truth::Known(down(4950.0, 50.0).powi(2)),
         ),
         case(
-            "a majority of three",
+            "majority of three",
             nodes(3, &exponential("10000h"), &gamma("20h")),
             "majority(node.up)",
             Truth::Known(majority(down(10_000.0, 20.0))),
         ),
         case(
-            "an address that moves",
+            "virtual IP (Keepalived)",
             format!(
                 "[process.keepalived]\n[protocol.keepalived]\nkind = \"keepalived\"\n{}",
                 nodes(2, &exponential("2y"), &exponential("4h"))
@@ -125,19 +125,19 @@ fn cases() -> Vec<Case> {
             Truth::Long(12_800),
         ),
         case(
-            "a pair that is well looked after",
+            "two servers, fast repairs",
             nodes(2, &exponential("2y"), &lognormal("4h")),
             "any(node.up)",
             Truth::Known(down(17_532.0, 4.0).powi(2)),
         ),
         case(
-            "a majority of five",
+            "majority of five",
             nodes(5, &exponential("1y"), &exponential("12h")),
             "majority(node.up)",
             Truth::Known(majority_of_five(down(8766.0, 12.0))),
         ),
         case(
-            "three of which one is enough",
+            "one of three",
             nodes(3, &exponential("4000h"), &lognormal("5h")),
             "any(node.up)",
             Truth::Known(down(4000.0, 5.0).powi(3)),
@@ -327,7 +327,7 @@ fn two_hundred_seeds_hold_the_truth() {
     }
     for (command, held) in COMMANDS.iter().zip(totals) {
         let share = f64::from(held) / f64::from(seeds);
-        println!("{command}: {:.1}% over all", 100.0 * share);
+        println!("{command}: {:.1}% overall", 100.0 * share);
         assert!(share >= 0.93, "{command}: {share}");
     }
     assert!(worst.is_empty(), "below 89%: {worst:?}");
