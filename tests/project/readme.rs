@@ -1,109 +1,163 @@
-//! The examples of the README and the tour are run: every `console` block that begins with a
-//! quorate command must print exactly what the page shows. A `toml NAME` block is a file beside it.
+//! The examples of the manual are run: each `$ quorate ...` line of a `console` block must print
+//! exactly the lines below it. A `toml NAME` block is a file that the page's commands can use.
 //!
-//! `UPDATE_README=1 cargo test --test project readme::` writes the output anew.
+//! `UPDATE_README=1 cargo test --test project readme::` rewrites the output.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+const BLOCK: &str = "```console\n";
 const PROMPT: &str = "$ quorate ";
-const PAGES: [&str; 4] = [
-    "README.md",
-    "README.ko.md",
-    "docs/import.md",
-    "docs/tour.md",
-];
 
-struct Example {
-    command: String,
-    shown: String,
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The text in front of each example, the example, and the text after the last.
-fn split(page: &str) -> (Vec<(String, Example)>, String) {
-    let mut examples = Vec::new();
-    let mut rest = page;
-    while let Some(begin) = rest.find(&format!("```console\n{PROMPT}")) {
-        let (before, block) = rest.split_at(begin);
-        let body = block.strip_prefix("```console\n").expect("found above");
-        let end = body.find("```").expect("a block ends");
-        let (first, shown) = body[..end].split_once('\n').expect("a command line");
-        let command = first.strip_prefix(PROMPT).expect("a prompt").to_owned();
-        let example = Example {
-            command,
-            shown: shown.to_owned(),
-        };
-        examples.push((before.to_owned(), example));
-        rest = &body[end + 3..];
+/// All Markdown files of the manual, as paths from the repository's root.
+fn pages() -> Vec<String> {
+    fn walk(folder: &Path, pages: &mut Vec<String>) {
+        for entry in std::fs::read_dir(folder).expect("a folder") {
+            let path = entry.expect("an entry").path();
+            if path.is_dir() {
+                walk(&path, pages);
+            } else if path.extension().is_some_and(|extension| extension == "md") {
+                let relative = path.strip_prefix(root()).expect("in the repository");
+                pages.push(relative.to_string_lossy().into_owned());
+            }
+        }
     }
-    (examples, rest.to_owned())
+    let top = [
+        "README.md",
+        "README.ko.md",
+        "CHANGELOG.md",
+        "CONTRIBUTING.md",
+    ];
+    let mut pages = Vec::from(top.map(str::to_owned));
+    walk(&root().join("docs"), &mut pages);
+    walk(&root().join("scenarios"), &mut pages);
+    pages
 }
 
-/// A folder in which the commands of a page work: its files, the shipped designs, and the
-/// configuration files of a cluster.
+fn read(page: &str) -> String {
+    std::fs::read_to_string(root().join(page)).expect(page)
+}
+
+/// A folder in which the commands of a page work: its files, the shipped designs and studies, and
+/// the configuration files of a cluster.
 fn folder(name: &str, page: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name.replace('/', "-"));
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).expect("a folder");
     let links = [
         ("scenarios", "scenarios"),
+        ("studies", "studies"),
         ("tests/data/clusters/database", "copies"),
     ];
     for (shipped, name) in links {
-        let shipped = Path::new(env!("CARGO_MANIFEST_DIR")).join(shipped);
-        std::os::unix::fs::symlink(shipped, folder.join(name)).expect("a link");
+        std::os::unix::fs::symlink(root().join(shipped), folder.join(name)).expect("a link");
     }
     for block in page.split("```toml ").skip(1) {
         let (file, text) = block.split_once('\n').expect("a name and a text");
         let text = text.split("```").next().unwrap_or_default();
-        std::fs::write(folder.join(file), text).expect("a file");
+        let file = folder.join(file);
+        std::fs::create_dir_all(file.parent().expect("a folder")).expect("a folder");
+        std::fs::write(file, text).expect("a file");
     }
     folder
 }
 
-/// Runs a command line; `?` in a path stands for one character, as in a shell.
-fn run(command: &str, folder: &Path) -> String {
+/// The standard output of a command line, without the spaces at the ends of lines.
+fn run(arguments: &str, folder: &Path) -> String {
     let output = Command::new("sh")
         .arg("-c")
-        .arg(format!("\"$QUORATE\" {command}"))
+        .arg(format!("\"$QUORATE\" {arguments}"))
         .env("QUORATE", env!("CARGO_BIN_EXE_quorate"))
+        .env_remove("CLICOLOR_FORCE")
         .current_dir(folder)
         .output()
         .expect("a shell");
-    // A refuted claim is an answer, too.
+    // A refuted claim or an audit finding is an answer, too.
     assert!(
         matches!(output.status.code(), Some(0 | 1)),
-        "{command}: {}",
+        "{arguments}: {}",
         String::from_utf8_lossy(&output.stderr)
     );
-    String::from_utf8(output.stdout).expect("text")
+    let text = String::from_utf8(output.stdout).expect("text");
+    text.lines()
+        .map(|line| line.trim_end().to_owned() + "\n")
+        .collect()
 }
 
-/// Tables are padded at the right; nobody can see that on a page.
-fn trimmed(text: &str) -> String {
-    let lines: Vec<&str> = text.lines().map(str::trim_end).collect();
-    lines.join("\n") + "\n"
+/// The page with what its commands print today.
+fn with_current_output(name: &str, page: &str) -> String {
+    let folder = folder(name, page);
+    let mut parts = page.split(BLOCK);
+    let mut current = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (block, text) = part.split_once("```").expect("a block ends");
+        assert!(block.starts_with(PROMPT), "{name}: {block}");
+        current += BLOCK;
+        for arguments in block.lines().filter_map(|line| line.strip_prefix(PROMPT)) {
+            current += &format!("{PROMPT}{arguments}\n{}", run(arguments, &folder));
+        }
+        current += &format!("```{text}");
+    }
+    current
 }
 
 #[test]
 fn the_examples_print_what_the_pages_show() {
     let update = std::env::var_os("UPDATE_README").is_some();
-    for name in PAGES {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(name);
-        let page = std::fs::read_to_string(&path).expect(name);
-        let folder = folder(name, &page);
-        let (examples, tail) = split(&page);
-        assert!(!examples.is_empty(), "{name} has examples");
-        let mut anew = String::new();
-        for (before, Example { command, shown }) in &examples {
-            let printed = trimmed(&run(command, &folder));
-            if !update {
-                assert_eq!(*shown, printed, "{name}: $ quorate {command}");
-            }
-            anew += &format!("{before}```console\n{PROMPT}{command}\n{printed}```");
-        }
+    let mut pages = pages();
+    pages.retain(|name| read(name).contains(BLOCK));
+    assert!(pages.iter().any(|name| name == "docs/tutorial.md"));
+    for name in pages {
+        let page = read(&name);
+        let current = with_current_output(&name, &page);
         if update {
-            std::fs::write(path, anew + &tail).expect("the page can be written");
+            std::fs::write(root().join(&name), current).expect("the page can be written");
+            continue;
+        }
+        for (shown, printed) in page.split(BLOCK).zip(current.split(BLOCK)) {
+            assert_eq!(shown, printed, "{name}");
         }
     }
+}
+
+/// The anchors that GitHub gives the headings of a page.
+fn anchors(page: &str) -> Vec<String> {
+    let anchor = |heading: &str| {
+        let title = heading.trim_start_matches('#').trim().to_lowercase();
+        let is_kept = |c: &char| c.is_alphanumeric() || " -_".contains(*c);
+        title
+            .chars()
+            .filter(is_kept)
+            .collect::<String>()
+            .replace(' ', "-")
+    };
+    let headings = page.lines().filter(|line| line.starts_with('#'));
+    headings.map(anchor).collect()
+}
+
+#[test]
+fn links_lead_to_files_and_headings() {
+    let mut broken = Vec::new();
+    for name in pages() {
+        let page = read(&name);
+        let prose: String = page.split("```").step_by(2).collect();
+        let links = prose.split("](").skip(1);
+        for link in links.filter_map(|rest| Some(rest.split_once(')')?.0)) {
+            let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
+            let target = match file {
+                "" => root().join(&name),
+                file => root().join(&name).with_file_name(file),
+            };
+            let text = std::fs::read_to_string(&target).unwrap_or_default();
+            let has_anchor = anchor.is_empty() || anchors(&text).iter().any(|one| one == anchor);
+            if !(link.contains("://") || target.exists() && has_anchor) {
+                broken.push(format!("{name}: {link}"));
+            }
+        }
+    }
+    assert!(broken.is_empty(), "{broken:#?}");
 }
