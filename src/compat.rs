@@ -563,12 +563,13 @@ pub(crate) mod names {
     }
 
     pub mod runner_outcome {
-        pub use crate::diagnostic::saved::{
-            DECLARED_STATIC_MODEL as REPEATED, STATIC_MODEL as ARITHMETIC,
-        };
+        pub const ARITHMETIC: &str =
+            "this is a static k-of-n model: only nodes fail, and failover takes no time";
+        pub const REPEATED: &str = "this scenario is marked as a static k-of-n model, not a design";
 
         pub fn is_of_arithmetic(note: &str) -> bool {
-            crate::diagnostic::saved::of_note(note).is_some()
+            [ARITHMETIC, REPEATED].contains(&note)
+                || crate::diagnostic::saved::of_note(note).is_some()
         }
     }
 

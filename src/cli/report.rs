@@ -6,7 +6,7 @@ use super::options::Format;
 use super::output::print;
 use super::{Ending, Failure, Outcome, say};
 use crate::api::variants::price_list;
-use crate::diagnostic::{Language, message};
+use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::escape;
 use crate::report::files::json;
 use crate::report::files::replace::replace;
@@ -65,11 +65,8 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
     let settings = Settings {
         title: arguments.title.clone(),
         language: language.unwrap_or(LANGUAGES[0]),
-        service: arguments.service.clone(),
+        service: (arguments.service.clone()).filter(|service| is_known(&found, service)),
     };
-    if let Some(service) = &settings.service {
-        check_service(&found, service)?;
-    }
     // One figure shows all designs of the page, or none does.
     let figure = match figures.as_slice() {
         [only] => Some(only.as_str()),
@@ -116,16 +113,15 @@ fn add_folder(found: &mut Results, folder: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A misspelt service would silently give the recommendation for all services.
-fn check_service(found: &Results, service: &str) -> Result<(), Failure> {
+/// Whether the results have this service. Warns if not, because the report then covers all services.
+fn is_known(found: &Results, service: &str) -> bool {
     let known = found.services();
-    match known.is_empty() || known.contains(&service) {
-        true => Ok(()),
-        false => Err(Failure::Other(format!(
-            "the results have no service `{service}`; expected one of: {}",
-            known.join(", ")
-        ))),
+    let is_known = known.is_empty() || known.contains(&service);
+    if !is_known {
+        let unknown = Diagnostic::warning("report-unknown-service").value("name", service);
+        say::diagnostic(&unknown.value("known", known));
     }
+    is_known
 }
 
 /// The verdict of the report and where it is, in one line.

@@ -7,11 +7,11 @@ use serde::Deserialize;
 use serde_json::Value;
 
 /// The note that earlier releases wrote for `static-model`.
-pub const STATIC_MODEL: &str =
+const STATIC_MODEL: &str =
     "only nodes fail here and nothing has to react: this is arithmetic and no cluster";
 
 /// The note that earlier releases wrote for `declared-static-model`.
-pub const DECLARED_STATIC_MODEL: &str =
+const DECLARED_STATIC_MODEL: &str =
     "this scenario only repeats somebody's arithmetic, and is no design";
 
 /// The `diagnostics` of a result in JSON. Without that key, the diagnostics that its `notes` stand

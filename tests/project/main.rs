@@ -9,3 +9,4 @@ mod published;
 mod readme;
 mod scenario_docs;
 mod systems;
+mod wording;

@@ -102,7 +102,7 @@ fn services_that_disagree_get_no_recommendation() {
         &["the service “web”", "No design is best for every service"],
     );
     let misspelt = run(&["report", &out, "--service", "wbe"]);
-    assert!(misspelt.code == Some(2) && misspelt.stderr.contains("both, web"));
+    assert!(misspelt.code == Some(0) && misspelt.stderr.contains("both, web"));
 
     let prices = here.join("prices.toml");
     let list = "currency = 'KRW'\nyears = 1\n[item.node_db]\ntext = ''\nonce = 0\nper_year = 600\nsource = 'x'";

@@ -74,3 +74,17 @@ fn a_fault_has_its_text_and_its_line_in_the_timeline() {
     writer.fault(&player, 0);
     assert_eq!(writer.changes[0].what, What::Fault(0));
 }
+
+#[test]
+fn the_constants_for_static_models_match_the_notes_of_results() {
+    use quorate::diagnostic::Diagnostic;
+    use quorate::runner::outcome::{ARITHMETIC, REPEATED, is_of_arithmetic};
+    for (code, constant) in [
+        ("static-model", ARITHMETIC),
+        ("declared-static-model", REPEATED),
+    ] {
+        let note = Diagnostic::note(code).to_string();
+        assert_eq!(note, constant);
+        assert!(is_of_arithmetic(&note));
+    }
+}
