@@ -232,11 +232,11 @@ mod tests {
             (r#"{ "template": "galerra" }"#, "did you mean `galera`"),
             (
                 r#"{ "template": "galera", "nodes": 1 }"#,
-                "takes 2 to 64 nodes, not 1",
+                "needs 2 to 64 nodes, not 1",
             ),
             (
                 r#"{ "template": "pacemaker-drbd", "nodes": 3 }"#,
-                "takes 2 nodes, not 3",
+                "needs 2 nodes, not 3",
             ),
             (
                 r#"{ "template": "galera", "sites": 4 }"#,

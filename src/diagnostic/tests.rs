@@ -49,7 +49,10 @@ fn every_code_is_defined_once_in_both_languages_with_the_same_placeholders() {
         assert!(codes.insert(code), "{code} is defined twice");
         let [english, korean] = [Language::English, Language::Korean].map(|l| entry.template(l));
         assert!(!english.is_empty() && !korean.is_empty(), "{code}");
-        let is_flag = |word: &str| word.trim_start_matches(['(', '`']).starts_with("--");
+        let is_flag = |word: &str| {
+            let name = word.trim_start_matches(['(', '`']).strip_prefix("--");
+            name.is_some_and(|name| name.starts_with(char::is_alphabetic))
+        };
         let mut words = english.split(' ').chain(korean.split(' '));
         assert!(
             !words.any(is_flag),

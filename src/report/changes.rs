@@ -3,6 +3,7 @@
 //! They are looked up by id, so that saved results of any release get them too.
 
 use crate::diagnostic::{Language, Wording, message};
+use crate::report::settings;
 use crate::runner::analysis::modification::{ONE_FEWER, ONE_MORE, TUNE};
 use crate::scenario::advice::{Catalogue, Headline, Risk};
 use std::sync::LazyLock;
@@ -27,10 +28,10 @@ pub(crate) fn title(id: &str, set: &[String], language: Language) -> Option<Stri
     let mut assignments = set.iter().rev().filter_map(|one| one.split_once('='));
     let title = if let Some(path) = id.strip_prefix(TUNE) {
         match assignments.find(|(known, _)| *known == path) {
-            Some((_, value)) => message("change-set").value("value", value),
+            Some((_, value)) => message("change-set").value("value", mean_or_value(value)),
             None => message("change-tune"),
         }
-        .value("path", path)
+        .value("name", settings::name(path, language))
     } else if id.starts_with(ONE_MORE) || id.starts_with(ONE_FEWER) {
         let size = assignments.next().and_then(|(path, count)| {
             Some((path.strip_prefix("node.")?.strip_suffix(".count")?, count))
@@ -46,6 +47,15 @@ pub(crate) fn title(id: &str, set: &[String], language: Language) -> Option<Stri
         return None;
     };
     Some(title.text(Wording::neutral(language)))
+}
+
+/// A TOML value for people. A distribution is shown by its mean.
+fn mean_or_value(text: &str) -> String {
+    let value = text.parse::<toml::Value>().ok();
+    let shown = value
+        .as_ref()
+        .map(|value| value.get("mean").unwrap_or(value));
+    settings::value(shown.and_then(toml::Value::as_str).unwrap_or(text))
 }
 
 /// A side effect of a change that the downtime does not show, as a phrase: `can lose writes`.

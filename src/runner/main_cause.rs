@@ -12,7 +12,7 @@ use crate::scenario::document::Value;
 use crate::scenario::{ProtocolSpec, Scenario};
 
 /// Columns of the sentence: two lines of 100 with a short introduction.
-const WIDEST: usize = 170;
+const WIDEST: usize = 175;
 
 /// Root causes that are the loss of one server.
 const ONE_SERVER: [&str; 3] = ["server_crash", "primary_crash", "active_crash"];

@@ -253,7 +253,7 @@ fn json_of_run_has_the_published_names() {
         );
     }
     has(service, &["root_causes", "mechanisms"]);
-    assert_eq!(keys(&service["attribution"][0]), ["cause", "share"]);
+    assert_eq!(keys(&service["attribution"][0]), ["cause", "share", "text"]);
 }
 
 #[test]

@@ -113,7 +113,7 @@ fn nothing_is_overwritten_and_limits_are_said() {
         (vec!["new", "pair"], "pair.toml already exists"),
         (
             vec!["new", "pacemaker-drbd", "--nodes", "5"],
-            "takes 2 nodes, not 5",
+            "needs 2 nodes, not 5",
         ),
         (
             vec!["new", "galera", "--sites", "4"],

@@ -45,7 +45,7 @@ fn a_warning_carries_its_services_and_values() {
     assert_eq!(warning.services, ["web", "api"]);
     assert_eq!(warning.values["replications"], 3);
     let korean = warning.text(Wording::neutral(Language::Korean));
-    assert!(korean.starts_with("web, api: 반복 3회"), "{korean}");
+    assert!(korean.starts_with("web, api: 시뮬레이션 3회"), "{korean}");
 }
 
 #[test]

@@ -40,7 +40,7 @@ fn refuted_claims_are_counted_named_and_listed_first() {
         next_command(&text).iter().map(String::as_str),
     ));
     assert_eq!(ran.code, Some(1));
-    assert!(ran.stdout.contains("web is down"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("=> web: down"), "{}", ran.stdout);
     assert!(korean(&asked, 30).contains("web 서비스는 중단됩니다"));
 }
 

@@ -215,11 +215,18 @@ fn conditions(cases: &[(String, Truth)], facts: &[Fact], style: Style) -> Diagno
         };
         (label.value("case", case), *truth)
     };
+    let size = |fact: &Fact| match &fact.about {
+        About::Loss(found) => Some(found.nodes),
+        _ => None,
+    };
+    // Losses of one size differ only in their failure mode.
+    let is_one_size = facts.iter().all(|fact| size(fact) == size(&facts[0]));
+    let of_fact = |fact: &Fact| match &fact.about {
+        About::Loss(found) if is_one_size => (failure_mode(found), fact.supports()),
+        _ => (label(fact, style), fact.supports()),
+    };
     let labelled: Vec<(Diagnostic, Truth)> = match cases {
-        [] => (facts
-            .iter()
-            .map(|fact| (label(fact, style), fact.supports())))
-        .collect(),
+        [] => facts.iter().map(of_fact).collect(),
         _ => cases.iter().map(of_case).collect(),
     };
     let with = |truths: &[Truth]| {

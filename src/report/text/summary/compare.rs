@@ -374,10 +374,9 @@ fn lost_writes(summary: &mut Summary, designs: &[RunOutcome]) {
     let most_frequent = |design| Some((design, *design::losses(design).first()?));
     let mut losses: Vec<(&RunOutcome, _)> = designs.iter().filter_map(most_frequent).collect();
     losses.sort_by(|(_, (_, a)), (_, (_, b))| b.estimate.total_cmp(&a.estimate));
-    let losses = losses.iter().map(|(design, (system, per_year))| {
+    let losses = losses.iter().map(|(design, (_, per_year))| {
         message("compare-loss-of-design")
             .value("design", &design.scenario)
-            .value("system", system)
             .value("frequency", digits::frequency(per_year))
     });
     let losses: Vec<Diagnostic> = losses.collect();

@@ -113,23 +113,27 @@ pub(super) fn method(summary: &Summary, designs: &[&RunOutcome]) -> Vec<String> 
         Some(design) if design.engine_kind() == EngineKind::Rare => message("method-rare"),
         Some(design) => simulated(design.replications, design.horizon_years),
     };
+    let mut diagnostics = designs.iter().flat_map(|design| &design.diagnostics);
+    let how = match diagnostics.any(|one| one.is("refined-by-splitting")) {
+        true => message("method-refined").value("method", how),
+        false => how,
+    };
     let mut profiles: Vec<&str> = designs
         .iter()
         .filter_map(|one| one.profile.as_deref())
         .collect();
     profiles.sort_unstable();
     profiles.dedup();
-    let line = match profiles.is_empty() {
-        true => message("method-without-profile"),
-        false => message("method-with-profile").value("profiles", profiles),
-    };
+    let rates =
+        (!profiles.is_empty()).then(|| message("method-with-profile").value("profiles", profiles));
     let limit = match designs.iter().all(|design| design.exact) {
         true => message("method-exact"),
         false => message("method-sampling-error-only"),
     };
-    [line.value("method", how), limit]
+    let lines = [Some(how), rates, Some(limit)].into_iter().flatten();
+    lines
         .map(|line| format!("{}.", summary.text(&line)))
-        .into()
+        .collect()
 }
 
 /// The size of a simulation.

@@ -114,7 +114,10 @@ fn rough(estimate: f64) -> Estimate {
 
 /// The strongest MTBF or MTTR, and the strongest of the other settings.
 fn strongest(explanation: &Explanation, language: Language) -> impl Iterator<Item = Diagnostic> {
-    let is_notable = |one: &&Sensitivity| one.elasticity.estimate.abs() >= NOTABLE_ELASTICITY;
+    let is_notable = |one: &&Sensitivity| {
+        let is_significant = one.elasticity.low > 0.0 || one.elasticity.high < 0.0;
+        is_significant && one.elasticity.estimate.abs() >= NOTABLE_ELASTICITY
+    };
     let is_assumption = |one: &&Sensitivity| {
         let field = one.parameter.rsplit('.').next();
         matches!(field, Some("failure" | "repair"))
@@ -131,8 +134,13 @@ fn strongest(explanation: &Explanation, language: Language) -> impl Iterator<Ite
 
 fn effect(sentence: Diagnostic, one: &Sensitivity, language: Language) -> Diagnostic {
     let elasticity = &one.elasticity;
-    let is_precise = elasticity.high - elasticity.low < 0.5 * elasticity.estimate.abs();
-    let size = significant(elasticity.estimate.abs(), 1 + i32::from(is_precise));
+    let is_precise = elasticity.high - elasticity.low < 0.2 * elasticity.estimate.abs();
+    let [low, high] = [elasticity.low.abs(), elasticity.high.abs()];
+    let size = match is_precise {
+        true => message("explain-effect").value("size", significant(elasticity.estimate.abs(), 2)),
+        false => (message("explain-effect-range").value("low", significant(low.min(high), 2)))
+            .value("high", significant(low.max(high), 2)),
+    };
     sentence
         .value("name", settings::name(&one.parameter, language))
         .value("size", size)

@@ -33,12 +33,11 @@ impl Tolerance {
         number.value("count", self.count)
     }
 
-    /// `2 node failures`; none if it is unknown.
+    /// `2 node failures`; none if no failure is known to be tolerated.
     fn failures(self) -> Option<Diagnostic> {
         let failures = match (self.is_exact, self.count) {
-            (true, 0) => message("explore-no-failure"),
+            (_, 0) => return None,
             (true, _) => message("explore-failures"),
-            (false, 0) => return None,
             (false, _) => message("explore-at-least-failures"),
         };
         Some(failures.value("count", self.count))
@@ -177,7 +176,14 @@ impl View<'_> {
         };
         let groups: Vec<_> = self.services.chunk_by(|a, b| a.1 == b.1).collect();
         let shared = self.services[0].1.failures().filter(|_| groups.len() == 1);
+        let is_fragile = |(_, one): &(&str, Tolerance)| one.is_exact && one.count == 0;
         let sentence = match (shared, &self.services[..]) {
+            (_, [only]) if is_fragile(only) => {
+                message("explore-service-stops").value("service", (self.labels)(only.0))
+            }
+            (_, all) if all.len() == self.found.start.len() && all.iter().all(is_fragile) => {
+                message("explore-all-stop").value("count", all.len())
+            }
             (Some(failures), [(only, _)]) => message("explore-service-tolerates")
                 .value("service", (self.labels)(only))
                 .value("failures", failures),
@@ -323,11 +329,17 @@ impl View<'_> {
             message("explore-column-cut"),
             message("explore-column-reason"),
         ];
+        let is_used = |mark: &str| rows.iter().any(|row| row[2].contains(mark));
+        let legend = [
+            Some(message("explore-legend")),
+            is_used(" + ").then(|| message("explore-legend-together")),
+            is_used(" ?").then(|| message("explore-legend-sometimes")),
+        ];
         SummaryTable {
             header: header.iter().map(|label| summary.text(label)).collect(),
             rows,
             numeric: vec![1],
-            legend: vec![summary.text(&message("explore-legend"))],
+            legend: Vec::from_iter(legend.iter().flatten().map(|line| summary.text(line))),
         }
     }
 
