@@ -65,13 +65,15 @@ const diagram = ({ title, nodes, shared }, width) => {
     const icon = svg("path", { class: "icon", d: `M${x - 6} ${top + 3.5}h12v4.5h-12zm0 4.5h12v4.5h-12zm2 -2.2h1.5m-1.5 4.5h1.5` });
     return [box(column.witness ? "server witness" : "server", left(i), right(i), top, bottom - top), icon];
   });
-  const nameOf = (column) => (column.witness ? word("witness") : column.group);
+  const nameOf = (column) => (column.witness ? word("witness") : column.group === "server" ? word("server") : column.group);
   const names = runsOf(columns, (column) => `${column.site}/${nameOf(column)}/${column.count > 1 ? columns.indexOf(column) : ""}`).flatMap(([, first, last]) => {
     const column = columns[first];
     const name = column.count > 1 ? `${nameOf(column)} \u00d7${column.count}` : nameOf(column);
-    const fits = length(name) <= DIAGRAM.squeeze * (step - inset);
+    // The icon already says "server", and a number fits the narrowest column.
+    const isNumbered = columns.every((one) => one.group === "server" && one.count === 1 && !one.witness);
+    const fits = isNumbered || length(name) <= DIAGRAM.squeeze * (step - inset - 4);
     const spans = fits ? Array.from({ length: last - first + 1 }, (_, i) => [first + i, first + i]) : [[first, last]];
-    return spans.map(([a, b]) => text(name, left(a), right(b), top + 2 * row - 4, undefined, "dim"));
+    return spans.map(([a, b]) => text(isNumbered ? String(a + 1) : name, left(a) + 2, right(b) - 2, top + 2 * row - 4, undefined, "dim"));
   });
   const systems = shown.map((bar, i) => {
     const runs = runsOf(columns, bar.runs).filter(([isThere]) => isThere);

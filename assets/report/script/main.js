@@ -13,6 +13,7 @@ const controls = () => {
 // `focused` is the control that caused it, which keeps the keyboard focus.
 const draw = (focused) => {
   root.lang = state.language;
+  if (sheetTitle() !== data.title) document.title = sheetTitle();
   const first = sheet();
   const parts = [comparison, why, change, matters, studyFigures, appendix, objectives, claims, survives, outage, method];
   const details = make("div", { class: "details" }, parts.map((part) => part()));

@@ -1,9 +1,9 @@
 // Lays out the first page, whose texts the program has composed, and fits it to one A4 sheet.
 // The printable height under the margins of @page, less a reserve, and the font sizes to try.
-const PAPER = { heightMm: 266, sizesPt: [10.5, 10, 9.5, 9, 8.5, 8, 7.5] };
+const PAPER = { heightMm: 266, usualPt: 8.5, sizesPt: [10.5, 10, 9.5, 9, 8.5, 8, 7.5] };
 
 // A number stays on one line with its unit or its hyphenated word, and a short cell is not wrapped.
-const unbroken = (text) => text.split(/(\d[\d,.]*(?:-[a-z]+| (?:ms|s|min|h|days?|years?|[A-Z]{3}))\b)/)
+const unbroken = (text) => text.split(/(\d[\d,.]*(?:-[a-z]+| (?:ms|s|min|h|days?|years?|refuted|supported|conditional|undecided|[A-Z]{3}))\b)/)
   .map((part, i) => (i % 2 ? make("span", { class: "short" }, part) : part));
 // A heading may wrap inside the name of a setting.
 const breakable = (text) => text.split(/(?<=[._])(?=[a-z])/).map((part, i) => [i ? make("wbr") : null, part]);
@@ -12,18 +12,32 @@ const cellContent = (cell) => [make("span", { class: cell.text.length <= 12 ? "v
   cell.note ? [" ", make("span", { class: "note" }, unbroken(cell.note))] : null];
 const sheetTable = ({ title, header, text_columns: texts, rows, foot, legend }, heading = "h2") => {
   const kind = (cell, i) => `${cell.tone} ${i < texts ? "words" : "number"}`;
-  // A short row ends in an empty cell that takes the rest of its width.
-  const line = (cells) => make("tr", {}, cells.map((cell, i) => make("td", { class: kind(cell, i) }, cellContent(cell))),
-    cells.length < header.length ? make("td", { colspan: header.length - cells.length }) : null);
+  // The last cell of a short row belongs to no column, and takes the rest of the width.
+  const line = (cells) => make("tr", {}, cells.map((cell, i) => {
+    const span = i === cells.length - 1 ? header.length - i : 1;
+    return make("td", span > 1 ? { class: `${cell.tone} words`, colspan: span } : { class: kind(cell, i) }, cellContent(cell));
+  }));
   return make("div", { class: "block" }, make(heading, {}, title),
     make("div", { class: "scroll", tabindex: "0" }, make("table", {},
       make("thead", {}, make("tr", {}, header.map((cell, i) => make("th", { scope: "col", class: kind(cell, i) }, headContent(cell))))),
       make("tbody", {}, rows.map(line)), foot.length ? make("tfoot", {}, foot.map(line)) : null)),
     legend.length ? make("p", { class: "legend" }, legend.join(" ")) : null);
 };
+// A command is for the engineer at the screen, not for the reader of the printout.
+const sheetCommand = (remark, command) => [
+  make("div", { class: "screen" }, make("p", {}, remark),
+    make("pre", {}, command.split(" ").map((part, i) => [i ? " " : "", part.startsWith("--") ? make("span", { class: "short" }, part) : part]))),
+  make("p", { class: "printed" }, word("not_evaluated"))];
 const sheetList = ({ title, items, remark, command }) => make("div", { class: "block" }, make("h2", {}, title),
   items.length ? make("ul", {}, items.map((item) => make("li", {}, cellContent(item)))) : null,
-  remark ? make("p", { class: items.length ? "legend" : null }, remark) : null, command ? make("pre", {}, command.split(" ").map((part, i) => [i ? " " : "", part.startsWith("--") ? make("span", { class: "short" }, part) : part])) : null);
+  command ? sheetCommand(remark, command) : remark ? make("p", { class: items.length ? "legend" : null }, remark) : null);
+// Without a title from the user or from a claims file, the data have only the names of the designs.
+const sheetTitle = () => {
+  const all = data.designs?.length ? data.designs : [...new Set(Object.values(data.names ?? {}).flat())].sort().map((name) => ({ name }));
+  if (!all.length || data.title !== all.map((one) => one.name).join(", ")) return data.title;
+  const real = all.filter((one) => !one.claim);
+  return real.length === 1 ? word("title_of_one", real[0].name) : word("title_of_several", real.length);
+};
 // A page that must be the same on every day has no date of its own.
 const dateText = () => {
   const fixed = root.dataset.date;
@@ -40,7 +54,7 @@ const sheet = () => {
     return all;
   }, []);
   return make("article", { class: "sheet" },
-    make("header", {}, make("div", {}, make("div", { class: "kicker" }, data.study ? word("study") : word("report")), make("h1", {}, data.title)),
+    make("header", {}, make("div", {}, make("div", { class: "kicker" }, data.study ? word("study") : word("report")), make("h1", {}, sheetTitle())),
       make("time", { datetime: root.dataset.date }, dateText())),
     make("div", { class: `answer ${headline.tone}` }, make("p", { class: "headline" }, unbroken(headline.text)), paragraphs.map((one) => make("p", { class: one.tone }, unbroken(one.text)))),
     tables.map((one) => sheetTable(one)),
@@ -51,18 +65,24 @@ const sheet = () => {
 };
 
 // Measures a copy at the width of the paper. What does not fit at the smallest size that is still
-// readable continues on a second sheet; nothing is cut off.
+// readable continues on a second sheet; nothing is cut off. In a compact layout, the notes of
+// all cells stand beside their numbers instead of under them.
 const fitToPaper = (page) => {
   const copy = page.cloneNode(true);
   const paper = make("div", { class: "paper", "aria-hidden": "true" }, copy);
   document.body.append(paper);
-  const fits = (size) => {
+  const fits = ({ size, isCompact }) => {
+    copy.classList.toggle("compact", isCompact);
     copy.style.fontSize = `${size}pt`;
     const isTooWide = [...copy.querySelectorAll(".scroll")].some((one) => one.scrollWidth > one.clientWidth + 1);
     return !isTooWide && copy.offsetHeight <= (PAPER.heightMm * 96) / 25.4;
   };
-  const size = PAPER.sizesPt.find(fits);
+  const layouts = PAPER.sizesPt.flatMap((size) => [false, true].map((isCompact) => ({ size, isCompact })));
+  // The roomy layout is easier to read, and worth a smaller font down to the usual size of print.
+  const roomy = layouts.filter((one) => !one.isCompact && one.size >= PAPER.usualPt);
+  const { size, isCompact = false } = [...roomy, ...layouts].find(fits) ?? {};
   paper.remove();
+  page.classList.toggle("compact", isCompact);
   page.style.setProperty("--print-size", `${size ?? PAPER.sizesPt.at(-1)}pt`);
   root.dataset.fits = size ?? "no";
 };

@@ -38,6 +38,6 @@ const method = () => {
   return section("method", make("p", {}, word("method_text")),
     rows.length ? table(["design", "engine", "seed", "replications", "years", "fingerprint"].map((key) => word(key)), rows) : null,
     notes.length ? make("h3", {}, word("notes")) : null, notes.length ? make("ul", {}, notes.map((text) => make("li", {}, text))) : null,
-    make("h3", {}, word("reproduce")), make("p", {}, word("reproduce_text")),
-    data.old ? make("p", {}, word("reproduce_old")) : null, make("pre", {}, data.commands.join("\n")));
+    make("div", { class: "whole" }, make("h3", {}, word("reproduce")), make("p", {}, word("reproduce_text")),
+      data.old ? make("p", {}, word("reproduce_old")) : null, make("pre", {}, data.commands.join("\n"))));
 };

@@ -15,14 +15,16 @@ const player = (lines) => {
   };
   let at = times.length > 1 ? 1 : 0;
   let timer = null;
-  const board = make("div");
+  const board = make("div", { class: "board" });
   const events = make("ol", { class: "events" });
   const position = make("span", { class: "soft", "aria-live": "polite" });
   const words = (line) => {
     if (line.what === "signal") return `${line.name}: ${(line.nodes ?? []).join(", ") || word("no_nodes")}`;
     if (line.what === "service") return `\u21d2 ${label(line.name)}: ${known(line.state)}`;
-    return `** ${line.name}`;
+    if (line.what === "fault") return (state.language === "ko" && line.name_ko) || capitalised(line.name);
+    return line.text;
   };
+  const tone = (line) => (line.what !== "service" ? line.what : line.state === "up" ? "up" : "down");
   const colour = (s) => (s === "up" ? "var(--good)" : s === "down" ? "var(--bad)" : "var(--open)");
   const lanes = () => {
     const [width, left, height] = [720, 130, 26];
@@ -65,14 +67,28 @@ const player = (lines) => {
     }
     playing.textContent = word(timer === null ? "play" : "pause");
   } } }, word("play"));
-  events.append(...lines.filter((line) => line.t_s > times[0] || line.what !== "signal").map((line) => make("li", { "data-t": line.t_s, class: line.what === "service" ? (line.state === "up" ? "up" : "down") : null }, make("span", { class: "clock" }, clock(line.t_s)), words(line))));
+  events.append(...lines.filter((line) => line.t_s > times[0] || line.what !== "signal").map((line) => make("li", { "data-t": line.t_s, class: tone(line) }, make("span", { class: "clock" }, clock(line.t_s)), make("span", {}, words(line)))));
   draw();
   return make("div", { class: "player" }, make("div", { class: "steps" },
     make("button", { type: "button", on: { click: () => go(at - 1) } }, word("previous")),
     make("button", { type: "button", on: { click: () => go(at + 1) } }, word("next")), playing, position), board, events);
 };
+// The changes of an outage with its root cause, reasons and incidents, in the order of time.
+const outageLines = ({ outage: { timeline }, root_cause: cause, reasons = [], events = [] }) => {
+  const start = timeline[0].t_s;
+  const said = (what, t_s, text) => ({ what, t_s: Math.max(t_s, start), text });
+  const reason = ({ t_s, part, says, says_ko: korean, nodes }) => {
+    const text = (state.language === "ko" && korean) || says;
+    const isNamed = nodes.every((node) => text.split(/[ ,:]/).includes(node));
+    return said("reason", t_s, `${word("down_because")} (${part}): ${text}${isNamed ? "" : ` [${nodes.join(", ")}]`}`);
+  };
+  const rootText = () => (cause.t_s < start ? word("root_earlier", phrase(cause.cause), time(start - cause.t_s)) : word("root_cause", phrase(cause.cause)));
+  // The sort is stable: at one time, the cause comes before the changes and their reasons.
+  return [...(cause ? [said("incident", cause.t_s, rootText())] : []), ...timeline, ...reasons.map(reason),
+    ...events.map((event) => said("incident", event.t_s, `${event.part}: ${event.text[state.language]}`))].sort((a, b) => a.t_s - b.t_s);
+};
 const outage = () => {
   const told = results("explain").filter((one) => one.outage?.timeline?.length);
-  return told.length ? section("outage", told.flatMap(({ scenario, service, outage: one }) => [
-    make("p", {}, word("outage_text", one.number, quoted(service), time(one.lasted_s), scenario)), player(one.timeline)])) : null;
+  return told.length ? section("outage", told.flatMap((one) => [
+    make("p", {}, word("outage_text", one.outage.number, quoted(one.service), time(one.outage.lasted_s), one.scenario)), player(outageLines(one))])) : null;
 };

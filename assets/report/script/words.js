@@ -12,7 +12,8 @@ const own = (table, key) => (table && Object.hasOwn(table, key) ? table[key] : k
 const phrase = (text) => own(state.language === "ko" ? data.korean : data.english, text);
 const label = (service) => own(summary().labels, service);
 const quoted = (service) => `\u201c${label(service)}\u201d`;
-const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+// In Korean, a leading Latin letter belongs to a name.
+const capitalised = (text) => (state.language === "en" ? text.charAt(0).toUpperCase() + text.slice(1) : text);
 const word = (key, ...values) => {
   const entry = strings[key];
   const text = entry ? (entry[state.language] ?? entry.en) : key;

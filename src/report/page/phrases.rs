@@ -27,6 +27,13 @@ pub fn of<'a>(results: impl Iterator<Item = &'a Value>, language: Language) -> M
                 add(text(&share["cause"]), causes::condition(share, language));
             }
         }
+        let root = &result["root_cause"];
+        if root.is_object() {
+            add(text(&root["cause"]), causes::root(root, language));
+        }
+        for wait in list(&result["waited_for"]) {
+            add(text(&wait["words"]), causes::wait(wait, language));
+        }
         for change in list(&result["changes"]) {
             add(text(&change["text"]), change_title(change, language));
         }

@@ -68,6 +68,27 @@ fn assert_says(part: &Value, words: &[&str]) {
 }
 
 #[test]
+fn an_outage_has_its_cause_reasons_and_lost_writes_in_korean() {
+    let here = folder("report-outage");
+    let scenario = text(&here.join("patroni.toml"));
+    succeeds(&["new", "patroni", "-o", &scenario]);
+    let out = saved(&here, &["explain", &scenario, "--outage", "1"]);
+    let data = reported(&[&out]);
+    let cause = "프라이머리 서버 장애";
+    assert_says(&data["summary"]["ko"]["answers"][0], &[cause]);
+    let reason = data["explain"]["reasons"][0]["says_ko"].as_str();
+    assert!(!reason.expect("a reason").is_ascii());
+    if let Some(browser) = Browser::find() {
+        let page = here.join("report.html");
+        succeeds(&["report", &out, "--lang", "ko", "-o", &text(&page)]);
+        let drawn = browser.dom(&page);
+        assert!(drawn.contains(&format!("<span>근본 원인: {cause}")));
+        assert!(drawn.contains("<span>중단 사유 (pg): "));
+        assert!(drawn.contains("<span>pg: 승인된 쓰기"));
+    }
+}
+
+#[test]
 fn services_that_disagree_get_no_recommendation() {
     let (here, out) = compared("report-disagree", [1, 2]);
     let summary = &reported(&[&out])["summary"];

@@ -6,7 +6,7 @@ use crate::report::page::saved::{list, text};
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone};
 use serde_json::Value;
 
-/// Refuted claims that are quoted where the first page has no other table.
+/// Claims that are quoted where the first page has no other table, the refuted ones first.
 const MAX_QUOTED: usize = 6;
 
 pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
@@ -34,19 +34,36 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
     let parts: Vec<_> = parts.map(|(n, text)| text.value("count", n)).collect();
     let answer = message("report-claims").value("count", claims.len());
     (sheet.answers).push(words.answer(tone, answer.value("parts", parts)));
-    if sheet.tables.is_empty() && tone == Tone::Bad {
-        let row = |claim: &&Value| {
-            let reason = claim_reason(claim, words.language());
-            vec![Cell::new(text(&claim["text"])), Cell::new(reason)]
-        };
-        let hidden = with("refuted").count().saturating_sub(MAX_QUOTED);
+    if sheet.tables.is_empty() {
+        let labels = [
+            ("refuted", message("report-refuted"), Tone::Bad),
+            ("depends", message("report-conditional"), Tone::Open),
+            ("undecided", message("report-undecided"), Tone::Open),
+            ("supported", message("report-supported"), Tone::Good),
+            ("unbound", message("report-not-testable"), Tone::Plain),
+        ];
+        let mut rows = Vec::new();
+        for (verdict, label, tone) in labels {
+            let label = words.cell(label).tone(tone);
+            for claim in with(verdict) {
+                let statement = Cell::new(text(&claim["text"]));
+                let reason = Cell::new(claim_reason(claim, words.language()));
+                rows.push(vec![statement, label.clone(), reason]);
+            }
+        }
+        let hidden = rows.len().saturating_sub(MAX_QUOTED);
+        rows.truncate(MAX_QUOTED);
         let more = (hidden > 0).then(|| message("report-more-claims").value("count", hidden));
-        let header = [message("report-statement"), message("report-finding")];
+        let header = [
+            message("report-statement"),
+            message("report-verdict"),
+            message("report-finding"),
+        ];
         sheet.tables.push(Table {
-            title: words.text(message("report-refuted-claims")),
+            title: words.text(message("report-checked-claims")),
             header: header.map(|label| words.cell(label)).to_vec(),
-            text_columns: 2,
-            rows: with("refuted").take(MAX_QUOTED).map(row).collect(),
+            text_columns: 3,
+            rows,
             foot: Vec::new(),
             legend: more.into_iter().map(|one| words.sentence(one)).collect(),
         });

@@ -19,7 +19,8 @@ const MAX_CHANGES: usize = 3;
 pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
     let words = page.words;
     if sheet.answers.is_empty() {
-        sheet.answers.extend(baseline(page));
+        let answer = baseline(page).or_else(|| outage(page));
+        sheet.answers.extend(answer);
     }
     let items = main_causes(page, designs);
     if !items.is_empty() {
@@ -44,6 +45,21 @@ fn baseline(page: &Composer<'_>) -> Option<Cell> {
         .value("service", page.named(service))
         .value("downtime", page.words.duration(&seconds));
     Some(page.words.answer(Tone::Plain, text))
+}
+
+/// The outage that `explain` has followed, where nothing else gives an answer.
+fn outage(page: &Composer<'_>) -> Option<Cell> {
+    let (design, result) = page.found.of_kind("explain").next()?;
+    let seconds = result["outage"]["lasted_s"].as_f64()?;
+    let root = result.get("root_cause")?;
+    if result["outage"]["is_over"] != true {
+        return None;
+    }
+    let answer = (message("report-one-outage").value("design", design))
+        .value("service", page.named(text(&result["service"])))
+        .value("time", page.words.time(seconds))
+        .value("cause", causes::saved::root(root, page.words.language()));
+    Some(page.words.answer(Tone::Plain, answer))
 }
 
 /// One cause for each of the best designs, or for the worst services of a single design.
@@ -153,6 +169,16 @@ fn best_changes(page: &Composer<'_>, designs: &Designs<'_>) -> Option<List> {
     Some(list)
 }
 
+/// Whether a change only tunes a setting that another change also sets.
+fn repeats(change: &Value, other: &Value) -> bool {
+    let Some(path) = text(&change["id"]).strip_prefix("tune-") else {
+        return false;
+    };
+    let assignment = format!("{path}=");
+    let mut set = list(&other["set"]).map(text);
+    set.any(|one| one.trim_start_matches("protocol.").starts_with(&assignment))
+}
+
 /// The result of `advise`.
 struct Advice<'a, 'b> {
     page: &'b Composer<'a>,
@@ -199,7 +225,13 @@ impl<'b> Advice<'_, 'b> {
         let (with_harm, mut helpful): (Vec<_>, Vec<_>) =
             savings.partition(|(change, _)| entries(&change["services"]).any(harms));
         helpful.sort_by(|(_, a), (_, b)| b.estimate.total_cmp(&a.estimate));
-        (helpful, with_harm.len())
+        let mut distinct: Vec<(&'b Value, Estimate)> = Vec::new();
+        for (change, saved) in helpful {
+            if !distinct.iter().any(|(better, _)| repeats(change, better)) {
+                distinct.push((change, saved));
+            }
+        }
+        (distinct, with_harm.len())
     }
 
     fn effect(&self, change: &Value) -> Diagnostic {

@@ -41,7 +41,7 @@ impl Timeline {
             Event::Fault(_) => true,
         });
         let lines: Vec<_> = shown
-            .map(|(t_s, event)| JsonLine::new(t_s, event))
+            .map(|(t_s, event)| JsonLine::new(self, t_s, event))
             .collect();
         serde_json::to_value(lines).unwrap_or_default()
     }
@@ -114,6 +114,9 @@ struct JsonLine<'a> {
     t_s: f64,
     what: &'static str,
     name: &'a str,
+    /// A fault in Korean, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    name_ko: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     nodes: Option<&'a [String]>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -121,16 +124,21 @@ struct JsonLine<'a> {
 }
 
 impl<'a> JsonLine<'a> {
-    fn new(t_s: f64, event: &'a Event) -> Self {
+    fn new(timeline: &'a Timeline, t_s: f64, event: &'a Event) -> Self {
         let (what, name, nodes, state) = match event {
             Event::Fault(text) => ("fault", text, None, None),
             Event::Signal(name, nodes) => ("signal", name, Some(nodes.as_slice()), None),
             Event::Service(name, state, _) => ("service", name, None, Some(*state)),
         };
+        let name_ko = match event {
+            Event::Fault(text) => Some(timeline.fault_in(text, Language::Korean)),
+            _ => None,
+        };
         JsonLine {
             t_s,
             what,
             name,
+            name_ko,
             nodes,
             state,
         }
@@ -175,6 +183,7 @@ impl<'a> JsonTimeline<'a> {
         };
         for (t_s, event) in timeline.events() {
             json.add(t_s, event);
+            json.timeline.push(JsonLine::new(timeline, t_s, event));
         }
         json
     }
@@ -195,6 +204,5 @@ impl<'a> JsonTimeline<'a> {
                 self.services.entry(name).or_default().push(change);
             }
         }
-        self.timeline.push(JsonLine::new(t_s, event));
     }
 }

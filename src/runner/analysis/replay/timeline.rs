@@ -47,7 +47,7 @@ pub struct RuleLine {
     pub services: Vec<String>,
     /// Whether it still keeps a service down at the end.
     pub at_end: bool,
-    #[serde(skip)]
+    #[serde(rename = "says_ko")]
     pub(crate) korean: String,
     /// Whether it is only the false part of the service's expression.
     #[serde(skip)]
