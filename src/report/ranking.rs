@@ -3,6 +3,7 @@
 //! It works on plain numbers, so that live and saved results get the same verdict.
 
 use crate::estimate::Estimate;
+use crate::runner::outcome::ServiceOutcome;
 
 /// Relative difference below which two exact results are equal.
 const TOLERANCE: f64 = 1e-6;
@@ -156,6 +157,30 @@ fn rank(
         service: service.to_owned(),
         best,
         worse,
+    }
+}
+
+/// The unavailability that users see, which decides a claim in every kind of output.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Experienced {
+    pub share: Estimate,
+    /// Whether it is a share of requests, because more of them fail than downtime explains.
+    pub is_by_requests: bool,
+}
+
+impl Experienced {
+    pub fn new(unavailability: Estimate, failed_share: Option<Estimate>) -> Experienced {
+        let failed =
+            failed_share.filter(|failed| ServiceOutcome::exceeds_downtime(failed, &unavailability));
+        Experienced {
+            share: failed.unwrap_or(unavailability),
+            is_by_requests: failed.is_some(),
+        }
+    }
+
+    pub fn of(service: &ServiceOutcome) -> Experienced {
+        let failed = service.load.as_ref().map(|load| load.failed_share);
+        Experienced::new(service.unavailability, failed)
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod browser;
 mod first_page;
+mod same_verdict;
 
 use crate::support::program;
 use crate::support::program::{folder, run, succeeds};

@@ -13,12 +13,13 @@ const comparison = () => {
   return section("comparison", make("p", {}, word("comparison_text", percent(designs[0].confidence))),
     table([word("service"), ...designs.map(called)], rows),
     make("p", { class: "soft" }, word("figure_text")), figure(),
+    shownServices.some(byRequests) ? make("p", { class: "soft" }, word("figure_requests")) : null,
     drawn ? make("p", { class: "screen" }, make("a", { href: drawn, download: "availability.svg" }, word("figure_file"))) : null);
 };
 // Estimates with their intervals on an axis of nines, better to the right.
 const figure = () => {
   const shown = shownServices.flatMap((service) => designs.map((design) => [design, service])).filter(([d, s]) => lack(d, s));
-  const values = shown.flatMap(([d, s]) => [marked(lack(d, s)), 1 - (d.services[s].claimed ?? 1)]).filter((u) => u > 1e-15);
+  const values = shown.flatMap(([d, s]) => [marked(experienced(d, s)), 1 - (d.services[s].claimed ?? 1)]).filter((u) => u > 1e-15);
   if (!values.length) return null;
   const low = Math.max(0, Math.floor(-Math.log10(Math.max(...values)) + 1e-9));
   const high = Math.max(low + 1, Math.ceil(-Math.log10(Math.min(...values)) - 1e-9));
@@ -28,7 +29,7 @@ const figure = () => {
   const scale = () => make("div", { class: "row scale", "aria-hidden": "true" }, make("div", {}), make("div", { class: "axis" }, ticks.map((n) =>
     make("span", { style: `left:${at(10 ** -n)}%` }, String(n), make("br"), make("small", {}, time(10 ** -n * YEAR_S, 2))))), make("div", {}));
   const row = (design, service) => {
-    const u = lack(design, service);
+    const u = experienced(design, service);
     const claimed = design.services[service].claimed;
     const [from, to, here] = [at(u.high), at(u.low), at(marked(u))];
     const colour = design.claim ? "var(--claim)" : `var(--design-${design.style % 7})`;
@@ -37,7 +38,7 @@ const figure = () => {
         claimed ? make("span", { class: "promise", style: `left:${at(1 - claimed)}%` }) : null,
         make("span", { class: "range", style: `left:${from}%;width:${Math.max(to - from, 0)}%;background:${colour}` }),
         make("span", { class: "point", style: `left:${here}%` }, marker(design))),
-      make("div", { class: "value" }, upTime(u), ...(hidesFailures(design, service) ? requests(design, service) : [])));
+      make("div", { class: "value" }, hidesFailures(design, service) ? word("of_requests", upTime(u)) : upTime(u)));
   };
   return make("div", { class: "figure" }, scale(), shownServices.map((service) => make("div", { class: "group" }, make("h3", {}, label(service)),
     designs.filter((design) => lack(design, service)).map((design) => row(design, service)))), scale());

@@ -4,10 +4,10 @@ const results = (kind) => [data[kind], ...(data.more ?? []).filter((one) => one.
   .filter((result) => result).map((result, i) => ({ ...result, scenario: data.names[kind]?.[i] ?? result.scenario }));
 // A static model does not compete, and has no colour.
 let colours = 0;
-const designs = (data.designs ?? []).map(({ name, claim, kind, result, place }) => {
+const designs = (data.designs ?? []).map(({ name, by_requests, claim, kind, result, place }) => {
   const found = results(kind)[result];
   const run = place === null ? found : found.designs[place];
-  return { ...run, scenario: name, claim, style: claim ? null : colours++ };
+  return { ...run, scenario: name, by_requests, claim, style: claim ? null : colours++ };
 });
 const services = [...new Set(designs.flatMap((design) => Object.keys(design.services)))];
 // Those that the command was asked to show.
@@ -16,10 +16,9 @@ const shownServices = services.filter((service) => asked.size === 0 || asked.has
 const lack = (design, service) => design.services[service]?.unavailability;
 // The share of failed requests, where the service has a demand.
 const failed = (design, service) => design.services[service]?.load?.failed_share;
-const hidesFailures = (design, service) => {
-  const [f, u] = [failed(design, service), lack(design, service)];
-  return Boolean(f) && f.low > u.high && f.estimate > 2 * u.estimate;
-};
+const hidesFailures = (design, service) => design.by_requests.includes(service);
+// What decides a claim.
+const experienced = (design, service) => (hidesFailures(design, service) ? failed : lack)(design, service);
 // Where time availability hides failed requests in any design, designs are ranked by requests.
 const byRequests = (service) => designs.some((design) => hidesFailures(design, service));
 const rank = (design, service) => (byRequests(service) && failed(design, service)) || lack(design, service);

@@ -2,6 +2,7 @@
 
 use super::commands::command;
 use super::names::{Subject, names};
+use super::saved::{entries, experienced};
 use crate::diagnostic::saved;
 use crate::report::files::json::SETTINGS;
 use crate::runner::outcome::{SCHEMA, marks_static_model};
@@ -43,6 +44,27 @@ pub(super) struct Design<'a> {
     pub differences: &'a Value,
     /// Whether it is a static k-of-n model.
     pub is_static: bool,
+}
+
+impl Design<'_> {
+    /// Whether both are results of one design. A comparison keeps all that it was asked to compare.
+    fn repeats(&self, other: &Design<'_>) -> bool {
+        let fingerprint = &self.run["fingerprint"];
+        let is_same = fingerprint.is_string() && *fingerprint == other.run["fingerprint"];
+        self.run == other.run || (is_same && self.document != other.document)
+    }
+
+    /// Which result of a design is shown: a complete one, then one with paired differences, then
+    /// the most precise.
+    fn merit(&self) -> (bool, bool, f64) {
+        let services = entries(&self.run["services"]).filter_map(|(_, one)| experienced(one));
+        let width: f64 = services.map(|one| one.share.high - one.share.low).sum();
+        (
+            self.run["interrupted"] != true,
+            self.place.is_some(),
+            -width,
+        )
+    }
 }
 
 impl Results {
@@ -111,8 +133,13 @@ impl Results {
         }
         let competes = designs.iter().any(|design| !design.is_static);
         let designs = designs.iter().map(|design| {
+            let by_requests: Vec<&str> = entries(&design.run["services"])
+                .filter(|(_, service)| experienced(service).is_some_and(|one| one.is_by_requests))
+                .map(|(name, _)| name)
+                .collect();
             json!({
                 "name": design.name,
+                "by_requests": by_requests,
                 "claim": competes && design.is_static,
                 "kind": self.documents[design.document].kind,
                 "result": at(design.document),
@@ -155,12 +182,12 @@ impl Results {
     #[cfg(feature = "terminal")]
     pub(crate) fn services(&self) -> Vec<&str> {
         let runs = self.runs().into_iter();
-        let services = runs.flat_map(|design| super::saved::entries(&design.run["services"]));
+        let services = runs.flat_map(|design| entries(&design.run["services"]));
         let names: std::collections::BTreeSet<&str> = services.map(|(name, _)| name).collect();
         names.into_iter().collect()
     }
 
-    /// The designs under the names of their scenarios.
+    /// The designs under the names of their scenarios, each once.
     fn runs(&self) -> Vec<Design<'_>> {
         let mut found: Vec<Design<'_>> = Vec::new();
         for (document, Document { kind, value, .. }) in self.documents.iter().enumerate() {
@@ -174,15 +201,18 @@ impl Results {
                 _ => Vec::new(),
             };
             for (place, run) in runs {
-                if found.iter().all(|known| known.run != run) {
-                    found.push(Design {
-                        name: run["scenario"].as_str().unwrap_or_default().to_owned(),
-                        document,
-                        place,
-                        run,
-                        differences: &value["differences"],
-                        is_static: is_arithmetic(run),
-                    });
+                let design = Design {
+                    name: run["scenario"].as_str().unwrap_or_default().to_owned(),
+                    document,
+                    place,
+                    run,
+                    differences: &value["differences"],
+                    is_static: is_arithmetic(run),
+                };
+                let mut repeated = found.iter().filter(|known| design.repeats(known));
+                if repeated.all(|known| design.merit() > known.merit()) {
+                    found.retain(|known| !design.repeats(known));
+                    found.push(design);
                 }
             }
         }

@@ -29,6 +29,11 @@ pub fn names(subjects: &[Subject<'_>]) -> Vec<String> {
     tell_apart(subjects, &mut labels, |subject| {
         subject.folder.map(|folder| vec![folder.to_owned()])
     });
+    // A file that was edited between two commands differs in nothing else.
+    tell_apart(subjects, &mut labels, |subject| {
+        let fingerprint = subject.folder.and(subject.result["fingerprint"].as_str())?;
+        Some(vec![format!("fingerprint {fingerprint:.8}")])
+    });
     let name = |(subject, labels): (&Subject<'_>, Vec<String>)| match labels.is_empty() {
         true => scenario(subject).to_owned(),
         false => format!("{} ({})", scenario(subject), labels.join(", ")),

@@ -1,6 +1,7 @@
 //! Reads values out of saved results. What an earlier release did not record is absent, never zero.
 
 use crate::estimate::Estimate;
+use crate::report::ranking::Experienced;
 use crate::runner::description::Description;
 use serde::Deserialize;
 use serde_json::Value;
@@ -30,6 +31,15 @@ pub fn estimate(value: &Value) -> Option<Estimate> {
         high: value["high"].as_f64().unwrap_or(f64::INFINITY),
         confidence: value["confidence"].as_f64().unwrap_or(f64::NAN),
     })
+}
+
+/// What the users of a service see.
+pub fn experienced(service: &Value) -> Option<Experienced> {
+    let failed = estimate(&service["load"]["failed_share"]);
+    Some(Experienced::new(
+        estimate(&service["unavailability"])?,
+        failed,
+    ))
 }
 
 pub fn description(result: &Value) -> Option<Description> {

@@ -6,8 +6,9 @@ use crate::report::causes;
 use crate::report::pictures::plot::{
     Attribution, AttributionRow, Availability, AvailabilityRow, Basis, Caption, Cause, Chart,
     Claim, Designs, Distribution, Downtime, DurationsOf, Failover, FailoverLatency, Planned,
-    PlannedRow, YearlyDowntime, YearlyDowntimes,
+    PlannedRow, RowMeaning, YearlyDowntime, YearlyDowntimes,
 };
+use crate::report::ranking::Experienced;
 use crate::report::text::comparison::is_claim;
 use crate::report::text::digits;
 use crate::report::text::numbers::trimmed_percent;
@@ -123,40 +124,71 @@ fn availability(
     caption: Caption,
     confidence: f64,
 ) -> Option<Chart> {
-    // Of several claims the highest: the lower ones belong to smaller designs.
-    let claim = rows(designs)
-        .filter_map(|(_, _, service)| service.claimed)
-        .max_by(f64::total_cmp)
-        .map(|claimed| Claim {
-            label: format!("claimed {}%", trimmed_percent(claimed)),
-            unavailability: 1.0 - claimed,
-        });
     let hides_failures = |name: &str| {
         let mut services = designs.iter().filter_map(|design| design.service(name));
-        services.any(|service| service.failures_beyond_downtime().is_some())
+        services.any(|service| Experienced::of(service).is_by_requests)
     };
+    // One line through a row by time would let a claim seem to hold that requests refute.
+    let common = common_claim(designs).filter(|_| !rows(designs).any(|r| hides_failures(r.1)));
+    let (mut drawn, mut meanings) = (Vec::new(), Vec::new());
+    for (design, name, service) in rows(designs) {
+        let mut title = label(designs, name);
+        let claims = claims_of(designs, name);
+        if common.is_none() && !claims.is_empty() {
+            let claims = claims.iter().map(|&c| format!("{}%", trimmed_percent(c)));
+            title += &format!(" (claimed {})", claims.collect::<Vec<_>>().join(", "));
+        }
+        let load = service.load.as_ref().filter(|_| hides_failures(name));
+        let by_requests = load.map(|load| {
+            let title = format!("{}, by requests", label(designs, name));
+            (title, load.failed_share, true)
+        });
+        let by_time = (title, service.unavailability, false);
+        for (title, share, is_by_requests) in std::iter::once(by_time).chain(by_requests) {
+            drawn.push(AvailabilityRow {
+                design: design.scenario.clone(),
+                service: title,
+                unavailability: share.estimate,
+                low: share.low,
+                high: share.high,
+            });
+            let decides = is_by_requests == Experienced::of(service).is_by_requests;
+            let claimed = service
+                .claimed
+                .filter(|&c| common.is_none() && decides && c < 1.0);
+            meanings.push(RowMeaning {
+                is_by_requests,
+                claim: claimed.map(|claimed| 1.0 - claimed),
+            });
+        }
+    }
     Availability {
         caption,
         interval: format!("{}% confidence interval", trimmed_percent(confidence)),
-        rows: rows(designs)
-            .flat_map(|(design, name, service)| {
-                let load = service.load.as_ref().filter(|_| hides_failures(name));
-                let name = label(designs, name);
-                let by_requests =
-                    load.map(|load| (format!("{name}, by requests"), load.failed_share));
-                let shares = std::iter::once((name, service.unavailability)).chain(by_requests);
-                shares.map(|(service, share)| AvailabilityRow {
-                    design: design.scenario.clone(),
-                    service,
-                    unavailability: share.estimate,
-                    low: share.low,
-                    high: share.high,
-                })
-            })
-            .collect(),
-        claim,
+        rows: drawn,
+        claim: common.map(|claimed| Claim {
+            label: format!("claimed {}%", trimmed_percent(claimed)),
+            unavailability: 1.0 - claimed,
+        }),
     }
-    .chart_among(all)
+    .chart_with(all, meanings)
+}
+
+/// The distinct claims of the designs for a service, in ascending order.
+fn claims_of(designs: &[RunOutcome], service: &str) -> Vec<f64> {
+    let claims = designs.iter().filter_map(|d| d.service(service)?.claimed);
+    let mut claims: Vec<f64> = claims.collect();
+    claims.sort_by(f64::total_cmp);
+    claims.dedup();
+    claims
+}
+
+/// The claim that all services share. Of several for one service the highest counts: the lower ones
+/// belong to smaller designs.
+fn common_claim(designs: &[RunOutcome]) -> Option<f64> {
+    let mut highest = rows(designs).map(|(_, name, _)| claims_of(designs, name).pop());
+    let first = highest.next()??;
+    highest.all(|claim| claim == Some(first)).then_some(first)
 }
 
 fn attribution(designs: &[RunOutcome], caption: Caption) -> Option<Chart> {

@@ -6,7 +6,7 @@ use super::load::requests;
 use crate::diagnostic::{Diagnostic, Wording};
 use crate::estimate::Estimate;
 use crate::report::failovers::Failovers;
-use crate::report::ranking::ClaimStatus;
+use crate::report::ranking::{ClaimStatus, Experienced};
 use crate::report::text::comparison::{Comparison, is_claim};
 use crate::report::text::load;
 use crate::report::text::numbers::{self, TwoLines};
@@ -348,13 +348,12 @@ fn claims(design: &RunOutcome, text: &mut String) {
             .iter()
             .filter(|(_, other)| claimed(other) == claimed(service))
             .map(|(name, other)| {
-                let by_time = verdict(&other.unavailability, claim);
-                match other.failures_beyond_downtime() {
-                    Some(failed) => format!(
-                        "{name} {by_time} by time and {} by requests",
-                        verdict(&failed, claim)
-                    ),
-                    None => format!("{name} {by_time}"),
+                let judged = Experienced::of(other);
+                let verdict = verdict(&judged.share, claim);
+                let (by_time, _) = numbers::availability(&other.unavailability);
+                match judged.is_by_requests {
+                    true => format!("{name} {verdict} by requests, with {by_time} by time"),
+                    false => format!("{name} {verdict}"),
                 }
             })
             .collect();

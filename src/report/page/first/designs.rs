@@ -5,7 +5,7 @@ use crate::automaton::Nanos;
 use crate::diagnostic::message;
 use crate::estimate::Estimate;
 use crate::report::page::found::Design;
-use crate::report::page::saved::{description, entries, estimate, list, text};
+use crate::report::page::saved::{description, entries, estimate, experienced, list, text};
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone, money, target};
 use crate::report::ranking::{Candidate, ClaimStatus, Ranking};
 use crate::report::text::digits;
@@ -42,23 +42,26 @@ impl<'a> Design<'a> {
 
     /// Whether clearly more requests fail than the downtime explains.
     pub(super) fn hides_failures(&self, service: &str) -> bool {
-        let both = self.failed_share(service).zip(self.unavailability(service));
-        both.is_some_and(|(f, down)| f.low > down.high && f.estimate > 2.0 * down.estimate)
+        experienced(self.service(service)).is_some_and(|one| one.is_by_requests)
     }
 
-    /// The highest availability that is claimed, and the worst verdict on any service's claim.
+    /// The claim that matters most: the highest of those with the worst status.
     pub(super) fn claim(&self) -> Option<(f64, ClaimStatus)> {
         let claims = self.claims().map(|(_, claimed, status)| (claimed, status));
-        claims.reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
+        claims.max_by(by_importance)
     }
 
     pub(super) fn claims(&self) -> impl Iterator<Item = (&'a str, f64, ClaimStatus)> {
         entries(&self.run["services"]).filter_map(|(name, service)| {
             let claimed = service["claimed"].as_f64()?;
-            let down = estimate(&service["unavailability"])?;
-            Some((name, claimed, ClaimStatus::of(&down, claimed)))
+            let judged = experienced(service)?;
+            Some((name, claimed, ClaimStatus::of(&judged.share, claimed)))
         })
     }
+}
+
+pub fn by_importance(a: &(f64, ClaimStatus), b: &(f64, ClaimStatus)) -> std::cmp::Ordering {
+    a.1.cmp(&b.1).then(a.0.total_cmp(&b.0))
 }
 
 impl<'a> Designs<'a> {

@@ -72,7 +72,8 @@ fn main_causes(page: &Composer<'_>, designs: &Designs<'_>) -> Vec<Cell> {
     let mut subjects: Vec<(String, &str, &Value)> = Vec::new();
     for design in competing.iter().map(|&index| &designs.all[index]) {
         let mut services = designs.worst_services(design);
-        services.sort_by_key(|(name, _)| page.service != Some(name));
+        services
+            .sort_by_key(|(name, _)| (page.service != Some(name), !design.hides_failures(name)));
         let services = services.into_iter().take(each);
         subjects
             .extend(services.map(|(name, _)| (design.name.clone(), name, design.service(name))));
@@ -92,6 +93,13 @@ fn main_causes(page: &Composer<'_>, designs: &Designs<'_>) -> Vec<Cell> {
             continue;
         };
         let cause = with_marked_name(cause, &page.label(service));
+        let cause = match failures_while_up(designs, &design, service) {
+            Some(failures) => {
+                let failures = failures.value("service", page.named(service));
+                page.words.text(failures.value("cause", cause))
+            }
+            None => cause,
+        };
         let design = (!is_one_design).then_some(design);
         match groups.iter_mut().find(|(known, _)| *known == cause) {
             Some((_, designs)) => designs.extend(design),
@@ -103,6 +111,19 @@ fn main_causes(page: &Composer<'_>, designs: &Designs<'_>) -> Vec<Cell> {
         Cell::new(page.words.sentence(text.value("text", cause)))
     });
     items.collect()
+}
+
+/// What to say before the cause of downtime, where downtime is not why most requests fail.
+fn failures_while_up(designs: &Designs<'_>, design: &str, service: &str) -> Option<Diagnostic> {
+    let design = designs.all.iter().find(|one| one.name == design)?;
+    let failed = design.failed_share(service)?.estimate;
+    // Requests also fail for other reasons, such as a `success` share.
+    let overload = estimate(&design.run["load"]["overload"]);
+    let text = match overload.is_some_and(|time| time.estimate >= failed / 2.0) {
+        true => message("report-failures-from-overload"),
+        false => message("report-failures-while-up"),
+    };
+    design.hides_failures(service).then_some(text)
 }
 
 /// Quotes the name of a service in a sentence, unless another word there is spelled the same.

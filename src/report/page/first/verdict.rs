@@ -1,9 +1,10 @@
 //! The recommendation among the designs of a report, and the verdict on claimed availabilities.
 
 use super::Composer;
-use super::designs::Designs;
+use super::designs::{Designs, by_importance};
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::found::Design;
+use crate::report::page::saved::{entries, experienced};
 use crate::report::page::sheet::{Sheet, Tone, target};
 use crate::report::ranking::{ClaimStatus, Ranking, Verdict};
 use crate::report::text::digits;
@@ -184,20 +185,28 @@ impl Judge<'_, '_> {
         Some((Tone::Bad, text))
     }
 
-    /// The verdict on the boldest claim; the table has the others.
+    /// The verdict on the claim that matters most; the table has the others.
     fn claim(&self) -> Option<(Tone, Diagnostic)> {
         let designs = self.designs.all.iter().filter(|design| !design.is_static);
         let claiming = designs.filter_map(|design| Some((design, design.claim()?)));
-        let (design, (_, status)) = claiming.max_by(|a, b| a.1.0.total_cmp(&b.1.0))?;
-        let deciding = design.claims().filter(|(.., own)| *own == status);
-        let deciding = deciding
-            .filter_map(|(name, claimed, _)| Some((name, claimed, design.unavailability(name)?)));
-        let deciding: Vec<_> = deciding.collect();
-        let (service, claimed, down) =
-            (deciding.iter()).min_by(|a, b| a.2.estimate.total_cmp(&b.2.estimate))?;
-        let is_unanimous = deciding.len() > 1
-            && deciding.len() == design.claims().count()
-            && deciding.iter().all(|(_, own, _)| own == claimed);
+        let (design, (claimed, status)) = claiming.max_by(|a, b| by_importance(&a.1, &b.1))?;
+        let mut deciding: Vec<_> = (design.claims())
+            .filter(|&(_, own, of_own)| (own, of_own) == (claimed, status))
+            .filter_map(|(name, ..)| Some((name, experienced(design.service(name))?)))
+            .collect();
+        deciding.sort_by(|(_, a), (_, b)| a.share.estimate.total_cmp(&b.share.estimate));
+        let is_unanimous =
+            deciding.len() > 1 && deciding.len() == entries(&design.run["services"]).count();
+        let (service, judged) = match is_unanimous && status == ClaimStatus::Fails {
+            true => deciding.first()?,
+            false => deciding.last()?,
+        };
+        let down = &judged.share;
+        let reached = match judged.is_by_requests {
+            true => message("claim-reached-by-requests"),
+            false => message("claim-reached-by-time"),
+        };
+        let reached = reached.value("availability", digits::availability(down));
         let (tone, text) = match (status, is_unanimous) {
             (ClaimStatus::Holds, true) => (Tone::Good, message("report-claim-holds-for-all")),
             (ClaimStatus::Holds, false) => (Tone::Good, message("report-claim-holds")),
@@ -209,9 +218,9 @@ impl Judge<'_, '_> {
             (ClaimStatus::Fails, false) => (Tone::Bad, message("report-claim-fails")),
         };
         let text = (text.value("design", &design.name))
-            .value("claim", target(*claimed))
+            .value("claim", target(claimed))
             .value("service", self.page.named(service))
-            .value("availability", digits::availability(down));
+            .value("availability", reached);
         Some((tone, text))
     }
 }

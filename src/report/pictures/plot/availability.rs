@@ -54,6 +54,15 @@ pub struct Availability {
     pub claim: Option<Claim>,
 }
 
+/// What a row measures and is compared with, where the rows differ in that.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct RowMeaning {
+    /// Whether its value is a share of failed requests, which is no downtime.
+    pub is_by_requests: bool,
+    /// The claimed unavailability that this row decides.
+    pub claim: Option<f64>,
+}
+
 impl Row for AvailabilityRow {
     fn design(&self) -> &str {
         &self.design
@@ -83,7 +92,7 @@ impl AvailabilityRow {
     }
 
     /// Availability in percent and downtime per year, as printed beside the row.
-    fn cells(&self) -> [String; 2] {
+    fn cells(&self, meaning: RowMeaning) -> [String; 2] {
         if !self.is_estimate() {
             return ["no estimate".to_owned(), "–".to_owned()];
         }
@@ -91,7 +100,11 @@ impl AvailabilityRow {
             return ["unknown".to_owned(), "none observed".to_owned()];
         }
         let found = duration::estimate(self.unavailability, self.low, self.high);
-        [digits::availability(&found), duration::yearly(found)]
+        let lost = match meaning.is_by_requests {
+            true => format!("{} fail", digits::percent(&found)),
+            false => duration::yearly(found),
+        };
+        [digits::availability(&found), lost]
     }
 }
 
@@ -122,18 +135,23 @@ impl Availability {
 
     /// The same in a run that has other designs as well.
     pub fn chart_among(&self, designs: &Designs) -> Option<Chart> {
+        self.chart_with(designs, vec![RowMeaning::default(); self.rows.len()])
+    }
+
+    /// The same with one meaning for each row.
+    pub(crate) fn chart_with(&self, designs: &Designs, meanings: Vec<RowMeaning>) -> Option<Chart> {
         if self.rows.is_empty() {
             return None;
         }
         let (data, designs) = (self.clone(), designs.clone());
         Some(Chart::new(&self.caption, move |page| {
-            data.scene(page, &designs)
+            data.scene(page, &designs, &meanings)
         }))
     }
 
-    fn scene(&self, page: Page, designs: &Designs) -> Scene {
+    fn scene(&self, page: Page, designs: &Designs, meanings: &[RowMeaning]) -> Scene {
         let (mut scene, top) = page.begin(&self.caption);
-        let layout = self.layout(page, top + 44.0, designs);
+        let layout = self.layout(page, top + 44.0, designs, meanings);
         layout.rows.draw_names(&mut scene, layout.rows_top, true);
         let key_top = layout.draw_axis(&mut scene, page);
         if let Some(claim) = self.valid_claim() {
@@ -141,10 +159,21 @@ impl Availability {
         }
         layout.rows.draw_services(&mut scene, layout.rows_top);
         for (place, cells) in layout.rows.places.iter().zip(&layout.cells) {
+            if let Some(claim) = meanings[place.index].claim {
+                layout.draw_own_claim(&mut scene, place, claim);
+            }
             layout.draw_row(&mut scene, place);
             layout.draw_cells(&mut scene, place, cells);
         }
         let mut key = self.key();
+        if meanings.iter().any(|row| row.claim.is_some()) {
+            key.add(Picture::Dashed(INK), "claim, in the row that decides it");
+        }
+        if meanings.iter().any(|row| row.is_by_requests) {
+            let text =
+                "by requests: the share of requests that fail; the downtime scale does not apply";
+            key.add_line(Picture::Note, text);
+        }
         if designs.has_claim() {
             let text = "static k-of-n model: only nodes fail, and failover takes no time";
             key.add(Picture::Marker(Style::claim()), text);
@@ -157,7 +186,13 @@ impl Availability {
         (claim.unavailability > 0.0 && claim.unavailability <= 1.0).then_some(claim)
     }
 
-    fn layout(&self, page: Page, top: f64, designs: &Designs) -> Layout<'_> {
+    fn layout(
+        &self,
+        page: Page,
+        top: f64,
+        designs: &Designs,
+        meanings: &[RowMeaning],
+    ) -> Layout<'_> {
         let rows_top = top
             + if self.valid_claim().is_some() {
                 26.0
@@ -165,7 +200,11 @@ impl Availability {
                 0.0
             };
         let rows = Rows::arrange(&self.rows, page, designs);
-        let cells: Vec<[String; 2]> = rows.places.iter().map(|p| p.row.cells()).collect();
+        let cells: Vec<[String; 2]> = rows
+            .places
+            .iter()
+            .map(|p| p.row.cells(meanings[p.index]))
+            .collect();
         let (mut columns, mut right) = (Vec::new(), page.right());
         for column in (usize::from(page.is_narrow())..COLUMN_NAMES.len()).rev() {
             columns.push((column, right));
@@ -173,7 +212,7 @@ impl Availability {
         }
         // Axis labels stand half their width beyond the data area.
         let beyond = if page.is_narrow() { 4.0 } else { 24.0 };
-        let axis = self.axis(rows.data_left() + beyond, right - beyond);
+        let axis = self.axis(rows.data_left() + beyond, right - beyond, meanings);
         let bottom = rows_top + rows.height;
         Layout {
             rows,
@@ -186,7 +225,7 @@ impl Availability {
         }
     }
 
-    fn axis(&self, left: f64, right: f64) -> NinesAxis {
+    fn axis(&self, left: f64, right: f64, meanings: &[RowMeaning]) -> NinesAxis {
         // An interval that reaches down to almost nothing ends in an arrow instead
         // of stretching the axis: at most one nine beyond the estimates is shown.
         let least = self.estimates().map(AvailabilityRow::marked);
@@ -203,7 +242,8 @@ impl Availability {
         let ends = self.estimates().flat_map(shown);
         let marked = self.estimates().map(AvailabilityRow::marked);
         let claimed = self.valid_claim().map(|claim| claim.unavailability);
-        NinesAxis::enclosing(ends.chain(marked).chain(claimed), left, right)
+        let own = meanings.iter().filter_map(|row| row.claim);
+        NinesAxis::enclosing(ends.chain(marked).chain(claimed).chain(own), left, right)
     }
 
     fn estimates(&self) -> impl Iterator<Item = &AvailabilityRow> {
@@ -296,6 +336,11 @@ impl Layout<'_> {
             false => Label::new(text, x + 8.0, self.top + 19.0),
         };
         scene.text(label.bold());
+    }
+
+    fn draw_own_claim(&self, scene: &mut Scene, place: &Place<AvailabilityRow>, claim: f64) {
+        let (y, half) = (self.rows_top + place.middle, self.rows.pitch / 2.0);
+        scene.dashed_vertical(self.axis.x(claim), y - half, y + half, INK);
     }
 
     fn draw_row(&self, scene: &mut Scene, place: &Place<AvailabilityRow>) {

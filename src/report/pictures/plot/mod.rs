@@ -50,6 +50,7 @@ mod tests;
 
 pub(crate) use attribution::Basis;
 pub use attribution::{Attribution, AttributionRow, Cause};
+pub(crate) use availability::RowMeaning;
 pub use availability::{Availability, AvailabilityRow, Claim};
 pub use caption::Caption;
 pub use chart::{Chart, Written};

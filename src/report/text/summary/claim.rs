@@ -3,7 +3,7 @@
 use super::{Tone, digits};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
-use crate::report::ranking::ClaimStatus;
+use crate::report::ranking::{ClaimStatus, Experienced};
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
 use crate::runner::outcome::ServiceOutcome;
@@ -11,7 +11,7 @@ use std::cmp::Ordering;
 
 /// The unavailability that users see: by requests where more of them fail than downtime explains.
 pub(super) fn experienced(service: &ServiceOutcome) -> Estimate {
-    (service.failures_beyond_downtime()).unwrap_or(service.unavailability)
+    Experienced::of(service).share
 }
 
 /// The services of a design, least available first.
