@@ -130,11 +130,13 @@ impl<'a> Designs<'a> {
         })
     }
 
-    /// The services of a design, the one with the most downtime first; of equal ones the last.
+    /// The services of a design, with their unavailability, the worst for users first; of equal ones
+    /// the last.
     pub fn worst_services(&self, design: &Design<'_>) -> Vec<(&'a str, Estimate)> {
         let measured = |name: &&'a str| Some((*name, design.unavailability(name)?));
         let mut services: Vec<_> = self.services.iter().rev().filter_map(measured).collect();
-        services.sort_by(|(_, a), (_, b)| b.estimate.total_cmp(&a.estimate));
+        let lost = |name| experienced(design.service(name)).map_or(0.0, |one| one.share.estimate);
+        services.sort_by(|(a, _), (b, _)| lost(b).total_cmp(&lost(a)));
         services
     }
 

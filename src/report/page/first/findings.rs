@@ -89,17 +89,14 @@ fn main_causes(page: &Composer<'_>, designs: &Designs<'_>) -> Vec<Cell> {
     let is_one_design = subjects.iter().all(|(name, ..)| *name == subjects[0].0);
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for (design, service, result) in subjects {
-        let Some(cause) = causes::saved::main_cause(service, result, page.words.language()) else {
+        let of_downtime = causes::saved::main_cause(service, result, page.words.language())
+            .map(|cause| with_marked_name(cause, &page.label(service)));
+        let of_requests = failures_while_up(designs, &design, service)
+            .map(|text| page.words.text(text.value("service", page.named(service))));
+        let cause = Vec::from_iter(of_requests.into_iter().chain(of_downtime)).join(". ");
+        if cause.is_empty() {
             continue;
-        };
-        let cause = with_marked_name(cause, &page.label(service));
-        let cause = match failures_while_up(designs, &design, service) {
-            Some(failures) => {
-                let failures = failures.value("service", page.named(service));
-                page.words.text(failures.value("cause", cause))
-            }
-            None => cause,
-        };
+        }
         let design = (!is_one_design).then_some(design);
         match groups.iter_mut().find(|(known, _)| *known == cause) {
             Some((_, designs)) => designs.extend(design),
@@ -116,10 +113,10 @@ fn main_causes(page: &Composer<'_>, designs: &Designs<'_>) -> Vec<Cell> {
 /// What to say before the cause of downtime, where downtime is not why most requests fail.
 fn failures_while_up(designs: &Designs<'_>, design: &str, service: &str) -> Option<Diagnostic> {
     let design = designs.all.iter().find(|one| one.name == design)?;
-    let failed = design.failed_share(service)?.estimate;
+    let excess = design.failed_share(service)?.estimate - design.unavailability(service)?.estimate;
     // Requests also fail for other reasons, such as a `success` share.
     let overload = estimate(&design.run["load"]["overload"]);
-    let text = match overload.is_some_and(|time| time.estimate >= failed / 2.0) {
+    let text = match overload.is_some_and(|time| time.estimate >= excess) {
         true => message("report-failures-from-overload"),
         false => message("report-failures-while-up"),
     };

@@ -174,8 +174,13 @@ impl Judge<'_, '_> {
         });
         let (design, service, failed) =
             pairs.max_by(|a, b| a.2.estimate.total_cmp(&b.2.estimate))?;
+        let worst = designs
+            .worst_services(design)
+            .first()
+            .map(|(name, _)| *name);
         let text = match designs.all.len() {
-            1 if designs.services.len() == 1 => return None,
+            // The result of the design has said it.
+            1 if self.chosen.or(worst) == Some(*service) => return None,
             1 => message("report-requests-fail"),
             _ => message("report-ranked-by-requests"),
         };
