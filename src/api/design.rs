@@ -115,7 +115,7 @@ impl Design {
 
     /// The position of a service among [`Design::services`]. The error suggests a similar name.
     pub fn service_index(&self, name: &str) -> Result<usize, Error> {
-        find_service(name, &self.services())
+        find_service(name, &[self.scenario()])
     }
 
     /// Findings from reading it: values that the real software refuses, inputs without effect, and
@@ -191,8 +191,15 @@ pub fn profiles() -> Vec<&'static str> {
     library::profile_names().collect()
 }
 
-/// The position of `name` among the `known` services.
-pub(crate) fn find_service(name: &str, known: &[&str]) -> Result<usize, Error> {
-    let position = known.iter().position(|other| *other == name);
-    position.ok_or_else(|| Error::invalid(no_such_service(name, known.iter().copied())))
+/// The position of `name` among the services of these scenarios.
+pub(crate) fn find_service(name: &str, scenarios: &[&Scenario]) -> Result<usize, Error> {
+    let services = scenarios.iter().flat_map(|one| &one.services);
+    let known = services.map(|service| service.name.as_str());
+    known
+        .clone()
+        .position(|other| other == name)
+        .ok_or_else(|| {
+            let labelled = scenarios.iter().find_map(|one| one.service_labelled(name));
+            Error::invalid(no_such_service(name, known, labelled))
+        })
 }

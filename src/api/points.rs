@@ -154,6 +154,17 @@ impl FinishedRows<'_> {
         (self.batch.points, &self.batch.columns)
     }
 
+    /// Each scenario file as it is at the first chosen point that uses it.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn scenarios(&self) -> Result<Vec<crate::scenario::Scenario>, Error> {
+        let mut seen = std::collections::HashSet::new();
+        let chosen = self.chosen.iter();
+        let first = chosen.filter(|index| seen.insert(self.batch.points.scenario(**index)));
+        first
+            .map(|index| Ok(self.batch.scenario(*index)?))
+            .collect()
+    }
+
     /// Visits the rows of the requested points that are finished, with the index of their point.
     #[cfg(feature = "terminal")]
     pub(crate) fn each(&self, visit: &mut dyn FnMut(usize, &Row)) -> Result<(), Error> {

@@ -106,10 +106,9 @@ impl ServiceOptions {
         &self,
         scenarios: impl Iterator<Item = &'a Scenario> + Clone,
     ) -> Result<(), Failure> {
-        let services = scenarios.flat_map(|s| &s.services).map(|s| s.name.as_str());
-        let known: Vec<&str> = services.collect();
+        let scenarios = Vec::from_iter(scenarios);
         for name in &self.only {
-            api::find_service(name, &known)?;
+            api::find_service(name, &scenarios)?;
         }
         Ok(())
     }

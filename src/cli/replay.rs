@@ -69,12 +69,13 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
     let language = presentation::wording().language();
     let full = || text::report_in(&replay, language);
     let labels = |service: &str| design.label(service, language).to_owned();
+    let has_operators = !design.scenario().operators.is_empty();
     let next = Next::new("explore").scenario(&arguments.scenario, &arguments.change);
     output::print(&match arguments.format {
         // The summary shows no signals.
         Format::Human if arguments.all => full(),
         Format::Human => presentation::human(
-            |wording| summary::replay::of(&replay, &labels, wording),
+            |wording| summary::replay::of(&replay, &labels, has_operators, wording),
             Some(next.keeping(&["lang"])),
             |_| full(),
         ),

@@ -114,8 +114,10 @@ struct Printer<'a> {
 impl Printer<'_> {
     fn summary(&self, rows: &FinishedRows<'_>) -> Result<String, Error> {
         let (points, columns) = rows.space();
+        let scenarios = rows.scenarios()?;
         let space = Space {
             name: points.title(),
+            scenarios: &scenarios,
             columns,
             count: points.count(),
             costs: points.costs(),

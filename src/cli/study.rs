@@ -169,9 +169,22 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
     progress.clear();
     let result = result?;
     let table = &result.table;
+    let language = presentation::wording().language();
+    let labels = |service: &str| match &result.point.run {
+        Some(run) => run.label(service, language).to_owned(),
+        None => service.to_owned(),
+    };
     output::print(&match arguments.format {
         Format::Human => presentation::human(
-            |wording| summary::sweep::reproduced(result.point.point, result.agrees, table, wording),
+            |wording| {
+                summary::sweep::reproduced(
+                    result.point.point,
+                    result.agrees,
+                    table,
+                    &labels,
+                    wording,
+                )
+            },
             None,
             |_| sweep_table::human(table),
         ),

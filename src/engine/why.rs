@@ -169,10 +169,8 @@ impl<const W: usize> RuleFinder<W> {
         service: usize,
         state: &State<W>,
     ) -> Option<Reason<'static, W>> {
-        let missing = model.services()[service].blame.missing(state);
-        let all = missing.iter().fold(NodeSet::EMPTY, |all, set| {
-            all | model.blueprint().set_info(*set).domain
-        });
+        let blame = &model.services()[service].blame;
+        let all = blame.candidates(state, model.blueprint());
         let down = all - state.set(self.up);
         (!down.is_empty())
             .then(|| Reason::keyed("common.machines_down", down).with([down.len(), all.len()]))

@@ -187,6 +187,16 @@ impl<const W: usize> Blame<W> {
         found
     }
 
+    /// The nodes that could count towards the part that is to blame, in a state in which the
+    /// service is down; towards any part where every node is.
+    pub(crate) fn candidates(&self, state: &State<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+        let of = |part: &Part<W>| counted_by(&part.test, blueprint);
+        match self.culprit(state) {
+            Some((part, _)) => of(part),
+            None => union(self.parts.iter().map(of)),
+        }
+    }
+
     /// The nodes that are up. With the signals of the service this is all that the
     /// cause depends on.
     pub fn alive(&self) -> SetId {
@@ -220,6 +230,26 @@ fn narrow<const W: usize>(
         candidates.len() < needed
     });
     (smallest.0, blamed.unwrap_or(smallest.0))
+}
+
+fn union<const W: usize>(sets: impl Iterator<Item = NodeSet<W>>) -> NodeSet<W> {
+    sets.fold(NodeSet::EMPTY, |all, set| all | set)
+}
+
+/// The nodes that a test can count.
+fn counted_by<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+    match test {
+        Test::Any(set) | Test::AtLeast(set, _) => set.domain(blueprint),
+        Test::Holds(_, nodes) => *nodes,
+        Test::And(parts) | Test::Or(parts) => {
+            union(parts.iter().map(|part| counted_by(part, blueprint)))
+        }
+        Test::Constant(_) | Test::Compare(..) | Test::Not(_) => {
+            let mut signals = Vec::new();
+            test.signals(&mut signals);
+            union(signals.iter().map(|id| blueprint.set_info(*id).domain))
+        }
+    }
 }
 
 fn conjuncts<const W: usize>(test: &Test<W>) -> Vec<&Test<W>> {

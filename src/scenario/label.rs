@@ -29,6 +29,18 @@ impl Scenario {
         let label = self.labels.get(service);
         label.map_or(service, |label| label.get(language))
     }
+
+    /// The identifier of the service with this display name, in either language and any case.
+    pub(crate) fn service_labelled(&self, text: &str) -> Option<&str> {
+        let text = text.trim().to_lowercase();
+        let is_it = |label: &Text| {
+            [&label.en, &label.ko]
+                .map(|one| one.to_lowercase())
+                .contains(&text)
+        };
+        let (name, _) = self.labels.iter().find(|(_, label)| is_it(label))?;
+        Some(name)
+    }
 }
 
 /// Reads a text, or a table by language. A missing language takes the text of the other.
@@ -56,6 +68,28 @@ pub(super) fn read(item: &Item) -> Result<Text> {
         }
         _ => Err(invalid()),
     }
+}
+
+/// Refuses a label that results would also print for the service `other`.
+pub(super) fn check_distinct(
+    label: &Text,
+    item: &Item,
+    other: &str,
+    other_label: Option<&Text>,
+) -> Result<()> {
+    for language in [Language::English, Language::Korean] {
+        let text = label.get(language);
+        let what = match other_label {
+            _ if text == other => "the name of another service".to_owned(),
+            Some(taken) if taken.get(language) == text => {
+                format!("already the label of the service `{other}`")
+            }
+            _ => continue,
+        };
+        let error = ScenarioError::at(&item.origin, format!("`{text}` is {what}"), "this label");
+        return Err(error.help("choose another label, so that results tell the services apart"));
+    }
+    Ok(())
 }
 
 fn one_line(item: &Item) -> Result<&str> {

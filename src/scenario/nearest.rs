@@ -1,6 +1,6 @@
 //! "Did you mean ...?"
 
-use crate::diagnostic::Diagnostic;
+use crate::diagnostic::{Diagnostic, message};
 
 /// Longer words than this were no slip of the finger, and comparing them costs time.
 const MAX_LENGTH: usize = 100;
@@ -16,14 +16,21 @@ pub fn suggestion(
     suggest(written, known.into_iter().map(Into::into).collect())
 }
 
-/// The error for a service name that is not among the `known` ones.
+/// The error for a service name that is not among the `known` ones. `labelled` is the service that
+/// has it as its label, if any.
 pub(crate) fn no_such_service<'a>(
     name: &str,
     known: impl IntoIterator<Item = &'a str>,
+    labelled: Option<&str>,
 ) -> Diagnostic {
-    Diagnostic::error("no-such-service")
-        .value("name", name)
-        .value("help", suggestion(name, known).unwrap_or_default())
+    let error = Diagnostic::error("no-such-service").value("name", name);
+    match labelled {
+        Some(service) => error.value(
+            "help",
+            message("use-name-of-service").value("name", service),
+        ),
+        None => error.value("help", suggestion(name, known).unwrap_or_default()),
+    }
 }
 
 /// Whether [`suggestion`] would offer `known` as what was meant by `written`.

@@ -357,5 +357,5 @@ impl Batch<'_> {
 
 fn no_service(name: &str, scenario: &Scenario) -> String {
     let known = scenario.services.iter().map(|one| one.name.as_str());
-    no_such_service(name, known).to_string()
+    no_such_service(name, known, scenario.service_labelled(name)).to_string()
 }

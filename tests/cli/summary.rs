@@ -9,12 +9,14 @@ mod explain;
 mod explore;
 mod import;
 mod incidents;
+mod labels;
 mod load;
 mod plan;
 mod replay;
 mod run;
 mod slo;
 mod sweep;
+mod timeline;
 
 use crate::support::program::{Ran, quorate, run};
 use std::path::Path;

@@ -20,9 +20,12 @@ impl<const W: usize> Narrator<W> for Pacemaker<W> {
         let others = done.requesters - target;
         let controllers = others & before.set(self.signals.controller);
         let by = [controllers, others].into_iter().find(|by| !by.is_empty());
+        let is_late = by.is_some_and(|by| !by.intersects(before.set(self.world.running)));
         let code = match (done.by_device, by, self.settings.reboot) {
             (false, ..) => "fencing-assumed",
             (true, None, _) => "node-fences-itself",
+            (true, Some(_), true) if is_late => "rebooted-on-earlier-request",
+            (true, Some(_), false) if is_late => "powered-off-on-earlier-request",
             (true, Some(_), true) => "fenced-by-reboot",
             (true, Some(_), false) => "fenced-by-power-off",
         };

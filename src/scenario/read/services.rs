@@ -87,10 +87,15 @@ pub fn services_and_tallies(
 
 /// Reads the display names of services.
 pub(super) fn labels(r: &Reader<'_>) -> Result<BTreeMap<String, Text>> {
-    let mut labels = BTreeMap::new();
-    for (name, _, item) in named_tables(r, "service")? {
+    let mut labels: BTreeMap<String, Text> = BTreeMap::new();
+    let services = named_tables(r, "service")?;
+    for (name, _, item) in &services {
         if let Some(item) = Reader::new(item, "a service")?.item(label::KEY) {
-            labels.insert(name.to_owned(), label::read(item)?);
+            let label = label::read(item)?;
+            for (other, ..) in services.iter().filter(|(other, ..)| other != name) {
+                label::check_distinct(&label, item, other, labels.get(*other))?;
+            }
+            labels.insert((*name).to_owned(), label);
         }
     }
     Ok(labels)

@@ -75,7 +75,7 @@ fn a_fence_race_says_which_node_fenced_which() {
         (&json!(["fs1"]), &json!(["fs2"]))
     );
     assert_eq!(first["t_s"], time_of(&told, "node.up", &["fs1"]));
-    let second = event(&told, "fencing", "fs2 fences fs1");
+    let second = event(&told, "fencing", "that fs2 issued before going down");
     assert_eq!(second["t_s"], time_of(&told, "node.up", &[]));
     assert_eq!(
         reasons(&told),

@@ -42,6 +42,8 @@ pub(crate) fn of(report: &OutageReport, labels: Labels<'_>, wording: Wording) ->
     let incidents = report.timeline.incidents();
     let earlier = incidents.partition_point(|one| one.t_s < since - ROUNDING_S);
     timeline::add_damage(&mut summary, &incidents[earlier..]);
+    let over = incidents.partition_point(|one| one.t_s <= began + outage.lasted_s + ROUNDING_S);
+    timeline::add_fencing(&mut summary, &incidents[earlier..over], language);
     let waits = outage.waited_for.iter();
     if let Some(longest) = waits.max_by(|a, b| a.lasted_s.total_cmp(&b.lasted_s)) {
         let sentence = message("outage-longest-wait").value("lasted", longest.lasted_s);
@@ -88,7 +90,7 @@ fn hardware(report: &OutageReport, language: Language) -> Vec<Entry> {
 fn rank_by_time(entries: &mut [Entry], report: &OutageReport) {
     let began = report.outage.began_s - report.outage.from_s;
     let ended = began + report.outage.lasted_s;
-    for entry in entries.iter_mut().filter(|one| one.rank != Rank::Essential) {
+    for entry in entries.iter_mut().filter(|one| one.rank > Rank::Essential) {
         let is_at = |t_s: f64| (entry.t_s - t_s).abs() < ROUNDING_S;
         if is_at(began) || is_at(ended) {
             entry.rank = Rank::Essential;

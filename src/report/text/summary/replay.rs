@@ -14,7 +14,12 @@ use std::collections::BTreeMap;
 const FINAL_REASONS: usize = 2;
 
 /// The timeline of a single simulation run, or the figures of several.
-pub(crate) fn of(replay: &Replay, labels: Labels<'_>, wording: Wording) -> Summary {
+pub(crate) fn of(
+    replay: &Replay,
+    labels: Labels<'_>,
+    has_operators: bool,
+    wording: Wording,
+) -> Summary {
     let names = replay.timelines.first().map(Timeline::services);
     let names = names.into_iter().flatten();
     let selected = names.filter(|name| is_selected(&replay.services, name));
@@ -22,6 +27,7 @@ pub(crate) fn of(replay: &Replay, labels: Labels<'_>, wording: Wording) -> Summa
         replay,
         services: selected.map(str::to_owned).collect(),
         labels,
+        has_operators,
         language: wording.language(),
     };
     match &replay.timelines[..] {
@@ -35,6 +41,8 @@ struct View<'a> {
     /// The services to show.
     services: Vec<String>,
     labels: Labels<'a>,
+    /// Whether the scenario has operators, whom a replay disables.
+    has_operators: bool,
     language: Language,
 }
 
@@ -46,8 +54,12 @@ impl View<'_> {
         let mut summary = timeline::without_limit(wording);
         self.add_outages(&mut summary, timeline);
         timeline::add_damage(&mut summary, timeline.incidents());
+        timeline::add_fencing(&mut summary, timeline.incidents(), self.language);
         self.add_interruption(&mut summary);
         self.add_final_reasons(&mut summary, self.final_reasons(timeline).collect());
+        if (self.services.iter()).any(|name| timeline.course(name).ends_in_outage) {
+            self.add_idle_operators(&mut summary);
+        }
 
         let steps = timeline.events().filter_map(|(t_s, event)| match event {
             Event::Fault(fault) => Some(Entry {
@@ -59,6 +71,10 @@ impl View<'_> {
             _ => None,
         });
         let mut entries: Vec<Entry> = steps.collect();
+        // The last step often explains how the services end.
+        if let Some(last) = entries.last_mut() {
+            last.rank = Rank::Essential;
+        }
         // A script that fills the screen by itself gets room for its effects too.
         let max_lines = match entries.len() {
             steps if steps >= MAX_LINES => MAX_LINES + 2 * steps,
@@ -123,14 +139,11 @@ impl View<'_> {
     /// Services with the length of their outages, or else of their degradation.
     fn list(&self, fates: &[&Fate]) -> Vec<String> {
         let item = |(label, course): &&Fate| {
-            let (item, time) = match course.has_outage() {
-                true if course.down_s == 0.0 => (
-                    message("replay-read-only-time-of-service"),
-                    course.read_only_s,
-                ),
-                true => (message("replay-time-of-service"), course.outage_s()),
-                false => (message("replay-time-of-service"), course.degraded_s),
+            let item = match course.has_outage() && course.down_s == 0.0 {
+                true => message("replay-read-only-time-of-service"),
+                false => message("replay-time-of-service"),
             };
+            let time = length(course);
             said(
                 &item.value("service", label).value("time", time),
                 self.language,
@@ -146,6 +159,12 @@ impl View<'_> {
                 Tone::Undecided,
                 &message("summary-caution").value("text", warning),
             );
+        }
+    }
+
+    fn add_idle_operators(&self, summary: &mut Summary) {
+        if self.has_operators {
+            summary.finding(&message("replay-operators-need-script"));
         }
     }
 
@@ -197,6 +216,12 @@ impl View<'_> {
         let sentence = sentence.value("runs", timelines.len()).value("count", hit);
         summary.verdict(tone, &sentence.value("left", left));
         damage.iter().for_each(|one| summary.verdict(tone, one));
+        let fencings = |one: &Timeline| timeline::fenced(one.incidents()).count();
+        let repeated = Vec::from_iter(timelines.iter().map(fencings).filter(|count| *count > 1));
+        if let Some(most) = repeated.iter().max() {
+            let sentence = message("replay-runs-fencing").value("count", repeated.len());
+            summary.verdict(tone, &sentence.value("most", *most));
+        }
         self.add_interruption(&mut summary);
         summary.table(self.figures(&summary, &courses));
         let mut rules: Vec<&RuleLine> = Vec::new();
@@ -208,6 +233,9 @@ impl View<'_> {
             }
         }
         self.add_final_reasons(&mut summary, rules);
+        if left > 0 {
+            self.add_idle_operators(&mut summary);
+        }
         summary
     }
 
@@ -256,7 +284,18 @@ fn only_outage(label: &str, course: &Course) -> Diagnostic {
         false => message("replay-service-recovered"),
     };
     let sentence = sentence.value("service", label).value("state", state);
-    sentence.value("time", course.outage_s())
+    sentence.value("time", length(course))
+}
+
+/// The length of the outages, and their number if there are several; or else of the degradation.
+fn length(course: &Course) -> Diagnostic {
+    match course.outages {
+        0 => message("replay-length").value("time", course.degraded_s),
+        1 => message("replay-length").value("time", course.outage_s()),
+        count => message("replay-length-of-outages")
+            .value("time", course.outage_s())
+            .value("count", count),
+    }
 }
 
 /// Sentences on the runs with lost writes or a split brain.

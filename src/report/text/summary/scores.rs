@@ -1,9 +1,10 @@
 //! The finished points of a sweep or study, reduced to one measure on which they can be ranked.
 
 use super::{design, digits};
-use crate::diagnostic::{Diagnostic, message};
+use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
 use crate::report::files::sweep::{Columns, Row};
+use crate::scenario::Scenario;
 use crate::scenario::study::{FAULTS, PROFILE, is_time};
 use std::collections::HashMap;
 
@@ -17,6 +18,8 @@ pub(crate) type EachRow<'a, E> = dyn Fn(&mut dyn FnMut(usize, &Row)) -> Result<(
 pub(crate) struct Space<'a> {
     /// The name of a study.
     pub name: Option<&'a str>,
+    /// The designs, for the labels and demands of their services.
+    pub scenarios: &'a [Scenario],
     pub columns: &'a Columns,
     pub count: usize,
     /// The unit of cost, and the cost of each point.
@@ -47,6 +50,19 @@ impl Measure {
         self.0 == UNAVAILABILITY
     }
 
+    pub fn is_of_requests(self) -> bool {
+        self.0 == REQUESTS
+    }
+
+    /// Its name if, of `all` services, so many have no requests to count.
+    pub fn name_among(self, without_demand: usize, all: usize) -> Diagnostic {
+        match without_demand {
+            0 => self.name(),
+            count if count == all => message("measure-unavailability"),
+            _ => message("measure-failed-requests-or-unavailability"),
+        }
+    }
+
     pub fn of(self, row: &Row) -> Estimate {
         match self.0 {
             REQUESTS | "up_at_end" => row.found(self.0).complement(),
@@ -54,7 +70,7 @@ impl Measure {
         }
     }
 
-    pub fn name(self) -> Diagnostic {
+    fn name(self) -> Diagnostic {
         message(match self.0 {
             REQUESTS => "measure-failed-requests",
             "outages_per_year" => "measure-outages",
@@ -127,6 +143,8 @@ pub(crate) struct Scores<'a> {
     pub(super) space: Space<'a>,
     pub(super) measure: Measure,
     pub(super) services: Vec<String>,
+    /// For each service: whether the measure is of requests, but only gives its unavailability.
+    pub(super) lacks_requests: Vec<bool>,
     pub(super) settings: Vec<Setting>,
     /// The indices of the paths over which the worst case is taken.
     pub(super) conditions: Vec<usize>,
@@ -152,6 +170,7 @@ impl<'a> Scores<'a> {
             measure: Measure::choose(space.columns, hides_failed_requests),
             space,
             services: Vec::new(),
+            lacks_requests: Vec::new(),
             settings: Vec::new(),
             conditions,
             sample: None,
@@ -191,9 +210,13 @@ impl<'a> Scores<'a> {
     fn add(&mut self, setting: usize, point: usize, row: &Row) {
         let known = self.services.iter().position(|name| name == row.service());
         let service = known.unwrap_or_else(|| {
+            let mut all = self.space.scenarios.iter().flat_map(|one| &one.services);
+            let has_demand = all.any(|one| one.name == row.service() && one.demand.is_some());
+            (self.lacks_requests).push(self.measure.is_of_requests() && !has_demand);
             self.services.push(row.service().to_owned());
             self.services.len() - 1
         });
+        self.lacks_requests[service] &= row.failures_beyond_downtime().is_none();
         let value = self.measure.of(row);
         if setting == self.settings.len() {
             self.settings.push(Setting {
@@ -212,6 +235,25 @@ impl<'a> Scores<'a> {
             (setting.point, setting.worst.1) = (point, service);
         }
         setting.worst.0 = maximum(setting.worst.0, value);
+    }
+
+    pub(super) fn measure_name(&self) -> Diagnostic {
+        let lacking = self.lacks_requests.iter().filter(|lacks| **lacks);
+        (self.measure).name_among(lacking.count(), self.services.len())
+    }
+
+    /// The display name of a service, unless another design gives it to another service.
+    pub(super) fn label(&self, service: usize, language: Language) -> &str {
+        let of = |service: usize| {
+            let name = self.services[service].as_str();
+            let mut labels = (self.space.scenarios.iter()).map(|one| one.label(name, language));
+            labels.find(|label| *label != name).unwrap_or(name)
+        };
+        let label = of(service);
+        match (0..self.services.len()).any(|other| other != service && of(other) == label) {
+            true => &self.services[service],
+            false => label,
+        }
     }
 
     /// The setting whose worst service is best.

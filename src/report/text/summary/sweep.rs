@@ -2,6 +2,7 @@
 
 use super::design::{self, marked, shortened};
 use super::scores::{Measure, Scores, Setting, key};
+use super::timeline::{Labels, at_most};
 use super::{Summary, SummaryTable, Tone, digits};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
@@ -38,6 +39,7 @@ pub(crate) fn of(scores: &Scores<'_>, wording: Wording) -> Summary {
         best,
         &unbeaten,
         scores.space.name.unwrap_or(sample.scenario()),
+        wording.language(),
     );
     let (chosen, how) = select(scores, &unbeaten);
     let mut table = table(
@@ -87,10 +89,11 @@ fn verdict(
     best: &Setting,
     unbeaten: &[bool],
     name: &str,
+    language: Language,
 ) {
     let measure = scores.measure;
     let subject = match &scores.services[..] {
-        [only] => message("sweep-subject-service").value("service", only),
+        [_] => message("sweep-subject-service").value("service", scores.label(0, language)),
         _ => message("sweep-subject-worst-service"),
     };
     let results = scores.settings.iter().map(|setting| setting.worst.0);
@@ -107,7 +110,7 @@ fn verdict(
     let is_decided = sentence.is("sweep-lowest");
     let sentence = sentence
         .value("name", name)
-        .value("subject", subject.value("measure", measure.name()))
+        .value("subject", subject.value("measure", scores.measure_name()))
         .value("setting", setting_text(scores, best))
         .value("lowest", measure.text(&best.worst.0))
         .value("highest", measure.text(&highest));
@@ -265,22 +268,25 @@ fn table(
         let cell = |_, one: &Setting| scores.cost(one).map(money).unwrap_or_default();
         costs.push(column(titled(message("sweep-column-cost")), &cell));
     }
-    let worst = column(titled(measure.name()), &|index, one| {
+    let worst = column(titled(scores.measure_name()), &|index, one| {
         marked(measure.text(&one.worst.0), is_marked(unbeaten, index))
     });
     // Layouts of the results, from the widest to the narrowest.
     let mut layouts = Vec::new();
     let mut full = vec![worst.clone()];
     if scores.services.len() > 1 {
-        let of_service = |(service, name): (usize, &String)| {
+        let of_service = |service: usize| {
             let unbeaten = scores.unbeaten(|setting| setting.result(service));
-            column(shortened(name), &|index, one| match one.result(service) {
-                Some(result) => marked(measure.text(&result), is_marked(&unbeaten, index)),
-                None => "-".to_owned(),
-            })
+            column(
+                shortened(scores.label(service, language)),
+                &|index, one| match one.result(service) {
+                    Some(result) => marked(measure.text(&result), is_marked(&unbeaten, index)),
+                    None => "-".to_owned(),
+                },
+            )
         };
-        layouts.push(scores.services.iter().enumerate().map(of_service).collect());
-        let name = |_, one: &Setting| shortened(&scores.services[one.worst.1]);
+        layouts.push((0..scores.services.len()).map(of_service).collect());
+        let name = |_, one: &Setting| shortened(scores.label(one.worst.1, language));
         full.insert(
             0,
             column(titled(message("sweep-column-worst-service")), &name),
@@ -323,8 +329,11 @@ fn table(
     let (shown, layout) = whole.chain(cut).find(fits).unwrap_or((&[], narrowest));
     let mut legend = Vec::new();
     if scores.services.len() > 1 && layout == 0 {
-        legend.push(message("sweep-legend-services").value("measure", measure.name()));
+        legend.push(message("sweep-legend-services").value("measure", scores.measure_name()));
     }
+    let lacking = (0..scores.services.len()).filter(|service| scores.lacks_requests[*service]);
+    let lacking = lacking.map(|service| scores.label(service, language).to_owned());
+    legend.extend(without_demand(lacking.collect(), language));
     if shown.len() < paths[0].len() {
         legend
             .push(message("sweep-legend-more-paths").value("count", paths[0].len() - shown.len()));
@@ -339,6 +348,12 @@ fn table(
             .map(|line| format!("{}.", summary.text(line)))
             .collect(),
     }
+}
+
+/// Says what the figures of these services are in a table of failed requests.
+fn without_demand(labels: Vec<String>, language: Language) -> Option<Diagnostic> {
+    let sentence = message("sweep-legend-without-demand");
+    (!labels.is_empty()).then(|| sentence.services(at_most(labels, language)))
 }
 
 fn interval(measure: Measure, value: &Estimate, language: Language) -> String {
@@ -395,6 +410,7 @@ pub(crate) fn reproduced(
     point: usize,
     agrees: Option<bool>,
     table: &SweepTable,
+    labels: Labels<'_>,
     wording: Wording,
 ) -> Summary {
     let mut summary = Summary::new(wording, MAX_LINES);
@@ -412,14 +428,22 @@ pub(crate) fn reproduced(
         .iter()
         .any(|row| row.failures_beyond_downtime().is_some());
     let measure = Measure::choose(&table.columns, hides_requests);
-    let mut header = vec![message("column-service"), measure.name()];
+    let lacks_requests = |(index, row): &(usize, &Row)| {
+        let has_demand = table.demands.iter().any(|(loaded, _)| loaded == index);
+        measure.is_of_requests() && !has_demand && row.failures_beyond_downtime().is_none()
+    };
+    let lacking = table.rows.iter().enumerate().filter(lacks_requests);
+    let lacking = Vec::from_iter(lacking.map(|(_, row)| labels(row.service())));
+    let name = measure.name_among(lacking.len(), table.rows.len());
+    let legend = without_demand(lacking, wording.language());
+    let mut header = vec![message("column-service"), name];
     if measure.seconds(&digits::exact(0.0)).is_some() {
         header.push(design::interval_header(measure.of(first).confidence));
     }
     let row = |row: &Row| {
         let value = measure.of(row);
         let cells = [
-            shortened(row.service()),
+            shortened(&labels(row.service())),
             measure.text(&value),
             interval(measure, &value, wording.language()),
         ];
@@ -431,6 +455,7 @@ pub(crate) fn reproduced(
             .map(|title| capitalised(&summary.text(title)))
             .collect(),
         rows: table.rows.iter().map(row).collect(),
+        legend: Vec::from_iter(legend.map(|line| format!("{}.", summary.text(&line)))),
         ..SummaryTable::default()
     });
     let pairs = table.columns.paths().iter().zip(first.values());

@@ -3,8 +3,10 @@
 use super::{Summary, SummaryTable, Tone};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::engine::chronicle::{Incident, IncidentKind};
+use crate::report::text::layout::display_width;
 use crate::report::text::replay::{incident, incident_kind, reason, said, state};
 use crate::runner::analysis::replay::{ServiceChange, Timeline};
+use std::collections::BTreeMap;
 
 /// Lines of a summary.
 pub(super) const MAX_LINES: usize = 30;
@@ -12,6 +14,8 @@ pub(super) const MAX_LINES: usize = 30;
 const LEADING: usize = 3;
 /// Names in a list, before the others are counted.
 const NAMED: usize = 8;
+/// Columns of a text that fits on one line of the table.
+const ONE_LINE: usize = 68;
 
 /// The display name of a service.
 pub(crate) type Labels<'a> = &'a dyn Fn(&str) -> String;
@@ -19,6 +23,8 @@ pub(crate) type Labels<'a> = &'a dyn Fn(&str) -> String;
 /// The order in which entries get a place, if not all fit.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
+    /// The last change of a service. It is shown even if it does not fit.
+    Final,
     Essential,
     /// Faults and states of services. They are cut by time, so no fault is shown without its effect.
     Change,
@@ -85,10 +91,13 @@ fn service_entries(
     language: Language,
 ) -> Vec<Entry> {
     let mut changes: Vec<ServiceChange<'_>> = Vec::new();
+    let mut final_times = Vec::new();
     for service in services {
         let own = timeline.changes_of(service);
         let begins_up = own.first().is_some_and(|first| first.state == "up");
-        changes.extend(&own[usize::from(begins_up)..]);
+        let own = &own[usize::from(begins_up)..];
+        final_times.extend(own.last().map(|last| last.t_s));
+        changes.extend(own);
     }
     changes.sort_by(|a, b| a.t_s.total_cmp(&b.t_s).then(a.state.cmp(b.state)));
     let of_state = |group: &[ServiceChange<'_>]| {
@@ -100,7 +109,10 @@ fn service_entries(
         let groups = instant.chunk_by(|a, b| (a.state, a.success) == (b.state, b.success));
         Entry {
             t_s: instant[0].t_s,
-            rank: Rank::Change,
+            rank: match final_times.contains(&instant[0].t_s) {
+                true => Rank::Final,
+                false => Rank::Change,
+            },
             kind: message("timeline-service"),
             text: Vec::from_iter(groups.map(of_state)).join("; "),
         }
@@ -133,6 +145,29 @@ pub(super) fn add_damage(summary: &mut Summary, incidents: &[Incident]) {
             &message("replay-split-brain").value("parts", parts),
         );
     }
+}
+
+/// Adds the number of fencing actions to the verdict, if there are several.
+pub(super) fn add_fencing(summary: &mut Summary, incidents: &[Incident], language: Language) {
+    let mut counts: BTreeMap<&String, usize> = BTreeMap::new();
+    fenced(incidents).for_each(|node| *counts.entry(node).or_default() += 1);
+    let total: usize = counts.values().sum();
+    if total > 1 {
+        let items = counts.into_iter().map(|(node, count)| {
+            let item = message("replay-fencings-of-node").value("node", node);
+            said(&item.value("count", count), language)
+        });
+        let sentence = message("replay-repeated-fencing").value("count", total);
+        let list = at_most(items.collect(), language);
+        summary.verdict(Tone::Neutral, &sentence.value("list", list));
+    }
+}
+
+/// The target of each fencing action. Assuming that a watchdog has acted is no action.
+pub(super) fn fenced(incidents: &[Incident]) -> impl Iterator<Item = &String> {
+    let all = incidents.iter();
+    all.filter(|one| one.kind == IncidentKind::Fencing && !one.sentence.is("fencing-assumed"))
+        .flat_map(|one| &one.nodes)
 }
 
 /// The seconds of writes that each part has lost, if any.
@@ -172,32 +207,52 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    /// Adds as many entries as fit, by rank and then by time, and says what is left out.
+    /// Adds as many entries as fit, by rank and then by time, and marks where others are left out.
     pub fn fill(&self, mut summary: Summary, entries: &[Entry]) -> Summary {
+        let mut entries = Vec::from_iter(entries);
+        entries.sort_by(|a, b| a.t_s.total_cmp(&b.t_s));
         let mut order: Vec<usize> = (0..entries.len()).collect();
-        let by_time = |a: &usize, b: &usize| entries[*a].t_s.total_cmp(&entries[*b].t_s);
-        order.sort_by(|a, b| entries[*a].rank.cmp(&entries[*b].rank).then(by_time(a, b)));
-        order.truncate(self.max_lines);
+        order.sort_by_key(|index| entries[*index].rank);
+        let least = entries.iter().filter(|one| one.rank == Rank::Final);
+        let least = least.count().max(1);
+        order.truncate(self.max_lines.max(least));
         loop {
-            let mut shown = order.clone();
-            shown.sort_by(|a, b| by_time(a, b).then(a.cmp(b)));
-            summary.table(self.table(&summary, entries, &shown));
+            let mut is_shown = vec![false; entries.len()];
+            order.iter().for_each(|index| is_shown[*index] = true);
+            summary.table(self.table(&summary, &entries, &is_shown));
             let lines = summary.render(Some("quorate"), false).lines().count();
-            if lines <= self.max_lines || order.len() <= 1 {
+            if lines <= self.max_lines || order.len() <= least {
                 return summary;
             }
             // Entries are rarely taller than 8 lines, and a long timeline takes few rounds.
-            order.truncate(
-                order
-                    .len()
-                    .saturating_sub((lines - self.max_lines).div_ceil(8))
-                    .max(1),
-            );
+            let surplus = (lines - self.max_lines).div_ceil(8);
+            order.truncate(order.len().saturating_sub(surplus).max(least));
         }
     }
 
-    fn table(&self, summary: &Summary, entries: &[Entry], shown: &[usize]) -> SummaryTable {
-        let left_out = match entries.len() - shown.len() {
+    fn table(&self, summary: &Summary, entries: &[&Entry], is_shown: &[bool]) -> SummaryTable {
+        let row = |one: &&Entry| {
+            vec![
+                (self.time)(one.t_s),
+                summary.text(&one.kind),
+                one.text.clone(),
+            ]
+        };
+        let (mut rows, mut hidden, mut rest) = (Vec::new(), 0, entries);
+        for marks in is_shown.chunk_by(|a, b| a == b) {
+            let stretch;
+            (stretch, rest) = rest.split_at(marks.len());
+            // A single short entry takes no more room than the mark of a gap.
+            let is_short = matches!(stretch, [only] if display_width(&only.text) <= ONE_LINE);
+            if marks[0] || is_short {
+                rows.extend(stretch.iter().map(row));
+            } else {
+                hidden += stretch.len();
+                let gap = message("timeline-gap").value("count", stretch.len());
+                rows.push(vec!["...".to_owned(), String::new(), summary.text(&gap)]);
+            }
+        }
+        let left_out = match hidden {
             0 => message("timeline-signals-left-out"),
             count => message("timeline-entries-left-out").value("count", count),
         };
@@ -206,16 +261,9 @@ impl Layout {
             message("timeline-column-kind"),
             message("timeline-column-what"),
         ];
-        let row = |index: &usize| {
-            let Entry {
-                t_s, kind, text, ..
-            } = &entries[*index];
-
-            vec![(self.time)(*t_s), summary.text(kind), text.clone()]
-        };
         SummaryTable {
             header: header.iter().map(|label| summary.text(label)).collect(),
-            rows: shown.iter().map(row).collect(),
+            rows,
             numeric: vec![0],
             legend: vec![summary.text(&self.legend.clone().value("left_out", left_out))],
         }

@@ -27,6 +27,8 @@ pub(crate) struct Course {
     pub down_s: f64,
     pub read_only_s: f64,
     pub degraded_s: f64,
+    /// The number of separate outages.
+    pub outages: usize,
     pub ends_in_outage: bool,
 }
 
@@ -89,6 +91,7 @@ impl Timeline {
             course.down_s += time_in(Condition::Down);
             course.read_only_s += time_in(Condition::ReadOnly);
             course.degraded_s += time_in(Condition::Degraded);
+            course.outages += usize::from(change.is_outage() && !course.ends_in_outage);
             course.ends_in_outage = change.is_outage();
         }
         course
