@@ -3,6 +3,7 @@
 use super::{CapacityAnalysis, Design, Diagnostic, Error, Progress, quantity, settings};
 use crate::engine::loss::Loss;
 use crate::runner::analysis::load::{self as analysis, Question};
+use crate::runner::analysis::loss_scope::LossScope;
 use crate::runner::description::Description;
 use serde::{Deserialize, Serialize};
 
@@ -84,6 +85,7 @@ pub fn load(
     let mut capacity =
         analysis::survey_unless(scenario, design.files(), &question, progress.stop())?;
     capacity.diagnostics = design.diagnostics().to_vec();
+    capacity.loss_scope = LossScope::of(scenario, design.files());
     capacity.design = Some(Description::of(design.scenario()));
     capacity.settings = settings::of(design, options);
     Ok(capacity)

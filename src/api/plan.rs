@@ -10,6 +10,7 @@ use super::{
 };
 use crate::diagnostic::Diagnosed;
 use crate::report::text::plan::Making;
+use crate::runner::analysis::loss_scope::LossScope;
 use crate::runner::analysis::plan::Targets;
 use crate::runner::analysis::plan::sizes::NodeCounts;
 use crate::runner::analysis::plan::tiers::{Space, search};
@@ -153,6 +154,9 @@ pub fn plan(
         report.note_default_service();
     }
     report.diagnose(about_design);
+    if options.utilisation.is_some() && options.lost > 0 {
+        report.loss_scope = LossScope::of(scenario, base.files());
+    }
     report.design = Some(Description::of(design.scenario()));
     report.settings = settings::of(design, options);
     Ok(report)

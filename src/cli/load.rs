@@ -12,13 +12,16 @@ use crate::report::pictures;
 use crate::report::text::load as text;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::summary::load::{self as summary, State};
-use crate::scenario::units;
+use crate::scenario::{Scenario, units};
 use clap::Args;
 use std::path::PathBuf;
 
 pub use crate::api::LossOrder;
 
 crate::compat::old_names!(cli_load);
+
+/// The availability that is suggested for a service without a claim.
+const DEFAULT_TARGET: f64 = 0.999;
 
 /// Arguments of `quorate load`.
 #[derive(Clone, Debug, Args)]
@@ -66,7 +69,7 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
     output::print(&match arguments.format {
         Format::Human => presentation::human(
             |wording| summary::of(&capacity, design.scenario(), wording),
-            Some(next(arguments, &capacity)),
+            Some(next(arguments, &capacity, design.scenario())),
             |_| text::human(&capacity),
         ),
         Format::Json => output::json(&capacity),
@@ -84,17 +87,26 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
 }
 
 /// Without N+1 capacity, `plan` looks for a size that has it, and `explore` shows why a service stops.
-fn next(arguments: &LoadArguments, analysis: &CapacityAnalysis) -> Next {
+fn next(arguments: &LoadArguments, analysis: &CapacityAnalysis, scenario: &Scenario) -> Next {
     let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
     let problem = summary::first_problem(analysis).filter(|(row, _)| row.lost <= 1);
     let next = match problem {
         Some((_, State::ServiceDown)) => about("explore"),
         Some((row, State::AboveLimit | State::Overloaded)) => {
-            let services = row.services.iter().take(1);
-            (services.fold(about("plan"), |next, one| {
-                next.option("service", &one.service)
-            }))
-            .option("target", "99.9%")
+            let service = row.services.first().map(|one| &one.service);
+            let spec = scenario
+                .services
+                .iter()
+                .find(|spec| Some(&spec.name) == service);
+            // `plan` takes no target of 0% or 100%.
+            let claim = spec
+                .and_then(|spec| spec.claimed)
+                .filter(|claim| 0.0 < *claim && *claim < 1.0);
+            let target = trimmed_percent(claim.unwrap_or(DEFAULT_TARGET));
+            (service
+                .into_iter()
+                .fold(about("plan"), |next, name| next.option("service", name)))
+            .option("target", format!("{target}%"))
             .option(
                 "utilisation",
                 format!("{}%", trimmed_percent(analysis.limit)),

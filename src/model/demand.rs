@@ -4,7 +4,7 @@ use crate::automaton::evaluate::{Groups, LookupError, Set};
 use crate::automaton::{Blueprint, SetId};
 use crate::scenario::Scenario;
 use crate::scenario::error::{Origin, Result, ScenarioError};
-use crate::scenario::expression::{Condition, CountExpression, SetExpression};
+use crate::scenario::expression::SetExpression;
 use crate::scenario::load::Work;
 use crate::scenario::parameters::{LocatedSet, in_expression};
 use crate::world::load::{Load, PlacedDemand};
@@ -27,7 +27,7 @@ pub fn load<const W: usize>(
         let Some(demand) = &spec.demand else {
             continue;
         };
-        let on = match (&demand.on, asked_about(&spec.up)) {
+        let on = match (&demand.on, spec.up.single_set()) {
             (Some(on), _) => compile(&on.expression, &on.origin)?,
             (None, Some(set)) => compile(set, &spec.up_origin)?,
             (None, None) => Set::Signal(running),
@@ -63,17 +63,6 @@ pub fn load<const W: usize>(
         .map(located)
         .collect::<Result<_>>()?;
     Ok((!demands.is_empty()).then(|| Load::new(demands, base, scenario.load.clone(), blueprint)))
-}
-
-/// The set that a condition asks about, if it is a single one.
-fn asked_about(condition: &Condition) -> Option<&SetExpression> {
-    match condition {
-        Condition::Any(set) | Condition::All(set) | Condition::Majority(set) => Some(set),
-        Condition::Compare(CountExpression::Count(set), _, CountExpression::Number(..)) => {
-            Some(set)
-        }
-        _ => None,
-    }
 }
 
 fn place(error: LookupError, origin: &Origin) -> Box<ScenarioError> {

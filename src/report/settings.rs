@@ -120,6 +120,17 @@ pub(crate) fn with_value(path: &str, text: &str, language: Language) -> String {
     }
 }
 
+/// The factor between two written values of a time or of its distribution. Written values are
+/// rounded, so it differs from the factor that a search found.
+pub(crate) fn ratio(now: &str, then: &str) -> Option<f64> {
+    let seconds = |text| crate::scenario::units::mean_s(text).ok();
+    let mut parts = now.split('"').zip(then.split('"'));
+    let Some((now, then)) = parts.find(|(now, then)| now != then) else {
+        return Some(1.0);
+    };
+    Some(seconds(then)? / seconds(now)?).filter(|ratio| ratio.is_finite())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

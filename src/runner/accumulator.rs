@@ -509,6 +509,7 @@ impl Accumulator {
             load,
             claimed: sum.spec.claimed,
             label: None,
+            fails_only_by_load: false,
             failover_steps: failovers.cdf_points(CURVE_POINTS),
             outage_steps: outages.cdf_points(CURVE_POINTS),
             year: year::simulated(&yearly_downtime_s, &self.config),

@@ -173,6 +173,8 @@ impl RunOutcome {
     pub(crate) fn put_into_words(&mut self, scenario: &Scenario) {
         for (name, service) in &mut self.services {
             service.label = scenario.labels.get(name).cloned();
+            service.fails_only_by_load =
+                (scenario.services.iter()).any(|spec| spec.name == *name && spec.success.is_none());
             for share in &mut service.attribution {
                 share.text = Some(conditions::describe(scenario, name, &share.cause));
             }

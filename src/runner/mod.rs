@@ -28,7 +28,7 @@ mod pool;
 pub mod rare;
 mod refine;
 pub mod request;
-mod requests;
+pub(crate) mod requests;
 pub mod select;
 pub mod share;
 pub mod solve;

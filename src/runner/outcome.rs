@@ -306,6 +306,9 @@ pub struct ServiceOutcome {
     /// The display name, if the scenario gives one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) label: Option<Text>,
+    /// Whether it is known to have no `success` share, which fails requests at any load.
+    #[serde(skip)]
+    pub(crate) fails_only_by_load: bool,
     /// Share of time in which the service is up.
     pub availability: Estimate,
     /// Share of time in which it is not, summed as such.

@@ -68,7 +68,34 @@ pub(super) fn simulated(
     Ok(outcome)
 }
 
+/// The failed requests of a service that its downtime does not explain.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+pub(crate) struct ExcessFailures {
+    /// Their share of all its failed requests.
+    pub share: f64,
+    /// Whether overload accounts for them.
+    pub is_overload: bool,
+}
+
 impl RunOutcome {
+    /// `None` unless clearly more requests of `service` fail than its downtime explains.
+    /// Overload is only recognised after [`Self::put_into_words`].
+    pub(crate) fn excess_failures(&self, service: &str) -> Option<ExcessFailures> {
+        let service = self.service(service)?;
+        let failed = service.failures_beyond_downtime()?.estimate;
+        let excess = failed - service.unavailability.estimate;
+        let overloaded = self
+            .load
+            .as_ref()
+            .map_or(0.0, |nodes| nodes.overload.estimate);
+        Some(ExcessFailures {
+            share: excess / failed,
+            // Queues also lose requests below capacity, so overload must last long enough.
+            is_overload: service.fails_only_by_load && overloaded >= excess,
+        })
+    }
+
     /// For a result that was computed without load: adds a warning if a short simulation with
     /// load shows that many more requests of `service` fail than its downtime explains.
     pub fn warn_of_failed_requests(
@@ -79,26 +106,40 @@ impl RunOutcome {
         config: &RunConfig,
         observer: &dyn ProgressObserver,
     ) -> Result<(), RunError> {
+        self.check_failed_requests(scenario, files, service, config, observer)
+            .map(drop)
+    }
+
+    /// Like [`Self::warn_of_failed_requests`], and returns what it warns of.
+    pub(crate) fn check_failed_requests(
+        &mut self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        service: &str,
+        config: &RunConfig,
+        observer: &dyn ProgressObserver,
+    ) -> Result<Option<ExcessFailures>, RunError> {
         /// Enough for an overload that matters, and little beside the command's own work.
         const REPLICATIONS: u64 = 16;
         let mut specs = scenario.services.iter();
         if self.interrupted || !specs.any(|spec| spec.name == service && spec.demand.is_some()) {
-            return Ok(());
+            return Ok(None);
         }
         let config = RunConfig {
             replications: config.replications.min(REPLICATIONS),
             relative_error: None,
             ..*config
         };
-        let found = match super::run(scenario, files, &config, observer) {
+        let mut found = match super::run(scenario, files, &config, observer) {
             // The caller keeps what it has.
-            Err(RunError::Interrupted) => return Ok(()),
+            Err(RunError::Interrupted) => return Ok(None),
             found => found?,
         };
         let finding = (found.service(service)).and_then(ServiceOutcome::failed_requests_diagnostic);
         let warning = Diagnostic::warning("requests-fail-beyond-downtime").service(service);
         self.diagnose(finding.map(|finding| warning.value("finding", finding)));
-        Ok(())
+        found.put_into_words(scenario);
+        Ok(found.excess_failures(service))
     }
 }
 

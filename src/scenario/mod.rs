@@ -47,6 +47,7 @@ mod synonyms;
 pub mod template;
 pub mod transition;
 pub mod units;
+mod unplaced;
 mod unused;
 pub mod waits;
 

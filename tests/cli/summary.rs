@@ -16,6 +16,7 @@ mod replay;
 mod run;
 mod slo;
 mod sweep;
+mod tiers;
 mod timeline;
 
 use crate::support::program::{Ran, quorate, run};

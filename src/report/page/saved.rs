@@ -2,6 +2,7 @@
 
 use crate::estimate::Estimate;
 use crate::report::ranking::Experienced;
+use crate::runner::analysis::loss_scope::LossScope;
 use crate::runner::description::Description;
 use serde::Deserialize;
 use serde_json::Value;
@@ -44,4 +45,8 @@ pub fn experienced(service: &Value) -> Option<Experienced> {
 
 pub fn description(result: &Value) -> Option<Description> {
     Description::deserialize(result.get("design")?).ok()
+}
+
+pub fn loss_scope(result: &Value) -> Option<LossScope> {
+    LossScope::deserialize(result.get("loss_scope")?).ok()
 }

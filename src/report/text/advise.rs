@@ -17,6 +17,7 @@ use crate::runner::analysis::advise::{Advice, Tried, Worth, worst};
 use crate::runner::causes::Causes;
 use crate::runner::description::Description;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
+use crate::runner::requests::ExcessFailures;
 use serde::Serialize;
 use std::fmt::{self, Write};
 
@@ -66,6 +67,9 @@ pub struct AdviceReport {
     pub failure: Option<Diagnostic>,
     /// `notes` as data, and the diagnostics of the designs.
     pub diagnostics: Vec<Diagnostic>,
+    /// The failed requests that downtime does not explain, if they are most.
+    #[serde(skip)]
+    pub(crate) excess_failures: Option<ExcessFailures>,
     /// The structure and failure model of the design, for reports.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) design: Option<Description>,
@@ -185,6 +189,7 @@ impl AdviceReport {
             changes,
             failure: None,
             diagnostics: Vec::new(),
+            excess_failures: None,
             design: None,
             settings: Settings::new(),
         };
@@ -198,6 +203,7 @@ impl AdviceReport {
     /// A report that also says how each change is reproduced.
     pub(crate) fn of(ranking: Ranking, currency: &str) -> AdviceReport {
         let mut report = AdviceReport::new(ranking.advice, Some(&ranking.service), currency);
+        report.excess_failures = ranking.excess_failures;
         if ranking.is_default_service {
             report.note_default_service();
         }

@@ -182,6 +182,9 @@ fn one_wait(seconds: Option<f64>) -> String {
 
 fn remarks(survey: &CapacityAnalysis) -> String {
     let mut text = String::new();
+    if let Some(scope) = &survey.loss_scope {
+        let _ = writeln!(text, "Note: {}.", scope.caution());
+    }
     if let Some(row) = survey
         .rows
         .iter()

@@ -14,6 +14,7 @@ use crate::report::files::json::Settings;
 #[cfg(feature = "pictures")]
 use crate::report::pictures::plot::Chart;
 use crate::report::text::numbers;
+use crate::runner::analysis::loss_scope::LossScope;
 use crate::runner::analysis::plan::{Assessed, NEGLIGIBLE, Planned, TargetKind, Targets, Unknown};
 use crate::runner::description::Description;
 use crate::runner::outcome::{SCHEMA, in_order};
@@ -63,6 +64,9 @@ pub struct PlanReport {
     pub failure: Option<Diagnostic>,
     /// `notes` and `why_service` as data, and the diagnostics of the design.
     pub diagnostics: Vec<Diagnostic>,
+    /// The nodes that the capacity analysis loses, where these are not all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) loss_scope: Option<LossScope>,
     /// The structure and failure model of the design, for reports.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) design: Option<Description>,
@@ -229,6 +233,7 @@ impl PlanReport {
             notes: Vec::new(),
             failure: None,
             diagnostics: Vec::new(),
+            loss_scope: None,
             design: None,
             settings: Settings::new(),
         };

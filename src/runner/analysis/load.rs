@@ -16,6 +16,7 @@ use crate::model::measure::Condition;
 use crate::model::{Model, build, with_width};
 use crate::runner::RunError;
 use crate::runner::analysis::choices::{self, binomial};
+use crate::runner::analysis::loss_scope::LossScope;
 use crate::runner::description::Description;
 use crate::runner::parallel;
 use crate::scenario::{Files, Scenario};
@@ -61,6 +62,9 @@ pub struct CapacityAnalysis {
     pub rows: Vec<Row>,
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
+    /// The nodes that the capacity analysis loses, where these are not all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) loss_scope: Option<LossScope>,
     /// The structure and failure model of the design, for reports.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) design: Option<Description>,
@@ -209,6 +213,7 @@ fn survey_with_width<const W: usize>(
         requests_per_s: load.demands.iter().map(|demand| demand.rate_per_s).sum(),
         rows,
         diagnostics: Vec::new(),
+        loss_scope: None,
         design: None,
         settings: Map::new(),
     })

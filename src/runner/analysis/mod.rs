@@ -8,6 +8,7 @@ pub(crate) mod error;
 pub mod explain;
 pub mod explore;
 pub mod load;
+pub(crate) mod loss_scope;
 pub(crate) mod modification;
 pub(crate) mod objective;
 pub mod part;

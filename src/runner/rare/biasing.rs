@@ -280,6 +280,7 @@ impl Sum {
             load: None,
             claimed: spec.claimed,
             label: None,
+            fails_only_by_load: false,
             failover_steps: Vec::new(),
             outage_steps: Vec::new(),
             year: None,

@@ -122,6 +122,7 @@ impl<const W: usize> Solver<'_, W> {
             load: None,
             claimed: spec.claimed,
             label: None,
+            fails_only_by_load: false,
             failover_steps: Vec::new(),
             outage_steps: Vec::new(),
             year: part.years.get(&index).copied(),

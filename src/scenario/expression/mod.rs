@@ -151,6 +151,19 @@ pub enum Condition {
     Not(Box<Condition>),
 }
 
+impl Condition {
+    /// The set that the condition asks about, if it is a single one.
+    pub(crate) fn single_set(&self) -> Option<&SetExpression> {
+        match self {
+            Condition::Any(set) | Condition::All(set) | Condition::Majority(set) => Some(set),
+            Condition::Compare(CountExpression::Count(set), _, CountExpression::Number(..)) => {
+                Some(set)
+            }
+            _ => None,
+        }
+    }
+}
+
 /// A number between 0 and 1.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ShareExpression {

@@ -214,6 +214,7 @@ fn with_documents(
     let mut warnings = warnings;
     warnings.extend(applied.superseded);
     warnings.extend(unused::warnings(&scenario, &item));
+    warnings.extend(super::unplaced::warnings(&scenario));
     let resizes = applied.resizes.iter();
     let resized: Vec<Diagnostic> = resizes.filter_map(|one| one.summary(&scenario)).collect();
     scenario.diagnostics = [super::refused::diagnostics(&scenario), warnings, resized].concat();

@@ -2,8 +2,8 @@
 
 use super::Composer;
 use super::targets::MAX_RESULTS;
-use crate::diagnostic::message;
-use crate::report::page::saved::list;
+use crate::diagnostic::{Diagnostic, message};
+use crate::report::page::saved::{list, loss_scope};
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone, quoted, target};
 use crate::report::text::numbers::percent;
 use serde_json::Value;
@@ -26,6 +26,20 @@ fn peak(row: &Value) -> Option<f64> {
 
 fn is_sampled(row: &Value) -> bool {
     row["choices"].as_f64() < row["of_choices"].as_f64()
+}
+
+/// A number of lost servers, with their groups where only some servers were lost.
+pub fn lost_servers(result: &Value, lost: usize) -> Diagnostic {
+    match loss_scope(result) {
+        Some(scope) => scope.nodes(lost),
+        None => message("report-lost-servers").value("lost", lost),
+    }
+}
+
+/// Says which servers were never lost, if there are any.
+pub fn untested(result: &Value, page: &Composer<'_>) -> Option<Cell> {
+    let caution = message("summary-caution").value("text", loss_scope(result)?.caution());
+    Some(page.words.answer(Tone::Open, caution))
 }
 
 pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
@@ -52,17 +66,18 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
             _ => {
                 let lost = &rows[fitting - 1]["lost"];
                 match rows[..fitting].iter().any(|row| is_sampled(row)) {
-                    true => (
-                        Tone::Open,
-                        message("report-load-sampled").value("lost", lost),
-                    ),
+                    true => (Tone::Open, message("report-load-sampled")),
                     false => (Tone::Good, message("report-load-spare").value("lost", lost)),
                 }
             }
         };
         if index < MAX_RESULTS {
             let answer = answer.value("design", &name).value("limit", target(limit));
-            sheet.answers.push(words.answer(tone, answer));
+            let nodes = lost_servers(result, fitting.saturating_sub(1).max(1));
+            sheet
+                .answers
+                .push(words.answer(tone, answer.value("nodes", nodes)));
+            sheet.answers.extend(untested(result, page));
         }
         let row = |row: &&Value| {
             let lost = Cell::new(row["lost"].to_string());

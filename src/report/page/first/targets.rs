@@ -1,6 +1,6 @@
 //! The answers to availability targets: `plan`, `solve-for` and `slo`.
 
-use super::Composer;
+use super::{Composer, capacity};
 use crate::diagnostic::{Diagnostic, message};
 use crate::estimate::Estimate;
 use crate::report::page::saved::{description, entries, estimate, list, text, texts};
@@ -128,7 +128,8 @@ impl<'b> Plan<'_, 'b> {
         }
         if let Some(limit) = goal["utilisation"].as_f64() {
             let text = message("report-target-utilisation").value("limit", target(limit));
-            targets.push(text.value("lost", &goal["lost"]));
+            let lost = goal["lost"].as_u64().unwrap_or_default() as usize;
+            targets.push(text.value("nodes", capacity::lost_servers(self.result, lost)));
         }
         let best = self.best();
         let price = |one: &Value| one["cost_per_year"].as_f64();
@@ -149,6 +150,7 @@ impl<'b> Plan<'_, 'b> {
             words.answer(tone, answer.value("name", &self.name)),
             words.answer(Tone::Plain, goal),
         ];
+        answers.extend(capacity::untested(self.result, self.page));
         if best.is_some() && open > 0 {
             let cheaper = message("report-plan-cheaper-undecided").value("count", open);
             answers.push(words.answer(Tone::Open, cheaper));
@@ -225,7 +227,8 @@ pub fn add_solutions(sheet: &mut Sheet, page: &Composer<'_>) {
         let shown = |value: &Value| words.with_unit(settings::value(text(value)));
         let change = |one: &Value| {
             // A whole distribution is no value to read out; the factor says the same.
-            let factor = result["at"]["estimate"].as_f64();
+            let factor = settings::ratio(text(&one["now"]), text(&one["then"]));
+            let factor = factor.or(result["at"]["estimate"].as_f64());
             let change = match factor.filter(|_| text(&one["then"]).starts_with('{')) {
                 Some(factor) => message("report-scaled").value("factor", amount(factor)),
                 None => (message("report-set-to").value("then", shown(&one["then"])))

@@ -14,7 +14,7 @@ pub(crate) fn failed(share: &Estimate) -> String {
     match share.estimate {
         0.0 => format!("< {}", percent(share.high)),
         // The tail of a formula, not something that was seen.
-        share if share < 1e-9 => "< 1e-7%".to_owned(),
+        share if share < 1e-9 => "< 0.0000001%".to_owned(),
         share => percent(share),
     }
 }

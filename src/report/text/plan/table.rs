@@ -217,6 +217,9 @@ fn notes(report: &PlanReport, wording: Wording) -> Vec<String> {
     for note in with(PlanReport::is_listed).chain(why_service.or(report.why_service.clone())) {
         add(format!("note: {note}"));
     }
+    if let Some(scope) = &report.loss_scope {
+        add(format!("note: {}", scope.caution().text(wording)));
+    }
     let is_idle = |one: &&DesignReport| one.unavailability.is_some() && !one.has_effect;
     add(format!(
         "(The search tried {}: each size, each change on the sizes that could be cheapest, and some \

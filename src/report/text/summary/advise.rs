@@ -1,6 +1,6 @@
 //! The summary of `advise`: the best change, and the others that help.
 
-use super::design::listed;
+use super::design::{listed, request_cause};
 use super::targets::{self, LINES, NONE, money};
 use super::{Summary, SummaryTable, Tone, digits};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
@@ -25,6 +25,10 @@ pub(crate) fn of(report: &AdviceReport, scenario: &Scenario, wording: Wording) -
     targets::note_interruption(&mut summary, report.interrupted);
     advice.add_verdict(&mut summary);
     summary.table(advice.table(&summary));
+    if let Some(excess) = report.excess_failures {
+        let cause = request_cause(excess, advice.service());
+        summary.finding(&message("advise-main-cause").value("cause", cause));
+    }
     let now = advice.now().filter(|_| report.ranked_by == Meaning::Time);
     if let Some(cause) = now.and_then(|now| causes::main_cause(&now.causes, language)) {
         summary.finding(&message("advise-main-cause").value("cause", cause));

@@ -155,11 +155,17 @@ pub(crate) fn of(ranked: &Ranked<'_>, wording: Wording) -> Summary {
     };
     table.legend.extend(legend(&summary, ranked, &services));
     summary.table(table);
-    if let Some((index, (_, service))) = ranked.focus()
-        && let Some(cause) = causes::main_cause(&service.causes, language)
-    {
-        let finding = message("compare-main-cause").value("design", &designs[index].scenario);
-        summary.finding(&finding.value("cause", cause));
+    if let Some((index, (name, service))) = ranked.focus() {
+        let focus = &designs[index];
+        let mut finding = message("compare-main-cause").value("design", &focus.scenario);
+        if let Some(excess) = focus.excess_failures(name) {
+            let cause = design::request_cause(excess, focus.label(name, language));
+            summary.finding(&finding.value("cause", cause));
+            finding = message("run-main-cause-of-downtime");
+        }
+        if let Some(cause) = causes::main_cause(&service.causes, language) {
+            summary.finding(&finding.value("cause", cause));
+        }
     }
     if claims.len() > 1 {
         let others: Vec<_> = claims[1..].iter().map(|(_, claim)| claim.brief()).collect();
@@ -392,11 +398,6 @@ fn cautions(summary: &mut Summary, ranked: &Ranked<'_>, language: Language) {
     remarks
         .filter(is_missing_designs)
         .for_each(|one| summary.caution(one));
-    let is_delayed = |index: &usize| design::delayed_without_limit(&designs[*index]).is_some();
-    let delayed = Vec::from_iter((0..designs.len()).filter(is_delayed));
-    if !delayed.is_empty() {
-        summary.caution(&message("compare-delayed").value("designs", ranked.names(&delayed)));
-    }
     // Designs with the same caution share a line.
     let mut cautions: Vec<(Diagnostic, Vec<usize>)> = Vec::new();
     for index in order {
@@ -408,8 +409,18 @@ fn cautions(summary: &mut Summary, ranked: &Ranked<'_>, language: Language) {
             }
         }
     }
-    for (caution, concerned) in cautions {
-        let line = message("compare-caution").value("designs", ranked.names(&concerned));
-        summary.caution(&line.value("text", caution));
+    let line = |(caution, concerned): &(Diagnostic, Vec<usize>)| {
+        let line = message("compare-caution").value("designs", ranked.names(concerned));
+        line.value("text", caution)
+    };
+    let (unplaced, others): (Vec<_>, Vec<_>) = cautions
+        .into_iter()
+        .partition(|(one, _)| design::is_unplaced_demand(one));
+    unplaced.iter().for_each(|one| summary.caution(&line(one)));
+    let is_delayed = |index: &usize| design::delayed_without_limit(&designs[*index]).is_some();
+    let delayed = Vec::from_iter((0..designs.len()).filter(is_delayed));
+    if !delayed.is_empty() {
+        summary.caution(&message("compare-delayed").value("designs", ranked.names(&delayed)));
     }
+    others.iter().for_each(|one| summary.caution(&line(one)));
 }

@@ -6,7 +6,9 @@ use crate::estimate::Estimate;
 use crate::report::text::layout::{WIDTH, display_width};
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
+use crate::runner::main_cause::whole_percent;
 use crate::runner::outcome::{EngineKind, ServiceOutcome};
+use crate::runner::requests::ExcessFailures;
 
 /// Columns of the longest name in a table.
 const NAME_WIDTH: usize = 30;
@@ -22,6 +24,12 @@ pub(super) const IMPORTANT_NOTES: [&str; 4] = [
     "refined-to-bounds",
     "design-resized",
 ];
+
+/// Whether a warning from reading the design says that the load may be on the wrong nodes. Unlike
+/// others of its kind, it casts doubt on the figures, so summaries repeat it.
+pub(super) fn is_unplaced_demand(warning: &Diagnostic) -> bool {
+    warning.is("design-demand-unplaced")
+}
 
 /// A name for a table. A long one loses its middle, because names tend to differ at their ends.
 pub(super) fn shortened(name: &str) -> String {
@@ -166,7 +174,11 @@ pub(super) fn cautions(design: &RunOutcome, language: Language) -> Vec<Diagnosti
     // The verdict says that a run was interrupted.
     let remarks = design.remarks().filter(|one| !one.is("run-interrupted"));
     let mut merged: Vec<Diagnostic> = Vec::new();
-    for remark in remarks.filter(is_shown).filter(matters) {
+    let unplaced = design
+        .diagnostics
+        .iter()
+        .filter(|one| is_unplaced_demand(one));
+    for remark in unplaced.chain(remarks).filter(is_shown).filter(matters) {
         let is_alike = |known: &&mut Diagnostic| known.code == remark.code;
         match merged
             .iter_mut()
@@ -206,6 +218,17 @@ pub(super) fn short_form(warning: &Diagnostic) -> Option<Diagnostic> {
         "no-operator-bootstraps" => message("short-no-bootstrap"),
         _ => return None,
     })
+}
+
+/// What fails most requests of a service, where that is not its downtime.
+pub(super) fn request_cause(excess: ExcessFailures, service: &str) -> Diagnostic {
+    let cause = match excess.is_overload {
+        true => message("requests-fail-by-overload"),
+        false => message("requests-fail-while-up"),
+    };
+    cause
+        .value("share", whole_percent(excess.share))
+        .value("service", service)
 }
 
 /// The largest share of requests that an overload delays without any limit, if there is one.

@@ -27,6 +27,9 @@ pub(crate) fn of(explanation: &Explanation, wording: Wording) -> Summary {
     if explanation.interrupted {
         summary.verdict(Tone::Undecided, &message("explain-interrupted"));
     }
+    if let Some(excess) = explanation.excess_failures {
+        summary.verdict(Tone::Bad, &design::request_cause(excess, service));
+    }
     match &explanation.downtime_s_per_year {
         Some(downtime) if downtime.estimate > 0.0 => {
             let interval = digits::duration_interval(downtime, language);
@@ -165,7 +168,9 @@ fn component(explanation: &Explanation) -> Option<Diagnostic> {
 fn cautions(explanation: &Explanation, service: &str) -> Vec<Diagnostic> {
     let listed = || explanation.diagnostics.iter();
     let is_warning = |one: &&Diagnostic| {
-        one.severity != Severity::Note && !one.is_about_input() && !one.is("run-interrupted")
+        let is_repeated = !one.is_about_input()
+            || design::is_unplaced_demand(one) && one.concerns(&explanation.service);
+        one.severity != Severity::Note && is_repeated && !one.is("run-interrupted")
     };
     let warnings = listed().filter(is_warning).map(|warning| {
         let short = design::short_form(warning);

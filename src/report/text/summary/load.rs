@@ -94,7 +94,12 @@ pub(crate) fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Word
         .checked_sub(1)
         .and_then(|lost| analysis.rows.get(lost));
     let about = |code: &str, row: &Row| {
+        let nodes = match &analysis.loss_scope {
+            Some(scope) => scope.nodes(row.lost),
+            None => message("loss-of-nodes").value("lost", row.lost),
+        };
         message(code)
+            .value("nodes", nodes)
             .value("design", &analysis.scenario)
             .value("lost", row.lost)
             .value("busiest", percent(busiest(row)))
@@ -128,6 +133,10 @@ pub(crate) fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Word
         };
         let finding = about(finding, row).value("percent", room.abs());
         summary.finding(&finding.value("bottleneck", bottleneck));
+    }
+    targets::caution_if_demand_unplaced(&mut summary, scenario);
+    if let Some(scope) = &analysis.loss_scope {
+        summary.caution(&scope.caution());
     }
     if let Some(row) = analysis.rows.iter().find(|row| is_sample(row)) {
         summary.caution(&about("load-sampled", row));

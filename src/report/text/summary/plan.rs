@@ -28,6 +28,10 @@ pub(crate) fn of(report: &PlanReport, scenario: &Scenario, wording: Wording) -> 
     if report.why_service.is_some() {
         summary.finding(&message("target-chosen-service").value("service", service));
     }
+    targets::caution_if_demand_unplaced(&mut summary, scenario);
+    if let Some(scope) = &report.loss_scope {
+        summary.caution(&scope.caution());
+    }
     plan.add_cautions(&mut summary);
     targets::caution_if_static(&mut summary, scenario);
     let of_design = plan.featured.into_iter().flat_map(|one| &one.diagnostics);
@@ -145,7 +149,13 @@ impl<'a> Plan<'a> {
             message("plan-failover-limit").value("time", digits::duration(&digits::exact(limit)))
         });
         let utilisation = asked.utilisation.map(|limit| {
-            message("plan-utilisation-limit")
+            let phrase = match self.report.loss_scope.as_ref().zip(asked.lost) {
+                Some((scope, lost)) => {
+                    message("plan-utilisation-limit-of").value("nodes", scope.nodes(lost))
+                }
+                None => message("plan-utilisation-limit"),
+            };
+            phrase
                 .value("limit", digits::percent(&digits::exact(limit)))
                 .value("lost", asked.lost)
         });

@@ -19,7 +19,7 @@ pub(crate) fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
     }
     let ranked = worst_first(outcome);
     match ranked.first().zip(claim::to_explain(outcome, &ranked)) {
-        Some(((name, worst), (_, explained))) => {
+        Some(((name, worst), (explained_name, explained))) => {
             let claim = Claim::of(outcome);
             if let Some(claim) = claim {
                 summary.verdict(claim.tone(), &claim.sentence(language));
@@ -28,6 +28,10 @@ pub(crate) fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
             let (tone, sentence) = headline(outcome, (name, worst), is_stated, language);
             summary.verdict(tone, &sentence);
             summary.table(services(&summary, outcome, language));
+            if let Some(excess) = outcome.excess_failures(explained_name) {
+                let cause = design::request_cause(excess, outcome.label(explained_name, language));
+                summary.finding(&message("run-main-cause").value("cause", cause));
+            }
             if let Some(cause) = causes::main_cause(&explained.causes, language) {
                 let finding = match explained.failures_beyond_downtime() {
                     Some(_) => message("run-main-cause-of-downtime"),
@@ -39,10 +43,13 @@ pub(crate) fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
         None => without_services(&mut summary, outcome),
     }
     other_findings(&mut summary, outcome);
+    let cautions = design::cautions(outcome, language).into_iter();
+    let (unplaced, cautions): (Vec<_>, Vec<_>) = cautions.partition(design::is_unplaced_demand);
+    unplaced.iter().for_each(|one| summary.caution(one));
     if let Some(delayed) = design::delayed_without_limit(outcome) {
         summary.caution(&message("run-delayed").value("share", digits::percent(&delayed)));
     }
-    for caution in design::cautions(outcome, language) {
+    for caution in cautions {
         summary.caution(&caution);
     }
     if outcome.is_arithmetic() {

@@ -146,6 +146,17 @@ fn tried_value(report: &SolveForReport, tried: &TriedReport, wording: Wording) -
     cell(report, tried.at, value_of, wording)
 }
 
+/// The least and the greatest factor by which the answer changes a setting.
+fn applied_factors(report: &SolveForReport) -> Option<(f64, f64)> {
+    let changed = report.turned.iter().filter_map(|one| {
+        let then = one.then.as_deref().filter(|then| *then != one.now)?;
+        Some(settings::ratio(&one.now, then))
+    });
+    let factors: Vec<f64> = changed.collect::<Option<_>>()?;
+    let extreme = |pick: fn(f64, f64) -> f64| factors.iter().copied().reduce(pick);
+    extreme(f64::min).zip(extreme(f64::max))
+}
+
 fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> SummaryTable {
     let allowed = 1.0 - report.target;
     let row = |value: String, judged: Estimate, down: Estimate, is_answer: bool| {
@@ -169,12 +180,23 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
             let mut turned = report.turned.iter();
             turned.find(|one| one.path == path)?.then.as_deref()
         };
-        let value = match report.turned.len() == 1 || report.is_count() {
-            true => cell(report, at.estimate, value_of, wording),
-            false => summary.text(&message("solve-as-above")),
+        let factors = applied_factors(report).filter(|_| !report.is_count());
+        let at = factors.map_or(at.estimate, |(low, high)| (low + high) / 2.0);
+        let shown = |factor| digits::number(&digits::exact(factor));
+        let value = match factors.map(|(low, high)| (shown(low), shown(high))) {
+            _ if report.turned.len() == 1 || report.is_count() => {
+                cell(report, at, value_of, wording)
+            }
+            Some((low, high)) if low == high => cell(report, at, value_of, wording),
+            Some((low, high)) => summary.text(
+                &message("solve-factors")
+                    .value("low", low)
+                    .value("high", high),
+            ),
+            None => summary.text(&message("solve-answer-values")),
         };
         (
-            at.estimate,
+            at,
             row(value, report.failed_share.unwrap_or(down), down, true),
         )
     });

@@ -1,7 +1,7 @@
 //! What the summaries of `advise`, `plan`, `solve-for`, `slo` and `load` share: targets, prices and
 //! cautions.
 
-use super::design::{IMPORTANT_NOTES, listed, short_form};
+use super::design::{IMPORTANT_NOTES, is_unplaced_demand, listed, short_form};
 use super::{Summary, Tone, digits};
 use crate::diagnostic::{Diagnostic, Language, Severity, message};
 use crate::estimate::Estimate;
@@ -76,7 +76,7 @@ pub(super) fn add_cautions<'a>(
         }
     }
     // Warnings about the input were printed when it was read.
-    merged.sort_by_key(Diagnostic::is_about_input);
+    merged.sort_by_key(|one| one.is_about_input() && !is_unplaced_demand(one));
     for warning in merged {
         let names = warning.services.iter();
         let mut labels: Vec<&str> = names.map(|name| scenario.label(name, language)).collect();
@@ -86,6 +86,15 @@ pub(super) fn add_cautions<'a>(
             None => summary.caution(&warning),
         }
     }
+}
+
+/// Says that the load may be on the wrong nodes, ahead of what follows from that.
+pub(super) fn caution_if_demand_unplaced(summary: &mut Summary, scenario: &Scenario) {
+    let warnings = scenario
+        .diagnostics
+        .iter()
+        .filter(|one| is_unplaced_demand(one));
+    warnings.for_each(|one| summary.caution(one));
 }
 
 /// Says that the figures of a static k-of-n model are no basis for a decision.

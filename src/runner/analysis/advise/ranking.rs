@@ -7,6 +7,7 @@ use crate::diagnostic::Diagnostic;
 use crate::runner::analysis::error::AnalysisError;
 use crate::runner::analysis::modification::{self, Modification, Rejected, Rejection, TUNE};
 use crate::runner::analysis::objective;
+use crate::runner::requests::ExcessFailures;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Catalogue, Costs, Overrides, Variant};
@@ -33,6 +34,7 @@ pub(crate) struct Ranking {
     pub advice: Advice,
     pub service: String,
     pub is_default_service: bool,
+    pub excess_failures: Option<ExcessFailures>,
     /// Whether the user listed the changes.
     pub is_selection: bool,
     pub alternatives: Vec<Alternative>,
@@ -70,15 +72,17 @@ impl Question<'_> {
         let mut advice = search(
             ranked, scenario, candidates, files, config, adaptive, progress,
         )?;
+        let mut excess_failures = None;
         if !advice.interrupted && objective::has_demand(scenario, &service) {
             let changed: Vec<_> = alternatives.iter().map(Alternative::changed).collect();
             let (designs, sampling) = ((scenario, &changed[..]), (config, adaptive));
             match requests::add(&mut advice, &service, designs, files, sampling, progress) {
                 Err(RunError::Interrupted) => advice.interrupted = true,
-                other => other?,
+                other => excess_failures = other?,
             }
         }
         Ok(Ranking {
+            excess_failures,
             advice,
             service,
             is_default_service: self.service.is_none(),

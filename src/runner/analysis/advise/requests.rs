@@ -6,6 +6,7 @@
 
 use super::{Advice, Requests, pilot_config};
 use crate::runner::analysis::objective::{failed_share, with_demands_only};
+use crate::runner::requests::ExcessFailures;
 use crate::runner::select::Budget;
 use crate::runner::{self, ProgressObserver, RunConfig, RunError, paired};
 use crate::scenario::{Files, Scenario};
@@ -19,6 +20,7 @@ pub(crate) struct Changed<'a> {
 
 /// Adds request figures to the advice: for every change where downtime does not account for the
 /// failed requests, else for those that change the capacity. `changed` follows `advice.tried`.
+/// Returns the failed requests of the baseline that downtime does not explain.
 pub(crate) fn add(
     advice: &mut Advice,
     service: &str,
@@ -26,7 +28,7 @@ pub(crate) fn add(
     files: &dyn Files,
     (config, adaptive): (&RunConfig, bool),
     progress: &dyn ProgressObserver,
-) -> Result<(), RunError> {
+) -> Result<Option<ExcessFailures>, RunError> {
     let run = |scenario: &Scenario, config: &RunConfig| {
         let run = runner::run(&with_demands_only(scenario), files, config, progress)?;
         match run.interrupted {
@@ -41,7 +43,7 @@ pub(crate) fn add(
         (used, before) = (*config, run(baseline, config)?);
     }
     let Some(now) = before.service(service) else {
-        return Ok(());
+        return Ok(None);
     };
     let by_requests = now.failures_beyond_downtime().is_some();
     advice.failed_share = failed_share(now);
@@ -60,5 +62,6 @@ pub(crate) fn add(
         });
     }
     advice.ranks_by_requests = by_requests;
-    Ok(())
+    before.put_into_words(baseline);
+    Ok(before.excess_failures(service))
 }

@@ -21,6 +21,7 @@ use crate::diagnostic::{Diagnosed, Diagnostic, Language, diagnosed};
 use crate::estimate::Estimate;
 use crate::runner::causes::Causes;
 use crate::runner::outcome::{CauseShare, SCHEMA};
+use crate::runner::requests::ExcessFailures;
 use crate::runner::select::{self, Budget};
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
@@ -47,7 +48,7 @@ pub(crate) fn run(
     let is_subject = |name: &str| name == service;
     let budget = &Budget::ALONE;
     let mut run = select::simulate_refined(slice, files, config, &is_subject, budget, progress)?;
-    run.warn_of_failed_requests(scenario, files, service, config, progress)?;
+    let excess_failures = run.check_failed_requests(scenario, files, service, config, progress)?;
 
     progress.about("2 of 3, component importance");
     let cuts = cut_sequences(scenario, files, service, config.seed, progress)?;
@@ -65,6 +66,7 @@ pub(crate) fn run(
         .chain(cuts.left_out);
     let interrupted = progress.stop().load(Ordering::Relaxed);
     let mut explanation = Explanation::of_stages(&run, service, importance, effects, interrupted);
+    explanation.excess_failures = excess_failures;
     explanation.diagnose(diagnostics);
     Ok(explanation)
 }
@@ -132,6 +134,9 @@ pub struct Explanation {
     pub(crate) label: Option<Text>,
     /// Its downtime in seconds per year.
     pub downtime_s_per_year: Option<Estimate>,
+    /// The failed requests that downtime does not explain, if they are most.
+    #[serde(skip)]
+    pub(crate) excess_failures: Option<ExcessFailures>,
     /// Downtime by root cause and by mechanism.
     #[serde(flatten)]
     pub causes: Causes,
@@ -190,6 +195,7 @@ impl Explanation {
             downtime_s_per_year: estimate.map(|service| service.downtime_s_per_year),
             causes: estimate.map_or_else(Causes::default, |service| service.causes.clone()),
             attribution: estimate.map_or(Vec::new(), |service| service.attribution.clone()),
+            excess_failures: None,
             waited_for: importance.waited,
             importance: importance.components,
             cut_sequences: importance.cuts,
