@@ -403,7 +403,7 @@ fn a_split_brain_is_a_dead_end_until_somebody_discards_one_half() {
            [service.data]\nup = \"any(pacemaker.web & disk.writable - disk.stale)\"\n";
     let found = explore::dead_ends(&scenario(&text), &NoFiles, &nobody).expect("looked at");
     assert_eq!(found.len(), 1, "{found:?}");
-    assert!(found[0].after.contains("was cut off"), "{found:?}");
+    assert!(found[0].after.contains("is isolated"), "{found:?}");
     assert_eq!(found[0].protocol.as_deref(), Some("disk"), "{found:?}");
 }
 

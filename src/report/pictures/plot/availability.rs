@@ -5,13 +5,13 @@ use super::chart::Chart;
 use super::designs::Designs;
 use super::duration::{self, SECONDS_PER_YEAR};
 use super::font;
-use super::frame::{MARGIN, Page};
+use super::frame::Page;
 use super::key::{Key, Picture};
 use super::lines::BOUND;
 use super::nines::{self, NinesAxis};
 use super::palette::{AXIS, FAINT_INK, GRID, INK};
 use super::rows::{Place, Row, Rows};
-use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::style::Style;
 use crate::report::text::digits;
 

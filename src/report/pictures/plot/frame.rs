@@ -4,10 +4,7 @@ use super::caption::Caption;
 use super::font;
 use super::key::Key;
 use super::palette::FAINT_INK;
-use super::scene::{Label, Scene, TEXT_PX};
-
-/// Free space in pixels at all four edges.
-pub(super) const MARGIN: f64 = 24.0;
+use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 
 /// The room in which a chart is laid out. Text has the same size on every page.
 #[derive(Clone, Copy, Debug, PartialEq)]

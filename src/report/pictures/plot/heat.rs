@@ -4,12 +4,12 @@ use super::caption::Caption;
 use super::chart::Chart;
 use super::duration;
 use super::font;
-use super::frame::{MARGIN, Page};
+use super::frame::Page;
 use super::key::{Key, Picture};
 use super::lines::LinePoint;
 use super::nines::nines;
 use super::palette::{AXIS, Colour, FAINT_GRID, FAINT_INK, ink_on, sequential};
-use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::swept::{Swept, spread};
 
 /// Width in pixels of the colour bar with its labels.

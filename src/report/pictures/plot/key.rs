@@ -1,9 +1,8 @@
 //! The key under a chart: small pictures with their meaning, flowing over lines.
 
 use super::font;
-use super::frame::MARGIN;
 use super::palette::{Colour, FAINT_INK, INK, PAPER, ink_on};
-use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::style::Style;
 
 /// Height in pixels of one line of the key, and of each further line of a wrapped text.

@@ -5,11 +5,11 @@ use super::caption::Caption;
 use super::chart::Chart;
 use super::duration::{self, SECONDS_PER_YEAR};
 use super::font;
-use super::frame::{MARGIN, Page};
+use super::frame::Page;
 use super::key::{Key, Picture};
 use super::nines::NinesAxis;
 use super::palette::{AXIS, FAINT_GRID, FAINT_INK, GRID};
-use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
 use super::style::Style;
 use super::swept::{Swept, spread};
 

@@ -3,10 +3,10 @@
 use super::caption::Caption;
 use super::chart::Chart;
 use super::font;
-use super::frame::{MARGIN, Page};
+use super::frame::Page;
 use super::key::{Key, Picture};
 use super::palette::{AXIS, Colour, FAINT_INK, GRID, INK, OTHER, PAPER, fill};
-use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 
 const LEFT: f64 = MARGIN + 52.0;
 /// Between two panels.

@@ -4,12 +4,12 @@
 use super::caption::Caption;
 use super::chart::Chart;
 use super::font;
-use super::frame::{MARGIN, Page};
+use super::frame::Page;
 use super::key::{Key, Picture};
 use super::lines::BOUND;
 use super::palette::{FAINT_INK, GRID, INK, PAPER};
 use super::scale::Scale;
-use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
 use super::style::Style;
 use std::collections::HashSet;
 

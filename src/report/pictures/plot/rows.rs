@@ -2,9 +2,9 @@
 
 use super::designs::{Designs, in_order};
 use super::font;
-use super::frame::{MARGIN, Page};
+use super::frame::Page;
 use super::palette::{FAINT_GRID, PAPER};
-use super::scene::{Label, Scene, TEXT_PX};
+use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 use super::style::Style;
 
 /// Widest name in pixels before it is shortened: about 28 ordinary characters.

@@ -10,6 +10,8 @@ use super::palette::{Colour, INK, PAPER};
 /// A point in pixels, x to the right and y downwards from the upper left corner.
 pub(super) type Point = (f64, f64);
 
+/// Free space in pixels at all four edges.
+pub(super) const MARGIN: f64 = 24.0;
 /// Smallest text size used, in pixels per em.
 pub(super) const TEXT_PX: f64 = 14.0;
 

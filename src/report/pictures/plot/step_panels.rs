@@ -4,10 +4,10 @@
 use super::caption::Caption;
 use super::chart::Chart;
 use super::font;
-use super::frame::{MARGIN, Page};
+use super::frame::Page;
 use super::key::Key;
 use super::palette::{AXIS, FAINT_INK, GRID};
-use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
 use super::style::Style;
 use super::time_axis::TimeAxis;
 

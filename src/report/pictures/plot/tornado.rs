@@ -3,11 +3,11 @@
 use super::caption::Caption;
 use super::chart::Chart;
 use super::font;
-use super::frame::{MARGIN, Page};
+use super::frame::Page;
 use super::key::{Key, Picture};
 use super::palette::INK;
 use super::scale::Scale;
-use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::style::Style;
 
 const ROW: f64 = 48.0;
