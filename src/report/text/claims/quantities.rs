@@ -269,9 +269,8 @@ impl Style {
                 .difference
                 .map(|difference| self.difference(&difference, unit)),
         );
-        if fact.truth == Truth::No && !found.causes.is_empty() {
-            let count = if self.is_technical { CAUSES } else { 1 };
-            let named = found.causes.iter().take(count).map(|cause| {
+        if self.is_technical && fact.truth == Truth::No && !found.causes.is_empty() {
+            let named = found.causes.iter().take(CAUSES).map(|cause| {
                 let condition = causes::condition(cause, self.language);
                 format!("{condition} ({})", numbers::percent(cause.share))
             });

@@ -83,8 +83,12 @@ fn root_causes(
 ) -> SummaryTable {
     let row = |root: &RootCause| {
         let wait = root.mechanisms.first().map(|main| {
-            let share = whole_percent(main.share / root.share);
-            format!("{} [{share}]", causes::wait(main, language))
+            let (wait, share) = (causes::wait(main, language), main.share / root.share);
+            let in_part = message("explain-wait-in-part").value("share", whole_percent(share));
+            match share > 0.5 {
+                true => wait,
+                false => summary.text(&in_part.value("wait", wait)),
+            }
         });
         vec![
             causes::root(root, language),
@@ -104,7 +108,7 @@ fn root_causes(
         header: header.iter().map(|label| summary.text(label)).collect(),
         rows: explanation.causes.root_causes.iter().map(row).collect(),
         numeric: vec![1, 2],
-        legend: vec![format!("{}.", summary.text(&message("explain-legend")))],
+        legend: Vec::new(),
     }
 }
 

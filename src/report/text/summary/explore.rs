@@ -168,8 +168,11 @@ impl View<'_> {
     }
 
     fn add_verdict(&self, summary: &mut Summary, has_cuts: bool) {
-        let points = self.single_points();
-        let tone = match (points.is_empty(), self.found.complete && has_cuts) {
+        let (points, events) = (self.single_faults(false), self.single_faults(true));
+        let tone = match (
+            points.is_empty() && events.is_empty(),
+            self.found.complete && has_cuts,
+        ) {
             (false, _) => Tone::Bad,
             (true, true) => Tone::Good,
             (true, false) => Tone::Neutral,
@@ -209,25 +212,38 @@ impl View<'_> {
                 tone,
                 &message("explore-single-points").value("faults", points),
             );
-        } else if has_cuts {
+        } else if has_cuts && events.is_empty() {
             summary.verdict(tone, &message("explore-no-single-point"));
+        }
+        if !events.is_empty() {
+            let events = at_most(events, self.language);
+            summary.verdict(
+                tone,
+                &message("explore-single-events").value("faults", events),
+            );
         }
         if !has_cuts {
             summary.verdict(tone, &message("explore-only-nodes-tried"));
         }
     }
 
-    /// The faults that stop a service by themselves. Shared components come before nodes.
-    fn single_points(&self) -> Vec<String> {
+    /// The faults that stop a service by themselves: either the correlated failures and partitions,
+    /// or the others, with shared components before nodes.
+    fn single_faults(&self, of_events: bool) -> Vec<String> {
+        let is_event = |cut: &CutSequence| {
+            let kind = cut.stages[0][0].split_once('.').map(|(_, kind)| kind);
+            matches!(kind, Some("shock" | "partition"))
+        };
         let mut points = Vec::new();
         for (service, _) in &self.services {
             let cuts = cuts_of(self.found, service);
             let single = cuts.filter(|(after, cut)| after.is_none() && cut.order == 1);
+            let single = single.filter(|(_, cut)| is_event(cut) == of_events);
             points.extend(
                 single.map(|(_, cut)| (cut.kinds[0][0].is_empty(), self.faults(None, cut))),
             );
             let losses = select(self.found, LossOrder::AtOnce.words(), 1).into_iter();
-            let fatal = losses.filter(|row| row.worst(service).is_some_and(stops));
+            let fatal = losses.filter(|row| !of_events && row.worst(service).is_some_and(stops));
             points.extend(fatal.map(|row| (true, row.lost.join(" + "))));
         }
         points.sort_by_key(|(is_node, _)| *is_node);
@@ -338,7 +354,7 @@ impl View<'_> {
         SummaryTable {
             header: header.iter().map(|label| summary.text(label)).collect(),
             rows,
-            numeric: vec![1],
+            numeric: Vec::new(),
             legend: Vec::from_iter(legend.iter().flatten().map(|line| summary.text(line))),
         }
     }

@@ -126,7 +126,7 @@ impl<'a> Plan<'a> {
         Vec::from_iter(sizes.iter().map(|size| size.text(self.wording))).join(", ")
     }
 
-    /// A design in a sentence: `3 nodes with changes A and B`.
+    /// A design by name: `3 nodes with changes A and B`.
     fn name(&self, design: &DesignReport) -> String {
         let letters = self.letters(design);
         match letters.is_empty() {
@@ -225,11 +225,7 @@ impl<'a> Plan<'a> {
                 .map(digits::exact);
             let busiest = design.utilisation.map(digits::exact);
             let cells = [
-                Some(
-                    [vec![self.size(design)], self.letters(design)]
-                        .concat()
-                        .join(" + "),
-                ),
+                Some(self.name(design)),
                 Some(money(design.cost_per_year)),
                 Some(self.availability(design)),
                 has_downtime.then(|| cell(downtime)),
