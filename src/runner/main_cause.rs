@@ -219,8 +219,8 @@ mod tests {
         let english = |one: Evidence<'_>| one.sentence().expect("a known kind").en;
         assert_eq!(
             english(evidence(0.8, 0.9, "a repair")),
-            "Failure of rack1 causes 80% of the downtime of shop {share}: no primary, mostly while \
-             waiting for a repair"
+            "Failure of rack1 causes about 80% of the shop {share} service's downtime, because no \
+             primary. Most of that time is spent waiting for a repair"
         );
         assert!(!english(evidence(0.4, 0.6, "a repair")).contains("no primary"));
     }
@@ -232,7 +232,7 @@ mod tests {
         assert!(
             sentence
                 .en
-                .ends_with("no primary, mostly while waiting for a timeout")
+                .ends_with("no primary. Most of that time is spent waiting for a timeout")
         );
     }
 

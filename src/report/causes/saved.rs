@@ -119,8 +119,8 @@ mod tests {
         assert_eq!(
             main_cause("shop", &service, Language::English).as_deref(),
             Some(
-                "A correlated failure (flood) causes 70% of the downtime of Shop, mostly spent \
-                 waiting for the failover to complete"
+                "A correlated failure (flood) causes about 70% of the Shop service's downtime. \
+                 Most of that time is spent waiting for the failover to complete"
             )
         );
     }

@@ -11,7 +11,7 @@ fn the_best_change_comes_with_its_saving_and_its_price() {
     let text = summary(&arguments, 30);
     let words = unwrapped(&text);
     assert!(
-        words.starts_with("Best change for site: Add one db node (2 in total)."),
+        words.starts_with("Best change for the site service: Add one db node (2 in total)."),
         "{text}"
     );
     // 8 h in 8,774 h, and a quarter of 8,000 EUR plus 1,500 EUR.

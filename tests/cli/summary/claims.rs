@@ -60,7 +60,7 @@ fn reasons_name_quantities_and_requirements_in_words() {
         ),
         (
             "survives(web, any 2 at once)",
-            "After the loss of n1 + n2 (simultaneous power loss), the service web is unavailable.",
+            "After a simultaneous power loss of n1 + n2, the web service stays down.",
         ),
     ];
     let place = book("claims-reasons", &cases.map(|(statement, _)| statement));

@@ -61,7 +61,7 @@ fn services_that_disagree_have_no_best_design() {
     follow(&text, &["--effort", "quick"]);
     let web = compared(&designs, &["--service", "web"]);
     assert!(
-        web.starts_with("both-2 is the best design for web, with "),
+        web.starts_with("both-2 is the best design for the web service, with "),
         "{web}"
     );
     korean(
@@ -119,7 +119,7 @@ fn failed_requests_decide_where_downtime_hides_them() {
     let designs = ["capacity", "overloaded"].map(|name| format!("tests/data/overload/{name}.toml"));
     let text = compared(&designs, &["--set", "arithmetic=false"]);
     assert!(
-        text.starts_with("capacity is the best design for api"),
+        text.starts_with("capacity is the best design for the api service"),
         "{text}"
     );
     assert!(row(&text, "overloaded").ends_with("25%"), "{text}");

@@ -34,14 +34,14 @@ fn it_gives_the_downtime_its_causes_and_the_next_command() {
     let text = summary(&["explain", &path], MAX_LINES);
     let flat = unwrapped(&text);
     assert!(
-        flat.starts_with("Order intake in shop is down for 3.5"),
+        flat.starts_with("In shop, the Order intake service is down for 3.5"),
         "{text}"
     );
     for expected in [
-        "Failure of feed causes 75% of the downtime of Order intake",
+        "Failure of feed causes about 75% of the Order intake service's downtime",
         "two or more servers down at once 25%",
-        "feed to be repaired [99%]",
-        "Most sensitive failure assumption: a 1% longer MT",
+        "feed to be repaired",
+        "The assumption that matters most is the MT",
         "choose another with --service",
     ] {
         assert!(flat.contains(expected), "{expected} in {text}");
@@ -58,7 +58,7 @@ fn it_gives_the_downtime_its_causes_and_the_next_command() {
 fn it_is_available_in_korean_and_in_colour() {
     let path = file("explain-korean.toml", SHOP);
     let text = korean(&["explain", &path], MAX_LINES);
-    let expected = "주문 접수 다운타임의 75%는 feed 장애 때문";
+    let expected = "주문 접수 다운타임의 약 75%는 feed 장애 때문";
     assert!(unwrapped(&text).contains(expected), "{text}");
     assert!(!text.contains("repaired"), "{text}");
     assert_colour(&["explain", &path]);

@@ -14,8 +14,8 @@ fn line(text: &str) -> Vec<&str> {
 fn the_cheapest_design_stands_beside_every_size() {
     let asked = format!("plan {CAPACITY} --target 99% --nodes 2..7 --utilisation 80% --lost 2");
     let text = summary(&line(&asked), 30);
-    let verdict = "Cheapest design for api with 99% request availability and N+2 capacity at 80% \
-                   utilisation: 6 nodes.";
+    let verdict = "The cheapest design that gives the api service 99% request availability and N+2 \
+                   capacity at 80% utilisation is 6 nodes.";
     assert!(unwrapped(&text).starts_with(verdict), "{text}");
     for size in 2..=7 {
         assert!(text.contains(&format!("\n{size} nodes ")), "{text}");

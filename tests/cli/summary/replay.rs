@@ -31,7 +31,7 @@ fn a_replay_begins_with_the_outage_and_the_lost_writes() {
         "power off db1",
         "write: read-only",
         "leader key",
-        "Left out: changes of signals",
+        "the state changes of each node",
     ] {
         assert!(unwrapped(&text).contains(wanted), "{wanted} in {text}");
     }

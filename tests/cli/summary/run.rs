@@ -112,7 +112,7 @@ fn lost_writes_are_reported() {
         25,
     );
     assert!(
-        text.contains("Acknowledged writes are lost in gluster ("),
+        text.contains("Data loss: gluster loses acknowledged writes "),
         "{text}"
     );
 }

@@ -16,7 +16,7 @@ fn the_service_most_at_risk_comes_first() {
     let asked = ["slo", &design, "--replications=40"];
     let text = summary(&asked, 30);
     assert!(
-        text.starts_with("Shards breaches its SLO of 99.9% availability in 7"),
+        text.starts_with("The Shards service breaches its SLO of 99.9% availability in 7"),
         "{text}"
     );
     // 1 - 0.99^2 against 0.001.
