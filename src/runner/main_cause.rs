@@ -54,10 +54,11 @@ impl Evidence<'_> {
             values.extend(wait.map(|text| ("wait", text)));
             self.phrase(key, &values)
         };
+        // If both do not fit, a wait is preferred only if it names a setting or an operator.
         let choices = [
             (condition, wait),
             (condition, short_wait),
-            match AWAIT_REPAIR.contains(&self.kind) && condition.is_some() {
+            match condition.is_some() && (AWAIT_REPAIR.contains(&self.kind) || wait == short_wait) {
                 true => (condition, None),
                 false => (None, wait),
             },
@@ -219,8 +220,8 @@ mod tests {
         let english = |one: Evidence<'_>| one.sentence().expect("a known kind").en;
         assert_eq!(
             english(evidence(0.8, 0.9, "a repair")),
-            "Failure of rack1 causes about 80% of the shop {share} service's downtime, because no \
-             primary. Most of that time is spent waiting for a repair"
+            "Failure of rack1 causes about 80% of the shop {share} service's downtime. In these \
+             outages, no primary, mostly while waiting for a repair"
         );
         assert!(!english(evidence(0.4, 0.6, "a repair")).contains("no primary"));
     }
@@ -232,7 +233,7 @@ mod tests {
         assert!(
             sentence
                 .en
-                .ends_with("no primary. Most of that time is spent waiting for a timeout")
+                .ends_with("no primary, mostly while waiting for a timeout")
         );
     }
 

@@ -263,7 +263,7 @@ fn threshold(site: &Site<'_>, name: &str) -> Result<Option<u64>> {
         Value::Text(text) if constraint::score(text) == Ok(constraint::INFINITY) => Ok(None),
         _ => match site.parameters.integer(&path, 0, 1_000_000) {
             Ok(failures) => Ok(Some(failures as u64)),
-            Err(error) => Err(error.help("write a whole number or \"INFINITY\"")),
+            Err(error) => Err(error.with_choices(["1", "INFINITY"].into_iter())),
         },
     }
 }

@@ -290,7 +290,7 @@ pub fn of_run(outcome: &RunOutcome) -> String {
         "failed",
         "delayed",
         "mean wait",
-        "failed per outage\np50, p99",
+        "failed/outage\np50, p99",
         "most\nqueued",
     ]);
     for (name, service) in &outcome.services {

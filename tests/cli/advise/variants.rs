@@ -133,7 +133,7 @@ fn an_added_witness_fails_like_the_other_nodes() {
     let galera = "[[node]]\nname = 'db'\ncount = 3\nmtbf = '1y'\nmttr = '8h'\n[process.mariadb]\n\
         [protocol.galera]\nkind = 'galera'\n[service.write]\nup = 'any(galera.writable)'\n";
     let path = written("witness", galera);
-    let report = advise(&[&path, "--change", "arbitrator", "--replications", "5"]);
+    let report = advise(&[&path, "--change", "arbitrator"]);
     let set = change(&report, "arbitrator")["set"].to_string();
     assert!(set.contains("arbitrator"), "{set}");
     assert!(set.contains("1y") && set.contains("8h"), "{set}");

@@ -26,11 +26,14 @@ fn missing_replicas_are_named_only_where_there_are_none() {
         main_cause(name, &tables, &[])
     };
     let none = with("words-no-replicas", "");
-    let expected = "Redis Cluster has no replicas, so losing any one server stops s (";
+    let expected = "Redis Cluster has no replicas, so losing any one server stops the s service (";
     assert!(none.starts_with(expected), "{none}");
     // The third server has no master, so not every server is a single point of failure.
     let some = with("words-two-masters", "masters = 2");
-    assert!(some.contains("losing a single server can stop s"), "{some}");
+    assert!(
+        some.contains("losing a single server can stop the s service"),
+        "{some}"
+    );
     let replicated = with(
         "words-replicas",
         "process = [\"redis_server\", \"second\"]\nreplicas = { s2 = \"s1\" }",
@@ -60,7 +63,7 @@ fn a_single_server_is_named_as_such() {
     let tables = "[service.s]\nup = \"any(node.up)\"\n";
     assert_eq!(
         main_cause("words-single", tables, &["--set", "nodes=1"]),
-        "There is only one server, so each of its failures stops s (100% of the downtime)"
+        "There is only one server, so each of its failures stops the s service (100% of this service's downtime)"
     );
 }
 

@@ -68,6 +68,8 @@ fn every_parameter_has_the_type_that_its_protocol_reads() {
             }
             if let Err(error) = read("'qqqqqq'")
                 && !error.choices().is_empty()
+                // A number among the choices is an example, so the list is not complete.
+                && error.choices().iter().all(|word| word.parse::<f64>().is_err())
             {
                 let quoted = error.choices().iter().map(|word| format!("'{word}'"));
                 assert!(quoted.into_iter().all(|word| fits(&word)), "{kind} {name}");

@@ -9,8 +9,10 @@ const DATABASE: &str = "tests/data/clusters/database";
 fn the_finding_with_the_most_downtime_comes_first() {
     let arguments = ["audit", DATABASE, "--replications=20", "--horizon=1y"];
     let text = summary(&arguments, 30);
-    assert!(text.starts_with("The audit found 0 errors, 2 warnings and 0 notes.\nThe most effective fix is for rule Q0209"));
-    assert!(text.contains("service orders saves"), "{text}");
+    assert!(text.starts_with(
+        "The audit found 0 errors, 2 warnings and 0 notes.\nThe most effective fix saves"
+    ));
+    assert!(text.contains("saves the orders service"), "{text}");
     let place = |words: &str| text.find(words).unwrap_or_else(|| panic!("{text}"));
     assert!(place("haproxy.cfg:1:") < place("haproxy.cfg:7:"));
     assert!(follow(&text, &[]).stdout.starts_with("Q0209"));

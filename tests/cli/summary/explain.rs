@@ -41,7 +41,7 @@ fn it_gives_the_downtime_its_causes_and_the_next_command() {
         "Failure of feed causes about 75% of the Order intake service's downtime",
         "two or more servers down at once 25%",
         "feed to be repaired",
-        "The assumption that matters most is the MT",
+        "Among the failure assumptions, the MT",
         "choose another with --service",
     ] {
         assert!(flat.contains(expected), "{expected} in {text}");
@@ -102,6 +102,7 @@ fn the_reference_design_is_explained_by_its_missing_replicas() {
         &short[..],
     ];
     let text = summary(&arguments.concat(), MAX_LINES);
-    let expected = "Redis Cluster has no replicas, so losing any one server stops sessions";
+    let expected =
+        "Redis Cluster has no replicas, so losing any one server stops the sessions service";
     assert!(unwrapped(&text).contains(expected), "{text}");
 }

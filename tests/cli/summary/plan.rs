@@ -34,7 +34,7 @@ fn without_a_solution_the_closest_design_and_its_changes_are_named() {
     let asked = format!("plan {TIERS} --target 99.99% --nodes db=1");
     let text = summary(&line(&asked), 30);
     assert!(
-        text.starts_with("No design that was tried gives site 99.99%"),
+        text.starts_with("No design that was tried gives the site service 99.99%"),
         "{text}"
     );
     assert!(

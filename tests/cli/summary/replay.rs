@@ -105,7 +105,7 @@ fn only_a_long_script_gets_a_long_timeline() {
     };
     let text = summary(&["replay", &design, &flapping(20)], 30);
     assert!(
-        unwrapped(&text).contains("more entries (see --details)"),
+        unwrapped(&text).contains("more entries and the state changes"),
         "{text}"
     );
     let text = summary(&["replay", &design, &flapping(40)], 110);

@@ -64,7 +64,8 @@ fn a_claim_is_decided_only_outside_the_interval() {
     );
     let missed = claiming("claim-missed", "0.99999");
     assert!(
-        unwrapped(&summary(&["run", &missed], 25)).contains("does not hold: web reaches 99.99%")
+        unwrapped(&summary(&["run", &missed], 25))
+            .contains("does not hold: the web service reaches 99.99%")
     );
     assert_colour(&["run", &missed]);
 }
@@ -112,7 +113,7 @@ fn lost_writes_are_reported() {
         25,
     );
     assert!(
-        text.contains("Data loss: gluster loses acknowledged writes "),
+        text.contains("Data loss: gluster los") && text.contains("acknowledged writes"),
         "{text}"
     );
 }

@@ -22,7 +22,7 @@ fn a_sweep_names_its_best_point() {
     let arguments = ["sweep", &design, "--set", "nodes=1..3", "--engine", "solve"];
     let text = summary(&arguments, 30);
     assert!(
-        unwrapped(&text).contains("of web is lowest with nodes=3: 31.6 s"),
+        unwrapped(&text).contains("of the web service is lowest with nodes=3: 31.6 s"),
         "{text}"
     );
     assert!(follow(&text, &[]).stdout.contains("31.6 s"));
@@ -123,7 +123,7 @@ fn a_merge_is_partial_until_it_has_all_parts() {
     assert!(summary(&["merge", &one], 30).contains("this result is partial"));
     let text = summary(&["merge", &one, &two, "--out", &merged], 30);
     assert!(
-        text.starts_with("parted: ") && text.contains("nodes=4"),
+        text.starts_with("In “parted”, ") && text.contains("nodes=4"),
         "{text}"
     );
     follow(&text, &[]);

@@ -50,12 +50,7 @@ pub fn plain(answer: &Answer<'_>, language: Language) -> String {
             sentences.extend(clauses(facts, Verdict::Refuted, style));
             sentences
         }
-        (_, verdict, nearest) => {
-            let unless = |nearest| message("evidence-fails-if").value("if", clause(nearest, style));
-            let mut sentences = clauses(facts, verdict, style);
-            sentences.extend(nearest.iter().map(unless));
-            sentences
-        }
+        (_, verdict, _) => clauses(facts, verdict, style),
     };
     let needs_runs = |fact: &Fact| matches!(&fact.about, About::Values(one) if one.more.is_some());
     if judged.verdict == Verdict::Undecided && facts.iter().any(needs_runs) {

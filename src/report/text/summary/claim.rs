@@ -94,8 +94,11 @@ impl<'a> Claim<'a> {
 
     /// The claim and its status, for a list.
     pub fn brief(&self) -> Diagnostic {
-        self.named(message("claim-in-brief"))
-            .value("status", status_text(self.status))
+        self.named(match self.status {
+            ClaimStatus::Holds => message("claim-brief-holds"),
+            ClaimStatus::Undecided => message("claim-brief-undecided"),
+            ClaimStatus::Fails => message("claim-brief-fails"),
+        })
     }
 
     /// The verdict with the figures that decide it.

@@ -121,11 +121,6 @@ pub(super) fn method(summary: &Summary, designs: &[&RunOutcome]) -> Vec<String> 
         Some(design) if design.engine_kind() == EngineKind::Rare => message("method-rare"),
         Some(design) => simulated(design.replications, design.horizon_years),
     };
-    let mut diagnostics = designs.iter().flat_map(|design| &design.diagnostics);
-    let how = match diagnostics.any(|one| one.is("refined-by-splitting")) {
-        true => message("method-refined").value("method", how),
-        false => how,
-    };
     let mut profiles: Vec<&str> = designs
         .iter()
         .filter_map(|one| one.profile.as_deref())

@@ -186,9 +186,11 @@ fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
     }
     let loss = |(system, per_year): (&str, _)| {
         let often = digits::frequency(&per_year);
-        message("run-loss-of-system")
-            .value("system", system)
-            .value("frequency", often)
+        let loss = match digits::is_bound(&per_year) {
+            true => message("run-rare-loss-of-system"),
+            false => message("run-loss-of-system"),
+        };
+        loss.value("system", system).value("frequency", often)
     };
     let losses: Vec<Diagnostic> = design::losses(outcome).into_iter().map(loss).collect();
     if !losses.is_empty() {
