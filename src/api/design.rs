@@ -2,6 +2,7 @@
 
 use super::source::SharedFiles;
 use super::{Diagnostic, Error, Source};
+#[cfg(feature = "terminal")]
 use crate::diagnostic::Language;
 use crate::protocol::CATALOGUE;
 use crate::scenario::nearest::no_such_service;
@@ -109,6 +110,7 @@ impl Design {
     }
 
     /// The display name of a service (`label` in its table), or else its identifier.
+    #[cfg(feature = "terminal")]
     pub(crate) fn label<'a>(&'a self, service: &'a str, language: Language) -> &'a str {
         self.scenario().label(service, language)
     }

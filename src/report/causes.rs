@@ -5,7 +5,9 @@ pub(crate) mod saved;
 use crate::data::words::{Text, phrase};
 use crate::diagnostic::Language;
 use crate::diagnostic::numbers::percent;
-use crate::runner::causes::{Causes, MechanismShare, RootCause, UNKNOWN};
+#[cfg(feature = "terminal")]
+use crate::runner::causes::MechanismShare;
+use crate::runner::causes::{Causes, RootCause, UNKNOWN};
 use crate::runner::conditions;
 use crate::runner::outcome::CauseShare;
 
@@ -26,6 +28,7 @@ pub(crate) fn root(root: &RootCause, language: Language) -> String {
 }
 
 /// A mechanism. It completes "waiting for".
+#[cfg(feature = "terminal")]
 pub(crate) fn wait(wait: &MechanismShare, language: Language) -> String {
     wait.text().get(language).to_owned()
 }
@@ -37,6 +40,7 @@ pub(crate) fn condition(share: &CauseShare, language: Language) -> String {
 }
 
 /// A root cause and, if there is one, the mechanism of most of its downtime.
+#[cfg(feature = "pictures")]
 pub(crate) fn legend(root: &RootCause, language: Language) -> String {
     let is_most = |main: &&MechanismShare| main.kind != UNKNOWN && main.share > 0.5 * root.share;
     let text = match root.mechanisms.first().filter(is_most) {

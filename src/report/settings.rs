@@ -110,6 +110,7 @@ fn rounded(number: f64) -> String {
 }
 
 /// A setting with its value: "MTTR of db 45 h", "3 nodes".
+#[cfg(feature = "pictures")]
 pub(crate) fn with_value(path: &str, text: &str, language: Language) -> String {
     match (path, text.parse::<u64>()) {
         ("nodes", Ok(count)) => message("setting-node-count")

@@ -25,6 +25,7 @@ impl Text {
 
 impl Scenario {
     /// The display name of a service, or else its identifier.
+    #[cfg(feature = "terminal")]
     pub(crate) fn label<'a>(&'a self, service: &'a str, language: Language) -> &'a str {
         let label = self.labels.get(service);
         label.map_or(service, |label| label.get(language))

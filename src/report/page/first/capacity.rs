@@ -1,7 +1,6 @@
 //! The answer of `load`: how many servers a design can lose at its peak demand.
 
-use super::Composer;
-use super::targets::MAX_RESULTS;
+use super::{Composer, MAX_RESULTS};
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::saved::{list, loss_scope};
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone, quoted, target};

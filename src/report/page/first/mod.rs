@@ -18,6 +18,9 @@ use crate::scenario::advice::Costs;
 use designs::Designs;
 use serde_json::{Map, Value};
 
+/// Results of one kind that get a sentence on the first page.
+const MAX_RESULTS: usize = 3;
+
 /// Designs side by side on the first page.
 const MAX_DESIGNS: usize = 6;
 const MAX_CAUTIONS: usize = 3;

@@ -1,6 +1,6 @@
 //! The answers to availability targets: `plan`, `solve-for` and `slo`.
 
-use super::{Composer, capacity};
+use super::{Composer, MAX_RESULTS, capacity};
 use crate::diagnostic::{Diagnostic, message};
 use crate::estimate::Estimate;
 use crate::report::page::saved::{description, entries, estimate, list, text, texts};
@@ -12,8 +12,6 @@ use serde_json::Value;
 
 /// Designs of a plan on the first page.
 const MAX_PLANNED: usize = 6;
-/// Results of one kind that get a sentence on the first page.
-pub const MAX_RESULTS: usize = 3;
 
 /// A target as a share of time or of requests.
 fn availability_target(share: &Value, means: &Value) -> Diagnostic {

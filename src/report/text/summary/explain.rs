@@ -142,16 +142,13 @@ fn strongest(explanation: &Explanation, language: Language) -> impl Iterator<Ite
 fn effect(sentence: Diagnostic, one: &Sensitivity, language: Language) -> Diagnostic {
     let elasticity = &one.elasticity;
     let is_precise = elasticity.high - elasticity.low < 0.2 * elasticity.estimate.abs();
-    let [low, high] = [elasticity.low.abs(), elasticity.high.abs()];
-    let size = match is_precise {
+    let effect = match is_precise {
         true => message("explain-effect").value("size", significant(elasticity.estimate.abs(), 2)),
-        false => (message("explain-effect-range").value("low", significant(low.min(high), 2)))
-            .value("high", significant(low.max(high), 2)),
+        false => message("explain-direction"),
     };
     sentence
         .value("name", settings::name(&one.parameter, language))
-        .value("size", size)
-        .value("is_more", elasticity.estimate > 0.0)
+        .value("effect", effect.value("is_more", elasticity.estimate > 0.0))
 }
 
 /// The component that is down during more of the downtime than any other, if that is significant.

@@ -17,7 +17,9 @@ use super::error::AnalysisError;
 use super::explore::{self, ShortCuts};
 use super::part::Read;
 use crate::data::words::Text;
-use crate::diagnostic::{Diagnosed, Diagnostic, Language, diagnosed};
+#[cfg(feature = "terminal")]
+use crate::diagnostic::Language;
+use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
 use crate::estimate::Estimate;
 use crate::runner::causes::Causes;
 use crate::runner::outcome::{CauseShare, SCHEMA};
@@ -167,6 +169,7 @@ diagnosed!(Explanation, notes; listed as in RunOutcome);
 
 impl Explanation {
     /// The display name of the service, or else its identifier.
+    #[cfg(feature = "terminal")]
     pub(crate) fn label(&self, language: Language) -> &str {
         (self.label.as_ref()).map_or(&self.service, |label| label.get(language))
     }

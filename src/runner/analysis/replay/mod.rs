@@ -2,10 +2,12 @@
 //! ones, and records every change. Replications differ in the timer offsets of heartbeats and
 //! checks. See docs/methods.md.
 
+#[cfg(feature = "terminal")]
 mod course;
 mod json;
 mod timeline;
 
+#[cfg(feature = "terminal")]
 pub(crate) use course::{Course, ServiceChange};
 pub(crate) use json::{incidents, one_or_many};
 pub(crate) use timeline::is_selected;
