@@ -97,7 +97,7 @@ mod tests {
             (
                 "tune-pg.ttl",
                 &["pg.ttl=90s", "pg.ttl=60s"],
-                "Set pg.ttl to 60s",
+                "Set pg ttl to 60 s",
             ),
             (
                 "one-more-node-db",

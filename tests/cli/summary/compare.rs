@@ -30,7 +30,7 @@ fn the_reference_designs_fit_on_one_screen() {
     );
     for part in [
         "No design is best for every service",
-        "Not ranked: textbook",
+        "textbook is an ideal design",
         "Main cause in 4-node: ",
     ] {
         assert!(text.contains(part), "{part}: {text}");

@@ -113,7 +113,8 @@ fn lost_writes_are_reported() {
         25,
     );
     assert!(
-        text.contains("Data loss: gluster los") && text.contains("acknowledged writes"),
+        text.lines()
+            .any(|line| line.starts_with("Data loss: ") && line.contains("gluster")),
         "{text}"
     );
 }

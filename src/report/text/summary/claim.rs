@@ -92,13 +92,9 @@ impl<'a> Claim<'a> {
         services
     }
 
-    /// The claim and its status, for a list.
+    /// The claim and its design, for a list.
     pub fn brief(&self) -> Diagnostic {
-        self.named(match self.status {
-            ClaimStatus::Holds => message("claim-brief-holds"),
-            ClaimStatus::Undecided => message("claim-brief-undecided"),
-            ClaimStatus::Fails => message("claim-brief-fails"),
-        })
+        self.named(message("claim-in-brief"))
     }
 
     /// The verdict with the figures that decide it.

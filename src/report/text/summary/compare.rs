@@ -167,8 +167,10 @@ pub(crate) fn of(ranked: &Ranked<'_>, wording: Wording) -> Summary {
             summary.finding(&finding.value("cause", cause));
         }
     }
-    if claims.len() > 1 {
-        let others: Vec<_> = claims[1..].iter().map(|(_, claim)| claim.brief()).collect();
+    let others = claims.iter().skip(1).map(|(_, claim)| claim);
+    let refuted = others.filter(|claim| claim.status == ClaimStatus::Fails);
+    let others: Vec<_> = refuted.map(Claim::brief).collect();
+    if !others.is_empty() {
         summary.finding(&message("compare-other-claims").value("list", listed(&others)));
     }
     lost_writes(&mut summary, designs);
@@ -368,7 +370,8 @@ fn legend(summary: &Summary, ranked: &Ranked<'_>, services: &[&str]) -> Vec<Stri
     let unranked =
         Vec::from_iter((0..designs.len()).filter(|one| !ranking.competing.contains(one)));
     if !unranked.is_empty() {
-        lines.push(message("compare-legend-static").value("designs", ranked.names(&unranked)));
+        let line = message("compare-legend-static").value("count", unranked.len());
+        lines.push(line.value("designs", ranked.names(&unranked)));
     }
     let lines = lines.iter().map(|line| format!("{}.", summary.text(line)));
     lines
@@ -380,10 +383,23 @@ fn lost_writes(summary: &mut Summary, designs: &[RunOutcome]) {
     let most_frequent = |design| Some((design, *design::losses(design).first()?));
     let mut losses: Vec<(&RunOutcome, _)> = designs.iter().filter_map(most_frequent).collect();
     losses.sort_by(|(_, (_, a)), (_, (_, b))| b.estimate.total_cmp(&a.estimate));
-    let losses = losses.iter().map(|(design, (_, per_year))| {
+    let is_one_system = losses.windows(2).all(|pair| pair[0].1.0 == pair[1].1.0);
+    let described = losses.iter().map(|(design, (system, per_year))| {
+        let frequency = digits::frequency(per_year);
+        let how_often = match is_one_system {
+            true => frequency,
+            false => (message("compare-loss-in-system").value("frequency", frequency))
+                .value("system", system),
+        };
+        (&design.scenario, how_often)
+    });
+    let described = Vec::from_iter(described);
+    let losses = described.chunk_by(|a, b| a.1 == b.1).map(|alike| {
+        let names = Vec::from_iter(alike.iter().map(|(name, _)| name));
         message("compare-loss-of-design")
-            .value("design", &design.scenario)
-            .value("frequency", digits::frequency(per_year))
+            .value("designs", listed(&names))
+            .value("count", names.len())
+            .value("frequency", &alike[0].1)
     });
     let losses: Vec<Diagnostic> = losses.collect();
     if !losses.is_empty() {
