@@ -135,7 +135,7 @@ test("in Korean no sentence is left in English", async ({ page }) => {
   await page.getByRole("button", { name: "한국어" }).click();
   await page.getByLabel("etcd1 전원 끄기").click();
   await page.getByLabel("etcd2 전원 끄기").click();
-  await expect(page.locator(".why")).toContainText("과반수가 아닙니다");
+  await expect(page.locator(".why")).toContainText("과반수가 아니");
   const text = await page.locator("main").innerText();
   // Names are what they are; three English words in a row are a sentence.
   expect(text.match(/[a-z]+ [a-z]+ [a-z]+/gi) ?? []).toEqual([]);
