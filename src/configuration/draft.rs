@@ -250,6 +250,8 @@ pub struct Draft<'a> {
     guessed: BTreeSet<(usize, String)>,
     /// A machine that no file tells of: somebody has to take the address.
     pub stand_in: Option<usize>,
+    /// Servers that are assumed to run their own load balancer and virtual IP.
+    pub(crate) self_balanced: Vec<usize>,
     /// Files of systems that no model knows.
     pub unknown: Vec<String>,
     pub backends: Vec<Backend>,
@@ -325,6 +327,7 @@ impl<'a> Draft<'a> {
             roles: BTreeMap::new(),
             guessed: BTreeSet::new(),
             stand_in: None,
+            self_balanced: Vec::new(),
             unknown: Vec::new(),
             backends: Vec::new(),
             addresses: Vec::new(),

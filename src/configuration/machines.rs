@@ -153,7 +153,7 @@ impl Machines {
     }
 
     /// Moves the names and files of `other` to a machine that turns out to be the same.
-    fn absorb(&mut self, machine: usize, other: usize) {
+    pub(super) fn absorb(&mut self, machine: usize, other: usize) {
         if machine == other {
             return;
         }

@@ -251,3 +251,83 @@ fn force_new_cluster_counts_only_when_it_is_on() {
         assert_eq!(case.findings().contains(&"Q2081"), is_on);
     }
 }
+
+#[test]
+fn a_balancer_that_avoids_the_api_port_runs_on_the_control_plane() {
+    let import = |port: u16| {
+        let haproxy = format!(
+            "defaults\n mode tcp\nfrontend api\n bind *:{port}\n default_backend api\nbackend api\n server a a:6443 check\n server b b:6443 check\n"
+        );
+        let files = [
+            ("haproxy.cfg", haproxy.as_str()),
+            (
+                "keepalived.conf",
+                "vrrp_instance A {\n interface eth0\n virtual_router_id 1\n virtual_ipaddress {\n 10.0.0.9\n }\n}\n",
+            ),
+            (
+                "setup.sh",
+                "#!/bin/sh\nkubeadm init --control-plane-endpoint api --token hunter2\n",
+            ),
+        ];
+        Case::of(&format!("api-port-{port}"), &files)
+    };
+    let case = import(8443);
+    for process in ["etcd", "haproxy", "keepalived"] {
+        assert_eq!(case.running(process), ["a", "b"], "{process}");
+    }
+    assert!(case.guesses().contains(&"kubernetes-balancers"));
+    let audit = succeeds(&["audit", &case.path, "--no-cost", "--details"]);
+    assert!(audit.contains("Q2030") && !format!("{audit}{}", case.json).contains("hunter2"));
+    assert_eq!(
+        case.with(&["--members=keepalived=x,y"]).running("haproxy"),
+        ["x", "y"]
+    );
+    assert!(!import(6443).running("haproxy").contains(&"a"));
+}
+
+#[test]
+fn a_node_pool_has_its_own_template_and_nodes() {
+    let import = |version: &str| {
+        let head = format!("---\napiVersion: kafka.strimzi.io/{version}\nkind: Kafka");
+        let mut text = format!(
+            "{head}\nmetadata: {{name: k}}\nspec:\n  kafka:\n    template:\n      pod:\n        topologySpreadConstraints: [{{maxSkew: 1}}]\n"
+        );
+        for (pool, cluster) in [("p", "k"), ("q", "missing")] {
+            text += &format!(
+                "{head}NodePool\nmetadata:\n  name: {pool}\n  labels: {{strimzi.io/cluster: {cluster}}}\nspec:\n  replicas: 2\n  roles: [broker, controller]\n  template:\n    kafkaContainer: {{env: [{{name: A}}]}}\n"
+            );
+        }
+        Case::of(&format!("pool-{version}"), &[("a.yaml", text)])
+    };
+    assert!(!import("v1").findings().contains(&"Q2035"));
+    let case = import("v1beta2").with(&["--members=worker=a,b,c", "--members=k-p=b,c"]);
+    assert!(case.findings().contains(&"Q2035"));
+    assert_eq!(case.running("kafka"), ["b", "c"]);
+    for key in ["kubernetes-pool-template", "kubernetes-resources"] {
+        assert!(case.guesses().contains(&key), "{key}");
+    }
+}
+
+#[test]
+fn an_idle_container_is_no_member() {
+    for (command, members) in [("exec tail -f /dev/null", 0), ("sleep 5; etcd", 3)] {
+        let pod = format!("image: etcd, command: [sh, -c, '{command}']");
+        let case = Case::of(
+            &format!("idle-{members}"),
+            &[("a.yaml", stateful("db", 3, &pod))],
+        );
+        assert_eq!(case.running("etcd").len(), members);
+    }
+}
+
+#[test]
+fn switches_add_the_pooler_and_backups_of_zalando() {
+    for is_on in [true, false] {
+        let text = format!(
+            "apiVersion: acid.zalan.do/v1\nkind: postgresql\nmetadata: {{name: db}}\nspec:\n  numberOfInstances: 2\n  enableConnectionPooler: {is_on}\n  enableLogicalBackup: {is_on}\n"
+        );
+        let case = Case::of(&format!("zalando-{is_on}"), &[("a.yaml", text)]);
+        assert_eq!(case.text().contains("db_connectionpooler"), is_on);
+        assert_eq!(case.findings().contains(&"Q2072"), !is_on);
+    }
+}

@@ -9,6 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The machines of a daemon that runs beside the keepalived of `host`: those that are `known`, and the
 /// other routers if only this one has a file.
 pub fn with_absent_peers(draft: &mut Draft<'_>, host: usize, known: Vec<usize>) -> Vec<usize> {
+    if !draft.self_balanced.is_empty() {
+        return draft.self_balanced.clone();
+    }
     let section = draft.host(host).setting("keepalived", &["vrrp_instance"]);
     let Some(section) = section.filter(|_| draft.site.with("keepalived").count() == 1) else {
         return known;
@@ -45,6 +48,7 @@ pub fn routers(draft: &mut Draft<'_>, sections: &[&Item], mut machines: Vec<usiz
         return stated;
     }
     match machines[..] {
+        _ if !draft.self_balanced.is_empty() => draft.self_balanced.clone(),
         [only] => guess(draft, only),
         _ => machines,
     }

@@ -2,9 +2,9 @@
 
 use super::daemons::has_word;
 use super::objects::{Doubts, Fields, Objects, label, share_namespace, short, words};
-use super::parameters;
 use super::settings::Settings;
 use super::workloads::Workload;
+use super::{parameters, risks};
 use crate::configuration::item::Item;
 use crate::configuration::source::Place;
 use crate::configuration::syntax::shape::is_among;
@@ -116,7 +116,14 @@ pub(super) fn gather(
             continue;
         }
         let mut cluster = describe(&group, objects, doubts);
-        if has_manager && is_among(cluster.word("system"), "mysql postgresql") {
+        let is_managed = match cluster.word("system") {
+            "mysql" | "postgresql" => has_manager,
+            "redis" => group
+                .iter()
+                .any(|one| one.settings.mentions(&["sentinel monitor"])),
+            _ => false,
+        };
+        if is_managed {
             cluster.note("partial", true);
             doubts.assume_about("kubernetes-manager", &cluster.name);
         }
@@ -252,6 +259,13 @@ fn describe(group: &[Workload<'_>], objects: &Objects<'_>, doubts: &mut Doubts) 
     {
         doubts.assume_about("kubernetes-voters", &cluster.name);
     }
+    risks::of_cluster(&mut cluster, &first.settings);
+    if count(group, "arbiter") > 0 || mentions(&["arbiteronly true", "rs_addarb"]) {
+        cluster.note("has_arbiter", true);
+    }
+    if mentions(&["shardsvr", "configsvr", "citus_group"]) {
+        doubts.assume_about("kubernetes-shards", &cluster.name);
+    }
     match system {
         "kafka" => {
             if count(group, "controller") == 0 {
@@ -267,9 +281,6 @@ fn describe(group: &[Workload<'_>], objects: &Objects<'_>, doubts: &mut Doubts) 
             if let Some(store) = STORES.split(' ').find(|store| mentions(&[store])) {
                 cluster.note("store_kind", store);
             }
-        }
-        "mongodb" if mentions(&["shardsvr", "configsvr"]) => {
-            doubts.assume_about("kubernetes-shards", &cluster.name)
         }
         "zookeeper" => {
             let uses = ["purgeinterval", "purge_interval", "autopurge_interval"]

@@ -115,6 +115,13 @@ pub(super) fn is_official(container: &Item) -> bool {
         )
 }
 
+/// Whether a command only keeps its container running.
+fn is_idle(command: &[&Item]) -> bool {
+    let mut all = command.iter().flat_map(|word| words(&word.value));
+    command.iter().any(|word| has_word(&word.value, "sleep tail"))
+        && all.all(|word| is_among(word, "usr bin sh bash c exec sleep infinity d h s tail f dev null while true do done trap TERM INT wait"))
+}
+
 /// The daemon of a pod, with its container. An image with a longer name needs a second sign.
 pub(super) fn find<'a>(
     name: &str,
@@ -125,9 +132,7 @@ pub(super) fn find<'a>(
     for (index, container) in pod.all("containers").enumerate() {
         let (image, ports) = (image_name(container), container.each("ports.containerPort"));
         let command = Vec::from_iter(container.all("command").chain(container.all("args")));
-        let is_client = command
-            .first()
-            .is_some_and(|word| is_among(&word.value, "sleep tail"))
+        let is_client = is_idle(&command)
             || command.iter().any(|word| has_word(&word.value, "mongos"))
             || has_word(
                 name,

@@ -2,6 +2,7 @@
 //! systems that run in pods. [`scenario`] and the audit rules read only these, so the rest of a
 //! manifest, with its secrets, never reaches an output.
 
+mod balancers;
 mod clusters;
 mod control_plane;
 mod daemons;
@@ -11,6 +12,7 @@ mod objects;
 mod operators;
 mod parameters;
 mod protocols;
+mod risks;
 mod scenario;
 mod scheduling;
 mod settings;

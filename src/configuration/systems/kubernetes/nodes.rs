@@ -62,7 +62,7 @@ pub(super) fn instance(file: &File) -> Option<String> {
 }
 
 /// The longest list of API servers that a load balancer has.
-fn balanced<'a>(files: impl IntoIterator<Item = &'a File>) -> Vec<&'a str> {
+pub(super) fn balanced<'a>(files: impl IntoIterator<Item = &'a File>) -> Vec<&'a str> {
     let server = |item: &'a Item| match item.key.as_str() {
         "server" if port_of(&item.value) == Some(API_PORT) => Some(item.value.as_str()),
         "real_server" => {

@@ -1,6 +1,7 @@
 //! The resources of database operators, as the workloads that the operators create.
 
 use super::objects::{Doubts, Fields, Objects, label, short};
+use super::risks;
 use super::scheduling::{self, keep_apart};
 use super::volumes;
 use super::workloads::Workload;
@@ -108,6 +109,9 @@ pub(super) fn read<'a>(
         }
         _ => {}
     }
+    if let Some(first) = resource.found.first_mut() {
+        risks::of_backups(&mut first.facts, object, objects);
+    }
     let is_standby = spec
         .field("standby")
         .is_some_and(|one| one.word("enabled") != "false")
@@ -159,11 +163,20 @@ impl<'a> Resource<'a, '_> {
         let pod = section
             .first_field(&paths)
             .filter(|_| !section.has("affinity"));
-        // A node pool inherits the template of its Kafka.
-        let pod = pod.or(self
+        // A node pool inherits from its Kafka. Before Strimzi's proposal 120, any template of its own prevented that.
+        let mut inherited = self
             .spec
             .field("kafka.template.pod")
-            .filter(|_| section.has("roles")));
+            .filter(|_| section.has("roles") && pod.is_none());
+        if inherited.is_some()
+            && section.has("template")
+            && self.object.word("apiVersion").contains("beta")
+        {
+            self.doubts
+                .assume_about("kubernetes-pool-template", &facts.name);
+            inherited = None;
+        }
+        let pod = pod.or(inherited);
         scheduling::read(facts, pod.unwrap_or(section), None, self.objects);
         workload.settings.add_all(section.get("configuration"));
         self.found.push(workload);
@@ -207,15 +220,19 @@ impl<'a> Resource<'a, '_> {
             .field(path)
             .filter(|one| one.word("enabled") != "false")
         {
-            let proxy = self.pods(
-                "Deployment",
-                &section.key.to_ascii_lowercase(),
-                section,
-                count,
-                default,
-            );
-            proxy.facts.note("proxy_of", &proxy.cluster);
+            self.add_proxy(section, count, default);
         }
+    }
+
+    fn add_proxy(&mut self, section: &Item, count: &str, default: usize) {
+        let proxy = self.pods(
+            "Deployment",
+            &section.key.to_ascii_lowercase(),
+            section,
+            count,
+            default,
+        );
+        proxy.facts.note("proxy_of", &proxy.cluster);
     }
 
     fn cloudnativepg(&mut self) {
@@ -237,9 +254,6 @@ impl<'a> Resource<'a, '_> {
         if spec.word("enablePDB") == "false" {
             facts.items.retain(|fact| fact.key != "budget");
         }
-        if !spec.has("backup") && !spec.has("plugins") {
-            facts.note("no_backup", true);
-        }
         // With the older settings, the operator lowers the number when too few replicas are ready.
         if let Some(item) = spec
             .field("maxSyncReplicas")
@@ -250,6 +264,7 @@ impl<'a> Resource<'a, '_> {
         }
         for path in [
             "postgresql.synchronous",
+            "postgresql.parameters.fsync",
             "failoverDelay",
             "smartShutdownTimeout",
         ] {
@@ -288,7 +303,10 @@ impl<'a> Resource<'a, '_> {
         );
         settings.add_all(option("enable_patroni_failsafe_mode"));
         settings.add_all(spec.get("patroni"));
-        if spec.word("enableConnectionPooler") != "false" {
+        if spec.word("enableConnectionPooler") == "true" && !spec.has("connectionPooler") {
+            let defaults = Item::at("connectionPooler", "", &spec.place);
+            self.add_proxy(&defaults, "numberOfInstances", 2);
+        } else if spec.word("enableConnectionPooler") != "false" {
             self.proxy("connectionPooler", "numberOfInstances", 2);
         }
     }

@@ -35,13 +35,23 @@ fn place<'c>(
             .all("workload")
             .flat_map(|one| (0..one.replicas()).map(move |index| (one, index))),
     );
-    let stated = draft
-        .stated_members(&cluster.name, &nodes.workers)
-        .unwrap_or_default();
     let all = nodes.all();
-    if stated.len() > pods.len() || stated.iter().any(|node| !all.contains(node)) {
-        draft.assume_about("kubernetes-members-misfit", &cluster.name);
-    }
+    let mut nodes_of = |name: &str, pods: usize| {
+        let stated = draft
+            .stated_members(name, &nodes.workers)
+            .unwrap_or_default();
+        if stated.len() > pods || stated.iter().any(|node| !all.contains(node)) {
+            draft.assume_about("kubernetes-members-misfit", name);
+        }
+        stated
+    };
+    let stated = nodes_of(&cluster.name, pods.len());
+    // Findings name the workloads, so each can be placed by itself.
+    let parts = cluster
+        .all("workload")
+        .filter(|one| one.name != cluster.name);
+    let parts =
+        BTreeMap::from_iter(parts.map(|one| (&one.name, nodes_of(&one.name, one.replicas()))));
     let (mut found, mut is_guess) = (Vec::new(), false);
     let mut taken: Vec<(usize, &Item)> = Vec::new();
     for (number, (workload, index)) in pods.into_iter().enumerate() {
@@ -67,10 +77,10 @@ fn place<'c>(
             )
         };
         let eligible = nodes.eligible(draft, workload);
-        let known = stated
-            .iter()
-            .cycle()
-            .nth(number)
+        let known = parts
+            .get(&workload.name)
+            .and_then(|own| own.iter().cycle().nth(index))
+            .or(stated.iter().cycle().nth(number))
             .copied()
             .or(nodes.listed(workload, "placed.node").get(index).copied());
         is_guess |=

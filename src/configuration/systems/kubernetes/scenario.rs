@@ -1,5 +1,6 @@
 //! The scenario of a Kubernetes cluster: its nodes, its workloads and the systems in its pods.
 
+use super::balancers;
 use super::control_plane::{self, setting};
 use super::nodes::{API_PORT, Nodes};
 use super::objects::{Doubts, Fields};
@@ -76,6 +77,7 @@ pub(super) fn write(draft: &mut Draft<'_>) {
     if has_nodes || !clusters.is_empty() || !workloads.is_empty() {
         write_cluster(draft, &facts, &clusters, &workloads, &mut doubts);
     }
+    balancers::place(draft);
     for (key, names) in doubts.joined() {
         draft.assume_about(key, names);
     }

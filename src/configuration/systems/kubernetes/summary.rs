@@ -3,7 +3,7 @@
 use super::daemons::has_word;
 use super::objects::{Doubts, Fields, Objects, is_production, short};
 use super::workloads::{self, Workload};
-use super::{clusters, kustomize, nodes, operators, scheduling, static_pods};
+use super::{balancers, clusters, kustomize, nodes, operators, scheduling, static_pods};
 use crate::configuration::formats::kubernetes::FORMAT;
 use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
@@ -43,7 +43,7 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
     }
     let all = distinct(kustomize::build(all, intake.tree, &mut doubts), &mut doubts);
     let objects = Objects::new(&all);
-    let mut facts = machines(&objects);
+    let mut facts = machines(&objects, &mut doubts);
     let mut found = read_workloads(&all, &objects, &mut doubts);
     adopt_files(intake, &mut files, &mut found, &mut doubts);
     for workload in &mut found {
@@ -53,6 +53,7 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
     facts.extend(workloads::link(&mut found, &objects));
     found.retain(|one| one.facts.replicas() > 0);
     facts.extend(clusters::gather(found, &objects, &mut doubts));
+    balancers::read_init(intake);
     nodes::survey(intake, &mut facts);
     for (key, names) in doubts.joined() {
         intake.assume_about(key, names);
@@ -153,13 +154,16 @@ fn is_kind_cluster(object: &Item) -> bool {
 }
 
 /// The Nodes, or else those that a configuration of kind creates.
-fn machines(objects: &Objects<'_>) -> Vec<Item> {
+fn machines(objects: &Objects<'_>, doubts: &mut Doubts) -> Vec<Item> {
     let mut found = Vec::from_iter(objects.of("Node").iter().map(|node| scheduling::node(node)));
     if let Some(cluster) = objects
         .of("Cluster")
         .iter()
         .find(|one| found.is_empty() && is_kind_cluster(one))
     {
+        if cluster.has("nodes") {
+            doubts.assume_about("kubernetes-kind", cluster.place.source.name());
+        }
         let (has_workers, mut numbers) = (cluster.lists("nodes.role", "worker"), [0, 0]);
         for node in cluster.all("nodes").take(MAX_NODES) {
             let is_worker = node.word("role") == "worker";
@@ -221,7 +225,7 @@ fn read_workloads<'a>(
             found.extend(operators::read(object, objects, doubts));
         }
         if found.len() == before && !is_kind_cluster(object) {
-            workloads::report_unread(object, doubts);
+            workloads::report_unread(object, objects, doubts);
         }
     }
     for count in found

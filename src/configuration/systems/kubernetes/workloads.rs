@@ -1,9 +1,9 @@
 //! Deployments, StatefulSets and DaemonSets, with the objects that refer to their pods.
 
 use super::daemons::{self, Daemon, has_word};
-use super::objects::{Doubts, Fields, Objects, selects, share_namespace, short};
+use super::objects::{Doubts, Fields, Objects, label, selects, share_namespace, short};
 use super::settings::Settings;
-use super::{scheduling, volumes};
+use super::{risks, scheduling, volumes};
 use crate::configuration::item::Item;
 use crate::configuration::syntax::shape::is_among;
 
@@ -108,6 +108,7 @@ pub(super) fn read<'a>(object: &'a Item, objects: &Objects<'_>) -> Option<Worklo
         daemon.map(|(_, container)| container),
         objects,
     );
+    risks::of_pod(facts, pod, daemon.map(|(_, container)| container), objects);
     let serves = |service: &&Item| {
         service
             .field("spec.selector")
@@ -305,7 +306,7 @@ pub(super) fn link(workloads: &mut [Workload<'_>], objects: &Objects<'_>) -> Vec
 }
 
 /// Records an object that seems to run pods and is not read.
-pub(super) fn report_unread(object: &Item, doubts: &mut Doubts) {
+pub(super) fn report_unread(object: &Item, objects: &Objects<'_>, doubts: &mut Doubts) {
     let kind = object.word("kind");
     let counts = |item: &Item| {
         is_among(
@@ -318,10 +319,17 @@ pub(super) fn report_unread(object: &Item, doubts: &mut Doubts) {
         .iter()
         .any(|one| counts(one) || one.items.iter().any(counts))
         || is_among(kind, KINDS)
-        || is_among(kind, "HelmRelease HelmChart Template")
+        || is_among(
+            kind,
+            "HelmRelease HelmChart Template Kafka MariaDB MaxScale Redis ClickHouseInstallation",
+        )
         || kind.ends_with("Cluster")
         || object.has("spec.source.chart");
-    if runs_pods && !is_among(kind, "KafkaTopic KafkaNodePool") {
+    let is_part = kind == "KafkaTopic"
+        || kind == "KafkaNodePool"
+            && label(object, "strimzi.io/cluster")
+                .is_some_and(|name| objects.named("Kafka", name, object).is_some());
+    if runs_pods && !is_part {
         doubts.assume_about(
             "kubernetes-resources",
             format!("{} {}", short(kind), short(object.id())),

@@ -1,0 +1,104 @@
+//! What a load balancer in front of the API servers shows about the control plane.
+
+use super::nodes::{API_PORT, balanced};
+use super::objects::Fields;
+use crate::configuration::draft::Draft;
+use crate::configuration::formats::kubeadm;
+use crate::configuration::intake::Intake;
+use crate::configuration::item::Item;
+use crate::configuration::machines::{placeholder_host, port_of};
+use crate::configuration::site::{File, Host};
+use crate::configuration::source::Source;
+use crate::configuration::syntax::flags;
+use crate::configuration::syntax::shape::is_among;
+use std::sync::Arc;
+
+/// Takes a `kubeadm init` in a script or in notes for the configuration of the balanced API servers.
+pub(super) fn read_init(intake: &mut Intake<'_>) {
+    if balanced(&intake.files).is_empty()
+        || intake
+            .files
+            .iter()
+            .any(|file| file.format.name == "kubeadm")
+    {
+        return;
+    }
+    let tree = intake.tree;
+    if let Some(file) = tree.sources().find_map(|(source, _)| init(&source)) {
+        intake.assume_about("kubernetes-init", file.root.place.source.name());
+        intake
+            .files
+            .push(file.on_host(&placeholder_host("kubeadm")));
+    }
+}
+
+/// The flag for the endpoint excludes `--config`, without which etcd is stacked.
+fn init(source: &Arc<Source>) -> Option<File> {
+    let start = source.text.find("kubeadm init")?;
+    let flag = flags::of(&source.text[start..])
+        .into_iter()
+        .find(|flag| flag.key == "control-plane-endpoint")?;
+    let endpoint = Item::new(
+        "controlPlaneEndpoint",
+        flag.value,
+        source,
+        start + flag.span.start..start + flag.span.end,
+    );
+    let place = endpoint.place.clone();
+    // A redacted setting keeps findings from quoting the line, which may hold a token.
+    let rest = Item::at("content", "other fields", &place);
+    Some(File::derived(
+        &kubeadm::FORMAT,
+        &place,
+        vec![endpoint, rest],
+    ))
+}
+
+/// Puts balancers of unknown location on the API servers if they avoid their port, as they must there.
+pub(super) fn place(draft: &mut Draft<'_>) {
+    let site = draft.site;
+    let (addresses, hosts) = (
+        balanced(site.files()),
+        Vec::from_iter(site.with("keepalived")),
+    );
+    let fits = |(at, host): &(usize, &Host)| {
+        let binds = Vec::from_iter(host.items("haproxy").flat_map(|one| one.all("bind")));
+        let is_role = is_among(&host.name, "master backup slave")
+            && host
+                .files
+                .iter()
+                .all(|file| !file.path().contains("etc/") && !file.root.is_in_container);
+        let mut peers = host
+            .items("keepalived")
+            .flat_map(|one| one.each("unicast_peer"));
+        (is_role || draft.machines.is_placeholder(draft.machines.of_host(*at)))
+            && !draft.hints.is_some_and(|hints| {
+                hints.named_hosts.contains(&host.name)
+                    || hints
+                        .members
+                        .keys()
+                        .any(|name| is_among(name, "keepalived haproxy"))
+            })
+            && peers.next().is_none()
+            && !binds.is_empty()
+            && binds.iter().all(|bind| {
+                bind.words()
+                    .next()
+                    .and_then(port_of)
+                    .is_some_and(|port| port != API_PORT)
+            })
+    };
+    if hosts.is_empty() || addresses.len() < hosts.len().max(2) || !hosts.iter().all(fits) {
+        return;
+    }
+    let servers = draft.machines.meet_all(&addresses, &[]);
+    for (server, (host, _)) in servers.iter().zip(hosts) {
+        draft.machines.absorb(*server, draft.machines.of_host(host));
+    }
+    for server in &servers {
+        draft.mark_guessed(*server, "keepalived");
+        draft.mark_guessed(*server, "haproxy");
+    }
+    draft.assume_that("kubernetes-balancers");
+    draft.self_balanced = servers;
+}
