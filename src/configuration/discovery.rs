@@ -3,7 +3,7 @@
 
 use super::assumption::Assumption;
 use super::hints::{Hint, Hints};
-use super::intake::{Tree, folder, is_in_etc};
+use super::intake::{Tree, folder, is_in_etc, joined};
 use super::site::{File, Site};
 use super::source::Source;
 use super::syntax::shape::{extension, is_among};
@@ -188,6 +188,9 @@ pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hin
             }
         }
     }
+    for path in paths.iter().chain(hosts.iter().map(|(_, path)| path)) {
+        add_referenced(&path.to_string_lossy(), hints, &mut tree, &mut files);
+    }
     let (mut site, assumptions) = assemble::site(files, &tree, hints);
     site.unread = unread;
     // A container may mount any name, and a file may include it.
@@ -204,6 +207,44 @@ pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hin
         assumptions,
         skipped,
         others,
+    }
+}
+
+/// If `path` is a Compose file, adds what it refers to within its own folder.
+fn add_referenced(path: &str, hints: &Hints, tree: &mut Tree<'_>, files: &mut Vec<File>) {
+    let is_compose = |file: &File| file.format.name == "compose";
+    let references = |file: &File| {
+        let all = formats::compose::references(&file.root).into_iter();
+        Vec::from_iter(all.map(|one| joined(folder(file.path()), &one)))
+    };
+    let real = |path: &str| Path::new(".").join(path).canonicalize().ok();
+    let named = files
+        .iter()
+        .find(|file| is_compose(file) && file.path() == path);
+    let Some((named, root)) = named.zip(real(folder(path))) else {
+        return;
+    };
+    let is_inside = |path: &str| real(path).is_some_and(|path| path.starts_with(&root));
+    let host = named.root.place.source.host.clone();
+    let (mut pending, mut seen) = (references(named), BTreeSet::new());
+    while let Some(start) = pending.pop() {
+        if !is_inside(&start) || !seen.insert(real(&start)) {
+            continue;
+        }
+        // A mounted data directory is full of files that nobody expects to be read.
+        for one in walk(&Path::new(".").join(&start), None, hints, &mut Vec::new()) {
+            let path = joined(&start, &one.inside.join("/"));
+            if !tree.hosts.contains_key(&path)
+                && is_inside(&path)
+                && let Ok(file) = read(Path::new(&path), &host)
+            {
+                tree.hosts.insert(path, host.clone());
+                match file {
+                    Some(file) if is_compose(&file) => pending.extend(references(&file)),
+                    file => files.extend(file.filter(|_| !is_left_over(&one.path))),
+                }
+            }
+        }
     }
 }
 

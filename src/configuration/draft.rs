@@ -568,8 +568,12 @@ impl Protocol {
 
     /// A time, if the setting is there and says one.
     pub fn time(&mut self, key: &str, item: Option<&Item>) -> &mut Protocol {
+        // People write a huge timeout for "never", which a scenario cannot hold.
+        const CENTURY: f64 = 36_500.0 * 86_400.0;
         match item.map(|item| (item, item.seconds())) {
-            Some((item, Some(seconds))) => self.from(key, quoted(&amount::written(seconds)), item),
+            Some((item, Some(seconds))) => {
+                self.from(key, quoted(&amount::written(seconds.min(CENTURY))), item)
+            }
             Some((item, None)) => self.strange(key, item),
             None => self,
         }

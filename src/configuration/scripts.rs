@@ -3,7 +3,7 @@
 
 use super::file::File;
 use super::formats;
-use super::intake::{Intake, is_in_etc, label};
+use super::intake::{Intake, label};
 use super::source::Source;
 use super::syntax::shape::{Shape, extension, is_among};
 use super::syntax::{redirects, shell, tokens};
@@ -24,21 +24,6 @@ pub(super) fn read(intake: &mut Intake<'_>, deployed: &BTreeSet<String>) {
         .map(|file| file.path().to_owned())
         .collect();
     let real: Vec<Outline> = intake.files.iter().map(Outline::of).collect();
-    let daemons = intake
-        .files
-        .iter()
-        .filter(|file| !is_among(file.format.name, OF_HOST));
-    let daemons = daemons
-        .map(|file| &file.root.place.source)
-        .filter(|source| {
-            !is_in_etc(&source.path) && !intake.hints.named_hosts.contains(&source.host)
-        });
-    // A file is mounted by its own name or by that of its folder.
-    let mountable: BTreeSet<String> = daemons
-        .flat_map(|source| source.path.rsplit('/').take(2))
-        .map(str::to_owned)
-        .collect();
-    let mut launchers = BTreeSet::new();
     for (source, shape) in intake
         .tree
         .sources()
@@ -58,9 +43,6 @@ pub(super) fn read(intake: &mut Intake<'_>, deployed: &BTreeSet<String>) {
             if source.text.len() > tokens::MAX_BYTES || shell::is_cut(&source) {
                 intake.assume_about("script-limit", label(&source.path));
             }
-            if mounts_any(&source, &mountable) {
-                launchers.insert(label(&source.path));
-            }
             let mut files = written(&source);
             if files.len() > MAX_WRITTEN {
                 files.truncate(MAX_WRITTEN);
@@ -73,24 +55,6 @@ pub(super) fn read(intake: &mut Intake<'_>, deployed: &BTreeSet<String>) {
             intake.files.extend(files);
         }
     }
-    intake.assume_about_all("script-containers", launchers);
-}
-
-/// Whether a script starts a container that mounts a file or folder with one of these names.
-fn mounts_any(script: &Source, names: &BTreeSet<String>) -> bool {
-    let text = script.text.replace('\r', "").replace("\\\n", " ");
-    text.lines()
-        .filter(|line| !line.trim_start().starts_with('#'))
-        .filter(|line| line.contains("docker run ") || line.contains("podman run "))
-        .flat_map(str::split_whitespace)
-        .filter_map(|word| {
-            word.split_once(":/")?
-                .0
-                .trim_end_matches(['/', '"'])
-                .rsplit('/')
-                .next()
-        })
-        .any(|name| names.contains(name))
 }
 
 /// The configuration files that a script writes.
@@ -195,7 +159,7 @@ pub(super) fn read_documents(intake: &mut Intake<'_>) {
 }
 
 /// The fenced and indented lines of a document, with empty lines in place of the others.
-fn code_blocks(document: &str) -> String {
+pub(super) fn code_blocks(document: &str) -> String {
     let (mut code, mut is_fenced) = (String::new(), false);
     for line in document.lines() {
         let trimmed = line.trim_start();

@@ -5,6 +5,7 @@ mod ansible;
 mod case;
 mod compose;
 mod disclosure;
+mod docker;
 mod ensembles;
 mod guesses;
 mod includes;

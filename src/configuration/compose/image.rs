@@ -5,7 +5,7 @@ use crate::configuration::container::{split, words_of};
 use crate::configuration::formats::compose;
 use crate::configuration::intake::{Tree, folder, joined};
 use crate::configuration::item::Item;
-use crate::configuration::source::{Place, Source};
+use crate::configuration::source::{Place, Source, file_name};
 use crate::configuration::syntax::variables::Substitution;
 use crate::data::import;
 use std::collections::{BTreeMap, BTreeSet};
@@ -43,7 +43,11 @@ pub fn of(tree: &Tree<'_>, dockerfiles: &[&str], service: &Item, all: &[Item]) -
             None => return Image::default(),
         },
     };
-    let path = joined(&context, file.unwrap_or("Dockerfile"));
+    let default = dockerfiles.iter().find(|path| folder(path) == context);
+    let path = joined(
+        &context,
+        file.unwrap_or(default.map_or("Dockerfile", |path| file_name(path))),
+    );
     match tree.read(&service.place.source.host, &path) {
         Some(source) => read(&source, &context, build),
         None => Image {

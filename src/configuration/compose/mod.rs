@@ -3,6 +3,7 @@
 mod image;
 mod mounts;
 mod project;
+mod run;
 mod service;
 
 use super::container::words_of;
@@ -11,6 +12,7 @@ use super::formats::compose::{self, SERVICE};
 use super::intake::{Intake, folder, is_in_etc, label};
 use super::item::Item;
 use super::machines::is_self;
+use super::syntax::shape::Shape;
 use super::syntax::variables::references;
 use super::systems;
 use crate::configuration::source::file_name;
@@ -50,9 +52,6 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
     let is_compose = |file: &File| file.format.name == "compose";
     let files = intake.files.iter().filter(|file| is_compose(file));
     let mut sources: Vec<_> = files.map(|file| &file.root.place.source).collect();
-    if sources.is_empty() {
-        return;
-    }
     sources.sort_by_key(|source| precedence(&source.path));
     let mut mounts = Mounts::new(intake);
     let mut stacks: Vec<Stack> = Vec::new();
@@ -62,15 +61,17 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
                 .iter()
                 .any(|one| one.project.parts.contains(&source.path))
         {
-            let project = project::load(intake, source);
+            let project = project::load(intake, source, None);
             stacks.retain(|one| !project.parts.contains(one.path()));
             stacks.push(Stack::new(project, &mut mounts));
         }
     }
+    let (key, scripts) = add_scripts(intake, &mut mounts, &mut stacks);
     let is_cut = sources.len() > MAX_PROJECTS || !mounts.fits(0);
     let has_merge_tags = (sources.iter())
         .any(|one| one.text.contains(": !reset") || one.text.contains(": !override"));
     let visible = mounts.visible;
+    intake.assume_about_all(key, scripts.iter().map(|path| label(path)).collect());
     if has_merge_tags {
         intake.assume_about("compose-merge-tags", "`!reset`, `!override`");
     }
@@ -80,8 +81,10 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
     let files = stacks.iter().flat_map(Stack::files);
     let taken: BTreeSet<(&str, &str)> = files.map(|file| (file.path(), file.format.name)).collect();
     intake.files.retain(|file| {
+        // A script that starts containers may go on to join them.
+        let is_setup = scripts.contains(file.path()) && systems::instance(file).is_none();
         !is_compose(file)
-            && !taken.contains(&(file.path(), file.format.name))
+            && (is_setup || !taken.contains(&(file.path(), file.format.name)))
             && !stacks
                 .iter()
                 .any(|one| one.project.parts.contains(file.path()))
@@ -90,6 +93,60 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
     stacks.iter().for_each(|stack| stack.report(intake));
     set_aside(intake, &stacks, &visible);
     place(intake, stacks);
+}
+
+/// Adds the containers that scripts start, or else those of a README, if they are the cluster.
+/// Returns the key of the guess, and the paths that it is about.
+fn add_scripts(
+    intake: &Intake<'_>,
+    mounts: &mut Mounts<'_>,
+    stacks: &mut Vec<Stack>,
+) -> (&'static str, BTreeSet<String>) {
+    let is_free = stacks.iter().all(|one| one.daemons.is_empty());
+    let mut unread = BTreeSet::new();
+    for shape in [Shape::Script, Shape::Document] {
+        let visible = mounts.visible.clone();
+        let mut found = Vec::new();
+        for services in run::projects(intake, shape).into_iter().take(MAX_PROJECTS) {
+            let source = services[0].place.source.clone();
+            found.push(Stack::new(
+                project::load(intake, &source, Some(services)),
+                mounts,
+            ));
+        }
+        let servers = found.iter().flat_map(|one| &one.members).filter(|one| {
+            !one.is_auxiliary() && !one.files.is_empty() || compose::system(&one.item).is_some()
+        });
+        let paths = servers
+            .clone()
+            .map(|one| one.item.place.source.path.clone());
+        let paths = BTreeSet::from_iter(paths);
+        let count = |daemon: &str| -> usize {
+            found.iter().filter_map(|one| one.daemons.get(daemon)).sum()
+        };
+        // Several files that no container mounts describe the cluster better than the commands.
+        let rivals = intake.files.iter().filter(|file| {
+            file.root.place.span.is_empty()
+                && !mounts.visible.contains(file.path())
+                && (shape == Shape::Document || count(file.format.name) > 0)
+        });
+        if is_free
+            && rivals.count() <= usize::from(shape == Shape::Script)
+            && servers.clone().all(|one| !one.item.name.contains('$'))
+            && found
+                .iter()
+                .flat_map(|one| one.daemons.keys())
+                .any(|daemon| count(daemon) > 1)
+        {
+            stacks.extend(found);
+            return ("docker-run", paths);
+        }
+        mounts.visible = visible;
+        if shape == Shape::Script {
+            unread = paths;
+        }
+    }
+    ("script-containers", unread)
 }
 
 /// Files nearer to the root come first, then those that Compose takes by default.
@@ -483,7 +540,8 @@ fn host_of(stack: &Stack, all: &[Stack]) -> String {
         |one| one.project.source.host.clone(),
         |one| file_name(folder(one.path())).to_owned(),
         |one| {
-            let is_own = |word: &&str| !["docker", "compose", "yml", "yaml"].contains(word);
+            let is_own =
+                |word: &&str| !["docker", "compose", "yml", "yaml", "run", "sh"].contains(word);
             Vec::from_iter(words_of(file_name(one.path())).filter(is_own)).join("-")
         },
         |one| file_name(folder(folder(one.path()))).to_owned(),

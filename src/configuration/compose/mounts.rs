@@ -87,11 +87,10 @@ impl<'a> Mounts<'a> {
     }
 
     pub fn image(&mut self, service: &Item, all: &[Item]) -> Image {
-        let dockerfiles = self
-            .by_name
-            .get("Dockerfile")
-            .map_or(&[][..], Vec::as_slice);
-        let image = super::image::of(self.intake.tree, dockerfiles, service, all);
+        let spellings = ["Dockerfile", "DockerFile", "dockerfile", "Containerfile"];
+        let dockerfiles = spellings.iter().filter_map(|name| self.by_name.get(name));
+        let dockerfiles = Vec::from_iter(dockerfiles.flatten().copied());
+        let image = super::image::of(self.intake.tree, &dockerfiles, service, all);
         self.fits(image.dockerfile.as_ref().map_or(0, |one| one.text.len()));
         image
     }

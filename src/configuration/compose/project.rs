@@ -59,7 +59,8 @@ struct Loader<'a> {
     room: usize,
 }
 
-pub fn load(intake: &Intake<'_>, source: &Arc<Source>) -> Project {
+/// Resolves a Compose file, or the `services` that a script starts.
+pub fn load(intake: &Intake<'_>, source: &Arc<Source>, services: Option<Vec<Item>>) -> Project {
     let mut loader = Loader {
         intake,
         project: Project {
@@ -79,6 +80,10 @@ pub fn load(intake: &Intake<'_>, source: &Arc<Source>) -> Project {
         documents: BTreeMap::new(),
         room: MAX_COPIED,
     };
+    if let Some(services) = services {
+        let section = Item::new("services", "", source, 0..0).with(services);
+        loader.substitute(&source.path, vec![section]);
+    }
     loader.add(&source.path, 0);
     let listed = lookup(intake, &loader.variables, "COMPOSE_FILE").unwrap_or_default();
     let listed = listed
@@ -148,19 +153,24 @@ impl Loader<'_> {
 
     fn document(&mut self, path: &str) -> Option<Rc<Vec<Item>>> {
         if !self.documents.contains_key(path) {
-            let (mut items, problems) = compose::document(&self.read(path)?);
+            let (items, problems) = compose::document(&self.read(path)?);
             self.project.problems.extend(problems);
-            for item in self
-                .environment_file(&joined(folder(path), ".env"))
-                .unwrap_or_default()
-            {
-                self.variables.entry(item.key).or_insert(item.value);
-            }
-            let value = |name: &str| lookup(self.intake, &self.variables, name);
-            self.substitution.items(&mut items, &value);
-            self.documents.insert(path.to_owned(), Rc::new(items));
+            self.substitute(path, items);
         }
         self.documents.get(path).cloned()
+    }
+
+    /// Stores a document with the values of its variables.
+    fn substitute(&mut self, path: &str, mut items: Vec<Item>) {
+        for item in self
+            .environment_file(&joined(folder(path), ".env"))
+            .unwrap_or_default()
+        {
+            self.variables.entry(item.key).or_insert(item.value);
+        }
+        let value = |name: &str| lookup(self.intake, &self.variables, name);
+        self.substitution.items(&mut items, &value);
+        self.documents.insert(path.to_owned(), Rc::new(items));
     }
 
     /// Merges a file, after those that it includes, into the project.

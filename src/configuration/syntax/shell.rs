@@ -165,7 +165,7 @@ impl Shell {
         }
     }
 
-    /// `NAME=value`
+    /// `NAME=value` or `NAME=(a b)`
     fn assign(&mut self, line: &[Word]) -> bool {
         let setters = line
             .iter()
@@ -175,6 +175,27 @@ impl Shell {
             name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
                 && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
         };
+        if let Some((name, first)) = line
+            .get(setters)
+            .and_then(|word| word.text.split_once("=("))
+            && is_name(name)
+            && name.len() <= WORD
+            && line.last().is_some_and(|word| word.text.ends_with(')'))
+        {
+            let rest = line[setters + 1..].iter().map(|word| word.text.as_str());
+            let values = [first]
+                .into_iter()
+                .chain(rest)
+                .map(|one| one.trim_end_matches(')'));
+            let values = Vec::from_iter(values.filter(|one| !one.is_empty()));
+            for (index, value) in values.iter().enumerate() {
+                self.variables
+                    .insert(format!("{name}[{index}]"), (*value).to_owned());
+            }
+            self.variables
+                .insert(format!("{name}[@]"), values.join(" "));
+            return true;
+        }
         let pairs = line[setters..].iter().map(|word| word.text.split_once('='));
         let pairs: Option<Vec<(&str, &str)>> = pairs.collect();
         let pairs =
@@ -249,6 +270,9 @@ impl Shell {
             };
             let known = match name {
                 "@" | "*" if !arguments.is_empty() => Some(arguments.join(" ")),
+                _ if name.contains("[$") => {
+                    self.variables.get(&self.value(name, arguments)).cloned()
+                }
                 _ => self.variables.get(name).cloned().or_else(argument),
             };
             // An argument that nobody knows stays what it is called here.

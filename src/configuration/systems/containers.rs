@@ -24,8 +24,14 @@ fn is_global(service: &Item) -> bool {
 
 /// Whether a Swarm spreads the containers of this host's Compose file over its nodes.
 fn is_spread(host: &Host) -> bool {
-    host.containers()
-        .any(|one| is_global(one) || one.below(&["deploy", "placement"]).is_some())
+    let networks = host.items("compose").filter(|item| item.is("networks"));
+    let keys = ["placement", "endpoint_mode", "update_config"];
+    networks
+        .flat_map(|item| &item.items)
+        .any(|one| one.text("driver") == Some("overlay"))
+        || host.containers().any(|one| {
+            is_global(one) || keys.iter().any(|key| one.below(&["deploy", key]).is_some())
+        })
 }
 
 /// The node of a Swarm to which a constraint ties a container. A label of replicas may be on several.
@@ -211,14 +217,9 @@ pub fn restart_word(policy: &Item) -> &'static str {
 /// there unless somebody says otherwise.
 pub fn restart_policy<'a>(host: &'a Host, service: &'a Item) -> Option<&'a Item> {
     let mut deployed = host.containers().filter_map(|one| one.get("deploy"));
-    let only_swarm = [
-        "placement",
-        "mode",
-        "update_config",
-        "restart_policy",
-        "endpoint_mode",
-    ];
-    let is_swarm = deployed.any(|deploy| only_swarm.iter().any(|key| deploy.get(key).is_some()));
+    let only_swarm = ["mode", "restart_policy"];
+    let is_swarm = is_spread(host)
+        || deployed.any(|deploy| only_swarm.iter().any(|key| deploy.get(key).is_some()));
     if is_swarm {
         let condition = service
             .get("deploy")

@@ -1,0 +1,81 @@
+//! Containers that scripts start, Swarm stacks, and a Compose file that is named alone.
+
+use super::case::Case;
+use crate::support::program::succeeds;
+
+const GALERA: &str = "[mysqld]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://a,b,c\n";
+
+#[test]
+fn a_loop_of_docker_run_is_a_cluster_on_one_host() {
+    let script = "NAMES=(a b c)\nfor i in 0 1 2; do\n\
+        docker run -itd --name ${NAMES[$i]} --health-cmd 'probe hunter2' -e X=hunter2 etcd:v3.5.9 \\\n\
+        etcd --name ${NAMES[$i]} --initial-cluster a=http://a:2380,b=http://b:2380,c=http://c:2380\n\
+        done\ndocker run --rm etcd:v3.5.9 etcdctl member list\n";
+    let case = Case::of("docker-loop", &[("up.sh", script)]);
+    assert_eq!(case.running("etcd"), ["a", "b", "c"]);
+    assert!(case.guesses().contains(&"containers-share-host"));
+    assert!(case.findings().contains(&"Q1201"));
+    let audit = succeeds(&["audit", &case.path, "--no-cost", "--details"]);
+    assert!(!format!("{}{audit}", case.json).contains("hunter2"));
+}
+
+#[test]
+fn the_permanent_start_of_a_container_counts() {
+    let mount = "-v $(pwd)/g.cnf:/etc/mysql/conf.d/g.cnf mariadb";
+    let case = Case::of(
+        "docker-twice",
+        &[
+            ("g.cnf", GALERA.to_owned()),
+            (
+                "first.sh",
+                format!("docker run --rm --name a {mount} --wsrep-new-cluster\n"),
+            ),
+            (
+                "up.sh",
+                format!(
+                    "for n in a b c; do\ndocker run -d --restart=always --name=$n {mount}\ndone\n"
+                ),
+            ),
+        ],
+    );
+    assert_eq!(case.running("mariadb"), ["a", "b", "c"]);
+    assert!(case.guesses().contains(&"docker-run"));
+    assert!(!case.findings().contains(&"Q1203"));
+}
+
+#[test]
+fn a_stack_named_alone_reads_what_it_refers_to_within_its_folder() {
+    let stack = "services:\n  a: &db\n    image: mariadb\n    env_file: [db.env, ../outer.env]\n    \
+        volumes: ['./conf:/etc/mysql/conf.d']\n  b: *db\n  c: *db\nnetworks:\n  default: {driver: overlay}\n";
+    let case = Case::of(
+        "docker-alone",
+        &[
+            ("app/stack.yml", stack),
+            ("app/conf/g.cnf", GALERA),
+            ("app/db.env", "INNER_PORT=1\n"),
+            ("app/redis.conf", "port 6379\nappendonly yes\n"),
+            ("outer.env", "OUTER_PORT=1\n"),
+        ],
+    );
+    let text = succeeds(&[
+        "import",
+        &format!("{}/app/stack.yml", case.path),
+        "--format=json",
+    ]);
+    for word in ["wsrep_cluster_address", "INNER_PORT", "swarm-placement"] {
+        assert!(text.contains(word), "{word}");
+    }
+    assert!(!text.contains("OUTER_PORT") && !text.contains("appendonly"));
+}
+
+#[test]
+fn a_volume_must_hold_the_data_directory() {
+    for (target, is_lost) in [("/var/lib/mysql", true), ("/bitnami/mariadb", false)] {
+        let text = format!("services:\n  a: {{image: bitnami/mariadb, volumes: ['v:{target}']}}\n");
+        let case = Case::of(
+            &format!("docker-volume-{is_lost}"),
+            &[("compose.yml", text)],
+        );
+        assert_eq!(case.findings().contains(&"Q1216"), is_lost);
+    }
+}
