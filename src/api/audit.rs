@@ -14,7 +14,7 @@ use super::{
     AuditReport, ClusterFacts, Design, DesignOptions, Diagnostic, Error, FindingSeverity, Progress,
     Settings, SimulationOptions, Source, settings,
 };
-use crate::configuration::audit::{Finding, Rules, findings};
+use crate::configuration::audit::{Finding, Rules, findings_with};
 use crate::configuration::listing::redacted_lines;
 use crate::diagnostic::Diagnosed;
 use crate::report::files::sarif::sarif;
@@ -229,10 +229,11 @@ fn check_files(
         gathered,
         imported,
         rules,
+        hints,
         mut diagnostics,
         ..
     } = Cluster::read(files, options.profile.as_deref(), None, progress)?;
-    let findings = findings(&gathered.site, &rules)?;
+    let findings = findings_with(&gathered.site, &rules, &hints)?;
     let (mut costs, mut assumed) = (Costs::default(), Assumed::default());
     let mut of_model = Vec::new();
     let without_model = |reason: serde_json::Value| match options.no_cost {
@@ -245,7 +246,11 @@ fn check_files(
         )))),
         Some(Err(error)) => diagnostics.push(without_model(error.to_string().into())),
         Some(Ok(design)) => {
-            let model = ModelAudit::of(&design);
+            let mut model = ModelAudit::of(&design);
+            model.omit_reported(|process| {
+                let code = rules.single_instance(process);
+                findings.iter().any(|one| Some(&one.code) == code)
+            });
             if !options.no_cost {
                 assumed = Assumed::of(design.scenario(), Basis::Central);
                 let mut fixes = costs::fixes(&design, &findings)?;

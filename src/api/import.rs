@@ -4,8 +4,9 @@ pub(crate) mod hints;
 pub(crate) mod sources;
 
 use super::{Design, Diagnostic, Error, Guess, ImportReport, ImportedMachine, Progress, Settings};
-use crate::configuration::audit::{Rules, findings};
+use crate::configuration::audit::{Rules, findings_with};
 use crate::configuration::draft::guesses::Guesses;
+use crate::configuration::hints::Hints;
 use crate::configuration::listing;
 use crate::configuration::site::{Host, Site};
 use crate::diagnostic::{Diagnosed, diagnosed};
@@ -112,6 +113,7 @@ pub fn import(
         guesses,
         machines,
         rules,
+        hints,
         mut diagnostics,
     } = Cluster::read(files, profile.as_deref(), options.name.as_deref(), progress)?;
     let site = &gathered.site;
@@ -140,7 +142,7 @@ pub fn import(
             schema: SCHEMA,
             hosts: site.hosts.iter().map(|host| host.name.clone()).collect(),
             values: (site.files().flat_map(|file| listing::settings(&file.root))).collect(),
-            findings: findings_without_cost(site, &rules)?,
+            findings: findings_without_cost(site, &rules, &hints)?,
             assumed: imported.assumed,
             unknown: imported.unknown,
             scenario: imported.scenario,
@@ -181,8 +183,12 @@ fn files_of(host: &Host) -> Diagnostic {
     note.value("files", names.collect::<Vec<_>>())
 }
 
-fn findings_without_cost(site: &Site, rules: &Rules) -> Result<Vec<FindingReport>, Error> {
-    let all = findings(site, rules)?;
+fn findings_without_cost(
+    site: &Site,
+    rules: &Rules,
+    hints: &Hints,
+) -> Result<Vec<FindingReport>, Error> {
+    let all = findings_with(site, rules, hints)?;
     let redacted = listing::redacted_lines(site);
     let report = |one| FindingReport::new(one, None).without_quoting(&redacted);
     Ok(all.iter().map(report).collect())

@@ -45,7 +45,7 @@ pub(crate) fn import_with(
     (profile, profile_text): (&str, &str),
     catalogue: Catalogue<'_>,
 ) -> (Imported, Guesses, Vec<ImportedMachine>) {
-    let machines = Machines::identify(site, hints, systems::own_names, systems::aliases);
+    let machines = Machines::with_hints(site, hints);
     let mut draft = Draft::with_machines(site, machines, catalogue);
     draft.assume_about("failure-rates", profile);
     draft.hints = Some(hints);
@@ -56,6 +56,7 @@ pub(crate) fn import_with(
     for one in std::mem::take(&mut draft.machines.assumptions) {
         draft.assume_about(one.key, one.about);
     }
+    draft.report_absent_hosts();
     let overview = draft.overview();
     let machines = draft.machine_count();
     let scenario = (machines > 0).then(|| draft.write_with(title, profile, profile_text));
@@ -73,12 +74,11 @@ pub(crate) fn import_with(
 impl Machines {
     /// Finds out from all files which names and addresses belong together.
     pub fn of(site: &Site) -> Machines {
-        Machines::identify(
-            site,
-            &Hints::default(),
-            systems::own_names,
-            systems::aliases,
-        )
+        Machines::with_hints(site, &Hints::default())
+    }
+
+    pub(super) fn with_hints(site: &Site, hints: &Hints) -> Machines {
+        Machines::identify(site, hints, systems::own_names, systems::aliases)
     }
 }
 

@@ -58,11 +58,8 @@ pub(crate) struct Intake<'a> {
 impl Intake<'_> {
     /// Records one assumption about all of these, if there are any.
     pub fn assume_about_all(&mut self, key: &'static str, names: BTreeSet<String>) {
-        let more = names.len().saturating_sub(MAX_NAMED);
-        let mut shown = Vec::from_iter(names.into_iter().take(MAX_NAMED));
-        shown.extend((more > 0).then(|| format!("+{more}")));
-        if !shown.is_empty() {
-            self.assume_about(key, shown.join(", "));
+        if !names.is_empty() {
+            self.assume_about(key, abridged(names));
         }
     }
 
@@ -71,6 +68,14 @@ impl Intake<'_> {
         let about = about.to_string();
         self.assumptions.push(Assumption { key, about });
     }
+}
+
+/// The first names, and the number of the others.
+pub(super) fn abridged(names: BTreeSet<String>) -> String {
+    let more = names.len().saturating_sub(MAX_NAMED);
+    let mut shown = Vec::from_iter(names.into_iter().take(MAX_NAMED));
+    shown.extend((more > 0).then(|| format!("+{more}")));
+    shown.join(", ")
 }
 
 /// The folder of a file; empty if its path names none.

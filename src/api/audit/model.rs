@@ -52,6 +52,12 @@ impl<'a> ModelAudit<'a> {
         }
     }
 
+    /// Drops each machine that matters only for one process, if a rule has reported that process.
+    pub fn omit_reported(&mut self, is_reported: impl Fn(&str) -> bool) {
+        let processes = &self.scenario.processes;
+        self.groups.retain(|group| !matches!(group[0].processes[..], [only] if group.len() == 1 && matches!(group[0].loss, Loss::Machine(_)) && is_reported(&processes[only].name)));
+    }
+
     /// For each group of machines, the design in which they never fail.
     pub fn fixes(&self) -> impl Iterator<Item = Candidate> {
         self.groups.iter().filter_map(|group| {

@@ -7,6 +7,7 @@ use crate::configuration::audit::{Rules, conflict};
 use crate::configuration::discovery::{Gathered, Skipped, gather};
 use crate::configuration::draft::guesses::Guesses;
 use crate::configuration::draft::overview::ImportedMachine;
+use crate::configuration::hints::Hints;
 use crate::configuration::site::Site;
 use crate::configuration::{Imported, import_with};
 use crate::data::import::missing_fact;
@@ -27,6 +28,8 @@ pub(crate) use library::DEFAULT_PROFILE;
 pub(crate) const IMPORTED: &str = "imported.toml";
 /// Of the files that are skipped for one reason, this many are named and the others counted.
 const MAX_NAMED: usize = 5;
+/// Hosts with files of one format. Rules compare each of them with all others.
+const MAX_HOSTS: usize = 300;
 
 /// Where the configuration files of a cluster are.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -138,6 +141,7 @@ pub(crate) struct Cluster {
     pub guesses: Guesses,
     pub machines: Vec<ImportedMachine>,
     pub rules: Rules,
+    pub hints: Hints,
     /// Remarks about the input. The observer has already received them.
     pub diagnostics: Vec<Diagnostic>,
 }
@@ -167,6 +171,7 @@ impl Cluster {
         if gathered.site.hosts.is_empty() {
             return Err(files.nothing_found(&gathered));
         }
+        check_size(&gathered.site)?;
         let rules = Rules::built_in()?;
         let conflict = conflict(&gathered.site, &rules);
         gathered.assumptions.extend(conflict);
@@ -194,9 +199,25 @@ impl Cluster {
             guesses,
             machines,
             rules,
+            hints,
             diagnostics,
         })
     }
+}
+
+fn check_size(site: &Site) -> Result<(), Error> {
+    for format in BTreeSet::from_iter(site.files().map(|file| file.format.name)) {
+        let hosts = site.with(format).count();
+        if hosts > MAX_HOSTS {
+            return Err(Error::invalid(
+                Diagnostic::error("import-too-many-hosts")
+                    .value("hosts", hosts)
+                    .value("format", format)
+                    .value("limit", MAX_HOSTS),
+            ));
+        }
+    }
+    Ok(())
 }
 
 fn warnings_about(guesses: &Guesses) -> Vec<Diagnostic> {

@@ -319,10 +319,9 @@ fn add_addresses(
         let at = source.text.find(&host.name).unwrap_or_default();
         let addresses = BTreeSet::from_iter(others.chain([host.address()]));
         entries.extend(
-            addresses
-                .into_iter()
-                .filter(|address| address != name)
-                .map(|address| Item::new("host", name, &source, at..at).named(address)),
+            addresses.into_iter().map(|address| {
+                Item::new(plain::IN_INVENTORY, name, &source, at..at).named(address)
+            }),
         );
     }
     // Hosts behind one gateway share its address.

@@ -2,6 +2,7 @@
 
 use super::certainty::is_placeholder;
 use super::language::texts;
+use crate::configuration::hints::Hints;
 use crate::configuration::machines::{Machines, bare, is_address, is_self, port_of, whole};
 use crate::configuration::site::Site;
 use minijinja::{Environment, Value};
@@ -15,8 +16,8 @@ struct Identity {
 }
 
 /// Adds `machine`, `among`, `absent_from`, `endpoints`, `port` and the tests `local` and `address`.
-pub(super) fn add_filters(environment: &mut Environment<'static>, site: &Site) {
-    let machines = Machines::of(site);
+pub(super) fn add_filters(environment: &mut Environment<'static>, site: &Site, hints: &Hints) {
+    let machines = Machines::with_hints(site, hints);
     let hosts = (site.hosts.iter().enumerate())
         .map(|(index, host)| (host.name.clone(), machines.of_host(index)))
         .collect();

@@ -17,6 +17,7 @@ pub(crate) mod traps;
 pub use rules::{Rule, Rules, Severity, Story};
 
 use super::formats::compose;
+use super::hints::{Hints, Members};
 use super::item::Item;
 use super::site::{File, Host, Site};
 use super::source::Place;
@@ -60,6 +61,15 @@ pub enum Mended {
 /// Everything that the rules find in the files of a cluster, by file and line. Call it after the
 /// scenario is written: a change needs to know what became of a setting.
 pub fn findings(site: &Site, rules: &Rules) -> Result<Vec<Finding>, String> {
+    findings_with(site, rules, &Hints::default())
+}
+
+/// The same with the addresses and members that the user states.
+pub(crate) fn findings_with(
+    site: &Site,
+    rules: &Rules,
+    hints: &Hints,
+) -> Result<Vec<Finding>, String> {
     let mut found = Vec::new();
     for file in site.files() {
         found.extend(file.problems.iter().map(|problem| Finding {
@@ -74,7 +84,15 @@ pub fn findings(site: &Site, rules: &Rules) -> Result<Vec<Finding>, String> {
     }
     found.extend(keywords::findings(site));
     let mut environment = environment();
-    identity::add_filters(&mut environment, site);
+    identity::add_filters(&mut environment, site, hints);
+    let stated = hints
+        .members
+        .iter()
+        .map(|(system, members)| match &members.value {
+            Members::Named(names) => (system.clone(), names.len()),
+            Members::Count(count) => (system.clone(), *count),
+        });
+    environment.add_global("stated", Value::from(Serde(BTreeMap::from_iter(stated))));
     let around = Around::of(site, rules);
     for (place, host) in site.hosts.iter().enumerate() {
         for format in formats_of(host) {

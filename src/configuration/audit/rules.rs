@@ -147,6 +147,9 @@ struct Daemon {
     merges: Vec<String>,
     /// Parts of the messages of the syntax errors that stop it.
     refuses: Vec<String>,
+    /// The rule that reports its only instance as a single point of failure.
+    #[cfg_attr(not(feature = "files"), allow(dead_code))]
+    single_instance: Option<String>,
 }
 
 /// How deeply definitions may use each other.
@@ -260,6 +263,12 @@ impl Rules {
         self.daemons
             .get(format)
             .is_some_and(|daemon| daemon.merges.iter().any(|one| one == section))
+    }
+
+    /// The code of the rule that reports the only instance of a daemon.
+    #[cfg(feature = "files")]
+    pub(crate) fn single_instance(&self, daemon: &str) -> Option<&String> {
+        self.daemons.get(daemon)?.single_instance.as_ref()
     }
 
     /// A reader's complaint is an error only if the daemon is known to share it.

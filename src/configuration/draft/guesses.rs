@@ -2,7 +2,12 @@
 
 use super::{Draft, Line, Table, printable, quoted};
 use crate::configuration::assumption::{Assumption, Guess};
+use crate::configuration::formats::plain::IN_INVENTORY;
 use crate::configuration::hints::{Hint, Members};
+use crate::configuration::intake::abridged;
+use crate::configuration::machines::is_self;
+use crate::configuration::site::File;
+use crate::data::import::{is_audit_only, placement};
 use crate::diagnostic::Language;
 use std::collections::BTreeSet;
 
@@ -55,6 +60,38 @@ impl Draft<'_> {
         known.unwrap_or_else(|| self.machines.meet(name, 0))
     }
 
+    /// Records the hosts that have a daemon's file or are in an inventory, but are not in the scenario.
+    pub(in crate::configuration) fn report_absent_hosts(&mut self) {
+        let mut expected = BTreeSet::new();
+        for (index, host) in self.site.hosts.iter().enumerate() {
+            let daemons = Vec::from_iter(host.files.iter().filter(|file| is_of_machine(file)));
+            // Files with an effect may stand for machines that have other names.
+            let mut has_effect = false;
+            for file in &daemons {
+                file.root
+                    .walk(&mut |_, item| has_effect |= item.used_as().is_some());
+            }
+            if !daemons.is_empty() && !has_effect {
+                expected.insert(self.machines.of_host(index));
+            }
+            let listed = host
+                .items("hosts")
+                .filter(|one| one.key == IN_INVENTORY && !is_self(&one.name));
+            expected.extend(listed.map(|one| self.machines.meet(&one.name, index)));
+        }
+        let outer = BTreeSet::from_iter(self.inside.iter().map(|(_, outer)| *outer));
+        expected.retain(|one| {
+            !self.used.contains(one) && !outer.contains(one) && !self.machines.is_placeholder(*one)
+        });
+        if !expected.is_empty() && !self.used.is_empty() {
+            let names = expected
+                .into_iter()
+                .map(|one| self.machines.final_name(one))
+                .collect();
+            self.assume_about("hosts-not-modelled", abridged(names));
+        }
+    }
+
     /// Records the settings that could not be interpreted.
     pub(super) fn assume_defaults(&mut self) {
         let places = self.tables.iter().flat_map(|(_, table)| &table.defaulted);
@@ -100,6 +137,16 @@ impl Draft<'_> {
         }
         guesses
     }
+}
+
+/// Whether a file shows that its host runs a daemon. Containers are accounted for by their reader.
+fn is_of_machine(file: &File) -> bool {
+    let format = file.format.name;
+    !(file.root.is_in_container
+        || format == "compose"
+        || is_audit_only(format)
+        || placement(|lists| &lists.auxiliary, format)
+        || placement(|lists| &lists.cluster_wide, format))
 }
 
 #[cfg(test)]

@@ -26,6 +26,9 @@ pub fn environment(source: &Arc<Source>) -> Reading {
     (flat.collect(), problems)
 }
 
+/// The key of an entry of a hosts file that comes from an inventory.
+pub(crate) const IN_INVENTORY: &str = "node";
+
 pub const HOSTS: Format = Format {
     name: "hosts",
     says: "hosts file",

@@ -240,7 +240,17 @@ impl Layout {
             let mut present = companions(format).filter(|name| formats.contains_key(name));
             let is_named = |name: &&str| words(&said).any(|word| word.contains(name));
             let named = present.clone().find(is_named);
-            if named.is_none() && companions(format).any(|name| is_named(&name)) {
+            // Scripts keep their names when they are copied, so only a whole word rules out the usual partner.
+            let has_usual = companions(format)
+                .next()
+                .is_some_and(|name| formats.contains_key(name));
+            let rules_out = |name: &str| match has_usual {
+                true => said
+                    .split([' ', '"', '\''])
+                    .any(|word| word.starts_with(name) && !word.contains(['_', '-'])),
+                false => is_named(&name),
+            };
+            if named.is_none() && companions(format).any(rules_out) {
                 continue;
             }
             let Some(partner) = named.or_else(|| present.next()) else {

@@ -21,8 +21,8 @@ const MAX_COMMANDS: usize = 20_000;
 /// Bytes of all words after expansion; each counts as at least [`WORD`].
 const MAX_BYTES: usize = 16 << 20;
 const WORD: usize = 32;
-/// Values of `{1..9}` and `$(seq 1 9)`.
-const MAX_RANGE: usize = 1000;
+/// Values of one loop.
+const MAX_VALUES: usize = 1000;
 
 /// Words in front of a command.
 const BEFORE: [&str; 9] = ["then", "do", "else", "if", "!", "sudo", "exec", "time", "{"];
@@ -150,7 +150,9 @@ impl Shell {
                 let length = body(&lines[at..]);
                 let inside = &lines[at..at + length];
                 at += length;
-                for value in values(&line[3..]) {
+                let values = values(&line[3..]);
+                self.is_cut |= values.len() > MAX_VALUES;
+                for value in values.into_iter().take(MAX_VALUES) {
                     self.bytes += WORD + line[1].text.len();
                     self.variables.insert(line[1].text.clone(), value);
                     self.run(inside, arguments, depth + 1);
@@ -303,7 +305,7 @@ fn values(words: &[Word]) -> Vec<String> {
     let number = |text: &str| text.trim_end_matches(['}', ')', '`']).parse::<u32>().ok();
     match ends.and_then(|(first, last)| Some((number(first)?..=number(last)?, first.len()))) {
         Some((range, width)) => range
-            .take(MAX_RANGE)
+            .take(MAX_VALUES + 1)
             .map(|one| format!("{one:0width$}", width = width.min(10)))
             .collect(),
         None => texts.into_iter().map(str::to_owned).collect(),

@@ -152,7 +152,11 @@ fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -
             .iter()
             .any(|machine| machines.contains(machine))
     };
-    let open = proxy.binds.iter().any(|bind| is_self(bind)) || proxy.binds.is_empty();
+    let open = proxy
+        .binds
+        .iter()
+        .any(|bind| is_self(bind) || bind.contains('$'))
+        || proxy.binds.is_empty();
     let mut addresses = draft.addresses.iter().filter(|one| is_here(&one.machines));
     let exact = addresses
         .clone()

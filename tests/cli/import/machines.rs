@@ -261,6 +261,8 @@ fn a_check_script_is_judged_by_what_it_tests() {
             "check_etcd.sh",
             "P=5000\ncurl -u me:hunter2 http://localhost:${P}/ || exit 1",
         ),
+        ("check_nginx.sh", ""),
+        ("nginx.sh", "ps -ef | grep haproxy"),
         ("probe.sh", "if ! pgrep -x haproxy; then exit 1; fi"),
     ] {
         let router =

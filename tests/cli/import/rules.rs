@@ -1,5 +1,6 @@
 //! The audit rules about lines: each finds its example, and none a sound variant of it.
 
+use super::case::Case;
 use quorate::configuration::audit::{Rules, Severity, findings};
 use quorate::configuration::site::{File, Site};
 use quorate::configuration::source::Source;
@@ -46,6 +47,20 @@ fn every_rule_speaks_of_its_example() {
         .filter(|rule| !OF_SEVERAL.contains(&rule.code.as_str()))
     {
         assert!(!rule.example.is_empty(), "{} has no example", rule.code);
+        // Scripts are in no format, so only a folder can hold them.
+        if rule.format == "keepalived" && rule.example.contains("#!") {
+            let files = rule
+                .example
+                .split("=== ")
+                .filter_map(|part| part.split_once('\n'));
+            let case = Case::of(&rule.code, &Vec::from_iter(files));
+            assert!(
+                case.findings().contains(&rule.code.as_str()),
+                "{}",
+                rule.code
+            );
+            continue;
+        }
         let files = files_of(&rule.format, &rule.example);
         let found = findings(&Site::new(files), &rules).unwrap_or_else(|e| panic!("{e}"));
         if !found.iter().any(|one| one.code == rule.code) {

@@ -16,7 +16,7 @@ fn the_finding_with_the_most_downtime_comes_first() {
     ];
     let text = summary(&arguments, 30);
     assert!(text.starts_with(
-        "The audit found 0 errors, 3 warnings and 0 notes.\nThe most effective fix saves"
+        "The audit found 0 errors, 2 warnings and 0 notes.\nThe most effective fix saves"
     ));
     assert!(text.contains("saves the orders service"), "{text}");
     let place = |words: &str| text.find(words).unwrap_or_else(|| panic!("{text}"));
@@ -26,7 +26,7 @@ fn the_finding_with_the_most_downtime_comes_first() {
             .stdout
             .contains("single point of failure")
     );
-    assert!(korean(&arguments, 30).contains("경고 3건"));
+    assert!(korean(&arguments, 30).contains("경고 2건"));
     let details = succeeds(&[&arguments[..], &["--details"]].concat());
     assert!(details.contains("warning[Q0209]") && details.contains("1 | defaults"));
 }

@@ -38,6 +38,11 @@ pub fn routers(draft: &mut Draft<'_>, sections: &[&Item], mut machines: Vec<usiz
     }
     // Routers that all have files list no more than each other, if under other addresses.
     let is_complete = machines.len() > 1 && peers.len() <= machines.len() * (machines.len() - 1);
+    let may_list_itself = matches!(machines[..], [only] if draft.machines.is_placeholder(only))
+        && peers.len() > 1
+        && sections
+            .iter()
+            .all(|one| one.get("unicast_src_ip").is_none());
     for peer in peers.into_iter().filter(|_| !is_complete) {
         let machine = draft.machines.meet(peer, 0);
         if !machines.contains(&machine) {
@@ -46,6 +51,9 @@ pub fn routers(draft: &mut Draft<'_>, sections: &[&Item], mut machines: Vec<usiz
     }
     if let Some(stated) = stated(draft, &machines) {
         return stated;
+    }
+    if may_list_itself {
+        draft.assume_that("keepalived-not-among-peers");
     }
     match machines[..] {
         _ if !draft.self_balanced.is_empty() => draft.self_balanced.clone(),

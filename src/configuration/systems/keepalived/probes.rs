@@ -8,13 +8,17 @@ use crate::configuration::source::{Source, file_name};
 use crate::configuration::syntax::shape::is_among;
 use crate::configuration::syntax::shell;
 use crate::configuration::systems::processes;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The key under which a `vrrp_script` holds the local port or the daemon that its file tests.
 pub const TESTED: &str = "tested_by_script";
+/// A flag of a `vrrp_script` whose file stops keepalived, which releases the address whatever the weight.
+pub const STOPS: &str = "script_stops_keepalived";
+/// A flag of a `vrrp_script` that is defined below a section that tracks it, and so is ignored there.
+pub const LATE: &str = "defined_after_use";
 
-/// Adds [`TESTED`] from the script of that name in the same folder, or else the only one. Takes no files.
+/// Adds [`TESTED`] and flags from the script of that name in the same folder, or else the only one. Takes no files.
 pub fn attach(intake: &mut Intake<'_>) -> Vec<File> {
     let tree = intake.tree;
     let mut by_name: BTreeMap<&str, BTreeMap<&str, &str>> = BTreeMap::new();
@@ -29,7 +33,10 @@ pub fn attach(intake: &mut Intake<'_>) -> Vec<File> {
         .files
         .iter_mut()
         .filter(|file| file.format.name == "keepalived");
-    for section in files.flat_map(|file| &mut file.root.items) {
+    for section in files.flat_map(|file| {
+        mark_late(&mut file.root.items);
+        &mut file.root.items
+    }) {
         let Some(command) = section.get("script") else {
             continue;
         };
@@ -45,13 +52,92 @@ pub fn attach(intake: &mut Intake<'_>) -> Vec<File> {
         let found = path.and_then(|path| {
             cache
                 .entry(path)
-                .or_insert_with(|| tested(&tree.read("", path)?))
+                .or_insert_with(|| tree.read("", path).map(|script| facts(&script)))
                 .clone()
         });
-        let item = found.map(|value| Item::at(TESTED, &value, &command.place));
-        section.items.extend(item);
+        let items = found
+            .into_iter()
+            .flatten()
+            .map(|(key, value)| Item::at(key, &value, &command.place));
+        let items = Vec::from_iter(items);
+        section.items.extend(items);
     }
     Vec::new()
+}
+
+fn mark_late(sections: &mut [Item]) {
+    let mut tracked = BTreeSet::new();
+    for section in sections {
+        let path = &section.place.source.path;
+        let lines = section.all("track_script").flat_map(|list| &list.items);
+        tracked
+            .extend(lines.filter_map(|line| Some((path.clone(), line.words().next()?.to_owned()))));
+        if section.key == "vrrp_script" && tracked.contains(&(path.clone(), section.name.clone())) {
+            section.items.push(Item::at(LATE, "true", &section.place));
+        }
+    }
+}
+
+/// What the model and the audit rules need to know of a script, as settings.
+fn facts(script: &Arc<Source>) -> Vec<(&'static str, String)> {
+    let lines = script.text.lines().map(str::trim);
+    let lines = Vec::from_iter(lines.filter(|line| !line.starts_with('#')));
+    let stops = |line: &&str| {
+        line.contains("keepalived")
+            && line
+                .split([' ', '/', ';'])
+                .any(|word| is_among(word, "stop kill pkill killall"))
+            && !line.contains(" -0")
+            && !line.starts_with("echo")
+    };
+    let flags = [
+        (STOPS, lines.iter().any(stops)),
+        (
+            "script_finds_itself",
+            lines.iter().any(|line| finds_itself(line, script.name())),
+        ),
+        ("script_lacks_variable", lacks_variable(&lines)),
+    ];
+    let flags = flags.into_iter().filter(|(_, is_set)| *is_set);
+    flags
+        .map(|(key, _)| (key, "true".to_owned()))
+        .chain(tested(script).map(|value| (TESTED, value)))
+        .collect()
+}
+
+/// Whether a line searches all command lines for a part of the script's own name.
+fn finds_itself(line: &str, name: &str) -> bool {
+    let stages = Vec::from_iter(line.split('|').map(str::trim));
+    let [list, search, rest @ ..] = &stages[..] else {
+        return false;
+    };
+    let pattern = search
+        .strip_prefix("grep ")
+        .map(|word| word.trim_matches(['"', '\'']));
+    (list.ends_with("ps -ef") || list.ends_with("ps aux"))
+        && pattern.is_some_and(|word| name.contains(word))
+        && rest
+            .iter()
+            .all(|stage| *stage == "grep -v grep" || stage.starts_with("wc "))
+}
+
+/// Whether the URL of a request has a `${VARIABLE}` that the script neither sets nor can have loaded.
+fn lacks_variable(lines: &[&str]) -> bool {
+    let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    let words = lines.iter().flat_map(|line| line.split_whitespace());
+    let set = BTreeSet::from_iter(
+        words
+            .clone()
+            .filter_map(|word| word.split(['=', ';']).next()),
+    );
+    let mut used = words
+        .filter(|word| word.contains("://"))
+        .flat_map(|url| url.split("${").skip(1))
+        .filter_map(|rest| rest.split('}').next());
+    !["source", ".", ":", "eval"]
+        .iter()
+        .any(|word| set.contains(word))
+        && used.any(|name| name.contains('_') && name.chars().all(is_part) && !set.contains(name))
 }
 
 /// The first test of a script. Only a port or a known name is kept, because scripts hold passwords.
@@ -61,10 +147,12 @@ fn tested(script: &Arc<Source>) -> Option<String> {
             .iter()
             .flat_map(|word| word.text.split([' ', '`', '(', ')']));
         let mut words = words.filter(|word| !word.is_empty());
-        let command = words
-            .by_ref()
-            .map(file_name)
-            .find(|word| is_among(word, "curl wget pidof pgrep killall ps is-active"))?;
+        let command = words.by_ref().map(file_name).find(|word| {
+            is_among(
+                word,
+                "curl wget pidof pgrep killall ps grep is-active status",
+            )
+        })?;
         if is_among(command, "curl wget") {
             return words
                 .filter(|word| is_loopback(word))

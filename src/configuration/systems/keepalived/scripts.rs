@@ -1,6 +1,6 @@
 //! What keepalived looks at: scripts, and processes.
 
-use super::probes::TESTED;
+use super::probes::{LATE, STOPS, TESTED};
 use super::{Member, holds};
 use crate::configuration::draft::{Draft, Protocol, quoted};
 use crate::configuration::item::Item;
@@ -36,6 +36,7 @@ pub fn write(
         .flat_map(|block| &block.items);
     let scripts: Vec<(&Item, &Item)> = tracked
         .filter_map(|item| Some((item, first.named("vrrp_script", item.words().next()?)?)))
+        .filter(|(_, script)| script.get(LATE).is_none())
         .collect();
     let looks_at = |draft: &mut Draft<'_>, script: &Item| {
         let command = holds(script, "script", &first.id)?;
@@ -53,9 +54,12 @@ pub fn write(
             .flat_map(|one| &one.binds)
             .filter_map(|bind| port_of(bind));
         let is_balanced = ports.any(|bound| Some(bound) == port);
+        // Scripts for a balancer are often copies of one for nginx.
+        let is_misnamed =
+            tested.is_none() && !command.value.contains(' ') && command.value.contains("nginx");
         // Otherwise the name may tell more than the first test, such as a role of a database.
         let ok = balancer(draft, machines)
-            .filter(|_| is_balanced)
+            .filter(|name| is_balanced || is_misnamed || tested == Some(name.as_str()))
             .map(|name| format!("proc.{name}"))
             .or_else(|| passes(draft, &command.value, machines))
             .or_else(|| passes(draft, &script.name, machines))
@@ -98,6 +102,10 @@ pub fn write(
         timeout.filter(|_| seconds(timeout, 0.0) > 0.0),
     );
     for (key, otherwise) in [("fall", "1"), ("rise", "1"), ("weight", "0")] {
+        if let Some(item) = script.get(STOPS).filter(|_| key == "weight") {
+            protocol.from("track_script.weight", "0", item);
+            continue;
+        }
         let own = tracked.get(key).filter(|_| key == "weight");
         // `rise 0` is refused, and the default taken.
         let is_taken = |item: &&Item| key == "weight" || item.number() != Some(0.0);

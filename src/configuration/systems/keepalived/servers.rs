@@ -135,13 +135,14 @@ fn write_pool(draft: &mut Draft<'_>, pool: &Item, host: usize, machines: &[usize
         name: label,
         balancer: name.clone(),
         machines: machines.to_vec(),
-        binds: vec![
-            pool.name
-                .split_whitespace()
-                .next()
-                .unwrap_or_default()
-                .to_owned(),
-        ],
+        // A firewall mark or a group stands for any address.
+        binds: pool
+            .name
+            .split_whitespace()
+            .take(1)
+            .filter(|word| !["fwmark", "group"].contains(word))
+            .map(str::to_owned)
+            .collect(),
         writes: format!("{name}.pool & {}", work.writes),
         reads: None,
         needs,
