@@ -6,7 +6,7 @@ use super::hints::Hints;
 use super::intake::{Intake, Tree};
 use super::placement;
 use super::site::{File, Site};
-use super::{ansible, includes, scripts, unread};
+use super::{ansible, includes, scripts, unread, vagrant};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -25,11 +25,17 @@ pub(crate) fn site(files: Vec<File>, tree: &Tree<'_>, hints: &Hints) -> (Site, V
     let site_wide = super::systems::site_wide(&mut intake);
     compose::assign(&mut intake);
     includes::remove_mounted_parts(&mut intake);
+    let (declared, guests) = vagrant::assign(&mut intake).unzip();
     scripts::report_unassigned(&mut intake);
     if site_wide.iter().all(|file| file.root.items.is_empty()) {
         scripts::read_documents(&mut intake);
     }
-    placement::assign(&mut intake);
+    placement::assign(&mut intake, &declared.unwrap_or_default());
+    if let (Some(guests), Some(first)) = (guests, intake.files.first()) {
+        // On a host of its own, the list would count as one more machine.
+        let guests = guests.on_host(&first.root.place.source.host);
+        intake.files.push(guests);
+    }
     intake.files.extend(site_wide);
     includes::report_missing(&mut intake);
     unread::report(&mut intake, &deployment.names);

@@ -7,7 +7,7 @@ use super::draft::{Catalogue, Draft};
 use super::hints::Hints;
 use super::machines::Machines;
 use super::site::Site;
-use super::systems;
+use super::{systems, vagrant};
 use crate::scenario::library;
 
 /// What the files of a cluster come to.
@@ -53,6 +53,7 @@ pub(crate) fn import_with(
         draft.assume_about(one.key, &one.about);
     }
     systems::write(&mut draft);
+    vagrant::compare(site, &mut draft);
     for one in std::mem::take(&mut draft.machines.assumptions) {
         draft.assume_about(one.key, one.about);
     }

@@ -34,6 +34,7 @@ pub mod source;
 mod syntax;
 mod systems;
 mod unread;
+mod vagrant;
 
 #[cfg(feature = "files")]
 pub(crate) use import::import_with;

@@ -18,6 +18,7 @@ pub(crate) struct ImportData {
     pub secrets: Secrets,
     containers: Containers,
     placement: Placement,
+    sample: Vec<Sample>,
     format: BTreeMap<String, Format>,
     assumption: BTreeMap<String, AssumptionText>,
     milliseconds: BTreeMap<String, Vec<String>>,
@@ -107,6 +108,20 @@ pub(crate) fn placement(list: fn(&Placement) -> &String, word: &str) -> bool {
 pub(crate) fn companions(name: &str) -> impl Iterator<Item = &'static str> + Clone {
     let list = all().find_map(|data| data.placement.beside.get(name));
     list.map_or("", String::as_str).split_whitespace()
+}
+
+/// A file as its distribution ships it.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Sample {
+    pub format: String,
+    pub settings: String,
+    pub user: String,
+    pub links: String,
+}
+
+pub(crate) fn samples() -> impl Iterator<Item = &'static Sample> {
+    all().flat_map(|data| &data.sample)
 }
 
 /// What marks a secret in the files of one system.

@@ -22,6 +22,7 @@ use crate::support::program;
 mod rules;
 mod sarif;
 mod single_points;
+mod vagrant;
 
 use crate::support::program::{folder, run, succeeds};
 use serde_json::Value;

@@ -6,6 +6,7 @@ mod alternatives;
 mod daemons;
 mod layout;
 mod paths;
+mod samples;
 
 use super::intake::Intake;
 use super::machines::{instance_host, is_address, is_self, placeholder_host, whole};
@@ -24,16 +25,25 @@ const MOST_COPIED: usize = 16 << 20;
 /// The hosts of each file, by its index.
 type Owners = BTreeMap<usize, BTreeSet<String>>;
 
+/// What an earlier step knows about the machines.
+#[derive(Default)]
+pub(super) struct Declared {
+    /// Those that keep the files that they were given.
+    pub hosts: BTreeSet<String>,
+    /// The names and addresses of each.
+    pub aliases: Vec<BTreeSet<String>>,
+}
+
 /// Assigns the files that no earlier step has assigned.
-pub(super) fn assign(intake: &mut Intake<'_>) {
-    let copies = copies_of_hosts(intake);
+pub(super) fn assign(intake: &mut Intake<'_>, declared: &Declared) {
+    let copies = &copies_of_hosts(intake) | &declared.hosts;
     let (tree, hints) = (intake.tree, intake.hints);
     let host = |file: &File| file.root.place.source.host.clone();
     let is_kept =
         |file: &File| copies.contains(&host(file)) || hints.named_hosts.contains(&host(file));
     let is_open = |file: &File| {
         let is_auxiliary = placement(|lists| &lists.auxiliary, file.format.name);
-        tree.hosts.get(file.path()) == Some(&host(file))
+        (tree.hosts.get(file.path()) == Some(&host(file)) || declared.hosts.contains(&host(file)))
             && !file.root.is_in_container
             && file.format.name != "compose"
             && !(is_auxiliary && is_kept(file))
@@ -49,10 +59,11 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
         return;
     }
     let common = paths::common_length(intake.files.iter().map(File::path));
-    let open: Vec<File>;
+    let mut open: Vec<File>;
     (open, intake.files) = std::mem::take(&mut intake.files)
         .into_iter()
         .partition(is_open);
+    samples::remove(intake, &mut open);
     let alone = |file: File| Host {
         name: host(&file),
         files: vec![file],
@@ -63,7 +74,7 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
         ..Daemon::of(one, index, common)
     };
     let parts = open.iter().enumerate().map(part).collect();
-    let owners = owners(intake, &open, parts);
+    let owners = owners(intake, declared, &open, parts);
     let size = |(index, hosts): (&usize, &BTreeSet<String>)| {
         open[*index].files[0].root.place.source.text.len() * hosts.len().saturating_sub(1)
     };
@@ -91,10 +102,19 @@ fn copies_of_hosts(intake: &Intake<'_>) -> BTreeSet<String> {
     hosts.map(|(_, host)| host.clone()).collect()
 }
 
-fn owners(intake: &mut Intake<'_>, open: &[Host], mut parts: Vec<Daemon>) -> Owners {
+fn owners(
+    intake: &mut Intake<'_>,
+    declared: &Declared,
+    open: &[Host],
+    mut parts: Vec<Daemon>,
+) -> Owners {
     alternatives::choose(intake, &mut parts);
     release_collections(intake, &mut parts);
-    let aliases = aliases(intake, parts.iter().map(|one| &open[one.files[0]]));
+    let aliases = aliases(
+        intake,
+        declared,
+        parts.iter().map(|one| &open[one.files[0]]),
+    );
     let (parts, others): (Vec<_>, Vec<_>) = parts.into_iter().partition(Daemon::needs_machine);
     let (daemons, versions) = daemons::join(parts);
     let names = BTreeSet::from_iter(versions.iter().map(|one| paths::shown(&one.file_name)));
@@ -150,12 +170,16 @@ fn release_collections(intake: &Intake<'_>, parts: &mut [Daemon]) {
 /// For each name and address that has aliases, the one that stands for all of them.
 fn aliases<'a>(
     intake: &Intake<'_>,
+    declared: &Declared,
     files: impl Iterator<Item = &'a Host>,
 ) -> BTreeMap<String, String> {
     let stated = intake.hints.addresses.iter().map(|hint| &hint.value);
     let stated = stated.map(|(name, address)| BTreeSet::from([whole(name), whole(address)]));
     let mut found: BTreeMap<String, String> = BTreeMap::new();
-    for mut group in stated.chain(files.flat_map(systems::aliases)) {
+    for mut group in stated
+        .chain(declared.aliases.iter().cloned())
+        .chain(files.flat_map(systems::aliases))
+    {
         group.retain(|name| !is_self(name));
         // Two systems may use one member name for different addresses.
         let known = |name: &String| found.get(name).cloned();

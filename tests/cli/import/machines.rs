@@ -388,3 +388,25 @@ fn a_subfolder_that_reuses_the_ports_is_an_alternative() {
     assert!(case.guesses().contains(&"alternatives-left-out"));
     assert_eq!(case.machines(), case.with(&["--exclude=tuned"]).machines());
 }
+
+#[test]
+fn a_sample_is_a_member_only_if_it_fits_the_edited_files() {
+    let files = [
+        (
+            "server.properties",
+            "broker.id=0\nlog.dirs=/tmp/kafka-logs\nzookeeper.connect=localhost:2181\n",
+        ),
+        (
+            "server-1.properties",
+            "broker.id=1\nlisteners=PLAINTEXT://:9094\nzookeeper.connect=localhost:2181\n",
+        ),
+        (
+            "kraft/server.properties",
+            "process.roles=broker,controller\nnode.id=1\ncontroller.quorum.voters=1@localhost:9093\nlog.dirs=/tmp/kraft-combined-logs\n",
+        ),
+    ];
+    let case = Case::of("samples", &files);
+    assert_eq!(case.running("kafka").len(), 2);
+    assert!(case.guesses().contains(&"samples-left-out"));
+    assert!(!case.guesses().contains(&"ensemble-several"));
+}

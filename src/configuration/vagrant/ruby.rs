@@ -1,0 +1,218 @@
+//! The Ruby expressions that name and number machines. Any other has no value.
+
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The limit on the values of a range, and on the lists and hashes inside one value.
+pub const MAX_VALUES: usize = 256;
+pub const MAX_DEPTH: usize = 24;
+/// The limit on the bytes of all statements and values that are evaluated.
+const MAX_WORK: usize = 4 << 20;
+
+/// The characters outside quotes, each with its position and the number of brackets open before it.
+pub fn unquoted(text: &str) -> impl Iterator<Item = (usize, char, i32)> {
+    let (mut quote, mut depth, mut is_escaped) = (None, 0, false);
+    text.char_indices().filter_map(move |(at, c)| {
+        let found = quote.is_none().then_some((at, c, depth));
+        match (quote, c) {
+            _ if is_escaped => is_escaped = false,
+            (Some(_), '\\') => is_escaped = true,
+            (Some(open), _) if open == c => quote = None,
+            (None, '"' | '\'') => quote = Some(c),
+            (None, '(' | '[' | '{') => depth += 1,
+            (None, ')' | ']' | '}') => depth -= 1,
+            _ => {}
+        }
+        found
+    })
+}
+
+fn positions(text: &str, mark: &str) -> impl Iterator<Item = usize> {
+    let found =
+        unquoted(text).filter(move |(at, _, depth)| *depth == 0 && text[*at..].starts_with(mark));
+    found.map(|(at, ..)| at)
+}
+
+/// Splits at the last mark outside quotes and brackets.
+pub fn split<'a>(text: &'a str, mark: &str) -> Option<(&'a str, &'a str)> {
+    let at = positions(text, mark).last()?;
+    Some((text[..at].trim(), text[at + mark.len()..].trim()))
+}
+
+/// The parts between commas.
+pub fn entries(text: &str) -> Vec<&str> {
+    let mut start = 0;
+    let ends = positions(text, ",").chain([text.len()]);
+    let parts = ends.map(|end| text[std::mem::replace(&mut start, end + 1)..end].trim());
+    parts.filter(|part| !part.is_empty()).collect()
+}
+
+/// The key and the expression of `key: value` or `:key => value`.
+pub fn pair(entry: &str) -> Option<(&str, &str)> {
+    let (key, value) = split(entry, "=>").or_else(|| entry.split_once(':'))?;
+    Some((key.trim_matches([':', '"', '\'']), value))
+}
+
+fn printed(value: &Value) -> Option<String> {
+    let number = value.as_i64().map(|number| number.to_string());
+    number.or(value.as_str().map(str::to_owned))
+}
+
+fn range(first: i64, last: i64) -> Option<Value> {
+    (last.checked_sub(first)? < MAX_VALUES as i64).then(|| Value::from_iter(first..=last))
+}
+
+/// `"%s-%02d" % values`
+fn formatted(pattern: &str, values: &[Value]) -> Option<Value> {
+    let mut parts = pattern.split('%');
+    let mut text = parts.next()?.to_owned();
+    for (index, part) in parts.enumerate() {
+        let (width, rest) = part.split_once(['s', 'd'])?;
+        let width = usize::from(width.parse::<u8>().unwrap_or(0));
+        text += &format!("{:0>width$}{rest}", printed(values.get(index)?)?);
+    }
+    Some(text.into())
+}
+
+fn operation(left: &Value, operator: &str, right: &Value) -> Option<Value> {
+    Some(match (left, operator, right) {
+        (_, "==", _) => (left == right).into(),
+        (_, "!=", _) => (left != right).into(),
+        (Value::String(a), "+", Value::String(b)) => format!("{a}{b}").into(),
+        (Value::Array(a), "+", Value::Array(b)) => a.iter().chain(b).cloned().collect(),
+        (Value::String(a), "%", Value::Array(b)) => formatted(a, b)?,
+        (Value::String(a), "%", _) => formatted(a, std::slice::from_ref(right))?,
+        _ => match (left.as_i64()?, operator, right.as_i64()?) {
+            (a, "...", b) => range(a, b.checked_sub(1)?)?,
+            (a, "..", b) => range(a, b)?,
+            (a, "+", b) => a.checked_add(b)?.into(),
+            (a, "-", b) => a.checked_sub(b)?.into(),
+            (a, "*", b) => a.checked_mul(b)?.into(),
+            _ => return None,
+        },
+    })
+}
+
+#[derive(Default)]
+pub struct Scope {
+    /// Null stands for an unknown value.
+    pub variables: BTreeMap<String, Value>,
+    work: usize,
+    depth: usize,
+}
+
+impl Scope {
+    /// Counts work, and fails once the limit is reached.
+    pub fn spend(&mut self, bytes: usize) -> Option<()> {
+        self.work = self.work.saturating_add(bytes + 1);
+        (self.work < MAX_WORK).then_some(())
+    }
+
+    pub fn value(&mut self, text: &str) -> Option<Value> {
+        self.spend(text.len()).filter(|()| self.depth < MAX_DEPTH)?;
+        self.depth += 1;
+        let value = self.evaluate(text.trim());
+        self.depth -= 1;
+        let value = value.filter(|value| !value.is_null())?;
+        let json = value.to_string();
+        self.spend(json.len())?;
+        (value.is_string() || json.matches(['[', '{']).count() <= MAX_VALUES).then_some(value)
+    }
+
+    pub fn text(&mut self, expression: &str) -> Option<String> {
+        printed(&self.value(expression)?)
+    }
+
+    /// Fills in each `#{...}`, with `?` if its value is unknown.
+    pub fn interpolate(&mut self, text: &str) -> String {
+        let mut parts = text.split("#{");
+        let mut filled = parts.next().unwrap_or_default().to_owned();
+        for part in parts {
+            let (expression, rest) = part.split_once('}').unwrap_or(("", part));
+            filled.extend([self.text(expression).as_deref().unwrap_or("?"), rest]);
+        }
+        filled
+    }
+
+    fn evaluate(&mut self, text: &str) -> Option<Value> {
+        let listed = entries(text);
+        if listed.len() > 1 {
+            return Some(self.list(&listed));
+        }
+        if let Some(words) = text
+            .strip_prefix("%w")
+            .and_then(|rest| rest.strip_suffix([']', ')', '}']))
+        {
+            return Some(words.get(1..)?.split_whitespace().collect());
+        }
+        for operator in ["==", "!=", "...", "..", "+", "-", "%", "*"] {
+            if let Some((left, right)) = split(text, operator) {
+                return operation(&self.value(left)?, operator, &self.value(right)?);
+            }
+        }
+        if let Some(rest) = text.strip_suffix(']') {
+            let (owner, inside) = split(rest, "[")?;
+            if owner.is_empty() {
+                return Some(self.list(&entries(inside)));
+            }
+            let key = self.text(inside)?;
+            return self.value(owner)?.pointer(&format!("/{key}")).cloned();
+        }
+        if let Some((owner, method)) = split(text, ".") {
+            let owner = self.value(owner)?;
+            return self.call(owner, method);
+        }
+        let inside = text.get(1..text.len().saturating_sub(1));
+        match text.chars().next()? {
+            '(' => self.value(inside?),
+            '"' => Some(self.interpolate(inside?).into()),
+            '\'' => Some(inside?.into()),
+            ':' => Some(self.interpolate(text[1..].trim_matches(['"', '\''])).into()),
+            '{' => {
+                let pairs = entries(inside?).into_iter().filter_map(pair);
+                Some(
+                    pairs
+                        .map(|(key, value)| (key, self.value(value).unwrap_or_default()))
+                        .collect(),
+                )
+            }
+            _ => self
+                .variables
+                .get(text)
+                .cloned()
+                .or_else(|| text.parse().ok()),
+        }
+    }
+
+    fn list(&mut self, entries: &[&str]) -> Value {
+        entries
+            .iter()
+            .map(|one| self.value(one).unwrap_or_default())
+            .collect()
+    }
+
+    /// A method that iterates gives the list of what its block receives.
+    fn call(&mut self, owner: Value, method: &str) -> Option<Value> {
+        let both = |a: Value, b: Value| Value::from(vec![a, b]);
+        match (method, owner) {
+            ("to_s" | "to_sym", owner) => printed(&owner).map(Value::from),
+            ("times", owner) => range(0, owner.as_i64()?.checked_sub(1)?),
+            ("each" | "each_pair", Value::Object(all)) => Some(
+                all.into_iter()
+                    .map(|(key, one)| both(key.into(), one))
+                    .collect(),
+            ),
+            ("each_with_index", Value::Array(all)) => Some(
+                all.into_iter()
+                    .enumerate()
+                    .map(|(at, one)| both(one, at.into()))
+                    .collect(),
+            ),
+            ("each" | "freeze" | "to_a", owner) => Some(owner),
+            (_, owner) => range(
+                owner.as_i64()?,
+                self.value(method.strip_prefix("upto")?)?.as_i64()?,
+            ),
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! The machines of a Vagrantfile, and the files that they are given.
+
+use super::case::Case;
+
+fn project(name: &str, replicas: &str) -> Case {
+    let vagrantfile = format!(
+        r#"NET = "192.0.2."
+Vagrant.configure("2") do |config|
+  config.vm.define :ash do |one|
+    one.vm.network "private_network", ip: NET + "10"
+    one.vm.provision "shell", inline: <<-SHELL
+      cp /vagrant/master.conf /etc/redis/redis.conf
+    SHELL
+  end
+  {replicas}
+      one.vm.provision :shell,
+        :path => "follow.sh"
+    end
+  end
+end
+"#
+    );
+    let files = [
+        ("Vagrantfile", vagrantfile.as_str()),
+        (
+            "follow.sh",
+            "cp /vagrant/slave.conf /etc/redis/redis.conf\n",
+        ),
+        (
+            "master.conf",
+            "port 6379\nappendonly yes\ndbfilename a.rdb\n",
+        ),
+        (
+            "slave.conf",
+            "port 6379\nappendonly yes\nreplicaof 192.0.2.10 6379\n",
+        ),
+    ];
+    Case::of(&format!("vagrant-{name}"), &files)
+}
+
+#[test]
+fn each_machine_of_a_loop_runs_the_file_that_its_script_copies() {
+    let loops = [
+        ("(1..2).each do |i|", "\"elm#{i}\""),
+        ("2.times do |i|", "\"elm%d\" % (i + 1)"),
+        ("%w[elm1 elm2].each do |name|", "name"),
+        (
+            "all = [\n{ :id => 'elm1' },\n{ id: 'elm2' },\n]\nall.each do |n|",
+            "n[:id]",
+        ),
+    ];
+    for (index, (head, name)) in loops.into_iter().enumerate() {
+        let case = project(
+            &index.to_string(),
+            &format!("{head}\nconfig.vm.define {name} do |one|"),
+        );
+        assert_eq!(
+            case.running("redis_server"),
+            ["ash", "elm1", "elm2"],
+            "{head}"
+        );
+        assert_eq!(case.guesses(), ["vagrant-shared"], "{head}");
+    }
+}
+
+#[test]
+fn machines_that_are_unknown_or_not_modelled_are_a_guess() {
+    for (name, head, guess) in [
+        ("unknown", "ENV['N'].to_i.times", "vagrant-unread"),
+        ("huge", "999999999.times", "vagrant-unread"),
+        (
+            "spare",
+            "config.vm.define 'oak'\n1.times",
+            "vagrant-machines",
+        ),
+    ] {
+        let case = project(
+            name,
+            &format!("{head} do |i|\nconfig.vm.define \"elm#{{i}}\" do |one|"),
+        );
+        assert!(case.guesses().contains(&guess), "{name}");
+    }
+}
