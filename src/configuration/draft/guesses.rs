@@ -139,12 +139,13 @@ impl Draft<'_> {
     }
 }
 
-/// Whether a file shows that its host runs a daemon. Containers are accounted for by their reader.
+/// Whether a file shows that its host runs a daemon. Containers and instances on ports are left to their readers.
 fn is_of_machine(file: &File) -> bool {
     let format = file.format.name;
     !(file.root.is_in_container
         || format == "compose"
         || is_audit_only(format)
+        || placement(|lists| &lists.by_port, format)
         || placement(|lists| &lists.auxiliary, format)
         || placement(|lists| &lists.cluster_wide, format))
 }

@@ -54,9 +54,12 @@ pub fn write(
             .flat_map(|one| &one.binds)
             .filter_map(|bind| port_of(bind));
         let is_balanced = ports.any(|bound| Some(bound) == port);
-        // Scripts for a balancer are often copies of one for nginx.
-        let is_misnamed =
-            tested.is_none() && !command.value.contains(' ') && command.value.contains("nginx");
+        // Scripts for a balancer are often named for nginx, or for the servers behind it.
+        let is_misnamed = tested.is_none()
+            && !command.value.contains(' ')
+            && ["nginx", "apiserver"]
+                .iter()
+                .any(|name| command.value.contains(name));
         // Otherwise the name may tell more than the first test, such as a role of a database.
         let ok = balancer(draft, machines)
             .filter(|name| is_balanced || is_misnamed || tested == Some(name.as_str()))
