@@ -2,6 +2,7 @@
 
 import { execSync } from "node:child_process";
 import { defineConfig } from "@playwright/test";
+import { PROGRAM } from "./tests/program";
 
 const find = "command -v chromium || command -v chromium-browser || command -v google-chrome";
 const executablePath = execSync(find, { encoding: "utf8" }).trim();
@@ -23,7 +24,7 @@ export default defineConfig({
     },
   },
   webServer: {
-    command: `../target/debug/quorate lab --no-open --port ${port}`,
+    command: `"${PROGRAM}" lab --no-open --port ${port}`,
     url: `http://127.0.0.1:${port}/`,
   },
   projects: [

@@ -57,12 +57,35 @@ function doors(): [Door, Door] {
 
 const [quick, slow] = doors();
 
-/** Asks the engine; studies take a door of their own. */
-export async function ask<T>(question: Question): Promise<T> {
-  const door = question.ask === "study" ? slow : quick;
+/** Sends a request. Long simulations run in the background, so that they do not block the board. */
+export async function ask<T>(
+  question: Question,
+  inBackground: boolean = question.ask === "study",
+): Promise<T> {
+  const door = inBackground ? slow : quick;
   const answer = JSON.parse(await door(JSON.stringify(question))) as T & { error?: Problem };
   if (answer.error) {
     throw new Refused(answer.error);
   }
   return answer;
+}
+
+export function problemOf(error: unknown): Problem {
+  return error instanceof Refused ? error.problem : { message: String(error) };
+}
+
+/** Waits for a response, which is dropped once the returned function has been called. */
+export function latest<T>(
+  answer: Promise<T>,
+  got: (answer: T) => void,
+  failed: (problem: Problem) => void,
+): () => void {
+  let isStale = false;
+  answer.then(
+    (answer) => isStale || got(answer),
+    (error) => isStale || failed(problemOf(error)),
+  );
+  return () => {
+    isStale = true;
+  };
 }

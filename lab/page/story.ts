@@ -41,8 +41,8 @@ const MOST = 400;
 /** Seconds of calm at the end of a story. */
 const REST = 60;
 
-/** Puts together what the engine tells in differences. */
-export function story(played: Played): Story {
+/** Accumulates the engine's frames. The result lasts at least until the second `atLeast`. */
+export function story(played: Played, atLeast: number): Story {
   const moments: Moment[] = [];
   let before: Moment = {
     t: 0,
@@ -84,7 +84,7 @@ export function story(played: Played): Story {
     moments.push(before);
   }
   // Somebody who sees that nothing happens any more has waited for a while.
-  const t = Math.min(before.t + REST, played.frames[end]?.t_s ?? played.until_s);
+  const t = Math.min(Math.max(before.t + REST, atLeast), played.frames[end]?.t_s ?? played.until_s);
   moments.push({ ...before, t, faults: [], changed: [] });
   const repeats = before.gray.some(
     ({ kind, loss }) => kind === "flap" || kind === "pauses" || loss,

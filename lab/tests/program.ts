@@ -2,7 +2,8 @@
 
 import { execFileSync } from "node:child_process";
 
-const PROGRAM = new URL("../../target/debug/quorate", import.meta.url).pathname;
+export const PROGRAM =
+  process.env.QUORATE ?? new URL("../../target/debug/quorate", import.meta.url).pathname;
 
 /** Its answer to a question, as text. */
 export function answer(question: object): string {

@@ -7,6 +7,7 @@ const and = (names: string[]): string => names.join(", ");
 export const en = {
   code: "en",
   lab: "Quorate lab",
+  views: { course: "Course", sandbox: "Sandbox", design: "Design" },
   choose: "Clusters",
   exercises: "Exercises",
   study: "How many nines?",

@@ -49,3 +49,8 @@ export function clock(seconds: number): string {
   const rest = `${String(min).padStart(2, "0")}:${s.toFixed(1).padStart(4, "0")}`;
   return h > 0 ? `${h}:${rest}` : rest;
 }
+
+/** The current language's half of a view's own texts. */
+export function useTexts<T>(texts: Record<Code, T>): T {
+  return texts[useWords().code as Code];
+}

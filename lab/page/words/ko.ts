@@ -3,6 +3,7 @@ import type { Words } from "./en";
 export const ko: Words = {
   code: "ko",
   lab: "Quorate 실습실",
+  views: { course: "강좌", sandbox: "자유 실습", design: "설계" },
   choose: "클러스터",
   exercises: "연습 문제",
   study: "가용성은 몇 나인?",

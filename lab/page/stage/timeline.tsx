@@ -1,13 +1,13 @@
 // Time: it runs, stands, and can be put back; and what has happened so far.
 
 import { useMemo } from "preact/hooks";
-import type { Bench } from "./answers";
-import { label } from "./gray";
-import { Icon } from "./icons";
+import type { Bench } from "../answers";
+import { label } from "../board/gray";
+import { Icon } from "../icons";
+import { type Moment, placeAt, type Story } from "../story";
+import { clock as clockTime, useWords } from "../words";
 import { type Clock, PACES, type Pace } from "./play";
-import { type Moment, placeAt, type Story } from "./story";
 import { worst } from "./verdict";
-import { clock as clockTime, useWords } from "./words";
 
 interface Props {
   story: Story;

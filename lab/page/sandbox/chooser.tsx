@@ -1,8 +1,8 @@
 // What there is to open, the small ones first.
 
-import type { Menu, Subject } from "./answers";
-import { Dialog } from "./dialog";
-import { useWords } from "./words";
+import type { Menu, Subject } from "../answers";
+import { Dialog } from "../dialog";
+import { useWords } from "../words";
 
 /** In the order in which somebody learns. */
 const FIRST = ["etcd", "pacemaker-drbd", "galera", "pair", "redis-sentinel", "server"];

@@ -1,11 +1,11 @@
 // How others get to the same situation: by a link, or by two files for the command line.
 
 import { useState } from "preact/hooks";
-import type { Bench } from "./answers";
-import { Dialog } from "./dialog";
-import { save } from "./save";
-import { link, type Place, script } from "./situation";
-import { useWords } from "./words";
+import type { Bench } from "../answers";
+import { Dialog } from "../dialog";
+import { save } from "../save";
+import { link, type Place, script } from "../situation";
+import { useWords } from "../words";
 
 export function Share({ bench, place, close }: { bench: Bench; place: Place; close(): void }) {
   const words = useWords();

@@ -1,8 +1,8 @@
 // What users notice, in large letters, and the rule that makes it so.
 
-import type { Bench, State, Wait } from "./answers";
-import type { Moment } from "./story";
-import { duration, useWords } from "./words";
+import type { Bench, State, Wait } from "../answers";
+import type { Moment } from "../story";
+import { duration, useWords } from "../words";
 
 /** From the best to the worst. */
 const ORDER: State[] = ["up", "degraded", "read_only", "down"];

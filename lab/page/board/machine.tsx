@@ -1,13 +1,13 @@
 // One machine on the board: is it on, what does it say of itself, and what else can happen to it.
 
-import type { Bench, Tone, Wait } from "./answers";
+import type { Bench, Tone, Wait } from "../answers";
+import { Icon } from "../icons";
+import { has, type Moment } from "../story";
+import { digits, useWords } from "../words";
 import type { Do } from "./board";
 import { isCut, label, pauseOf, remedy, restore } from "./gray";
-import { Icon } from "./icons";
 import { Inject } from "./inject";
 import type { Layout, Point } from "./layout";
-import { has, type Moment } from "./story";
-import { digits, useWords } from "./words";
 
 const ORDER: Tone[] = ["bad", "busy", "good", "plain"];
 

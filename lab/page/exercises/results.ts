@@ -1,6 +1,6 @@
 // What somebody has answered, kept in the browser until he saves it for the teacher.
 
-import { kept } from "./save";
+import { kept } from "../save";
 
 /** The answers of one person, as `quorate exercise collect` reads them. */
 export interface Results {

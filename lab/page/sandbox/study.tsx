@@ -1,11 +1,11 @@
 // How many nines a cluster has, and several side by side.
 
 import { useState } from "preact/hooks";
-import type { Menu, Studied, Subject } from "./answers";
-import { Diagnostics } from "./diagnostics";
-import { Dialog } from "./dialog";
-import { ask, Refused } from "./engine";
-import { digits, duration, useWords } from "./words";
+import type { Menu, Studied, Subject } from "../answers";
+import { Diagnostics } from "../diagnostics";
+import { Dialog } from "../dialog";
+import { ask, Refused } from "../engine";
+import { digits, duration, useWords } from "../words";
 
 /**
  * A million years, in replications of ten. This overrides the scenario, because the option

@@ -1,12 +1,12 @@
 // The controls that begin and end gray failures.
 
 import { useState } from "preact/hooks";
-import type { Bench, GrayKind } from "./answers";
+import type { Bench, GrayKind } from "../answers";
+import type { Act } from "../situation";
+import type { Active, Moment } from "../story";
+import { duration, useWords, type Words } from "../words";
 import type { Do } from "./board";
 import { label, nameOfEnd, remedy, USERS } from "./gray";
-import type { Act } from "./situation";
-import type { Active, Moment } from "./story";
-import { duration, useWords, type Words } from "./words";
 
 /** The engine's limit for gray network faults. */
 const MAX_NETWORK_NODES = 64;

@@ -1,9 +1,9 @@
 // The gray failures of a moment: where they are, what they are called, and how to end them.
 
-import type { Bench, End, GrayFault } from "./answers";
-import type { Act } from "./situation";
-import { type Active, has, type Moment } from "./story";
-import { duration, type Words } from "./words";
+import type { Bench, End, GrayFault } from "../answers";
+import type { Act } from "../situation";
+import { type Active, has, type Moment } from "../story";
+import { duration, type Words } from "../words";
 
 export const USERS = "clients";
 

@@ -1,16 +1,16 @@
 // The cluster as people draw it on a whiteboard.
 
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Bench, End, Wait } from "./answers";
+import type { Bench, End, Wait } from "../answers";
+import { Icon } from "../icons";
+import type { Act } from "../situation";
+import type { Active, Moment } from "../story";
+import { useWords } from "../words";
 import { isCut, label, onLink, onPath, restore, USERS } from "./gray";
-import { Icon } from "./icons";
 import { ActiveFaults } from "./inject";
 import { cross, type Layout, layout, type Point } from "./layout";
 import { Machine } from "./machine";
 import { type Part, parts } from "./parts";
-import type { Act } from "./situation";
-import type { Active, Moment } from "./story";
-import { useWords } from "./words";
 
 /** A line that is shorter was a click. */
 const SHORTEST_LINE = 40;

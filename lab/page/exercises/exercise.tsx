@@ -1,12 +1,12 @@
 // Somebody says first what will happen, and then sees it.
 
 import { useEffect, useState } from "preact/hooks";
-import type { Asked, Bench, Judged, Menu } from "./answers";
-import { Dialog } from "./dialog";
-import { ask } from "./engine";
+import type { Asked, Bench, Judged, Menu } from "../answers";
+import { Dialog } from "../dialog";
+import { ask } from "../engine";
+import { save } from "../save";
+import { useWords } from "../words";
 import { first, type Results } from "./results";
-import { save } from "./save";
-import { useWords } from "./words";
 
 export interface Task {
   name: string;

@@ -1,8 +1,8 @@
 // The sides of a network partition.
 
-import type { Bench } from "./answers";
+import type { Bench } from "../answers";
+import type { Moment } from "../story";
 import { isCut, USERS } from "./gray";
-import type { Moment } from "./story";
 
 /** Machines that have a path to each other, and whether users are with them. */
 export interface Part {

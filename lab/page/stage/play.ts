@@ -1,7 +1,7 @@
 // The clock of the page: time passes, stands, or goes where somebody puts it.
 
-import { useEffect, useRef, useState } from "preact/hooks";
-import { type Moment, placeAt, type Story } from "./story";
+import { useCallback, useEffect, useRef, useState } from "preact/hooks";
+import { type Moment, placeAt, type Story } from "../story";
 
 /** `auto`: as long as it takes to read what changes, and no longer; else so many times real time. */
 export type Pace = "auto" | "1" | "10" | "60";
@@ -15,7 +15,8 @@ export interface Clock {
   isPlaying: boolean;
   pace: Pace;
   go(now: number): void;
-  play(isPlaying: boolean): void;
+  /** With `until`, it pauses at that second. */
+  play(isPlaying: boolean, until?: number): void;
   setPace(pace: Pace): void;
 }
 
@@ -35,7 +36,11 @@ function speed(moments: readonly Moment[], now: number, pace: Pace): number {
 
 export function useClock(story: Story | undefined): Clock {
   const [now, go] = useState(0);
-  const [isPlaying, play] = useState(false);
+  const [{ isPlaying, until }, setRun] = useState({ isPlaying: false, until: 0 });
+  const play = useCallback(
+    (isPlaying: boolean, until: number = Number.POSITIVE_INFINITY) => setRun({ isPlaying, until }),
+    [],
+  );
   const [pace, setPace] = useState<Pace>("auto");
   const latest = useRef(now);
   latest.current = now;
@@ -45,7 +50,7 @@ export function useClock(story: Story | undefined): Clock {
       return;
     }
     const { moments } = story;
-    const end = moments.at(-1)?.t ?? 0;
+    const end = Math.min(until, moments.at(-1)?.t ?? 0);
     let before = performance.now();
     let request = requestAnimationFrame(function step(time) {
       const passed = Math.max(0, time - before) / 1000;
@@ -59,7 +64,7 @@ export function useClock(story: Story | undefined): Clock {
       }
     });
     return () => cancelAnimationFrame(request);
-  }, [isPlaying, story, pace]);
+  }, [isPlaying, until, play, story, pace]);
 
   return { now, isPlaying, pace, go, play, setPace };
 }

@@ -1,7 +1,7 @@
 // Where things stand on the board, in pixels: machines in a ring below their users, or in columns by
 // site; too many for cables are a plain list.
 
-import type { Bench } from "./answers";
+import type { Bench } from "../answers";
 
 export interface Point {
   x: number;

@@ -1,0 +1,149 @@
+// The state behind the board: a cluster, the faults injected so far, their outcome and the clock.
+
+import { useCallback, useEffect, useRef, useState } from "preact/hooks";
+import type { Bench, Played, Problem } from "../answers";
+import type { Do } from "../board/board";
+import { ask, latest } from "../engine";
+import { type Situation, script } from "../situation";
+import { type Moment, placeAt, type Story, story as told } from "../story";
+import { useWords } from "../words";
+import { type Clock, useClock } from "./play";
+
+/** How far the engine simulates past the last fault, in seconds. */
+const AHEAD = 3600;
+
+/** What the clock does once the engine has answered; times are in seconds. */
+export interface Cue {
+  now: number;
+  runs: boolean;
+  until?: number;
+}
+
+export interface Simulation {
+  situation: Situation | undefined;
+  bench: Bench | undefined;
+  story: Story | undefined;
+  moment: Moment | undefined;
+  problem: Problem | undefined;
+  clock: Clock;
+  /** The engine has not yet answered the last change. */
+  isBusy: boolean;
+  /** Faults are injected at one instant, with the clock paused. */
+  isTogether: boolean;
+  setTogether(isTogether: boolean): void;
+  /** The selected node and service. */
+  node: number | undefined;
+  selectNode(node: number | undefined): void;
+  service: string | undefined;
+  selectService(service: string | undefined): void;
+  /** Another cluster also resets the selections. */
+  show(situation: Situation, cue?: Cue): void;
+  act: Do;
+  undo(count: number): void;
+}
+
+export function useSimulation(): Simulation {
+  const language = useWords().code;
+  const [situation, setSituation] = useState<Situation>();
+  const [bench, setBench] = useState<Bench>();
+  const [story, setStory] = useState<Story>();
+  const [problem, setProblem] = useState<Problem>();
+  const [node, selectNode] = useState<number>();
+  const [service, selectService] = useState<string>();
+  const [isTogether, setTogether] = useState(false);
+  const [isBusy, setBusy] = useState(false);
+  const clock = useClock(story);
+  const { go, play } = clock;
+  const next = useRef<Cue>({ now: 0, runs: false });
+  const opened = useRef<Situation["subject"]>();
+
+  const show = useCallback(
+    (situation: Situation, cue: Cue = { now: 0, runs: false }) => {
+      if (!opened.current || JSON.stringify(opened.current) !== JSON.stringify(situation.subject)) {
+        opened.current = { ...situation.subject };
+        setBench(undefined);
+        setStory(undefined);
+        selectNode(undefined);
+        selectService(undefined);
+        setTogether(false);
+      }
+      next.current = cue;
+      play(false);
+      setBusy(true);
+      setSituation({ ...situation, subject: opened.current });
+    },
+    [play],
+  );
+
+  const subject = situation?.subject;
+  useEffect(
+    () => subject && latest(ask<Bench>({ ask: "open", language, subject }), setBench, setProblem),
+    [subject, language],
+  );
+  useEffect(() => {
+    if (!situation) {
+      return;
+    }
+    const { now, runs, until } = next.current;
+    const until_s = Math.max((situation.acts.at(-1)?.at ?? 0) / 1000 + AHEAD, until ?? now);
+    const { subject } = situation;
+    return latest(
+      ask<Played>({ ask: "play", language, subject, faults: script(situation), until_s }),
+      (played) => {
+        setBusy(false);
+        setProblem(undefined);
+        setStory(told(played, until ?? now));
+        go(now);
+        play(runs, until);
+      },
+      (problem) => {
+        setBusy(false);
+        setStory(undefined);
+        setProblem(problem);
+      },
+    );
+  }, [situation, language, go, play]);
+
+  const act: Do = (...things) => {
+    if (!situation) {
+      return;
+    }
+    // Until the engine answers, the clock is still before the last fault, which would be dropped.
+    const now = Math.round((isBusy ? next.current.now : clock.now) * 1e6) / 1e3;
+    const before = situation.acts.filter((act) => act.at <= now);
+    const isSameMoment = isTogether && before.at(-1)?.at === now;
+    const at = isSameMoment ? now : Math.floor(now) + 1;
+    const acts = things.map((fields) => ({ at, fields }));
+    show({ ...situation, acts: [...before, ...acts] }, { now: at / 1000, runs: !isTogether });
+  };
+  const undo = (count: number) => {
+    if (situation) {
+      const left = Math.max(0, situation.acts.length - count);
+      const acts = situation.acts.slice(0, left);
+      // Just before it was done.
+      const at = left > 0 ? (situation.acts[left]?.at ?? 1) - 1 : 0;
+      show({ ...situation, acts }, { now: at / 1000, runs: false });
+    }
+  };
+
+  const moment = story?.moments[placeAt(story.moments, clock.now)];
+
+  return {
+    situation,
+    bench,
+    story,
+    moment,
+    problem,
+    clock,
+    isBusy,
+    isTogether,
+    setTogether,
+    node,
+    selectNode,
+    service,
+    selectService,
+    show,
+    act,
+    undo,
+  };
+}
