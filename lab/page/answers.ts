@@ -34,6 +34,65 @@ export interface Diagnostic {
 
 export type Tone = "good" | "bad" | "busy" | "plain";
 
+/** One row of a machine's card. */
+export interface Daemon {
+  /** Short, e.g. `etcd`, `Patroni`, `keepalived`. */
+  name: string;
+  nodes: number[];
+  /** Its entry in `Bench.protocols`; null for a process that only runs or does not. */
+  protocol: string | null;
+  /** Its entry in `Bench.processes`, if it can be killed. */
+  process: string | null;
+}
+
+/** What a daemon is on one machine, in that daemon's words. */
+export interface Role {
+  says: string;
+  tone: Tone;
+  /** A leader, primary or MASTER. */
+  leads: boolean;
+}
+
+/** A machine's votes, or those of a witness or quorum device. */
+export interface Voter {
+  /** Null for a witness that is no machine of the scenario. */
+  node: number | null;
+  votes: number;
+}
+
+/** Running voters that reach each other. With dynamic quorums, each side has its own total. */
+export interface Side {
+  /** The machines on this side; empty if no voter runs. */
+  nodes: number[];
+  /** Everybody in `total`, and whether this side has their votes. */
+  voters: (Voter & { counts: boolean })[];
+  votes: number;
+  total: number;
+  needed: number;
+  /** Use this, not `votes >= needed`: where they differ, `note` says why. */
+  quorate: boolean;
+  /** The tie-break or special rule that decides. */
+  note: string | null;
+}
+
+/** Who sends what to whom, as pairs `[from, to]`. It arrives only if `Moment.reach` has the path. */
+export interface Messages {
+  heartbeats: [number, number][];
+  vote_requests: [number, number][];
+}
+
+/** The harm to data so far. Null means unknown, never zero. */
+export interface Harm {
+  /** How often acknowledged writes were lost; null if no part of the design tracks writes. */
+  losses: number | null;
+  /** The seconds' worth of acknowledged writes that were lost. */
+  lost_s: number | null;
+  /** Their number; null after a loss if the scenario has no write rate. */
+  lost_writes: number | null;
+  /** Is there a split brain now? */
+  split_brain: boolean | null;
+}
+
 /** A cluster with all names that are needed to draw it. */
 export interface Bench {
   name: string;
@@ -48,7 +107,13 @@ export interface Bench {
     actions: { name: string; says: string }[];
   }[];
   labels: Record<string, { tone: Tone; says: string }>;
-  services: { name: string; needs: string }[];
+  daemons: Daemon[];
+  /** One for each vote meter; empty if nothing in the design votes. */
+  quorums: { name: string; protocol: string }[];
+  /** Racks and other groups of machines that fail together, apart from `components`. */
+  domains: { name: string; kind: string; nodes: number[] }[];
+  /** `label` is the display name. */
+  services: { name: string; label: string; needs: string }[];
   text: string;
   diagnostics: Diagnostic[];
 }
@@ -114,6 +179,11 @@ export interface Frame {
   /** The nodes that each end would reach without gray failures. */
   wired?: Record<string, number[]>;
   services: Record<string, Seen>;
+  roles?: Record<number, Record<number, Role>>;
+  votes?: Record<number, Side[]>;
+  messages?: Record<string, Messages>;
+  serving?: Record<string, number[]>;
+  harm?: Harm;
 }
 
 export interface Played {

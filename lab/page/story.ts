@@ -1,6 +1,16 @@
 // What the engine has played, as whole states: how everything stands from an instant on.
 
-import type { Diagnostic, GrayFault, Played, Seen, Wait } from "./answers";
+import type {
+  Diagnostic,
+  GrayFault,
+  Harm,
+  Messages,
+  Played,
+  Role,
+  Seen,
+  Side,
+  Wait,
+} from "./answers";
 
 type Nodes = ReadonlySet<number>;
 
@@ -23,6 +33,15 @@ export interface Moment {
   services: Readonly<Record<string, Seen>>;
   /** Services that are another way than before. */
   changed: readonly string[];
+  /** By index in `Bench.daemons`, then by machine. */
+  roles: Readonly<Record<number, Record<number, Role>>>;
+  /** By index in `Bench.quorums`: at least one side, the strongest first. */
+  votes: Readonly<Record<number, Side[]>>;
+  /** By the name of the protocol. */
+  messages: Readonly<Record<string, Messages>>;
+  /** By service: the machines that answer its clients; none while it is down. */
+  serving: Readonly<Record<string, number[]>>;
+  harm: Harm;
 }
 
 export interface Story {
@@ -53,6 +72,11 @@ export function story(played: Played, atLeast: number): Story {
     gray: [],
     services: {},
     changed: [],
+    roles: {},
+    votes: {},
+    messages: {},
+    serving: {},
+    harm: { losses: null, lost_s: null, lost_writes: null, split_brain: null },
   };
   const affected: Record<string, number[]> = {};
   const end = played.frames.findLastIndex((frame) => frame.faults.length > 0) + 1 + MOST;
@@ -80,6 +104,11 @@ export function story(played: Played, atLeast: number): Story {
       gray: gray.filter((fault) => fault.on.length > 0),
       services: { ...before.services, ...frame.services },
       changed: Object.keys(frame.services),
+      roles: { ...before.roles, ...frame.roles },
+      votes: { ...before.votes, ...frame.votes },
+      messages: { ...before.messages, ...frame.messages },
+      serving: { ...before.serving, ...frame.serving },
+      harm: frame.harm ?? before.harm,
     };
     moments.push(before);
   }
