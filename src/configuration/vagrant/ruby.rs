@@ -146,7 +146,8 @@ impl Scope {
             return Some(words.get(1..)?.split_whitespace().collect());
         }
         for operator in ["==", "!=", "...", "..", "+", "-", "%", "*"] {
-            if let Some((left, right)) = split(text, operator) {
+            if let Some((left, right)) = split(text, operator).filter(|(left, _)| !left.is_empty())
+            {
                 return operation(&self.value(left)?, operator, &self.value(right)?);
             }
         }
