@@ -243,6 +243,15 @@ impl Stack {
         })
     }
 
+    /// Whether it has fixed addresses in a network that other projects of its host can join.
+    fn has_shared_subnet(&self) -> bool {
+        let networks = self.members.iter().flat_map(|one| one.item.all("networks"));
+        self.has_external_network()
+            && networks
+                .flat_map(|item| &item.items)
+                .any(|one| one.get("ipv4_address").is_some())
+    }
+
     /// Whether it holds a whole cluster.
     fn is_closed(&self) -> bool {
         self.is_redundant() && !self.spans_hosts && !self.has_external_network()
@@ -569,10 +578,19 @@ fn place(intake: &mut Intake<'_>, stacks: Vec<Stack>) {
         let is_remote = |other: &Stack| {
             let is_bridged = one.has_external_network() || other.has_external_network();
             is_named(one)
-                || one.shares_daemon(other) && (one.spans_hosts || other.spans_hosts || !is_bridged)
+                || one.shares_daemon(other)
+                    && !one.has_shared_subnet()
+                    && !other.has_shared_subnet()
+                    && (one.spans_hosts || other.spans_hosts || !is_bridged)
         };
         stacks[..at].iter().any(is_remote)
     });
+    let is_doubtful =
+        |one: &Stack| !one.daemons.is_empty() && !is_named(one) && one.has_external_network();
+    let is_shown = stacks.iter().any(|one| one.spans_hosts || is_named(one));
+    if is_per_host && (!is_shown || stacks.iter().any(is_doubtful)) {
+        intake.assume_about("compose-hosts", stacks.len());
+    }
     let host = |one: &Stack| match is_per_host {
         true => host_of(one, &stacks),
         false => stacks[0].project.source.host.clone(),

@@ -4,7 +4,7 @@ use super::{Format, Looks, Reading};
 use crate::configuration::amount::Unit;
 use crate::configuration::item::Item;
 use crate::configuration::source::{Problem, Source};
-use crate::configuration::syntax::shape::{Shape, is_among};
+use crate::configuration::syntax::shape::Shape;
 use crate::configuration::syntax::{flags, yaml};
 use crate::data::import;
 use std::sync::Arc;
@@ -134,12 +134,13 @@ fn as_section(items: &mut Vec<Item>, key: &str) {
 }
 
 /// What may be relative paths of the files and folders that a Compose file refers to.
+#[cfg(feature = "files")]
 pub fn references(root: &Item) -> Vec<String> {
     let keys = "volumes source env_file include path file build context";
     let mut found = vec![".env".to_owned()];
     root.walk(&mut |_, item| {
         let path = item.value.split(':').next().unwrap_or_default();
-        if is_among(&item.key, keys) && !path.is_empty() && !path.starts_with('/') {
+        if keys.split(' ').any(|key| item.is(key)) && !path.is_empty() && !path.starts_with('/') {
             found.push(path.replace("${PWD}", ".").replace("$PWD", "."));
         }
     });

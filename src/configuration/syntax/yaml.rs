@@ -4,6 +4,7 @@
 use crate::configuration::item::Item;
 use crate::configuration::source::{Place, Problem, Source};
 use saphyr_parser::{Event, Parser, Span};
+use std::borrow::Cow;
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 use std::sync::Arc;
@@ -30,7 +31,8 @@ pub fn read(source: &Arc<Source>) -> (Vec<Item>, Vec<Problem>) {
         twice: Vec::new(),
     };
     let mut problems = Vec::new();
-    for event in Parser::new_from_str(&source.text) {
+    let text = with_brackets_indented(&source.text);
+    for event in Parser::new_from_str(&text) {
         let taken = match event {
             Ok((event, span)) => {
                 let span = reader.bytes(span);
@@ -54,6 +56,18 @@ pub fn read(source: &Arc<Source>) -> (Vec<Item>, Vec<Problem>) {
     }
     problems.extend(reader.twice);
     (reader.found, problems)
+}
+
+/// The parsers of Go and Python accept a closing bracket in the column of its key; ours does not.
+fn with_brackets_indented(text: &str) -> Cow<'_, str> {
+    let is_bracket = |line: &str| ["]", "}"].contains(&line.trim());
+    if !text.lines().any(is_bracket) || Parser::new_from_str(text).all(|event| event.is_ok()) {
+        return text.into();
+    }
+    let lines = text.split_inclusive('\n');
+    lines
+        .flat_map(|line| [if is_bracket(line) { "    " } else { "" }, line])
+        .collect()
 }
 
 /// A mapping or a list that is not yet over.

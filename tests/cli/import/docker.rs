@@ -79,3 +79,18 @@ fn a_volume_must_hold_the_data_directory() {
         assert_eq!(case.findings().contains(&"Q1216"), is_lost);
     }
 }
+
+#[test]
+fn projects_with_addresses_in_an_external_network_share_a_host() {
+    let files = [1, 2, 3].map(|n| {
+        let text = format!(
+            "services:\n  db{n}:\n    image: mariadb\n    command: [\n      '--wsrep-on=ON',\n      \
+            '--wsrep-cluster-address=gcomm://192.0.2.1,192.0.2.2,192.0.2.3'\n    ]\n    \
+            networks: {{lan: {{ipv4_address: 192.0.2.{n}}}}}\nnetworks:\n  lan: {{external: true}}\n"
+        );
+        (format!("compose-{n}.yml"), text)
+    });
+    let case = Case::of("docker-subnet", &files);
+    assert_eq!(case.running("mariadb"), ["db1", "db2", "db3"]);
+    assert_eq!(case.guesses(), ["containers-share-host"]);
+}
