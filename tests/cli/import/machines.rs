@@ -278,7 +278,8 @@ fn a_check_script_is_judged_by_what_it_tests() {
                 ),
                 (name, format!("#!/bin/sh\n{body}\n")),
             ],
-        );
+        )
+        .with(&["--members=keepalived=master,backup"]);
         assert_eq!(
             case.scenario()["protocol"]["keepalived"]["track_script"]["ok"],
             "proc.haproxy",
