@@ -57,6 +57,8 @@ export interface Role {
 export interface Voter {
   /** Null for a witness that is no machine of the scenario. */
   node: number | null;
+  /** What it is, if it is no ordinary member: a witness, a quorum device, absent nodes. */
+  says: string | null;
   votes: number;
 }
 
@@ -87,8 +89,8 @@ export interface Harm {
   losses: number | null;
   /** The seconds' worth of acknowledged writes that were lost. */
   lost_s: number | null;
-  /** Their number; null after a loss if the scenario has no write rate. */
-  lost_writes: number | null;
+  /** How fast `lost_s` grows, per second, while a replaced primary still acknowledges writes. */
+  losing: number;
   /** Is there a split brain now? */
   split_brain: boolean | null;
 }
@@ -109,7 +111,7 @@ export interface Bench {
   labels: Record<string, { tone: Tone; says: string }>;
   daemons: Daemon[];
   /** One for each vote meter; empty if nothing in the design votes. */
-  quorums: { name: string; protocol: string }[];
+  quorums: { name: string; protocol: string | null }[];
   /** Racks and other groups of machines that fail together, apart from `components`. */
   domains: { name: string; kind: string; nodes: number[] }[];
   /** `label` is the display name. */

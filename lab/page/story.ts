@@ -76,7 +76,7 @@ export function story(played: Played, atLeast: number): Story {
     votes: {},
     messages: {},
     serving: {},
-    harm: { losses: null, lost_s: null, lost_writes: null, split_brain: null },
+    harm: { losses: null, lost_s: null, losing: 0, split_brain: null },
   };
   const affected: Record<string, number[]> = {};
   const end = played.frames.findLastIndex((frame) => frame.faults.length > 0) + 1 + MOST;
@@ -108,13 +108,13 @@ export function story(played: Played, atLeast: number): Story {
       votes: { ...before.votes, ...frame.votes },
       messages: { ...before.messages, ...frame.messages },
       serving: { ...before.serving, ...frame.serving },
-      harm: frame.harm ?? before.harm,
+      harm: frame.harm ?? harmAt(before, frame.t_s),
     };
     moments.push(before);
   }
   // Somebody who sees that nothing happens any more has waited for a while.
   const t = Math.min(Math.max(before.t + REST, atLeast), played.frames[end]?.t_s ?? played.until_s);
-  moments.push({ ...before, t, faults: [], changed: [] });
+  moments.push({ ...before, t, faults: [], changed: [], harm: harmAt(before, t) });
   const repeats = before.gray.some(
     ({ kind, loss }) => kind === "flap" || kind === "pauses" || loss,
   );
@@ -124,6 +124,11 @@ export function story(played: Played, atLeast: number): Story {
     goesOn: repeats || played.frames.length > end,
     diagnostics: played.diagnostics ?? [],
   };
+}
+
+/** The harm at a time between this moment and the next. */
+export function harmAt({ harm, t }: Moment, now: number): Harm {
+  return harm.lost_s === null ? harm : { ...harm, lost_s: harm.lost_s + harm.losing * (now - t) };
 }
 
 function updated(old: Moment["signals"], changes: Record<string, number[]> = {}) {
