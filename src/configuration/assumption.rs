@@ -4,6 +4,9 @@ use crate::data;
 use crate::diagnostic::Language;
 use serde::Serialize;
 
+/// The key of evidence of replication, about `NAME (FILE)`. It is dropped if the scenario accounts for it.
+pub(super) const REPLICATION: &str = "replication-not-modelled";
+
 /// One assumption. It is a guess, and so a warning, if its table has `settle`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Assumption {

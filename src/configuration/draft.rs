@@ -4,7 +4,9 @@
 pub(crate) mod guesses;
 mod instances;
 mod nodes;
+mod omissions;
 pub(crate) mod overview;
+mod refused;
 
 use super::amount;
 use super::assumption::Assumption;
@@ -477,15 +479,30 @@ impl<'a> Draft<'a> {
             title,
             profile,
             library::profile(profile).unwrap_or_default(),
+            &|_| None,
         )
     }
 
     /// The same with any profile, given by its name or path and its text.
-    pub(super) fn write_with(&mut self, title: &str, profile: &str, profile_text: &str) -> String {
+    pub(super) fn write_with(
+        &mut self,
+        title: &str,
+        profile: &str,
+        profile_text: &str,
+        refused_line: &dyn Fn(&str) -> Option<usize>,
+    ) -> String {
         let nodes = self.machine_count();
         let inherited = nodes::with_bases(profile_text);
         self.write_machines(&inherited);
         self.assume_defaults();
+        let runs = inherited
+            .contains_key("environment")
+            .then(|| format!("[run]\nreplications = {}\n\n", replications(nodes)));
+        let runs = runs.unwrap_or_default();
+        self.without_refused_values(|draft| draft.text(title, profile, &runs), refused_line)
+    }
+
+    fn text(&mut self, title: &str, profile: &str, runs: &str) -> String {
         let mut text = String::new();
         let _ = writeln!(
             text,
@@ -500,9 +517,7 @@ impl<'a> Draft<'a> {
         let _ = writeln!(text, "schema = 1\nname = {}", quoted(title));
         let _ = writeln!(text, "profile = {}", quoted(profile));
         text.push_str("ages = \"mixed\"\n\n");
-        if inherited.contains_key("environment") {
-            let _ = writeln!(text, "[run]\nreplications = {}\n", replications(nodes));
-        }
+        text.push_str(runs);
         self.write_guesses(&mut text);
         self.tables.sort_by_key(|(part, _)| *part);
         let mut above = None;

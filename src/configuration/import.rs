@@ -1,6 +1,6 @@
 //! A scenario out of the files of a cluster.
 
-use super::assumption::Assumption;
+use super::assumption::{Assumption, REPLICATION};
 use super::draft::guesses::Guesses;
 use super::draft::overview::ImportedMachine;
 use super::draft::{Catalogue, Draft};
@@ -32,11 +32,13 @@ pub fn import(site: &Site, title: &str, profile: &str, catalogue: Catalogue<'_>)
         title,
         (profile, text),
         catalogue,
+        &|_| None,
     )
     .0
 }
 
 /// The same with a profile that need not be built in: its name or path, and its text.
+/// `refused_line` gives the number of the line that makes a scenario invalid.
 pub(crate) fn import_with(
     site: &Site,
     assumptions: &[Assumption],
@@ -44,12 +46,15 @@ pub(crate) fn import_with(
     title: &str,
     (profile, profile_text): (&str, &str),
     catalogue: Catalogue<'_>,
+    refused_line: &dyn Fn(&str) -> Option<usize>,
 ) -> (Imported, Guesses, Vec<ImportedMachine>) {
     let machines = Machines::with_hints(site, hints);
     let mut draft = Draft::with_machines(site, machines, catalogue);
     draft.assume_about("failure-rates", profile);
     draft.hints = Some(hints);
-    for one in assumptions {
+    let (evidence, others): (Vec<_>, Vec<_>) =
+        assumptions.iter().partition(|one| one.key == REPLICATION);
+    for one in others {
         draft.assume_about(one.key, &one.about);
     }
     systems::write(&mut draft);
@@ -58,9 +63,11 @@ pub(crate) fn import_with(
         draft.assume_about(one.key, one.about);
     }
     draft.report_absent_hosts();
+    draft.report_omissions(&evidence);
     let overview = draft.overview();
     let machines = draft.machine_count();
-    let scenario = (machines > 0).then(|| draft.write_with(title, profile, profile_text));
+    let scenario =
+        (machines > 0).then(|| draft.write_with(title, profile, profile_text, refused_line));
     let guesses = draft.guesses();
     let imported = Imported {
         scenario,

@@ -1,10 +1,11 @@
 //! Guesses about what was not read: broken files, and signs of systems that the scenario lacks.
 
+use super::assumption::REPLICATION;
 use super::intake::{Intake, is_in_etc, label};
 use super::source::Source;
 use super::syntax::shape::{Shape, extension, is_among};
 use super::syntax::statements::CUT_OFF;
-use super::syntax::yaml::INVALID;
+use super::syntax::yaml::{self, INVALID};
 use crate::data::import::{self, Sign};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +19,7 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
     lacking.retain(|_, sign| !formats.iter().any(|format| is_among(format, &sign.formats)));
     let mut evidence: BTreeMap<&String, (&'static str, String)> = BTreeMap::new();
     let (mut charts, mut is_rendered) = (BTreeSet::new(), false);
+    let (mut replication, mut playbooks) = (BTreeMap::new(), BTreeSet::new());
     for (source, shape) in intake.tree.sources() {
         let is_read = paths.contains(source.path.as_str());
         let is_relevant = match shape {
@@ -27,8 +29,7 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
             }
             // Packages install scripts for systems that a host does not run.
             Shape::Script => !is_in_etc(&source.path),
-            Shape::Manifest | Shape::Compose => true,
-            _ => !is_read,
+            _ => true,
         };
         if !is_relevant {
             continue;
@@ -36,8 +37,26 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
         let lines = source
             .text
             .lines()
-            .filter(|line| !line.trim_start().starts_with('#'));
+            .filter(|line| !line.trim_start().starts_with(['#', ';', '%']));
         let text = Vec::from_iter(lines).join("\n").to_lowercase();
+        // The definition of a custom resource documents everything that its operator can do.
+        if !paths.is_empty() && !text.contains("openapiv3schema") {
+            for (name, way) in import::all().flat_map(|data| &data.replication) {
+                if import::has_mark(&text, &way.marks) {
+                    replication
+                        .entry(name)
+                        .or_insert_with(|| label(&source.path));
+                }
+            }
+        }
+        if shape == Shape::Playbook
+            && yaml::read(&source)
+                .1
+                .iter()
+                .any(|one| one.message.starts_with(INVALID))
+        {
+            playbooks.insert(label(&source.path));
+        }
         if is_read && matches!(shape, Shape::Manifest | Shape::Compose) {
             // Their readers account for the workloads in them.
             let images = text
@@ -46,6 +65,8 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
             let images = Vec::from_iter(images).join("\n");
             lacking.retain(|_, sign| shape == Shape::Compose || !sign.is_named_in(&images));
             is_rendered |= source.text.contains("# Source: ");
+        } else if is_read && !matches!(shape, Shape::Script | Shape::Code) {
+            continue;
         } else if shape == Shape::Yaml && is_chart(&source, &text) {
             let named = import::signs().filter(|(_, sign)| sign.is_named_in(&text));
             let named: Vec<&str> = named.map(|(name, _)| name.as_str()).take(3).collect();
@@ -83,6 +104,17 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
     }
     if !is_rendered {
         guesses.insert("unread-chart", charts);
+    }
+    guesses.insert("unread-playbook", playbooks);
+    for (name, file) in replication {
+        let file = format!("({file})");
+        if !guesses
+            .values()
+            .flatten()
+            .any(|one| one.ends_with(&file) && one.split(' ').next() == name.split(' ').next())
+        {
+            intake.assume_about(REPLICATION, format!("{name} {file}"));
+        }
     }
     for (key, names) in guesses {
         intake.assume_about_all(key, names);

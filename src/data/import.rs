@@ -25,6 +25,7 @@ pub(crate) struct ImportData {
     include: BTreeMap<String, Include>,
     module: BTreeMap<String, String>,
     sign: BTreeMap<String, Sign>,
+    pub replication: BTreeMap<String, Replication>,
 }
 
 /// The sentence of an assumption, and for a guess the option that settles it.
@@ -60,6 +61,8 @@ pub(crate) struct Containers {
     pub official: String,
     pub harmless: String,
     pub balancers: String,
+    pub proxies: String,
+    pub web_proxies: String,
     pub companions: String,
     systems: Vec<(String, String)>,
 }
@@ -92,6 +95,7 @@ pub(crate) struct Placement {
     pub folders: String,
     pub roles: String,
     pub variants: String,
+    pub placeholders: String,
     beside: BTreeMap<String, String>,
 }
 
@@ -175,12 +179,24 @@ impl Sign {
         matches.any(|(at, _)| !text[..at].ends_with(char::is_alphabetic))
     }
 
-    /// Whether a text in lower case has all parts of one of the marks.
     pub fn is_shown_by(&self, text: &str) -> bool {
-        self.marks
-            .iter()
-            .any(|mark| mark.split('&').all(|part| text.contains(part)))
+        has_mark(text, &self.marks)
     }
+}
+
+/// What shows a way of replicating, and what stands for it in a scenario.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Replication {
+    pub marks: Vec<String>,
+    pub models: String,
+}
+
+/// Whether a text in lower case has all parts of one of the marks.
+pub(crate) fn has_mark(text: &str, marks: &[String]) -> bool {
+    marks
+        .iter()
+        .any(|mark| mark.split('&').all(|part| text.contains(part)))
 }
 
 pub(crate) fn include(format: &str) -> Option<&'static Include> {

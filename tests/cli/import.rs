@@ -14,6 +14,7 @@ mod kubernetes;
 mod library;
 mod machines;
 mod mysql;
+mod omissions;
 mod options;
 mod postgresql;
 mod recognition;

@@ -46,10 +46,17 @@ fn in_files(site: &Site, tables: &[String]) -> Option<Place> {
         let setting =
             settings.min_by_key(|(path, _)| (!path.ends_with(".on"), !path.ends_with(".servers")));
         let (_, name) = table.split_once('.')?;
-        let file = || site.files().find(|file| file.format.name == name);
+        let daemon = name.split('_').next()?;
+        let file = || site.files().find(|file| file.format.name == daemon);
         (setting.map(|(_, item)| *item)).or_else(|| file()?.root.items.first())
     };
-    let item = (tables.iter().find_map(of_table))
+    let container = |table: &String| {
+        let name = table.strip_prefix("node.")?;
+        let mut services = site.started().map(|(_, one)| one);
+        services.find(|one| one.name.replace('-', "_") == name)
+    };
+    let item = (tables.iter().find_map(container))
+        .or_else(|| tables.iter().find_map(of_table))
         .or_else(|| used.first().map(|(_, item)| *item))
         .or_else(|| site.files().next().map(|file| &file.root));
     item.map(|item| item.place.clone())

@@ -193,7 +193,11 @@ impl<'a> ModelAudit<'a> {
         let on_nodes = (scenario.protocols.iter())
             .filter(|one| nodes.iter().any(|node| one.nodes.contains(node)));
         let protocols = (point.part.iter().chain(processes())).chain(on_nodes.map(|one| &one.name));
-        (protocols.map(|name| format!("protocol.{name}")))
+        let lost = nodes
+            .iter()
+            .filter(|_| matches!(point.loss, Loss::Host(_) | Loss::Machine(_)));
+        (lost.map(|node| format!("node.{}", scenario.nodes[*node].name)))
+            .chain(protocols.map(|name| format!("protocol.{name}")))
             .chain(processes().map(|name| format!("process.{name}")))
             .chain(point.services.iter().map(|name| format!("service.{name}")))
             .collect()

@@ -183,6 +183,12 @@ impl Cluster {
             &title,
             (profile, &profile_text),
             CATALOGUE,
+            &|text| match checked_design(text) {
+                Err(Error::Scenario(error)) if error.place().file == IMPORTED => {
+                    Some(error.place().line)
+                }
+                _ => None,
+            },
         );
         let warnings = [hints::unused(&hints), warnings_about(&guesses)].concat();
         warnings.iter().for_each(|one| progress.diagnostic(one));

@@ -16,7 +16,8 @@ pub fn parse(source: &Arc<Source>) -> Option<Value> {
     }
     let mut open: Vec<(usize, Vec<Value>)> = Vec::new();
     let mut anchors: HashMap<usize, Value> = HashMap::new();
-    for event in Parser::new_from_str(&source.text) {
+    let document = yaml::lenient(&source.text);
+    for event in Parser::new_from_str(&document) {
         let (anchor, value) = match event.ok()?.0 {
             Event::Scalar(text, ScalarStyle::Plain, anchor, _) => (anchor, scalar(&text)),
             Event::Scalar(text, _, anchor, _) => (anchor, Value::from(&*text)),

@@ -152,11 +152,8 @@ impl<'a> Mounts<'a> {
         );
         let built_in = sources.len();
         for volume in service.all("volumes") {
-            let mut parts = volume.value.split(':');
-            if let Some((from, to)) =
-                (volume.text("source").or(parts.next())).zip(volume.text("target").or(parts.next()))
-            {
-                sources.extend(self.locate(volume, from).map(|from| (from, to.to_owned())));
+            if let Some((from, to)) = ends(volume) {
+                sources.extend(self.locate(volume, &from).map(|from| (from, to.to_owned())));
             }
         }
         for (definition, to) in configs(project, service) {
@@ -205,11 +202,10 @@ impl<'a> Mounts<'a> {
 
     /// The names of the configuration files and scripts that a service mounts and the tree lacks.
     pub fn missing(&self, service: &Item) -> Vec<String> {
-        let sources = service
-            .all("volumes")
-            .filter_map(|one| one.text("source").or(one.value.split(':').next()));
-        let names = sources
-            .map(file_name)
+        let mounts = Vec::from_iter(service.all("volumes").filter_map(ends));
+        let names = mounts
+            .iter()
+            .map(|(from, _)| file_name(from))
             .filter(|name| CONFIGURATIONS.iter().any(|end| name.ends_with(end)));
         names
             .filter(|name| !self.by_name.contains_key(name))
@@ -303,6 +299,16 @@ impl<'a> Mounts<'a> {
         }
         container.files = files;
     }
+}
+
+/// The source and target of a mount. A Windows path loses its drive and gets forward slashes.
+fn ends(volume: &Item) -> Option<(String, &str)> {
+    let text = volume.text("source").unwrap_or(&volume.value);
+    let target = volume.text("target");
+    let has_drive = matches!(text.as_bytes(), [letter, b':', b'/' | b'\\', ..] if letter.is_ascii_alphabetic())
+        && (target.is_some() || text[2..].contains(":/"));
+    let mut parts = text.split(':').skip(usize::from(has_drive));
+    Some((parts.next()?.replace('\\', "/"), target.or(parts.next())?))
 }
 
 /// Ranks above this are of files that the command or a variable names.

@@ -4,7 +4,7 @@ use super::mounts::Mounts;
 use super::project::{Project, add_defaults, size};
 use crate::configuration::container::{Container, embedded, programs_in, split, words_of};
 use crate::configuration::file::File;
-use crate::configuration::formats::compose::{AUXILIARY, BASE_IMAGE, SERVICE};
+use crate::configuration::formats::compose::{self, AUXILIARY, BASE_IMAGE, SERVICE};
 use crate::configuration::item::Item;
 use crate::configuration::source::file_name;
 use crate::configuration::{scripts, systems};
@@ -92,6 +92,9 @@ pub fn members(
             (container.command, container.files, container.scripts) = Default::default();
             let idle = systems::from_container(&container);
             derived.retain(|file| idle.iter().all(|one| one.format.name != file.format.name));
+        }
+        if container.files.is_empty() && derived.is_empty() && compose::proxy(&item).is_some() {
+            item.items.extend(upstreams(&container, &project.services));
         }
         let mut files = container.files;
         for mut file in derived {
@@ -269,4 +272,36 @@ fn is_auxiliary(container: &Container, service: &Item) -> bool {
     };
     has(&container.name.to_lowercase(), |lists| &lists.jobs)
         || programs.iter().any(is_client) && !programs.iter().any(is_opaque)
+}
+
+/// The services that the files, variables and command of a proxy name, whatever their syntax.
+fn upstreams(container: &Container, all: &[Item]) -> Vec<Item> {
+    let others = all.iter().filter(|one| one.name != container.name);
+    let names = BTreeSet::from_iter(others.flat_map(compose::names));
+    let values = container
+        .environment
+        .iter()
+        .chain(&container.command)
+        .map(|item| item.value.as_str());
+    let lines = container
+        .scripts
+        .iter()
+        .flat_map(|one| one.text.lines())
+        .chain(values);
+    let words: Vec<&str> = lines
+        .filter(|line| !line.trim_start().starts_with(['#', ';']))
+        .flat_map(|line| line.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c)))
+        .filter(|word| !word.is_empty() && !["port", "port_value"].contains(word))
+        .chain([""])
+        .collect();
+    let named = words.windows(2).filter(|pair| names.contains(pair[0]));
+    let found = BTreeSet::from_iter(named.map(|pair| match pair[1].parse::<u16>() {
+        Ok(port) => format!("{}:{port}", pair[0]),
+        Err(_) => pair[0].to_owned(),
+    }));
+    found
+        .iter()
+        .take(compose::MAX_SERVICES)
+        .map(|one| Item::at(compose::UPSTREAM, one, &container.place))
+        .collect()
 }

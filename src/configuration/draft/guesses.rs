@@ -39,6 +39,10 @@ impl Draft<'_> {
         }
     }
 
+    pub(crate) fn assumes(&self, key: &str) -> bool {
+        self.assumptions.iter().any(|one| one.key == key)
+    }
+
     /// All members of a system, if the user states them. A count keeps the first of those `found`.
     pub(crate) fn stated_members(&mut self, system: &str, found: &[usize]) -> Option<Vec<usize>> {
         Some(match self.hints?.members.get(system)?.used() {

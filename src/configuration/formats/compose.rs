@@ -3,7 +3,7 @@
 use super::{Format, Looks, Reading};
 use crate::configuration::amount::Unit;
 use crate::configuration::item::Item;
-use crate::configuration::source::{Problem, Source};
+use crate::configuration::source::{Problem, Source, file_name};
 use crate::configuration::syntax::shape::Shape;
 use crate::configuration::syntax::{flags, yaml};
 use crate::data::import;
@@ -20,6 +20,8 @@ pub const BASE_IMAGE: &str = "x-base-image";
 pub const AUXILIARY: &str = "x-auxiliary";
 /// The host of which it is only a process.
 pub const HOST: &str = "x-host";
+/// Another service that a proxy names, as `NAME` or `NAME:PORT`.
+pub(crate) const UPSTREAM: &str = "x-upstream";
 
 pub const FORMAT: Format = Format {
     name: "compose",
@@ -180,17 +182,35 @@ pub fn resolvable(service: &Item) -> impl Iterator<Item = String> {
         .map(str::to_owned)
 }
 
-/// The clustered system or load balancer that a service seems to run.
-pub fn system(service: &Item) -> Option<&'static str> {
+/// The words in the name and image of a service; none if it is a job, client or tool.
+fn description(service: &Item) -> Vec<String> {
     let image = service
         .text(BASE_IMAGE)
         .or(service.text("image"))
         .unwrap_or_default();
-    let image = image.rsplit('/').next()?.split(':').next()?;
+    let image = file_name(image).split(':').next().unwrap_or_default();
     let text = format!("{} {image}", service.name).to_lowercase();
-    let words: Vec<&str> = text.split(|c: char| !c.is_alphabetic()).collect();
+    let words = text.split(|c: char| !c.is_alphabetic());
     let is_tool = words
-        .iter()
+        .clone()
         .any(|word| import::lists(|lists| &lists.tools, word));
-    import::system_in(&words).filter(|_| !is_tool && service.get(AUXILIARY).is_none())
+    words
+        .filter(|_| !is_tool && service.get(AUXILIARY).is_none())
+        .map(str::to_owned)
+        .collect()
+}
+
+/// The clustered system or load balancer that a service seems to run.
+pub fn system(service: &Item) -> Option<&'static str> {
+    import::system_in(&Vec::from_iter(
+        description(service).iter().map(String::as_str),
+    ))
+}
+
+/// The word in its image or name that shows a service to be a proxy.
+pub(crate) fn proxy(service: &Item) -> Option<String> {
+    description(service).into_iter().rfind(|word| {
+        import::lists(|lists| &lists.proxies, word)
+            || import::lists(|lists| &lists.web_proxies, word)
+    })
 }

@@ -31,7 +31,7 @@ pub fn read(source: &Arc<Source>) -> (Vec<Item>, Vec<Problem>) {
         twice: Vec::new(),
     };
     let mut problems = Vec::new();
-    let text = with_brackets_indented(&source.text);
+    let text = lenient(&source.text);
     for event in Parser::new_from_str(&text) {
         let taken = match event {
             Ok((event, span)) => {
@@ -58,16 +58,20 @@ pub fn read(source: &Arc<Source>) -> (Vec<Item>, Vec<Problem>) {
     (reader.found, problems)
 }
 
-/// The parsers of Go and Python accept a closing bracket in the column of its key; ours does not.
-fn with_brackets_indented(text: &str) -> Cow<'_, str> {
+/// The parsers of Go and Python accept a closing bracket in the column of its key, and a comment
+/// directly after a quote; ours does not.
+pub(crate) fn lenient(text: &str) -> Cow<'_, str> {
     let is_bracket = |line: &str| ["]", "}"].contains(&line.trim());
-    if !text.lines().any(is_bracket) || Parser::new_from_str(text).all(|event| event.is_ok()) {
+    let is_suspect = text.lines().any(is_bracket) || text.contains("\"# ") || text.contains("'# ");
+    if !is_suspect || Parser::new_from_str(text).all(|event| event.is_ok()) {
         return text.into();
     }
+    let text = text.replace("\"# ", "\" #").replace("'# ", "' #");
     let lines = text.split_inclusive('\n');
     lines
         .flat_map(|line| [if is_bracket(line) { "    " } else { "" }, line])
-        .collect()
+        .collect::<String>()
+        .into()
 }
 
 /// A mapping or a list that is not yet over.

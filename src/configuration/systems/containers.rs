@@ -1,5 +1,6 @@
 //! Compose files: what runs on one machine, and what starts again by itself.
 
+use super::entries::may_be_entry;
 use crate::configuration::draft::{Draft, quoted};
 use crate::configuration::formats::compose;
 use crate::configuration::item::Item;
@@ -81,7 +82,7 @@ pub fn begin(draft: &mut Draft<'_>) {
 pub fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
     let mut by_system: BTreeMap<Option<&str>, (usize, Vec<&str>)> = BTreeMap::new();
-    let mut hosts = BTreeSet::new();
+    let (mut hosts, mut entries) = (BTreeSet::new(), BTreeSet::new());
     for (place, service) in site.started() {
         let (machine, system) = (draft.container(service, place), compose::system(service));
         let is_process = service.get(compose::HOST).is_some();
@@ -99,6 +100,7 @@ pub fn write(draft: &mut Draft<'_>) {
         *count += 1;
         if !(is_read && (draft.takes_part(machine) || has_instances)) {
             left_out.push(&service.name);
+            entries.extend(may_be_entry(draft, service).then_some(service.name.as_str()));
         } else if is_global(service) {
             draft.assume_about("swarm-global", &service.name);
         } else if !is_process && are_machines(draft).is_none() && pinned(service).is_none() {
@@ -124,8 +126,14 @@ pub fn write(draft: &mut Draft<'_>) {
         }
     }
     if is_empty {
-        write_processes(draft);
-    } else if !others.is_empty() {
+        return write_processes(draft);
+    }
+    let (proxies, others): (Vec<&str>, Vec<&str>) =
+        others.into_iter().partition(|name| entries.contains(name));
+    if !proxies.is_empty() {
+        draft.assume_about("proxy-not-modelled", some(&proxies));
+    }
+    if !others.is_empty() {
         draft.assume_about("containers-left-out", some(&others));
     }
 }

@@ -8,6 +8,7 @@ mod corosync;
 mod descriptor;
 mod drbd;
 mod ensemble;
+mod entries;
 mod etcd;
 mod galera;
 mod gluster;
@@ -90,6 +91,7 @@ pub fn write(draft: &mut Draft<'_>) {
             (system.write)(draft);
         }
     }
+    entries::write(draft);
     containers::write(draft);
     services::write(draft);
 }

@@ -401,7 +401,12 @@ impl<'a> Set<'a> {
             votes.push((*machine, vote));
             priorities.push((*machine, priority));
         }
-        if !arbiters.is_empty() {
+        if arbiters.len() == priorities.len() {
+            draft.assume_about(
+                "value-refused",
+                format!("{}.arbiters", protocol.table.header()),
+            );
+        } else if !arbiters.is_empty() {
             protocol.put("arbiters", quoted(&draft.set(&arbiters)), "");
         }
         ensemble::by_node(draft, &mut protocol, "votes", 1.0, &votes);

@@ -1,6 +1,6 @@
 //! Joins the workloads that form one replicated system into an item `cluster`.
 
-use super::daemons::has_word;
+use super::daemons::{has_word, image_name};
 use super::objects::{Doubts, Fields, Objects, label, share_namespace, short, words};
 use super::settings::Settings;
 use super::workloads::Workload;
@@ -8,6 +8,7 @@ use super::{parameters, risks};
 use crate::configuration::item::Item;
 use crate::configuration::source::Place;
 use crate::configuration::syntax::shape::is_among;
+use crate::data::import::{self, Containers};
 use std::collections::BTreeMap;
 
 /// Words that tell the workloads of one cluster apart.
@@ -18,6 +19,8 @@ const ROLES: &str = "master primary leader source slave slaves replica replicas 
 const MANAGERS: &str = "orchestrator maxscale pgpool mha xenon failover";
 /// Systems that other systems depend on, and that therefore get their protocol even with one member.
 const STORES: &str = "zookeeper etcd consul";
+/// Systems that are hardly ever run as one pod.
+const GROUPS: &str = "galera group_replication patroni repmgr redis_cluster";
 
 /// What the names of the workloads of one cluster have in common.
 fn stem(workload: &Workload<'_>) -> String {
@@ -103,6 +106,7 @@ pub(super) fn gather(
             }
         }
     }
+    join_single_pods(&mut groups, doubts);
     let stores = Vec::from_iter(
         groups
             .iter()
@@ -144,6 +148,78 @@ pub(super) fn gather(
         found.push(cluster);
     }
     found
+}
+
+/// Adds each lone pod of a clustered system to its like. Other lone pods beside their like are a guess.
+fn join_single_pods(groups: &mut Vec<Vec<Workload<'_>>>, doubts: &mut Doubts) {
+    for at in (0..groups.len()).rev() {
+        let [pod] = &groups[at][..] else { continue };
+        let Some(daemon) = pod.daemon.filter(|_| pod.facts.replicas() == 1) else {
+            continue;
+        };
+        let alike = (0..groups.len()).filter(|other| {
+            *other != at
+                && groups[*other][0]
+                    .daemon
+                    .is_some_and(|one| one.name == daemon.name)
+        });
+        let fits = |other: &usize| {
+            let other = &groups[*other][0];
+            is_among(pod.system, GROUPS)
+                && other.system == pod.system
+                && share_namespace(other.object, pod.object)
+        };
+        match alike.max_by_key(fits) {
+            Some(other) if fits(&other) => {
+                let pod = groups.remove(at);
+                groups[other - usize::from(other > at)].extend(pod);
+            }
+            Some(other) => {
+                doubts.assume_about("separate-instances", &pod.facts.name);
+                doubts.assume_about("separate-instances", name(&groups[other]));
+            }
+            None => {}
+        }
+    }
+}
+
+/// Records the workloads that may stand in front of a system, whose service does not depend on them.
+pub(super) fn report_proxies(
+    workloads: &[Workload<'_>],
+    objects: &Objects<'_>,
+    doubts: &mut Doubts,
+) {
+    let (others, members): (Vec<_>, Vec<_>) =
+        workloads.iter().partition(|one| one.system.is_empty());
+    let names = members.iter().flat_map(|one| {
+        words(&one.facts.name)
+            .take(1)
+            .chain(one.daemon.map(|daemon| daemon.name))
+    });
+    let names = Vec::from_iter(names);
+    for one in others
+        .into_iter()
+        .filter(|one| !members.is_empty() && !one.facts.has("proxy_of"))
+    {
+        let Some(pod) = one.template.and_then(|template| template.get("spec")) else {
+            continue;
+        };
+        let is = |list: fn(&Containers) -> &str| {
+            let texts = pod
+                .all("containers")
+                .map(image_name)
+                .chain([one.facts.name.as_str()]);
+            texts.flat_map(words).any(|word| import::lists(list, word))
+        };
+        let leads_there = || {
+            let mut settings = Settings::default();
+            settings.add_pod(pod, one.object, objects);
+            settings.is_partial && !one.facts.has("add_on") || settings.mentions(&names)
+        };
+        if is(|lists| &lists.proxies) || is(|lists| &lists.web_proxies) && leads_there() {
+            doubts.assume_about("proxy-not-modelled", &one.facts.name);
+        }
+    }
 }
 
 fn name(group: &[Workload<'_>]) -> String {

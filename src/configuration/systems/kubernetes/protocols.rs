@@ -427,9 +427,18 @@ impl Writer<'_, '_> {
                 true => self.process(placed, "kafka_controller", &controllers),
                 false => process.clone(),
             };
-            controllers
-                .iter()
-                .for_each(|node| self.draft.role(*node, &own, "controller"));
+            for node in &controllers {
+                let is_both = own == process && brokers.contains(node);
+                self.draft.role(
+                    *node,
+                    &own,
+                    if is_both {
+                        "broker, controller"
+                    } else {
+                        "controller"
+                    },
+                );
+            }
             let mut protocol = self.draft.protocol(name, "kraft", &controllers);
             protocol.put("process", quoted(&own), "");
             self.draft.add(Part::Protocols, protocol.table);

@@ -51,7 +51,12 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
         workloads::locate(workload, &objects);
     }
     facts.extend(workloads::link(&mut found, &objects));
-    found.retain(|one| one.facts.replicas() > 0);
+    for one in found.extract_if(.., |one| one.facts.replicas() == 0) {
+        if one.template.is_some() && !one.facts.has("add_on") {
+            doubts.assume_about("kubernetes-no-replicas", &one.facts.name);
+        }
+    }
+    clusters::report_proxies(&found, &objects, &mut doubts);
     facts.extend(clusters::gather(found, &objects, &mut doubts));
     balancers::read_init(intake);
     nodes::survey(intake, &mut facts);

@@ -187,9 +187,6 @@ fn unlisted(draft: &mut Draft<'_>, members: &mut Vec<Instance<'_>>) -> Vec<Optio
     let stated = creations(draft.site).find_map(|(_, create)| replicas(create));
     let replicas = stated.unwrap_or_else(|| {
         draft.assume_that("redis-cluster-roles");
-        for one in members.iter() {
-            draft.mark_guessed(one.machine, "redis_server");
-        }
         usize::from(members.len() >= 6)
     });
     members.sort_by_key(|one| one.is_called(draft, &["slave", "replica"]));
@@ -278,6 +275,9 @@ fn layout(
         let process = instances::process(*count);
         *count += 1;
         draft.process(&process, &[nodes[index]]);
+        if draft.assumes("redis-cluster-roles") {
+            draft.mark_guessed(nodes[index], &process);
+        }
         draft.role(
             nodes[index],
             &process,
