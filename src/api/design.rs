@@ -89,6 +89,12 @@ impl Design {
         Design::read(self.source().clone(), options, self.0.files.clone())
     }
 
+    /// The same name, options and files with an edited text.
+    pub(crate) fn with_text(&self, text: String) -> Result<Design, Error> {
+        let source = self.source().with_text(text);
+        Design::read(source, self.options().clone(), self.0.files.clone())
+    }
+
     fn read(source: Source, options: DesignOptions, files: SharedFiles) -> Result<Design, Error> {
         let context = context(files.as_ref(), &options);
         let scenario = read::scenario(source.name(), source.text(), &context)?;

@@ -39,6 +39,14 @@ pub struct Source {
 }
 
 impl Source {
+    /// The same name and files with an edited text.
+    pub(super) fn with_text(&self, text: String) -> Source {
+        Source {
+            text: text.into(),
+            ..self.clone()
+        }
+    }
+
     /// Reads a file, or a shipped design such as `@full-copy/4-node`. Paths in it are relative to
     /// its folder. Without the `files` feature only shipped designs can be read.
     pub fn from_path(path: impl AsRef<Path>) -> Result<Source, Error> {

@@ -3,6 +3,7 @@
 //! `build.rs` lists the folders. `models/common/` holds what belongs to no system, and each of its
 //! files explains the keys of the files with the same name.
 
+pub(crate) mod design;
 pub(crate) mod import;
 pub(crate) mod operations;
 pub(crate) mod parameters;

@@ -6,6 +6,7 @@
 
 pub mod answer;
 pub mod bench;
+mod design;
 mod diagnostics;
 pub mod exercise;
 pub mod failed;

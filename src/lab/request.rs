@@ -3,6 +3,7 @@
 
 use super::answer;
 use super::bench::{Bench, Subject};
+use super::design;
 use super::exercise::{self, Exercise};
 use super::failed::Failed;
 use super::language::Language;
@@ -40,6 +41,20 @@ enum Question {
     },
     /// How many nines it has.
     Study(study::Request),
+    /// A design for the drawing board.
+    Design { subject: Subject },
+    /// The same after an edit.
+    Edit {
+        subject: Subject,
+        edit: design::Edit,
+    },
+    /// Its availability and cost.
+    Estimate {
+        subject: Subject,
+        stage: design::Stage,
+    },
+    /// Which of two estimated designs is better.
+    Compare { designs: Box<[design::Side; 2]> },
     /// What an exercise asks.
     Exercise { name: String, variation: usize },
     /// Is this the answer, and if not, what is?
@@ -78,6 +93,14 @@ fn find(question: &Question, language: &Language) -> Result<Value, Failed> {
             faults,
             until_s,
         } => Bench::open(subject)?.play(faults, *until_s, language),
+        Question::Design { subject } => design::describe(&Bench::open(subject)?, language),
+        Question::Edit { subject, edit } => {
+            design::describe_edited(&Bench::open(subject)?, edit, language)
+        }
+        Question::Estimate { subject, stage } => {
+            design::estimate(&Bench::open(subject)?, *stage, language)
+        }
+        Question::Compare { designs } => Ok(design::compare(designs, language)),
         Question::Study(request) => study::study(request, language),
         Question::Exercise { name, variation } => ask(name, *variation, language),
         Question::Answer {

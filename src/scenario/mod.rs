@@ -46,7 +46,7 @@ pub mod reader;
 pub mod recorded;
 pub mod refused;
 pub mod release;
-mod resize;
+pub(crate) mod resize;
 pub(crate) mod series;
 pub(crate) mod service_time;
 pub mod shorthand;

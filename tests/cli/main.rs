@@ -10,6 +10,7 @@ mod claims;
 mod compare;
 mod decisions;
 mod demand_keys;
+mod drawing_board;
 mod exercises;
 mod explain;
 mod figures;

@@ -8,10 +8,11 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The files that a data folder may have. Any other would be ignored without notice.
-const DATA_FILES: [&str; 9] = [
+const DATA_FILES: [&str; 10] = [
     "advice.toml",
     "audit.toml",
     "circumstances.toml",
+    "design.toml",
     "import.toml",
     "keywords.toml",
     "operations.toml",

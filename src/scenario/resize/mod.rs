@@ -18,6 +18,7 @@ use super::reader;
 use crate::automaton::MAX_NODES;
 use crate::diagnostic::Diagnostic;
 use mention::{Mention, Role};
+pub(crate) use parameters::quorums;
 use spread::Spread;
 
 /// A group whose size was changed.

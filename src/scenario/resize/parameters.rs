@@ -79,12 +79,7 @@ pub(super) fn adapt(
         let Some(new) = after.at(&prefix) else {
             continue;
         };
-        let mut changes = Vec::new();
-        for quorum in &parameters::of(kind(old).unwrap_or_default()).quorum {
-            let sizes = (voters(before, old, quorum), voters(after, new, quorum));
-            let value = follow(old, &quorum.parameter, quorum.rule, sizes);
-            changes.extend(value.map(|value| (join(&prefix, &quorum.parameter), value)));
-        }
+        let mut changes = quorums_of(&prefix, (before, old), (after, new));
         let (were, are) = (members(before, old), members(after, new));
         let mut lists = Vec::new();
         number_lists(old, &prefix, were.len(), &mut lists);
@@ -213,4 +208,32 @@ pub(super) fn continued(
     let why =
         format!("`{path}` has a value for each node, and values for new nodes cannot be derived");
     Err(resize.refusal(path, origin, why))
+}
+
+/// The paths and new values of all quorum settings that follow a change of members.
+pub(crate) fn quorums(before: &Item, after: &Item) -> Vec<(String, Value)> {
+    let changes = protocols(before).into_iter().filter_map(|(name, old)| {
+        let prefix = join("protocol", name);
+        Some(quorums_of(
+            &prefix,
+            (before, old),
+            (after, after.at(&prefix)?),
+        ))
+    });
+    changes.flatten().collect()
+}
+
+/// The same for one protocol, given with its scenario before and after the change.
+fn quorums_of(
+    prefix: &str,
+    (before, old): (&Item, &Item),
+    (after, new): (&Item, &Item),
+) -> Vec<(String, Value)> {
+    let mut changes = Vec::new();
+    for quorum in &parameters::of(kind(old).unwrap_or_default()).quorum {
+        let sizes = (voters(before, old, quorum), voters(after, new, quorum));
+        let value = follow(old, &quorum.parameter, quorum.rule, sizes);
+        changes.extend(value.map(|value| (join(prefix, &quorum.parameter), value)));
+    }
+    changes
 }

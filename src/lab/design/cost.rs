@@ -1,0 +1,56 @@
+//! The yearly cost of a design's machines, at the prices that `plan` and `advise` assume.
+
+use super::{say, witness};
+use crate::diagnostic::message;
+use crate::lab::failed::Failed;
+use crate::lab::language::Language;
+use crate::scenario::Scenario;
+use crate::scenario::advice::Costs;
+use serde_json::{Value, json};
+
+pub(super) struct Cost {
+    prices: Costs,
+    /// The code of each label, the count, and the yearly price of one.
+    items: Vec<(&'static str, usize, f64)>,
+}
+
+impl Cost {
+    pub fn of(scenario: &Scenario) -> Result<Cost, Failed> {
+        let prices = Costs::built_in()?;
+        let witnesses = witness::all(scenario).len();
+        let mut items = Vec::new();
+        for (label, item, count) in [
+            (
+                "board-cost-machines",
+                "node",
+                scenario.nodes.len() - witnesses,
+            ),
+            ("board-cost-witnesses", "small_machine", witnesses),
+        ] {
+            if count > 0 {
+                items.push((label, count, prices.per_year(&[(item.to_owned(), 1.0)])?));
+            }
+        }
+        Ok(Cost { prices, items })
+    }
+
+    pub fn per_year(&self) -> f64 {
+        self.items
+            .iter()
+            .map(|(_, count, each)| *count as f64 * each)
+            .sum()
+    }
+
+    pub fn json(&self, language: &Language) -> Value {
+        let items = self.items.iter().map(|(label, count, each)| {
+            json!({ "label": say(&message(label), language), "count": count, "each_per_year": each })
+        });
+        let source = message("board-cost-source").value("years", self.prices.years);
+        json!({
+            "currency": self.prices.currency,
+            "per_year": self.per_year(),
+            "items": items.collect::<Value>(),
+            "says": say(&source, language),
+        })
+    }
+}

@@ -1,0 +1,117 @@
+//! The edits of the drawing board. Each gives a valid scenario or is refused.
+
+use super::draft::Draft;
+use super::layout::{Layout, merged};
+use super::{Refusable, machines, say, sites, sliders, witness};
+use crate::api::Design;
+use crate::diagnostic::{Diagnostic, message};
+use crate::lab::failed::Failed;
+use crate::lab::language::Language;
+use crate::model::{build, with_width};
+use crate::scenario::error::ScenarioError;
+use crate::scenario::refused;
+use serde::{Deserialize, Serialize};
+
+/// One change to a design. Machines, groups and sites are given by name.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(tag = "do", rename_all = "kebab-case", deny_unknown_fields)]
+pub(crate) enum Edit {
+    AddMachine {
+        group: Option<String>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        site: Option<String>,
+    },
+    RemoveMachine {
+        machine: String,
+    },
+    AddWitness {
+        #[serde(skip_serializing_if = "Option::is_none")]
+        site: Option<String>,
+    },
+    RemoveWitness,
+    AddSite,
+    RemoveSite {
+        site: String,
+    },
+    Move {
+        machine: String,
+        site: String,
+    },
+    Set {
+        slider: String,
+        value: f64,
+    },
+}
+
+impl Edit {
+    /// The edited design, and what changed besides the edit itself.
+    pub(super) fn apply(
+        &self,
+        design: &Design,
+        language: &Language,
+    ) -> Result<(Design, Vec<Diagnostic>), Failed> {
+        let refuse = |why: Box<Diagnostic>| Failed::says(say(&why, language));
+        let invalid = |why: String| refuse(message("board-invalid").value("why", why).into());
+        let mut draft = Draft::new(design.text())?;
+        self.write(&Layout::of(design)?, &mut draft)
+            .map_err(refuse)?;
+        let mut edited = design
+            .with_text(draft.text())
+            .map_err(|error| invalid(error.to_string()))?;
+        if witness::is_misfit(edited.scenario()) && !witness::is_misfit(design.scenario()) {
+            draft.changes.push(message("board-witness-dropped"));
+            Edit::RemoveWitness
+                .write(&Layout::of(&edited)?, &mut draft)
+                .map_err(refuse)?;
+            edited = design
+                .with_text(draft.text())
+                .map_err(|error| invalid(error.to_string()))?;
+        }
+        check(&edited).map_err(|error| invalid(error.to_string()))?;
+        // A design that the real software would reject is not worth estimating.
+        if refused::all(design.scenario()).is_empty()
+            && let Some(first) = refused::all(edited.scenario()).first()
+        {
+            return Err(invalid(format!("{}: {}", first.message, first.says)));
+        }
+        Ok((edited, draft.changes))
+    }
+
+    /// Writes the edit into a draft, without reading the result as a scenario.
+    pub(super) fn write(&self, layout: &Layout, draft: &mut Draft) -> Refusable {
+        let witnesses = witness::all(layout.scenario);
+        match self {
+            Edit::AddMachine { group, site } => {
+                machines::add(layout, group.as_deref(), site.as_deref(), draft)
+            }
+            Edit::RemoveMachine { machine } if witnesses.contains(machine) => {
+                witness::remove(layout, machine, draft)
+            }
+            Edit::RemoveMachine { machine } => machines::remove(layout, machine, draft),
+            Edit::AddWitness { site } => witness::add(layout, site.as_deref(), draft),
+            Edit::RemoveWitness => {
+                let machine = witnesses
+                    .last()
+                    .ok_or_else(|| message("board-no-witness"))?;
+                witness::remove(layout, machine, draft)
+            }
+            Edit::AddSite => sites::add(layout, &witnesses, draft),
+            Edit::RemoveSite { site } => sites::remove(layout, site, draft),
+            Edit::Move { machine, site } => sites::move_machine(layout, machine, site, draft),
+            Edit::Set { slider, value } => sliders::set(layout, slider, *value, draft),
+        }?;
+        if !draft.removed.is_empty()
+            && let Ok(after) = merged(layout.design, &draft.text())
+            && let Some(path) = draft.removed.iter().find(|path| after.at(path).is_some())
+        {
+            return Err(message("board-inherited").value("path", path).into());
+        }
+        Ok(())
+    }
+}
+
+/// Some errors, such as an unknown signal, appear only when the model is built.
+pub(super) fn check(design: &Design) -> Result<(), Box<ScenarioError>> {
+    let scenario = design.scenario();
+    with_width!(scenario, W => build::model::<W>(scenario, design.files()).map(drop))
+}

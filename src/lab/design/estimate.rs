@@ -1,0 +1,209 @@
+//! The response to `estimate`: a short simulation for an immediate result, or a full run.
+
+use super::compare::{Causes, Root};
+use super::cost::Cost;
+use super::say;
+use crate::api::{self, Design, NoProgress, RunOptions, RunOutcome, SimulationOptions};
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, message};
+use crate::lab::bench::Bench;
+use crate::lab::diagnostics;
+use crate::lab::failed::Failed;
+use crate::lab::language::Language;
+use crate::lab::rounding::{rounded, rounded_json};
+use crate::report::causes::main_cause;
+use crate::runner;
+use crate::runner::assumptions::{Assumed, Basis, readable};
+use crate::runner::causes::UNKNOWN;
+use crate::runner::outcome::ServiceOutcome;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+/// The work of a first estimate. It is counted in events, so the result is the same on every machine.
+const FIRST_EVENTS: u64 = 25_000;
+/// The simulation runs that measure the events per run. Fewer give no confidence interval.
+const PILOT_RUNS: u64 = 2;
+/// How many omitted causes are named beside the nines.
+const NAMED_OMISSIONS: usize = 4;
+
+#[derive(Clone, Copy, Debug, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Stage {
+    First,
+    Refined,
+}
+
+pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Result<Value, Failed> {
+    let (design, scenario) = (bench.design(), bench.scenario());
+    let (outcome, assumed) = match stage {
+        Stage::First => (first(design)?, Assumed::of(scenario, Basis::Central)),
+        Stage::Refined => {
+            let run = api::run(design, &RunOptions::default(), &NoProgress::default())?;
+            (run.outcome, run.assumed)
+        }
+    };
+    let services = outcome.services.iter().map(|(name, found)| {
+        let [middle, low, high] = unavailability(found);
+        // A simulation without outages gives only a bound.
+        let middle = (middle > 0.0 || high == 0.0).then_some(middle);
+        let nines = [middle, Some(high), Some(low)].map(|share| rounded(-share?.log10()));
+        let downtime =
+            [middle, Some(low), Some(high)].map(|share| rounded(share? * Nanos::SECONDS_PER_YEAR));
+        let cause = match stage {
+            Stage::First => found
+                .causes
+                .root_causes
+                .first()
+                .filter(|root| root.kind != UNKNOWN)
+                .map(|root| {
+                    say(
+                        &message("board-cause-so-far").value("cause", root.text()),
+                        language,
+                    )
+                }),
+            Stage::Refined => main_cause(&found.causes, language.of_texts()),
+        };
+        json!({
+            "name": name,
+            "label": outcome.label(name, language.of_texts()),
+            "nines": nines,
+            "downtime_s_per_year": downtime,
+            "main_cause": cause,
+            "causes": rounded_json(json!(causes(found, &assumed))),
+        })
+    });
+    let mut scope = vec![scope(design, &assumed)];
+    for (name, found) in &outcome.services {
+        let failed = found.failures_beyond_downtime();
+        scope.extend(failed.map(|failed| {
+            message("board-requests-fail")
+                .value("name", name)
+                .value("share", failed.estimate)
+        }));
+    }
+    let texts = |entries: &[Diagnostic]| -> Vec<String> {
+        entries
+            .iter()
+            .map(|entry| say(&readable(entry), language))
+            .collect()
+    };
+    Ok(json!({
+        "stage": stage,
+        "years": rounded(outcome.simulated_years),
+        "confidence": outcome.confidence,
+        "services": services.collect::<Value>(),
+        "cost": Cost::of(scenario)?.json(language),
+        "scope": texts(&scope).join(" "),
+        "range_means": say(&range_meaning(design, &outcome), language),
+        "assumptions": texts(&assumed.assumptions),
+        "not_modelled": texts(&assumed.not_modelled),
+        "diagnostics": diagnostics::with_texts(&outcome.diagnostics),
+    }))
+}
+
+/// A plain simulation with fewer runs. Their length is kept, because downtime can depend on it.
+fn first(design: &Design) -> Result<RunOutcome, Failed> {
+    let mut scenario = design.scenario().clone();
+    scenario.counts_data_loss = false;
+    if !scenario.load_feeds_back() {
+        scenario
+            .services
+            .iter_mut()
+            .for_each(|spec| spec.demand = None);
+    }
+    let simulate = |runs: u64| {
+        let config = SimulationOptions::default()
+            .request()
+            .effort(&scenario, runs);
+        runner::run(&scenario, design.files(), &config, &NoProgress::default())
+    };
+    let mut outcome = simulate(PILOT_RUNS)?;
+    let runs = PILOT_RUNS * FIRST_EVENTS.saturating_sub(outcome.events) / outcome.events.max(1);
+    if runs > PILOT_RUNS {
+        outcome = simulate(runs)?;
+    }
+    // Advice to simulate more is of no use: the refined estimate follows.
+    outcome.diagnostics = design.diagnostics().to_vec();
+    Ok(outcome)
+}
+
+/// The value, lower end and upper end that the summary of a run leads with.
+fn unavailability(found: &ServiceOutcome) -> [f64; 3] {
+    let down = found.unavailability;
+    match &found.forecast {
+        Some(forecast) => [forecast.median, forecast.low, forecast.high],
+        None => [down.estimate, down.low, down.high],
+    }
+}
+
+fn causes(found: &ServiceOutcome, assumed: &Assumed) -> Causes {
+    let roots = found
+        .causes
+        .root_causes
+        .iter()
+        .filter(|root| root.kind != UNKNOWN);
+    Causes {
+        roots: roots
+            .map(|root| Root {
+                kind: root.kind.to_owned(),
+                text: root.text(),
+                share: root.share,
+            })
+            .collect(),
+        omitted: assumed
+            .not_modelled
+            .iter()
+            .map(|entry| entry.code.clone())
+            .collect(),
+        requests_fail: found.failures_beyond_downtime().is_some(),
+    }
+}
+
+/// What fails in the estimate, and what does not.
+fn scope(design: &Design, assumed: &Assumed) -> Diagnostic {
+    let scenario = design.scenario();
+    let omits = |code: &str| assumed.not_modelled.iter().any(|entry| entry.is(code));
+    let has_others = scenario.profile.is_some()
+        || scenario.components.len() != scenario.zones().len()
+        || !(scenario.maintenances.is_empty()
+            && scenario.transitions.is_empty()
+            && scenario.dependencies.is_empty())
+        || ![
+            "not-modelled-software-crashes",
+            "not-modelled-hangs",
+            "not-modelled-failed-failovers",
+            "not-modelled-operator-error",
+            "not-modelled-correlated-failures",
+            "not-modelled-partitions",
+            "not-modelled-gray-failures",
+        ]
+        .into_iter()
+        .all(omits);
+    let sentence = match (
+        has_others || omits("not-modelled-node-failures"),
+        omits("not-modelled-site-failures"),
+    ) {
+        (true, _) => message("board-scope-scenario"),
+        (false, true) => message("board-scope-machines"),
+        (false, false) => message("board-scope-sites"),
+    };
+    let named: Vec<&Diagnostic> = assumed.not_modelled.iter().take(NAMED_OMISSIONS).collect();
+    message("board-scope")
+        .value("included", sentence)
+        .value("omitted", named)
+}
+
+fn range_meaning(design: &Design, outcome: &RunOutcome) -> Diagnostic {
+    let with_forecast = outcome
+        .services
+        .iter()
+        .filter(|(_, found)| found.forecast.is_some());
+    let names: Vec<&String> = with_forecast.map(|(name, _)| name).collect();
+    let sentence = match names.len() {
+        0 if design.scenario().ranges().is_empty() => message("board-range-sampling"),
+        0 => message("board-range-central"),
+        count if count == outcome.services.len() => message("board-range-forecast"),
+        _ => message("board-range-partly-forecast").services(names),
+    };
+    sentence.value("confidence", outcome.confidence)
+}

@@ -1,0 +1,167 @@
+//! Adds and removes machines.
+
+use super::draft::{Draft, not_editable};
+use super::layout::{Group, Layout};
+use super::{Refusable, sites};
+use crate::diagnostic::message;
+use crate::scenario::document::{Item, Value};
+use crate::scenario::{expression, overrides};
+
+pub(super) fn add(
+    layout: &Layout,
+    group: Option<&str>,
+    site: Option<&str>,
+    draft: &mut Draft,
+) -> Refusable {
+    let found = layout
+        .groups
+        .iter()
+        .find(|one| group.is_none_or(|name| name == one.name));
+    let group = found.ok_or_else(|| message("board-unknown").value("name", group))?;
+    if !group.is_numbered {
+        return Err(message("board-no-count").value("name", &group.name).into());
+    }
+    layout.check_room()?;
+    let count = group.machines.len() + 1;
+    resize(layout, group, count, draft)?;
+    let machine = format!("{}{count}", group.name);
+    let mut domains = sites::with_machine(layout, &machine, &group.machines, site)?;
+
+    // It shares the switches and power feeds of its least crowded peer, in its own site if possible.
+    let site = domains
+        .iter()
+        .find(|one| one.is_site && one.holds(&machine))
+        .cloned();
+    let is_near = |peer: &str| site.as_ref().is_none_or(|site| site.holds(peer));
+    let crowd = |peer: &&String| {
+        let shared = layout.domains.iter().filter(|one| one.holds(peer));
+        (
+            !is_near(peer),
+            shared.map(|one| one.machines.len()).sum::<usize>(),
+        )
+    };
+    if let Some(peer) = group.machines.iter().min_by_key(crowd) {
+        if !is_near(peer) {
+            sites::check_movable(layout, peer)?;
+        }
+        for domain in domains
+            .iter_mut()
+            .filter(|one| !one.is_site && one.holds(peer))
+        {
+            domain.machines.push(machine.clone());
+            draft.changes.push(sites::placed(&machine, &domain.name));
+        }
+    }
+    layout.write(&domains, draft)
+}
+
+pub(super) fn remove(layout: &Layout, machine: &str, draft: &mut Draft) -> Refusable {
+    let group = layout.group_of(machine)?;
+    if group.machines.len() == 1 {
+        return remove_group(layout, group, draft);
+    }
+    let index = group
+        .machines
+        .iter()
+        .position(|own| own == machine)
+        .unwrap_or_default();
+    let shifted = &group.machines[index..];
+    let has_lists = resize(layout, group, group.machines.len() - 1, draft)?;
+    if let [_, .., last] = shifted {
+        // A resize drops the last machine. That is the same only if nothing tells them apart.
+        let text = without_domains(layout).toml();
+        let is_named = expression::words(&text)
+            .any(|word| shifted.iter().any(|own| *own == text[word.clone()]));
+        if has_lists || is_named || layout.has_zones() && layout.sites.len() > 1 {
+            return Err(message("board-only-last").value("name", last).into());
+        }
+        draft
+            .changes
+            .push(message("board-renumbered").value("name", machine));
+    }
+    let mut domains = layout.domains.clone();
+    for domain in &mut domains {
+        domain.machines.retain(|own| own != machine);
+        for own in &mut domain.machines {
+            if let Some(pair) = shifted.windows(2).find(|pair| pair[1] == *own) {
+                own.clone_from(&pair[0]);
+            }
+        }
+    }
+    layout.write(&domains, draft)
+}
+
+/// Removes the `[[node]]` table of a single machine.
+pub(super) fn remove_group(layout: &Layout, group: &Group, draft: &mut Draft) -> Refusable {
+    let is_gone = |name: &String| *name == group.name || group.machines.contains(name);
+    let needed = || {
+        Err(message("board-last-machine")
+            .value("name", &group.machines)
+            .into())
+    };
+    if layout.groups.len() == 1 {
+        return needed();
+    }
+    for (path, mut on) in layout.software() {
+        if on.iter().any(is_gone) && !draft.removed.contains(&path) {
+            on.retain(|name| !is_gone(name));
+            if on.is_empty() {
+                return needed();
+            }
+            draft.set_names(&format!("{path}.on"), &on)?;
+        }
+    }
+    draft.remove(&format!("node.{}", group.name));
+    let mut domains = layout.domains.clone();
+    for domain in &mut domains {
+        domain.machines.retain(|name| !is_gone(name));
+    }
+    layout.write(&domains, draft)?;
+    layout.follow_quorums(draft)
+}
+
+/// Changes a count as an override does. Returns whether a list with an entry per machine changed.
+fn resize(layout: &Layout, group: &Group, count: usize, draft: &mut Draft) -> Refusable<bool> {
+    let name = &group.name;
+    let path = format!("node.{name}.count");
+    draft.set_toml(&path, &count.to_string())?;
+    let comment = |count: usize| match count {
+        1 => format!("# {name}1;"),
+        _ => format!("# {name}1 to {name}{count};"),
+    };
+    draft.reword(comment(group.machines.len()), comment(count));
+
+    let mut document = without_domains(layout);
+    let applied = overrides::apply_all(&mut document, &[(path, count.to_string())])
+        .map_err(|error| message("board-invalid").value("why", error.to_string()))?;
+    let mut has_lists = false;
+    for path in applied.resizes.iter().flat_map(|resize| &resize.rewritten) {
+        let new = document.at(path).ok_or_else(|| not_editable(path))?;
+        if layout.document.at(path).map(Item::toml) != Some(new.toml()) {
+            has_lists |= matches!(new.value, Value::Array(_));
+            draft.adjust(path, &new.toml())?;
+        }
+    }
+    for service in &layout.scenario.services {
+        if service.up_origin.written().contains("count(") {
+            draft
+                .changes
+                .push(message("board-check-condition").value("name", &service.name));
+        }
+    }
+    Ok(has_lists)
+}
+
+/// The board places machines itself, because an override refuses an uneven spread.
+fn without_domains(layout: &Layout) -> Item {
+    let mut document = layout.document.clone();
+    if let Some(Value::Array(tables)) = document.at_mut("component").map(|item| &mut item.value) {
+        tables.retain(|table| {
+            layout
+                .domains
+                .iter()
+                .all(|one| table.name() != Some(&one.name))
+        });
+    }
+    document
+}

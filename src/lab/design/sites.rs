@@ -1,0 +1,228 @@
+//! Adds and removes sites, and moves machines between them.
+
+use super::Refusable;
+use super::draft::Draft;
+use super::layout::{Domain, Layout};
+use crate::diagnostic::{Diagnostic, message};
+use crate::scenario::document::{Item, Value};
+use crate::scenario::mean_times::{MTBF, MTTR};
+
+/// The failure times of a first site, as in the templates.
+const ASSUMED: [(&str, &str); 2] = [("mtbf", "5y"), ("mttr", "4h")];
+
+/// The first site holds all machines. A further one takes a machine, preferably a witness.
+pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> Refusable {
+    check_editable(layout)?;
+    let is_free = |name: &String| {
+        layout
+            .scenario
+            .components
+            .iter()
+            .all(|one| one.name != *name)
+    };
+    let numbers = 1..=layout.scenario.components.len() + 1;
+    let name = numbers
+        .map(|number| format!("site{number}"))
+        .find(is_free)
+        .unwrap_or_default();
+    let mut machines: Vec<String> = layout
+        .scenario
+        .nodes
+        .iter()
+        .map(|node| node.name.clone())
+        .collect();
+    let mut domains = layout.domains.clone();
+    if !layout.sites.is_empty() {
+        let crowd = |machine: &str| {
+            layout
+                .site_of(machine)
+                .map_or(usize::MAX, |site| site.machines.len())
+        };
+        let spare = machines.into_iter().filter(|machine| crowd(machine) > 1);
+        let chosen = spare.max_by_key(|machine| (witnesses.contains(machine), crowd(machine)));
+        let machine = chosen.ok_or_else(|| message("board-no-machine-for-site"))?;
+        check_movable(layout, &machine)?;
+        put(&mut domains, &machine, &name);
+        draft.changes.push(placed(&machine, &name));
+        machines = vec![machine];
+    }
+    let path = format!("component.{name}");
+    draft.set(&format!("{path}.kind"), "site".into())?;
+    domains.push(Domain {
+        name,
+        is_site: true,
+        machines,
+    });
+    layout.write(&domains, draft)?;
+    if let Some(first) = layout.sites.first() {
+        return copy_times(layout, &format!("component.{}", first.name), &path, draft);
+    }
+    for (key, time) in ASSUMED {
+        let value = toml_edit::Value::from(time).decorated(" ", "                # assumed");
+        draft.set(&format!("{path}.{key}"), value)?;
+    }
+    draft.changes.push(message("board-first-site"));
+    Ok(())
+}
+
+pub(super) fn remove(layout: &Layout, name: &str, draft: &mut Draft) -> Refusable {
+    let site = named(layout, name)?;
+    let mut domains = layout.domains.clone();
+    domains.retain(|one| one.name != name);
+    for machine in &site.machines {
+        if let Some(other) = emptiest(&domains, &layout.group_of(machine)?.machines) {
+            check_movable(layout, machine)?;
+            put(&mut domains, machine, &other);
+            draft.changes.push(placed(machine, &other));
+        }
+    }
+    if layout.sites.len() == 1 {
+        draft.changes.push(message("board-last-site"));
+    }
+    draft.remove(&format!("component.{name}"));
+    layout.write(&domains, draft)
+}
+
+pub(super) fn move_machine(
+    layout: &Layout,
+    machine: &str,
+    site: &str,
+    draft: &mut Draft,
+) -> Refusable {
+    layout.group_of(machine)?;
+    if named(layout, site)?.holds(machine) {
+        return Ok(());
+    }
+    check_movable(layout, machine)?;
+    let mut domains = layout.domains.clone();
+    put(&mut domains, machine, site);
+    layout.write(&domains, draft)
+}
+
+/// The domains with a new machine in `site`, or else in the site with the fewest of its peers.
+pub(super) fn with_machine(
+    layout: &Layout,
+    machine: &str,
+    peers: &[String],
+    site: Option<&str>,
+) -> Refusable<Vec<Domain>> {
+    let mut domains = layout.domains.clone();
+    let site = match site {
+        Some(name) => Some(named(layout, name)?.name.clone()),
+        None => emptiest(&domains, peers),
+    };
+    if let Some(site) = site {
+        check_editable(layout)?;
+        put(&mut domains, machine, &site);
+    }
+    Ok(domains)
+}
+
+/// Makes the node or component at the path `to` fail and recover like the one at `from`.
+pub(super) fn copy_times(layout: &Layout, from: &str, to: &str, draft: &mut Draft) -> Refusable {
+    for key in [
+        "failure",
+        "availability",
+        "repair",
+        "boot",
+        "repair_hours",
+        "crew",
+    ] {
+        let Some(item) = layout.document.at(&format!("{from}.{key}")) else {
+            continue;
+        };
+        let short = [MTBF, MTTR].into_iter().find(|time| time.expands_to == key);
+        let (key, item) = short
+            .map(|time| time.key)
+            .zip(exponential_mean(item))
+            .unwrap_or((key, item));
+        draft.set_toml(&format!("{to}.{key}"), &item.toml())?;
+    }
+    Ok(())
+}
+
+/// The mean of a distribution that `mtbf` or `mttr` can stand for.
+pub(super) fn exponential_mean(distribution: &Item) -> Option<&Item> {
+    let is_plain = matches!(&distribution.value, Value::Table(table) if table.entries.len() == 2);
+    let is_exponential =
+        matches!(&distribution.child("dist")?.value, Value::Text(name) if name == "exponential");
+    distribution
+        .child("mean")
+        .filter(|_| is_plain && is_exponential)
+}
+
+pub(super) fn placed(machine: &str, domain: &str) -> Diagnostic {
+    message("board-placed")
+        .value("machine", machine)
+        .value("name", domain)
+}
+
+/// A machine cannot leave its site and stay connected to a switch or power feed inside it.
+pub(super) fn check_movable(layout: &Layout, machine: &str) -> Refusable {
+    let Some(site) = layout.site_of(machine) else {
+        return Ok(());
+    };
+    let is_tie = |one: &&Domain| {
+        let is_shared = !one.is_site && one.machines.len() > 1 && one.holds(machine);
+        is_shared && one.machines.iter().all(|other| site.holds(other))
+    };
+    match layout.domains.iter().find(is_tie) {
+        Some(tie) => Err(message("board-tied")
+            .value("machine", machine)
+            .value("name", &tie.name)
+            .into()),
+        None => Ok(()),
+    }
+}
+
+fn check_editable(layout: &Layout) -> Refusable {
+    if layout.has_zones() {
+        return Err(message("board-zones").into());
+    }
+    for node in &layout.scenario.nodes {
+        if layout
+            .domains
+            .iter()
+            .filter(|one| one.is_site && one.holds(&node.name))
+            .count()
+            > 1
+        {
+            return Err(message("board-nested-sites")
+                .value("name", &node.name)
+                .into());
+        }
+    }
+    Ok(())
+}
+
+fn named<'a>(layout: &'a Layout, name: &str) -> Refusable<&'a Domain> {
+    check_editable(layout)?;
+    let found = layout.sites.iter().find(|site| site.name == name);
+    Ok(found.ok_or_else(|| message("board-unknown").value("name", name))?)
+}
+
+fn emptiest(domains: &[Domain], peers: &[String]) -> Option<String> {
+    let crowd = |site: &&Domain| {
+        (
+            peers.iter().filter(|peer| site.holds(peer)).count(),
+            site.machines.len(),
+        )
+    };
+    Some(
+        domains
+            .iter()
+            .filter(|one| one.is_site)
+            .min_by_key(crowd)?
+            .name
+            .clone(),
+    )
+}
+
+fn put(domains: &mut [Domain], machine: &str, site: &str) {
+    for domain in domains.iter_mut().filter(|one| one.is_site) {
+        domain.machines.retain(|own| own != machine);
+        if domain.name == site {
+            domain.machines.push(machine.to_owned());
+        }
+    }
+}
