@@ -1,11 +1,13 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import { useFocusReturn } from "./focus";
 import { useWords } from "./words";
 
 /** A window over the page; Escape closes it. */
 export function Dialog(props: { title: string; close(): void; children: ComponentChildren }) {
   const words = useWords();
   const dialog = useRef<HTMLDialogElement>(null);
+  useFocusReturn();
   useEffect(() => dialog.current?.showModal(), []);
   return (
     <dialog ref={dialog} aria-label={props.title} onClose={props.close}>

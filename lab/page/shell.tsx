@@ -55,7 +55,7 @@ export function Header({
             key={view}
             type="button"
             aria-current={view === route.view}
-            onClick={() => navigate({ view })}
+            onClick={() => view === route.view || navigate({ view })}
           >
             {words.views[view]}
           </button>

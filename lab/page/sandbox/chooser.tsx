@@ -1,13 +1,10 @@
-// What there is to open, the small ones first.
+// The clusters that can be opened, grouped and searchable.
 
+import { useState } from "preact/hooks";
 import type { Menu, Subject } from "../answers";
 import { Dialog } from "../dialog";
-import { useWords } from "../words";
-
-/** In the order in which somebody learns. */
-const FIRST = ["etcd", "pacemaker-drbd", "galera", "pair", "redis-sentinel", "server"];
-/** The folders with a heading of their own. */
-const FOLDERS = ["incidents", "textbook"] as const;
+import { useTexts, useWords } from "../words";
+import { TEXTS } from "./words";
 
 interface Props {
   menu: Menu;
@@ -17,27 +14,38 @@ interface Props {
 
 export function Chooser({ menu, open, close }: Props) {
   const words = useWords();
-  const small = FIRST.flatMap((name) => menu.templates.filter((one) => one.template === name));
-  const designs = menu.designs.filter(
-    ({ design }) => !FOLDERS.some((folder) => design.startsWith(`${folder}/`)),
-  );
-  const entry = (title: string, about: string, subject: Subject) => (
-    <li key={title}>
-      <button type="button" onClick={() => open(subject)}>
-        <b>{title}</b> <span>{about}</span>
-      </button>
-    </li>
-  );
+  const texts = useTexts(TEXTS);
+  const [query, setQuery] = useState("");
+  const entries = [
+    ...menu.templates.map(({ template, about }) => ({
+      group: texts.templates,
+      title: words.titles[template] ?? template,
+      about,
+      subject: { template },
+    })),
+    ...menu.designs.map(({ design, about }) => {
+      const [folder = ""] = design.split("/");
+      return { group: texts.groups[folder] ?? folder, title: design, about, subject: { design } };
+    }),
+  ];
+  const terms = query.toLowerCase().split(/\s+/).filter(Boolean);
+  const found = entries.filter(({ group, title, about, subject }) => {
+    const text = [group, title, about, ...Object.values(subject)].join(" ").toLowerCase();
+    return terms.every((term) => text.includes(term));
+  });
   return (
     <Dialog title={words.choose} close={close}>
-      <h3>{words.small}</h3>
-      <ul class="menu">
-        {small.map(({ template, about }) =>
-          entry(words.titles[template] ?? template, about, { template }),
-        )}
-      </ul>
-      <h3>{words.file}</h3>
+      <input
+        type="search"
+        class="search"
+        autofocus
+        aria-label={texts.search}
+        placeholder={texts.search}
+        value={query}
+        onInput={(event) => setQuery(event.currentTarget.value)}
+      />
       <p>
+        {words.file}{" "}
         <input
           type="file"
           accept=".toml,text/plain"
@@ -51,20 +59,26 @@ export function Chooser({ menu, open, close }: Props) {
         />{" "}
         <span class="soft">{words.file_hint}</span>
       </p>
-      <h3>{words.designs}</h3>
-      <ul class="menu">{designs.map(({ design, about }) => entry(design, about, { design }))}</ul>
-      {FOLDERS.map((folder) => (
-        <div key={folder}>
-          <h3>{words[folder]}</h3>
-          <ul class="menu">
-            {menu.designs
-              .filter(({ design }) => design.startsWith(`${folder}/`))
-              .map(({ design, about }) =>
-                entry(design.slice(folder.length + 1), about, { design }),
-              )}
-          </ul>
-        </div>
-      ))}
+      {found.length === 0 && <p role="status">{texts.no_match}</p>}
+      {[...new Set(found.map(({ group }) => group))].map((name, index) => {
+        const members = found.filter(({ group }) => group === name);
+        return (
+          <details key={name} class="menu-group" open={index === 0 || terms.length > 0}>
+            <summary>
+              {name} <span class="soft">({members.length})</span>
+            </summary>
+            <ul class="menu">
+              {members.map(({ title, about, subject }) => (
+                <li key={title}>
+                  <button type="button" onClick={() => open(subject)}>
+                    <b>{title}</b> <span>{about}</span>
+                  </button>
+                </li>
+              ))}
+            </ul>
+          </details>
+        );
+      })}
     </Dialog>
   );
 }

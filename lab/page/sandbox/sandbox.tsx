@@ -6,13 +6,14 @@ import { Exercise, Exercises, type Task } from "../exercises/exercise";
 import { Problem } from "../problem";
 import { Header, useShell } from "../shell";
 import type { Situation } from "../situation";
+import { worstService } from "../stage/outages";
 import { useSimulation } from "../stage/simulation";
 import { Stage } from "../stage/stage";
-import { worst } from "../stage/verdict";
-import { useWords } from "../words";
+import { useTexts, useWords } from "../words";
 import { Chooser, written } from "./chooser";
 import { Share } from "./share";
 import { Studies, type Study } from "./study";
+import { TEXTS } from "./words";
 
 const START: Situation = { subject: { template: "etcd" }, acts: [] };
 
@@ -20,7 +21,8 @@ type Window = "choose" | "exercises" | "study" | "share";
 
 export function Sandbox() {
   const words = useWords();
-  const { route, menu, results, setResults } = useShell();
+  const texts = useTexts(TEXTS);
+  const { navigate, route, menu, results, setResults } = useShell();
   const simulation = useSimulation();
   const { situation, bench, moment, clock, show } = simulation;
   const [window_, setWindow] = useState<Window>();
@@ -64,7 +66,7 @@ export function Sandbox() {
   }, [open]);
 
   const subject = situation?.subject;
-  const service = simulation.service ?? (moment && worst(moment)) ?? "";
+  const service = simulation.service ?? worstService(simulation.story?.moments ?? [], clock.now);
   const isAsked = task !== undefined && situation?.script === undefined;
   const template = subject && "template" in subject ? subject : undefined;
   const known = menu?.templates.find((one) => one.template === template?.template);
@@ -130,7 +132,17 @@ export function Sandbox() {
           />
         )}
         {moment && !task && situation?.acts.length === 0 && clock.now === 0 && (
-          <p class="invitation">{words.invitation}</p>
+          <section class="invitation">
+            <p>{words.invitation}</p>
+            <p class="buttons">
+              <button type="button" class="main" onClick={() => navigate({ view: "course" })}>
+                {texts.start_course}
+              </button>
+              <button type="button" onClick={() => navigate({ view: "design", place: situation })}>
+                {texts.edit}
+              </button>
+            </p>
+          </section>
         )}
       </Stage>
       {menu && window_ === "choose" && (

@@ -1,19 +1,18 @@
 // How many nines a cluster has, and several side by side.
 
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { Menu, Studied, Subject } from "../answers";
 import { Diagnostics } from "../diagnostics";
 import { Dialog } from "../dialog";
 import { ask, Refused } from "../engine";
-import { digits, duration, useWords } from "../words";
+import { digits, duration, useTexts, useWords } from "../words";
+import { TEXTS } from "./words";
 
 /**
  * A million years, in replications of ten. This overrides the scenario, because the option
  * `replications` would also rule out the exact and the rare-event engines.
  */
 const LONG = { "run.replications": "100000" };
-/** Designs at most that stand side by side. */
-const MOST = 4;
 
 export interface Study {
   title: string;
@@ -44,12 +43,15 @@ export function Studies({ menu, subject, title, service, studies, keep, close }:
         ...(isLong && { set: LONG }),
       });
       const others = studies.filter((one) => one.title !== title);
-      keep([...others, { title, found }].slice(-MOST));
+      keep([...others, { title, found }]);
       setState("idle");
     } catch (error) {
       setState(error instanceof Refused ? error.problem.message : String(error));
     }
   };
+  useEffect(() => {
+    study(subject, title);
+  }, []);
   const template = "template" in subject ? subject.template : undefined;
   const known = menu.templates.find((one) => one.template === template);
   const counts = [1, 2, 3, 4, 5, 7].filter(
@@ -131,19 +133,23 @@ function Nines({ count }: { count: number }) {
 
 function Result({ service, isMain }: { service: Studied["services"][number]; isMain: boolean }) {
   const words = useWords();
+  const texts = useTexts(TEXTS);
   const [nines, low, high] = service.nines;
   const [down] = service.downtime_s_per_year;
   const { failovers } = service;
   return (
     <details open={isMain}>
       <summary>
-        <b>{service.label}</b> {words.nines(nines === null ? "∞" : nines.toFixed(2))}{" "}
+        <b>{service.label}</b> {nines === null ? texts.no_outage : words.nines(nines.toFixed(2))}{" "}
         <small>
-          {low?.toFixed(2) ?? "?"}–{high?.toFixed(2) ?? "∞"}
+          {low !== null &&
+            (high === null
+              ? texts.at_least(low.toFixed(2))
+              : `${low.toFixed(2)}–${high.toFixed(2)}`)}
         </small>
       </summary>
       {nines !== null && <Nines count={nines} />}
-      <p>{words.down_a_year(duration(down ?? 0, words))}</p>
+      {down ? <p>{words.down_a_year(duration(down, words))}</p> : null}
       {service.main_cause && <p class="soft">{words.main_cause(service.main_cause)}</p>}
       {failovers?.count ? (
         <>

@@ -1,6 +1,6 @@
 // The clock of the page: time passes, stands, or goes where somebody puts it.
 
-import { useCallback, useEffect, useRef, useState } from "preact/hooks";
+import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type Moment, placeAt, type Story } from "../story";
 
 /** `auto`: as long as it takes to read what changes, and no longer; else so many times real time. */
@@ -17,6 +17,8 @@ export interface Clock {
   go(now: number): void;
   /** With `until`, it pauses at that second. */
   play(isPlaying: boolean, until?: number): void;
+  /** Pauses at the previous or the next change. */
+  step(direction: -1 | 1): void;
   setPace(pace: Pace): void;
 }
 
@@ -45,20 +47,23 @@ export function useClock(story: Story | undefined): Clock {
   const latest = useRef(now);
   latest.current = now;
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!isPlaying || !story) {
       return;
     }
     const { moments } = story;
     const end = Math.min(until, moments.at(-1)?.t ?? 0);
     let before = performance.now();
-    let request = requestAnimationFrame(function step(time) {
+    let request = requestAnimationFrame(function frame(time) {
       const passed = Math.max(0, time - before) / 1000;
       before = time;
-      const next = latest.current + passed * speed(moments, latest.current, pace);
+      const advanced = latest.current + passed * speed(moments, latest.current, pace);
+      // The speed that skips idle time would also skip a short outage after it.
+      const change = moments[placeAt(moments, latest.current) + 1]?.t ?? end;
+      const next = pace === "auto" ? Math.min(advanced, change) : advanced;
       go(Math.min(next, end));
       if (next < end) {
-        request = requestAnimationFrame(step);
+        request = requestAnimationFrame(frame);
       } else {
         play(false);
       }
@@ -66,5 +71,13 @@ export function useClock(story: Story | undefined): Clock {
     return () => cancelAnimationFrame(request);
   }, [isPlaying, until, play, story, pace]);
 
-  return { now, isPlaying, pace, go, play, setPace };
+  const step = (direction: -1 | 1) => {
+    const moments = story?.moments ?? [];
+    const target =
+      direction < 0 ? moments.findLast(({ t }) => t < now) : moments.find(({ t }) => t > now);
+    play(false);
+    go(target?.t ?? now);
+  };
+
+  return { now, isPlaying, pace, go, play, step, setPace };
 }

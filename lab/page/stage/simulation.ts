@@ -38,6 +38,7 @@ export interface Simulation {
   selectService(service: string | undefined): void;
   /** Another cluster also resets the selections. */
   show(situation: Situation, cue?: Cue): void;
+  togglePlay(): void;
   act: Do;
   undo(count: number): void;
 }
@@ -55,6 +56,7 @@ export function useSimulation(): Simulation {
   const clock = useClock(story);
   const { go, play } = clock;
   const next = useRef<Cue>({ now: 0, runs: false });
+  const cued = useRef<Situation>();
   const opened = useRef<Situation["subject"]>();
 
   const show = useCallback(
@@ -93,8 +95,12 @@ export function useSimulation(): Simulation {
         setBusy(false);
         setProblem(undefined);
         setStory(told(played, until ?? now));
-        go(now);
-        play(runs, until);
+        // A change of language leaves the clock alone.
+        if (cued.current !== situation) {
+          cued.current = situation;
+          go(now);
+          play(runs, until);
+        }
       },
       (problem) => {
         setBusy(false);
@@ -117,13 +123,18 @@ export function useSimulation(): Simulation {
     show({ ...situation, acts: [...before, ...acts] }, { now: at / 1000, runs: !isTogether });
   };
   const undo = (count: number) => {
-    if (situation) {
+    if (situation?.acts.length) {
       const left = Math.max(0, situation.acts.length - count);
       const acts = situation.acts.slice(0, left);
       // Just before it was done.
       const at = left > 0 ? (situation.acts[left]?.at ?? 1) - 1 : 0;
       show({ ...situation, acts }, { now: at / 1000, runs: false });
     }
+  };
+
+  const togglePlay = () => {
+    setTogether(false);
+    play(!clock.isPlaying);
   };
 
   const moment = story?.moments[placeAt(story.moments, clock.now)];
@@ -143,6 +154,7 @@ export function useSimulation(): Simulation {
     service,
     selectService,
     show,
+    togglePlay,
     act,
     undo,
   };

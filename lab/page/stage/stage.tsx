@@ -1,15 +1,19 @@
 // A simulation on the screen: service state, board and time axis, with a side panel.
 
 import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Wait } from "../answers";
 import { Board } from "../board/board";
 import { Details } from "../board/machine";
 import { Diagnostics } from "../diagnostics";
+import { useFocusReturn } from "../focus";
 import { Problem } from "../problem";
 import { useWords } from "../words";
+import { Log } from "./log";
+import { outages, worstService } from "./outages";
 import type { Simulation } from "./simulation";
-import { Log, Timeline } from "./timeline";
-import { Verdict, worst } from "./verdict";
+import { Timeline } from "./timeline";
+import { Verdict } from "./verdict";
 
 interface Props {
   simulation: Simulation;
@@ -23,25 +27,29 @@ interface Props {
 
 export function Stage({ simulation, isLocked = false, isGuided = false, children }: Props) {
   const words = useWords();
-  const { situation, bench, story, moment, problem, clock, isBusy, node, act, undo } = simulation;
+  const { situation, bench, story, moment, problem, clock, isBusy, node, act } = simulation;
   const runs = (wait: Wait) => wait.from_s <= clock.now && wait.until_s > clock.now;
   const waits = story?.waits.filter(runs) ?? [];
+  const moments = story?.moments ?? [];
+  const service = simulation.service ?? worstService(moments, clock.now);
+  const past = outages(moments, service, clock.now);
   const isReady =
     bench && story && moment && situation && bench.nodes.length === moment.reach.length;
   return (
-    <main data-ready={isReady ? "yes" : "no"} class={isGuided ? "asked" : ""}>
+    <main data-ready={isReady ? "yes" : "no"} class={isGuided ? "stage asked" : "stage"}>
       {problem && <Problem problem={problem} />}
       {!problem && !isReady && <p class="bench">{words.loading}</p>}
       {isReady && (
-        <div class={`bench ${isBusy ? "busy" : ""}`} inert={isLocked} aria-busy={isBusy}>
+        <div class="bench" inert={isLocked} aria-busy={isBusy}>
           <Verdict
             bench={bench}
             moment={moment}
-            waits={waits}
+            wait={waits[0]}
+            outages={past}
             now={clock.now}
             isAtRest={clock.now >= (story.moments.at(-1)?.t ?? 0)}
             goesOn={story.goesOn}
-            service={simulation.service ?? worst(moment) ?? ""}
+            service={service}
             choose={simulation.selectService}
           />
           <Board
@@ -53,30 +61,46 @@ export function Stage({ simulation, isLocked = false, isGuided = false, children
             choose={simulation.selectNode}
             act={act}
           />
-          <Timeline
-            story={story}
-            clock={clock}
-            service={simulation.service}
-            canUndo={situation.acts.length > 0}
-            undo={() => undo(1)}
-            again={() => undo(situation.acts.length)}
-            isTogether={simulation.isTogether}
-            setTogether={simulation.setTogether}
-          />
+          <Timeline simulation={simulation} story={story} outages={past} isLocked={isLocked} />
         </div>
       )}
 
       <aside>
         {children}
         {isReady && node !== undefined && !isLocked && (
-          <section class="chosen">
-            <h2>{bench.nodes[node]}</h2>
+          <NodePanel name={bench.nodes[node] ?? ""} close={() => simulation.selectNode(undefined)}>
             <Details bench={bench} node={node} moment={moment} act={act} />
-          </section>
+          </NodePanel>
         )}
         {bench && <Diagnostics all={[...(story?.diagnostics ?? []), ...bench.diagnostics]} />}
         {isReady && <Log bench={bench} story={story} now={clock.now} />}
       </aside>
     </main>
+  );
+}
+
+function NodePanel({
+  name,
+  close,
+  children,
+}: {
+  name: string;
+  close(): void;
+  children: ComponentChildren;
+}) {
+  const words = useWords();
+  const panel = useRef<HTMLElement>(null);
+  useFocusReturn();
+  useLayoutEffect(() => panel.current?.focus(), [name]);
+  return (
+    <section class="chosen" ref={panel} tabIndex={-1} aria-label={name}>
+      <header>
+        <h2>{name}</h2>
+        <button type="button" onClick={close}>
+          {words.close}
+        </button>
+      </header>
+      {children}
+    </section>
   );
 }

@@ -1,53 +1,80 @@
-// What users notice, in large letters, and the rule that makes it so.
+// The state of a service, its reason, and the downtime and data loss so far.
 
-import type { Bench, State, Wait } from "../answers";
-import type { Moment } from "../story";
-import { duration, useWords } from "../words";
+import type { Bench, Harm, State, Wait } from "../answers";
+import { harmAt, type Moment } from "../story";
+import { duration, useTexts, useWords } from "../words";
+import { downtime, type Outage, serviceLabel, timeIn } from "./outages";
+import { TEXTS } from "./words";
 
-/** From the best to the worst. */
-const ORDER: State[] = ["up", "degraded", "read_only", "down"];
-
-/** The service that is worst off; of equals the first. */
-export function worst(moment: Moment): string | undefined {
-  const services = Object.entries(moment.services);
-  const rank = ([, seen]: (typeof services)[number]) => ORDER.indexOf(seen.state);
-  return services.toSorted((a, b) => rank(b) - rank(a))[0]?.[0];
-}
-
-/** A sign beside the word, for whoever does not see the colour. */
+/** So that no state is told by colour alone. */
 const SIGNS: Record<State, string> = { up: "✓", degraded: "◐", read_only: "◑", down: "✕" };
 
 interface Props {
   bench: Bench;
   moment: Moment;
-  /** What runs now. */
-  waits: readonly Wait[];
+  /** The running timer that ends first. */
+  wait: Wait | undefined;
   now: number;
   isAtRest: boolean;
-  /** Does something repeat for ever? */
+  /** A fault repeats for ever. */
   goesOn: boolean;
   service: string;
+  outages: Outage[];
   choose(service: string): void;
 }
 
-export function Verdict({ bench, moment, waits, now, isAtRest, goesOn, service, choose }: Props) {
+export function Verdict({
+  bench,
+  moment,
+  wait,
+  now,
+  isAtRest,
+  goesOn,
+  service,
+  outages,
+  choose,
+}: Props) {
   const words = useWords();
+  const texts = useTexts(TEXTS);
   const seen = moment.services[service];
   if (!seen) {
     return null;
   }
-  const why = seen.why;
+  const { why } = seen;
   const nodes = why?.nodes.map((node) => bench.nodes[node]) ?? [];
-  const wait = waits[0];
   const needs = bench.services.find((one) => one.name === service)?.needs;
+  const harm = harmAt(moment, now);
+  const affected = Object.values(moment.services).filter(({ state }) => state !== "up").length;
+  const summary = (name: string) => {
+    const state = moment.services[name]?.state ?? "up";
+    return `${SIGNS[state]} ${words.is(serviceLabel(bench, name), words.states[state])}`;
+  };
+  const outlook = (): string => {
+    if (seen.state !== "up") {
+      const atRest = goesOn ? words.goes_on : words.at_rest;
+      return wait
+        ? words.waits_for(wait.says, duration(wait.until_s - now, words))
+        : isAtRest
+          ? atRest
+          : "";
+    }
+    if (moment.gray.length > 0) {
+      return words.gray.may_hurt;
+    }
+    if (harm.split_brain) {
+      return "";
+    }
+    const down = downtime(outages);
+    return down > 0 ? texts.recovered(duration(down, words)) : words.all_well;
+  };
   return (
-    <section class={`verdict ${seen.state}`}>
+    <section class={`verdict ${seen.state === "up" && harm.split_brain ? "degraded" : seen.state}`}>
       <div class="said">
         <div role="status">
-          <p class="state">
-            <span aria-hidden="true">{SIGNS[seen.state]}</span>{" "}
-            {words.is(service, words.states[seen.state])}
+          <p class="state" title={needs && words.needs(needs)}>
+            {summary(service)}
           </p>
+          {harm.split_brain && <p class="bad">{texts.split_brain}</p>}
           {why && (why.is_rule || !wait) && (
             <p class="why">
               {why.says}
@@ -56,35 +83,63 @@ export function Verdict({ bench, moment, waits, now, isAtRest, goesOn, service, 
           )}
           {why && !why.is_rule && wait && <p class="why">{words.reacts}</p>}
         </div>
-        {why && wait && (
-          <p class="soft">{words.waits_for(wait.says, duration(wait.until_s - now, words))}</p>
-        )}
-        {why && !wait && isAtRest && <p class="soft">{goesOn ? words.goes_on : words.at_rest}</p>}
-        {!why && (
-          <p class="soft" title={needs && words.needs(needs)}>
-            {moment.gray.length > 0 ? words.gray.may_hurt : words.all_well}
+        <p class="soft">{outlook()}</p>
+      </div>
+      <div class="totals">
+        <Counters outages={outages} harm={harm} />
+        {bench.services.length > 1 && (
+          <p class="services">
+            <select
+              aria-label={texts.service}
+              value={service}
+              onChange={(event) => choose(event.currentTarget.value)}
+            >
+              {bench.services.map(({ name }) => (
+                <option key={name} value={name}>
+                  {summary(name)}
+                </option>
+              ))}
+            </select>
+            <span class={affected > 0 ? "bad" : "soft"}>
+              {texts.affected(affected, bench.services.length)}
+            </span>
           </p>
         )}
       </div>
-      {bench.services.length > 1 && (
-        <p class="services">
-          {bench.services.map(({ name }) => {
-            const state = moment.services[name]?.state ?? "up";
-            return (
-              <button
-                key={name}
-                type="button"
-                class={state}
-                aria-pressed={name === service}
-                title={words.is(name, words.states[state])}
-                onClick={() => choose(name)}
-              >
-                {SIGNS[state]} {name}
-              </button>
-            );
-          })}
-        </p>
-      )}
     </section>
+  );
+}
+
+function Counters({ outages, harm }: { outages: Outage[]; harm: Harm }) {
+  const words = useWords();
+  const texts = useTexts(TEXTS);
+  const [down, readOnly, degraded] = [
+    downtime(outages),
+    timeIn(outages, "read_only"),
+    timeIn(outages, "degraded"),
+  ];
+  const lost = (): [string, string] => {
+    if (harm.lost_s) {
+      return ["bad", texts.worth(duration(harm.lost_s, words))];
+    }
+    if (harm.losses === null) {
+      return ["soft", texts.not_modelled];
+    }
+    return harm.losses > 0 ? ["bad", texts.some] : ["", texts.none];
+  };
+  const [tone, amount] = lost();
+  return (
+    <dl class="counters">
+      <div class="downtime">
+        <dt>{texts.downtime}</dt>
+        <dd class={down > 0 ? "bad" : ""}>{duration(down, words)}</dd>
+        {readOnly > 0 && <dd>{texts.of_it_read_only(duration(readOnly, words))}</dd>}
+        {degraded > 0 && <dd>{texts.degraded_for(duration(degraded, words))}</dd>}
+      </div>
+      <div class="lost">
+        <dt>{texts.lost}</dt>
+        <dd class={tone}>{amount}</dd>
+      </div>
+    </dl>
   );
 }

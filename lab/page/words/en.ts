@@ -19,10 +19,6 @@ export const en = {
   invitation: "Power off a node and see what happens to the service.",
 
   // choosing a cluster
-  small: "Starter clusters",
-  designs: "Shipped designs",
-  incidents: "Public incidents",
-  textbook: "Textbook models",
   file: "Your own scenario (TOML)",
   file_hint: "or drop the file anywhere on this page",
   titles: {
@@ -31,7 +27,14 @@ export const en = {
     galera: "Galera cluster",
     pair: "Virtual IP (Keepalived)",
     "redis-sentinel": "Redis with Sentinel",
-    server: "Single server",
+    server: "Independent web servers",
+    patroni: "PostgreSQL with Patroni",
+    "group-replication": "MySQL Group Replication",
+    kubernetes: "Kubernetes",
+    proxmox: "Proxmox VE",
+    wsfc: "Windows failover cluster",
+    "small-stack": "Small web stack",
+    "three-tier": "Three-tier application",
   } as Record<string, string>,
   machines: (count: number): string => (count === 1 ? "1 node" : `${count} nodes`),
   fewer: "Remove a node",
@@ -150,7 +153,7 @@ export const en = {
   nobody: "nobody",
   waits_for: (what: string, time: string): string => `Waiting for ${what}: ${time}`,
   reacts: "The software has not reacted yet.",
-  all_well: "Users are not affected right now.",
+  all_well: "Requests succeed.",
   goes_on: "This pattern repeats.",
   at_rest: "Nothing else will change until you act.",
   needs: (rule: string): string => `requires ${rule}`,
@@ -168,7 +171,7 @@ export const en = {
     string,
     string
   >,
-  together: "Simultaneous faults (select them, then press Play)",
+  together: "Simultaneous faults",
   happened: "Event log",
 
   // sharing

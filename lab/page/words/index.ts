@@ -18,6 +18,9 @@ export function useWords(): Words {
 /** A time in two or three digits, in the unit that suits it. */
 export function duration(seconds: number, words: Words): string {
   const { ms, s, min, h, d } = words.durations;
+  if (seconds === 0) {
+    return `0 ${s}`;
+  }
   const steps: [number, number, string][] = [
     [1, 0.001, ms],
     [120, 1, s],

@@ -1,0 +1,51 @@
+const en = {
+  search: "Search by name, system or description",
+  no_match: "No cluster matches. Try fewer words.",
+  templates: "Templates",
+  groups: {
+    "full-copy": "Every service on every server",
+    "galera-3": "Galera with three nodes",
+    incidents: "Public incidents",
+    kubernetes: "Kubernetes",
+    mold: "Mold (CloudStack)",
+    mysql: "MySQL",
+    "openstack-campus": "OpenStack on a campus",
+    overload: "Overload",
+    "pacemaker-drbd": "Pacemaker and DRBD",
+    patroni: "PostgreSQL with Patroni",
+    "small-clusters": "Small clusters",
+    stores: "Data stores and message brokers",
+    textbook: "Textbook models",
+    "three-servers": "Three servers",
+  } as Record<string, string>,
+  start_course: "New to clusters? Start the course",
+  edit: "Edit this cluster",
+  at_least: (nines: string): string => `at least ${nines} nines`,
+  no_outage: "no outage observed",
+};
+
+const ko: typeof en = {
+  search: "이름, 시스템, 설명으로 검색",
+  no_match: "일치하는 클러스터가 없습니다. 검색어를 줄여 보세요.",
+  templates: "템플릿",
+  groups: {
+    ...en.groups,
+    "full-copy": "모든 서버에 모든 서비스",
+    "galera-3": "Galera 3노드",
+    incidents: "공개된 장애 사례",
+    "openstack-campus": "캠퍼스 OpenStack",
+    overload: "과부하",
+    "pacemaker-drbd": "Pacemaker와 DRBD",
+    patroni: "PostgreSQL과 Patroni",
+    "small-clusters": "소규모 클러스터",
+    stores: "데이터 저장소와 메시지 브로커",
+    textbook: "교과서 모델",
+    "three-servers": "서버 3대",
+  },
+  start_course: "클러스터가 처음인가요? 강좌 시작",
+  edit: "이 클러스터 편집",
+  at_least: (nines) => `${nines}나인 이상`,
+  no_outage: "관측된 중단 없음",
+};
+
+export const TEXTS = { en, ko };

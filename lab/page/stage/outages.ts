@@ -1,0 +1,55 @@
+// The outages of a service up to the current time.
+
+import type { Bench, State } from "../answers";
+import { type Moment, placeAt } from "../story";
+
+/** From best to worst. */
+const SEVERITY: State[] = ["up", "degraded", "read_only", "down"];
+
+/** A period in which a service stays in one state other than up; in seconds. */
+export interface Outage {
+  from: number;
+  until: number;
+  state: State;
+}
+
+export function outages(moments: readonly Moment[], service: string, now: number): Outage[] {
+  const found: Outage[] = [];
+  moments.slice(0, placeAt(moments, now) + 1).forEach(({ t, services }, index) => {
+    const state = services[service]?.state ?? "up";
+    const until = Math.max(t, Math.min(now, moments[index + 1]?.t ?? t));
+    const last = found.at(-1);
+    if (last?.state === state && last.until === t) {
+      last.until = until;
+    } else if (state !== "up") {
+      found.push({ from: t, until, state });
+    }
+  });
+  return found;
+}
+
+export function timeIn(outages: Outage[], ...states: State[]): number {
+  return outages
+    .filter(({ state }) => states.includes(state))
+    .reduce((sum, { from, until }) => sum + until - from, 0);
+}
+
+/** As in `quorate replay`, a read-only service is unavailable and a degraded one is available. */
+export function downtime(outages: Outage[]): number {
+  return timeIn(outages, "down", "read_only");
+}
+
+/** The service in the worst state now; among equals, the one with the most downtime so far. */
+export function worstService(moments: readonly Moment[], now: number): string {
+  const services = Object.entries(moments[placeAt(moments, now)]?.services ?? {});
+  const ranked = services.map(([name, { state }]) => ({
+    name,
+    severity: SEVERITY.indexOf(state),
+    down: downtime(outages(moments, name, now)),
+  }));
+  return ranked.sort((a, b) => b.severity - a.severity || b.down - a.down)[0]?.name ?? "";
+}
+
+export function serviceLabel(bench: Bench, service: string): string {
+  return bench.services.find(({ name }) => name === service)?.label ?? service;
+}
