@@ -6,14 +6,15 @@ use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output};
 use crate::diagnostic::Language;
-use crate::lab::answer::{self, Answer, Solution};
-use crate::lab::exercise::{self, Exercise, Task};
+use crate::lab::exercise::{self, Exercise};
+use crate::lab::key::Key;
 use crate::lab::results::{Given, Results, SCHEMA, variation_of};
 use crate::lab::tell as report;
 use crate::report::escape::terminal;
 use crate::report::files::json;
 use crate::report::files::replace::replace;
 use crate::report::page::LANGUAGES;
+use crate::report::text::layout::folded;
 use crate::scenario::disk::{DiskFiles, read_text};
 use clap::{Args, Subcommand, ValueEnum};
 use collect::{CollectArguments, collect};
@@ -117,39 +118,59 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     let student = student.as_str();
     let own = variation_of(student, exercise.variations());
     let variation = arguments.variation.map_or(own, |number| number as usize);
-    let task = exercise.task(variation, language).map_err(Failure::Other)?;
     let files = DiskFiles::around(Path::new(name));
+    let key = Key::find(
+        &exercise,
+        variation,
+        &files,
+        &Progress::new(name, true),
+        chosen,
+    )
+    .map_err(|error| Failure::Other(error.to_string()))?;
+    let task = &key.task;
     let mut told = json!({
         "schema": SCHEMA, "exercise": name, "variation": variation, "title": task.title,
         "situation": task.situation, "question": task.question, "hint": task.hint,
+        "choices": key.form.choices,
     });
     if !is_json {
-        output::print(&report::question(&task))?;
+        output::print(&(report::question(task) + &folded(&(key.form.help.clone() + "\n"))))?;
     } else if arguments.answer.is_none() {
         output::print(&json::indented(&told))?;
         return Ok(Ending::Ok);
     }
-    let solution = answer::solve_in(&task, &files, &Progress::new(&task.title, true), chosen)
-        .map_err(|error| Failure::Other(error.to_string()))?;
     let said = match &arguments.answer {
         Some(said) => said.clone(),
-        None => ask(&task, &solution.answer, language)?,
+        None => ask(&key, language)?,
     };
-    let Some(correct) = solution.answer.is(&said) else {
-        let message = format!("`{said}` is not a valid answer to this question");
+    let Some(correct) = key.accepts(&said) else {
+        let message = format!(
+            "`{said}` is not a valid answer to this question. {}",
+            key.form.help
+        );
         return Err(Failure::Other(message));
     };
-    let Solution { answer, timeline } = &solution;
+    let (solution, notes) = (key.solution(), key.notes(&said));
+    let timeline = &solution.timeline;
     if is_json {
         told["said"] = said.as_str().into();
         told["correct"] = correct.into();
-        told["answer"] = report::right(answer, language).into();
+        told["answer"] = report::right(&solution.answer, language).into();
+        told["says"] = key.says().into();
+        told["notes"] = notes.into();
         told["timeline"] = timeline.lines().collect::<Vec<_>>().into();
         told["explanation"] = task.explanation.as_str().into();
         told["rule"] = task.rule.as_str().into();
         output::print(&json::indented(&told))?;
     } else {
-        output::print(&report::reveal(&task, answer, timeline, correct, language))?;
+        output::print(&report::verdict(
+            task,
+            &key.says(),
+            &notes,
+            timeline,
+            correct,
+            chosen,
+        ))?;
     }
     if let Some(file) = &arguments.save {
         let given = Given {
@@ -164,7 +185,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
 }
 
 /// Prompts until the answer can be understood.
-fn ask(task: &Task, right: &Answer, language: &str) -> Result<String, Failure> {
+fn ask(key: &Key, language: &str) -> Result<String, Failure> {
     progress::release();
     let stdin = std::io::stdin();
     loop {
@@ -177,9 +198,9 @@ fn ask(task: &Task, right: &Answer, language: &str) -> Result<String, Failure> {
             return Err(Failure::Other(message));
         }
         match line.trim() {
-            "" | "?" => eprintln!("{}", task.hint),
+            "" | "?" => eprintln!("{}", terminal(&key.task.hint)),
             // Without a terminal there is no second prompt.
-            said if right.is(said).is_some() || !stdin.is_terminal() => {
+            said if key.accepts(said).is_some() || !stdin.is_terminal() => {
                 return Ok(said.to_owned());
             }
             _ => eprintln!("{}", report::not_understood(language)),

@@ -1,32 +1,36 @@
 //! Finds the right answer to an exercise by simulation, and grades a student's answer.
 
 use super::exercise::{Ask, Task};
-use crate::api::{self, Design, DesignOptions, Progress, RunOptions, Source};
+use super::reply;
+use crate::api::{self, Design, DesignOptions, Estimate, Progress, RunOptions, Source};
 use crate::automaton::Nanos;
-use crate::diagnostic::{Language, message};
+use crate::diagnostic::{Diagnostic, Language, Severity, message};
 use crate::model::{build, with_width};
 use crate::protocol::CATALOGUE;
+use crate::report::causes::main_cause;
 use crate::report::text::layout::folded;
 use crate::report::text::replay::said;
 use crate::runner::RunError;
 use crate::runner::analysis::replay::{self, Event, Replay, Timeline};
 use crate::scenario::faults::{self, Action, Fault, FaultScript, Verb, When};
 use crate::scenario::snapshot::Snapshot;
-use crate::scenario::{Files, Scenario, read, units};
+use crate::scenario::{Files, Scenario, read};
 use std::collections::BTreeSet;
 
 /// The name of the scenario in errors.
 const SCENARIO: &str = "the scenario of the exercise";
-/// Replications of a script in a question about seconds; they differ in their timer offsets.
-const RUNS: u64 = 20;
+/// Replications of a script; they differ in their timer offsets and random delays.
+pub(super) const RUNS: u64 = 100;
+/// After the name of a protocol, this asks for its lost writes instead of an outage.
+const LOST: &str = ".lost_seconds";
 /// The time that a cluster gets to stabilise after one more loss.
-const STABILISATION: Nanos = Nanos(600 * Nanos::SECOND.0);
+pub(super) const STABILISATION: Nanos = Nanos(600 * Nanos::SECOND.0);
 /// Replications of a question about nines.
 const REPLICATIONS: u64 = 300;
 /// The tolerance of an answer in seconds, as a fraction of the right one.
-const NEAR: f64 = 0.25;
+pub(super) const NEAR: f64 = 0.25;
 /// The tolerance of an answer in nines.
-const NEAR_NINES: f64 = 0.5;
+pub(super) const NEAR_NINES: f64 = 0.5;
 
 /// The right answer.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,6 +55,35 @@ pub struct Solution {
     pub answer: Answer,
     /// What happened, line by line.
     pub timeline: String,
+}
+
+/// Everything that the simulation of a task shows.
+pub(super) struct Findings {
+    /// Of the first run, which the timeline and the board show.
+    pub solution: Solution,
+    /// The answers of other runs, where they differ.
+    pub by_chance: Vec<Answer>,
+    /// The answer if a read-only service counts as stopped, where it differs.
+    pub with_read_only: Option<Answer>,
+    /// The moment of the first run that the question is about.
+    pub at_s: f64,
+    /// Of a question about nines, with the main cause of downtime.
+    pub unavailability: Option<(Estimate, Option<String>)>,
+    pub warnings: Vec<Diagnostic>,
+}
+
+impl Findings {
+    fn of(answer: Answer, at_s: f64) -> Findings {
+        let timeline = String::new();
+        Findings {
+            solution: Solution { answer, timeline },
+            by_chance: Vec::new(),
+            with_read_only: None,
+            at_s,
+            unavailability: None,
+            warnings: Vec::new(),
+        }
+    }
 }
 
 /// Why there is no answer.
@@ -80,33 +113,57 @@ pub fn solve(
     files: &dyn Files,
     progress: &dyn Progress,
 ) -> Result<Solution, TaskError> {
-    solve_in(task, files, progress, Language::English)
+    Ok(simulate(task, &design(task, files)?, progress, Language::English)?.solution)
 }
 
-/// [`solve`], with the timeline in a language.
-pub(crate) fn solve_in(
+/// [`solve`] with all findings, in a language.
+pub(super) fn simulate(
     task: &Task,
-    files: &dyn Files,
+    design: &Design,
     progress: &dyn Progress,
     language: Language,
-) -> Result<Solution, TaskError> {
-    let design = design(task, files)?;
-    let service = match &task.ask {
-        Ask::Nines { service } => return nines(&design, service, progress),
-        Ask::State { service } | Ask::Seconds { service } | Ask::Next { service } => Some(service),
-        Ask::Nodes { .. } | Ask::Number { .. } => None,
+) -> Result<Findings, TaskError> {
+    let script = match task.faults.trim() {
+        "" => faults::calm(),
+        _ => faults::script("the script of the exercise", &task.faults)?,
     };
+    let service = service(&task.ask);
+    let known = &design.scenario().services;
+    if let Some(name) = service.filter(|name| known.iter().all(|one| one.name != *name)) {
+        return Err(unknown("service", name));
+    }
     let stage = Stage {
         design,
-        script: faults::script("the script of the exercise", &task.faults)?,
-        services: service.into_iter().cloned().collect(),
+        script,
+        services: service.into_iter().map(str::to_owned).collect(),
+        data_loss: losing_protocol(&task.ask).is_some(),
         progress,
     };
     stage.solve(&task.ask, language)
 }
 
+/// The service that a question is about.
+pub(super) fn service(ask: &Ask) -> Option<&str> {
+    match ask {
+        _ if losing_protocol(ask).is_some() => None,
+        Ask::Nodes { .. } | Ask::Number { .. } => None,
+        Ask::State { service }
+        | Ask::Seconds { service }
+        | Ask::Next { service }
+        | Ask::Nines { service } => Some(service),
+    }
+}
+
+/// The protocol whose lost writes a question is about.
+pub(super) fn losing_protocol(ask: &Ask) -> Option<&str> {
+    match ask {
+        Ask::Seconds { service } => service.strip_suffix(LOST),
+        _ => None,
+    }
+}
+
 /// A design owns its files, so those that the scenario and its model read are copied.
-fn design(task: &Task, files: &dyn Files) -> Result<Design, api::Error> {
+pub(super) fn design(task: &Task, files: &dyn Files) -> Result<Design, api::Error> {
     let copies = Snapshot::of(files, &|files| {
         let context = read::Surroundings {
             files,
@@ -123,28 +180,17 @@ fn design(task: &Task, files: &dyn Files) -> Result<Design, api::Error> {
     Design::load(source, &DesignOptions::default())
 }
 
-fn nines(design: &Design, service: &str, progress: &dyn Progress) -> Result<Solution, TaskError> {
-    // An override, because the option `replications` would rule out the exact engine.
-    let design = design.with("run.replications", REPLICATIONS)?;
-    let run = api::run(&design, &RunOptions::default(), progress)?;
-    let found = run.outcome.service(service);
-    let found = found.ok_or_else(|| unknown("service", service))?;
-    Ok(Solution {
-        answer: Answer::Nines(-found.unavailability.estimate.log10()),
-        timeline: String::new(),
-    })
-}
-
 fn unknown(kind: &str, name: &str) -> TaskError {
     TaskError::Play(format!("{SCENARIO} has no {kind} `{name}`"))
 }
 
 /// A design with the fault script of an exercise.
 struct Stage<'a> {
-    design: Design,
+    design: &'a Design,
     script: FaultScript,
     /// The service that the question is about, if any.
     services: Vec<String>,
+    data_loss: bool,
     progress: &'a dyn Progress,
 }
 
@@ -166,7 +212,7 @@ impl Stage<'_> {
             replications: 0..replications,
             services: self.services.clone(),
             all_signals: false,
-            data_loss: false,
+            data_loss: self.data_loss,
         };
         let replay = replay::run(scenario, files, script, &question, self.progress)?;
         match replay.interrupted {
@@ -175,58 +221,78 @@ impl Stage<'_> {
         }
     }
 
-    fn solve(&self, ask: &Ask, language: Language) -> Result<Solution, TaskError> {
-        let replay = self.replay(&self.script, 1)?;
-        let shown = &replay.timelines[0];
-        let mut timeline = shown.lines_in(&self.services, Some(&replay.signals), language);
+    fn solve(&self, ask: &Ask, language: Language) -> Result<Findings, TaskError> {
+        let is_nines = matches!(ask, Ask::Nines { .. });
+        let replay = self.replay(&self.script, if is_nines { 1 } else { RUNS })?;
+        let runs = &replay.timelines;
+        let mut found = match ask {
+            Ask::Nines { service } => return self.nines(service, language),
+            Ask::State { service } => at_end(runs, &|run| {
+                Ok(Answer::State(state(run, service)?.to_owned()))
+            })?,
+            Ask::Nodes { signal } => self.members(runs, signal, Answer::Nodes)?,
+            Ask::Number { signal } => {
+                self.members(runs, signal, |all| Answer::Number(all.len()))?
+            }
+            Ask::Seconds { service } => match losing_protocol(ask) {
+                Some(protocol) => lost_writes(runs, protocol)?,
+                None => outage(runs, service),
+            },
+            Ask::Next { service } => self.fatal_losses(service, runs)?,
+        };
+        let mut timeline = runs[0].lines_in(&self.services, Some(&replay.signals), language);
         for warning in &replay.diagnostics {
             let line = message("exercise-warning").value("warning", said(warning, language));
             timeline += &folded(&(said(&line, language) + "\n"));
         }
-        Ok(Solution {
-            answer: self.answer(ask, shown)?,
-            timeline,
-        })
+        found.solution.timeline = timeline;
+        found.warnings = replay.diagnostics;
+        Ok(found)
     }
 
-    fn answer(&self, ask: &Ask, shown: &Timeline) -> Result<Answer, TaskError> {
-        Ok(match ask {
-            Ask::State { service } => Answer::State(state(shown, service)?.to_owned()),
-            Ask::Nodes { signal } => Answer::Nodes(self.members(shown, signal)?),
-            Ask::Number { signal } => Answer::Number(self.members(shown, signal)?.len()),
-            Ask::Seconds { service } => {
-                let timelines = self.replay(&self.script, RUNS)?.timelines;
-                let outages = timelines.iter().map(|one| longest(one, service));
-                Answer::Seconds {
-                    low: outages.clone().fold(f64::INFINITY, f64::min),
-                    high: outages.fold(0.0, f64::max),
-                }
-            }
-            Ask::Next { service } => Answer::Next(self.fatal_losses(service, shown)?),
-            Ask::Nines { service } => return Err(unknown("script for", service)),
-        })
+    fn nines(&self, service: &str, language: Language) -> Result<Findings, TaskError> {
+        // An override, because the option `replications` would rule out the exact engine.
+        let design = self.design.with("run.replications", REPLICATIONS)?;
+        let run = api::run(&design, &RunOptions::default(), self.progress)?;
+        let result = run.outcome.service(service);
+        let result = result.ok_or_else(|| unknown("service", service))?;
+        let answer = Answer::Nines(nines(result.unavailability.estimate));
+        let mut found = Findings::of(answer, self.script.until.seconds());
+        found.unavailability = Some((result.unavailability, main_cause(&result.causes, language)));
+        found.warnings = run.outcome.diagnostics;
+        found
+            .warnings
+            .retain(|one| one.severity == Severity::Warning);
+        Ok(found)
     }
 
     /// A question may name a signal of gray failures that the script of this variation lacks.
-    fn members(&self, shown: &Timeline, signal: &str) -> Result<BTreeSet<String>, TaskError> {
-        who(shown, signal).or_else(|_| {
+    fn members(
+        &self,
+        runs: &[Timeline],
+        signal: &str,
+        answer: fn(BTreeSet<String>) -> Answer,
+    ) -> Result<Findings, TaskError> {
+        let of_run = |run: &Timeline| who(run, signal).map(answer);
+        at_end(runs, &of_run).or_else(|_| {
             let mut scenario = self.design.scenario().clone();
             scenario.gray.has_signals = true;
-            who(
-                &self.replay_on(&scenario, &self.script, 1)?.timelines[0],
-                signal,
+            at_end(
+                &self.replay_on(&scenario, &self.script, RUNS)?.timelines,
+                &of_run,
             )
         })
     }
 
     /// The nodes whose loss after the script stops the service.
-    fn fatal_losses(&self, service: &str, shown: &Timeline) -> Result<BTreeSet<String>, TaskError> {
+    fn fatal_losses(&self, service: &str, runs: &[Timeline]) -> Result<Findings, TaskError> {
         let scenario = self.design.scenario();
         let spec = scenario.services.iter().find(|spec| spec.name == service);
         // The added fault has no place in a file; errors point to the service instead.
         let origin = &spec.ok_or_else(|| unknown("service", service))?.up_origin;
         let end = self.script.until;
-        let mut fatal = BTreeSet::new();
+        let mut fatal = vec![BTreeSet::new(); runs.len()];
+        let mut read_only = BTreeSet::new();
         for node in &scenario.nodes {
             let mut script = self.script.clone();
             script.until = end + STABILISATION;
@@ -242,13 +308,74 @@ impl Stage<'_> {
                 },
                 origin: origin.clone(),
             });
-            let after = self.replay(&script, 1)?;
-            if state(&after.timelines[0], service)? == "down" && state(shown, service)? != "down" {
-                fatal.insert(node.name.clone());
+            let after = self.replay(&script, RUNS)?.timelines;
+            for ((before, after), fatal) in runs.iter().zip(&after).zip(&mut fatal) {
+                match (state(before, service)?, state(after, service)?) {
+                    ("up" | "degraded", "read_only") => read_only.insert(node.name.clone()),
+                    ("up" | "degraded" | "read_only", "down") => fatal.insert(node.name.clone()),
+                    _ => continue,
+                };
             }
         }
-        Ok(fatal)
+        let mut found = at_end(runs, &|run| {
+            Ok(Answer::Next(fatal[run.replication() as usize].clone()))
+        })?;
+        if !read_only.is_empty() {
+            found.with_read_only = Some(Answer::Next(&read_only | &fatal[0]));
+        }
+        Ok(found)
     }
+}
+
+/// An unavailability in nines; infinite if it is zero.
+pub(super) fn nines(unavailability: f64) -> f64 {
+    unavailability.clamp(0.0, 1.0).log10().abs()
+}
+
+/// The different answers with which the runs end.
+fn at_end(
+    runs: &[Timeline],
+    answer: &dyn Fn(&Timeline) -> Result<Answer, TaskError>,
+) -> Result<Findings, TaskError> {
+    let mut found = Findings::of(answer(&runs[0])?, runs[0].until_s());
+    for run in runs {
+        let other = answer(run)?;
+        if other != found.solution.answer && !found.by_chance.contains(&other) {
+            found.by_chance.push(other);
+        }
+    }
+    Ok(found)
+}
+
+fn range(runs: &[Timeline], seconds: &dyn Fn(&Timeline) -> f64) -> Answer {
+    Answer::Seconds {
+        low: runs.iter().map(seconds).fold(f64::INFINITY, f64::min),
+        high: runs.iter().map(seconds).fold(0.0, f64::max),
+    }
+}
+
+fn outage(runs: &[Timeline], service: &str) -> Findings {
+    let stopped = ["down", "read_only"];
+    let down = range(runs, &|run| longest(run, service, &["down"]).0);
+    let either = range(runs, &|run| longest(run, service, &stopped).0);
+    let mut found = Findings::of(down, longest(&runs[0], service, &stopped).1);
+    found.with_read_only = (either != found.solution.answer).then_some(either);
+    found
+}
+
+fn lost_writes(runs: &[Timeline], protocol: &str) -> Result<Findings, TaskError> {
+    if runs[0].losses().iter().all(|(name, _)| name != protocol) {
+        return Err(unknown(
+            "protocol that tracks writes and is named",
+            protocol,
+        ));
+    }
+    let lost = range(runs, &|run| {
+        let own = run.losses().iter().filter(|(name, _)| name == protocol);
+        let losses = own.flat_map(|(_, losses)| losses);
+        losses.fold(0.0, |sum, loss| sum + loss.lost.seconds())
+    });
+    Ok(Findings::of(lost, runs[0].until_s()))
 }
 
 /// The last state of a service.
@@ -270,92 +397,58 @@ fn who(shown: &Timeline, wanted: &str) -> Result<BTreeSet<String>, TaskError> {
     Ok(last.iter().cloned().collect())
 }
 
-/// The longest time for which a service is down without a pause, to the end of the script.
-fn longest(shown: &Timeline, wanted: &str) -> f64 {
-    let (mut since, mut longest) = (None, 0.0_f64);
-    for (at, event) in shown.events() {
-        if let Event::Service(name, state, _) = event
-            && name == wanted
+/// The length and the end of the longest period that a service spends in these states. Without
+/// one, the end is that of the script.
+fn longest(run: &Timeline, wanted: &str, states: &[&str]) -> (f64, f64) {
+    let changes = run.events().filter_map(|(at, event)| match event {
+        Event::Service(name, state, _) if name == wanted => Some((at, states.contains(state))),
+        _ => None,
+    });
+    let (mut since, mut longest) = (None::<f64>, (0.0, run.until_s()));
+    for (at, is_in) in changes.chain([(run.until_s(), false)]) {
+        if is_in {
+            since = since.or(Some(at));
+        } else if let Some(since) = since.take()
+            && at - since > longest.0
         {
-            if let Some(since) = since {
-                longest = longest.max(at - since);
-            }
-            since = (*state == "down").then_some(at);
+            longest = (at - since, at);
         }
     }
-    since.map_or(longest, |since| longest.max(shown.until_s() - since))
+    longest
 }
 
-/// Words for a state that people use.
-const STATES: [(&str, &[&str]); 4] = [
-    ("up", &["up", "yes", "works", "정상", "예"]),
-    ("degraded", &["degraded", "저하", "성능 저하"]),
-    (
-        "read_only",
-        &[
-            "read only",
-            "read-only",
-            "read_only",
-            "readonly",
-            "읽기 전용",
-            "읽기전용",
-        ],
-    ),
-    ("down", &["down", "no", "중단", "아니요", "아니오"]),
-];
-/// Words for nobody.
-const NOBODY: [&str; 5] = ["nobody", "none", "no node", "없음", "없다"];
+/// Whether a guess is close enough to a range of nines, exact or as printed.
+pub(super) fn is_near_nines(guess: f64, low: f64, high: f64) -> bool {
+    let printed = |nines: f64| (nines * 10.0).round() / 10.0;
+    let tolerance = NEAR_NINES + 1e-9;
+    (low.min(printed(low)) - tolerance..=high.max(printed(high)) + tolerance).contains(&guess)
+}
 
 impl Answer {
     /// Is this right? None if it cannot be understood.
     pub fn is(&self, said: &str) -> Option<bool> {
-        let said = said.trim().to_lowercase();
-        let names = || -> BTreeSet<String> {
-            let words = said
-                .split([',', ' ', ';', '+'])
-                .filter(|word| !word.is_empty());
-            let is_name = |word: &&str| !["and", "와", "과"].contains(word);
-            words.filter(is_name).map(str::to_owned).collect()
+        let lower = |names: &BTreeSet<String>| -> BTreeSet<String> {
+            names.iter().map(|name| name.to_lowercase()).collect()
         };
-        let nobody = NOBODY.contains(&said.as_str());
-        match self {
-            _ if said.is_empty() => None,
-            Answer::State(right) => {
-                let meant = STATES
-                    .iter()
-                    .find(|(_, words)| words.contains(&said.as_str()))?;
-                Some(meant.0 == right)
-            }
-            Answer::Nodes(right) => {
-                let right: BTreeSet<String> =
-                    right.iter().map(|name| name.to_lowercase()).collect();
-                Some(if nobody {
-                    right.is_empty()
-                } else {
-                    names() == right
-                })
-            }
-            Answer::Next(right) if nobody => Some(right.is_empty()),
+        Some(match self {
+            Answer::State(right) => match reply::state(said)? {
+                // A degraded service meets its `up` condition.
+                "yes" | "up" => right == "up" || right == "degraded",
+                "no" => right == "down" || right == "read_only",
+                state => state == right,
+            },
+            Answer::Nodes(right) => reply::names(said)? == lower(right),
             Answer::Next(right) => {
-                let said = names();
-                let is_right = |name: &String| right.iter().any(|one| one.to_lowercase() == *name);
-                Some(said.len() == 1 && said.iter().all(is_right))
+                let names = reply::names(said)?;
+                names.is_empty() == right.is_empty() && names.is_subset(&lower(right))
             }
-            Answer::Number(right) => said.parse::<usize>().ok().map(|said| said == *right),
+            Answer::Number(right) => reply::count(said)? == *right,
             Answer::Seconds { low, high } => {
-                let plain = said.replace(',', ".");
-                let plain = plain.trim_end_matches('초').trim_end();
-                let seconds = plain
-                    .parse()
-                    .ok()
-                    .or_else(|| units::duration_s(plain).ok())?;
                 let room = |right: f64| (NEAR * right).max(1.0);
-                Some((low - room(*low)..=high + room(*high)).contains(&seconds))
+                let near = low - room(*low)..=high + room(*high);
+                reply::seconds(said)?.iter().any(|one| near.contains(one))
             }
-            Answer::Nines(right) => {
-                let nines: f64 = said.replace(',', ".").parse().ok()?;
-                Some((nines - right).abs() <= NEAR_NINES)
-            }
-        }
+            Answer::Nines(right) => is_near_nines(reply::nines(said)?, *right, *right),
+        })
     }
 }

@@ -9,6 +9,8 @@ use std::collections::BTreeMap;
 
 /// Those that come with the program.
 static EXERCISES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/exercises");
+/// Template instructions for one text, so that a runaway loop ends with an error.
+const MAX_FUEL: u64 = 1_000_000;
 
 /// A text in several languages.
 #[derive(Clone, Debug, Deserialize)]
@@ -36,7 +38,7 @@ pub enum Ask {
     Nodes { signal: String },
     /// How many nodes have it?
     Number { signal: String },
-    /// How long is the service down?
+    /// How long is the service down? For `PROTOCOL.lost_seconds`: how many seconds of writes are lost?
     Seconds { service: String },
     /// Which node, lost after the script, stops the service?
     Next { service: String },
@@ -61,6 +63,9 @@ pub struct Exercise {
     #[serde(default)]
     faults: String,
     ask: Ask,
+    /// The question about a state is worded so that "yes" means up.
+    #[serde(default)]
+    pub(super) yes_no: bool,
     /// Numbers by name, one for each variation: `{{ name }}` stands for them in all texts.
     #[serde(default)]
     numbers: BTreeMap<String, Vec<toml::Value>>,
@@ -96,6 +101,11 @@ impl Exercise {
         if exercise.numbers.values().any(Vec::is_empty) {
             return Err(format!("{file}: a list under [numbers] is empty"));
         }
+        if exercise.yes_no && !matches!(exercise.ask, Ask::State { .. }) {
+            return Err(format!(
+                "{file}: `yes_no` applies only to a question with what = \"state\"; remove it"
+            ));
+        }
         Ok(exercise)
     }
 
@@ -118,6 +128,7 @@ impl Exercise {
         let numbers = Value::from(Serde(&numbers));
         let mut environment = Environment::new();
         environment.set_undefined_behavior(UndefinedBehavior::Strict);
+        environment.set_fuel(Some(MAX_FUEL));
         let render = |text: &str| {
             let filled = environment.render_str(text, numbers.clone());
             filled.map_err(|error| format!("{error:#}"))
@@ -139,9 +150,12 @@ impl Exercise {
 
 /// The exercise of this name that comes with the program.
 pub fn named(name: &str) -> Result<Exercise, String> {
-    let found = shipped()?.into_iter().find(|(known, _)| *known == name);
-    let (_, exercise) = found.ok_or_else(|| format!("there is no exercise {name}"))?;
-    Ok(exercise)
+    let file = EXERCISES.get_file(format!("{name}.toml"));
+    let text = file.and_then(|file| file.contents_utf8());
+    Exercise::read(
+        name,
+        text.ok_or_else(|| format!("there is no exercise {name}"))?,
+    )
 }
 
 /// The exercises that come with the program, by name, in the order of the course.

@@ -1,18 +1,16 @@
 //! The one function of the lab: a question as JSON, and the answer as JSON. A page asks it inside the
 //! browser, or by way of `quorate lab`. Nothing is remembered from one question to the next.
 
-use super::answer;
 use super::bench::{Bench, Subject};
 use super::design;
 use super::exercise::{self, Exercise};
 use super::failed::Failed;
 use super::language::Language;
 use super::results::variation_of;
-use super::{study, tell};
-use crate::api::NoProgress;
+use super::{quiz, study};
 use crate::report::page::LANGUAGES;
+use crate::scenario::library;
 use crate::scenario::template::TEMPLATES;
-use crate::scenario::{NoFiles, library};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -56,13 +54,9 @@ enum Question {
     /// Which of two estimated designs is better.
     Compare { designs: Box<[design::Side; 2]> },
     /// What an exercise asks.
-    Exercise { name: String, variation: usize },
+    Exercise(quiz::Request),
     /// Is this the answer, and if not, what is?
-    Answer {
-        name: String,
-        variation: usize,
-        said: String,
-    },
+    Answer(quiz::Request),
 }
 
 /// A question in a language.
@@ -102,12 +96,8 @@ fn find(question: &Question, language: &Language) -> Result<Value, Failed> {
         }
         Question::Compare { designs } => Ok(design::compare(designs, language)),
         Question::Study(request) => study::study(request, language),
-        Question::Exercise { name, variation } => ask(name, *variation, language),
-        Question::Answer {
-            name,
-            variation,
-            said,
-        } => judge(name, *variation, said, language),
+        Question::Exercise(request) => quiz::ask(request, language),
+        Question::Answer(request) => quiz::judge(request, language),
     }
 }
 
@@ -142,31 +132,10 @@ fn menu(student: &str, language: &Language) -> Result<Value, Failed> {
     }))
 }
 
-fn ask(name: &str, variation: usize, language: &Language) -> Result<Value, Failed> {
-    let task = exercise::named(name)?.task(variation, language.code())?;
-    Ok(json!({
-        "title": task.title, "situation": task.situation, "question": task.question,
-        "hint": task.hint, "faults": task.faults, "ask": task.ask,
-    }))
-}
-
-fn judge(name: &str, variation: usize, said: &str, language: &Language) -> Result<Value, Failed> {
-    let task = exercise::named(name)?.task(variation, language.code())?;
-    let solution = answer::solve(&task, &NoFiles, &NoProgress::default())?;
-    Ok(match solution.answer.is(said) {
-        None => json!({ "correct": null, "says": tell::not_understood(language.code()) }),
-        Some(correct) => json!({
-            "correct": correct,
-            "answer": tell::right(&solution.answer, language.code()),
-            "explanation": task.explanation, "rule": task.rule,
-        }),
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api;
+    use crate::api::{self, NoProgress};
 
     fn asked(question: &Value) -> Value {
         serde_json::from_str(&answer(&question.to_string())).expect("JSON")

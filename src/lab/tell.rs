@@ -59,20 +59,50 @@ pub fn reveal(
     correct: bool,
     language: &str,
 ) -> String {
-    let answer = match right {
-        Answer::State(word) => said(&state(word, 1.0), language_of(language)),
-        Answer::Nodes(all) | Answer::Next(all) if all.is_empty() => {
-            node_list(&[], language_of(language))
-        }
-        Answer::Seconds { low, high } => said(&seconds(*low, *high), language_of(language)),
-        other => self::right(other, language),
-    };
     let language = language_of(language);
+    verdict(
+        task,
+        &in_words(right, language),
+        &[],
+        timeline,
+        correct,
+        language,
+    )
+}
+
+/// An answer for people to read.
+pub(super) fn in_words(answer: &Answer, language: Language) -> String {
+    match answer {
+        Answer::State(word) => said(&state(word, 1.0), language),
+        Answer::Next(all) if all.len() > 1 => {
+            said(&message("exercise-any-of").value("answers", all), language)
+        }
+        Answer::Nodes(all) | Answer::Next(all) => {
+            node_list(&Vec::from_iter(all.iter().cloned()), language)
+        }
+        Answer::Seconds { low, high } => said(&seconds(*low, *high), language),
+        Answer::Number(number) => number.to_string(),
+        Answer::Nines(nines) => said(&message("exercise-nines").value("nines", nines), language),
+    }
+}
+
+/// [`reveal`] with the answer in words, and notes on it.
+pub(crate) fn verdict(
+    task: &Task,
+    answer: &str,
+    notes: &[String],
+    timeline: &str,
+    correct: bool,
+    language: Language,
+) -> String {
     let verdict = match correct {
         true => message("exercise-correct"),
         false => message("exercise-incorrect"),
     };
     let mut text = said(&verdict.value("answer", answer), language) + "\n";
+    for note in notes {
+        text += &folded(&format!("{}\n", terminal(note)));
+    }
     if !timeline.is_empty() {
         let heading = said(&message("exercise-timeline"), language);
         let _ = write!(text, "\n{heading}:\n{timeline}");
@@ -86,6 +116,9 @@ pub fn reveal(
 
 fn seconds(low: f64, high: f64) -> Diagnostic {
     match high - low < 0.1 {
+        true if high > 0.0 && high < 1.0 => {
+            message("exercise-fraction-of-second").value("seconds", low.midpoint(high))
+        }
         true => message("exercise-seconds").value("seconds", low),
         false => message("exercise-range-of-seconds")
             .value("low", low)

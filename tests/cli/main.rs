@@ -11,6 +11,8 @@ mod compare;
 mod decisions;
 mod demand_keys;
 mod drawing_board;
+mod exercise_facts;
+mod exercise_grading;
 mod exercises;
 mod explain;
 mod figures;

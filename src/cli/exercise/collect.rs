@@ -2,8 +2,9 @@
 
 use crate::cli::progress::{self, Progress};
 use crate::cli::{Ending, Failure, Outcome, output};
-use crate::lab::answer::{self, Answer};
+use crate::diagnostic::Language;
 use crate::lab::exercise::{self, Exercise};
+use crate::lab::key::Key;
 use crate::lab::results::{Given, Results, SCHEMA, variation_of};
 use crate::lab::tell;
 use crate::report::escape::terminal;
@@ -161,7 +162,7 @@ fn find(name: &str) -> Result<Exercise, String> {
 fn grade(name: &str, class: &mut [Results]) -> Result<(), String> {
     let exercise = find(name)?;
     let files = DiskFiles::around(Path::new(name));
-    let mut solved: BTreeMap<usize, Answer> = BTreeMap::new();
+    let mut solved: BTreeMap<usize, Key> = BTreeMap::new();
     for one in class {
         let student = one.student.trim();
         let own = variation_of(student, exercise.variations());
@@ -173,12 +174,18 @@ fn grade(name: &str, class: &mut [Results]) -> Result<(), String> {
             let right = match solved.entry(given.variation) {
                 Entry::Occupied(known) => known.into_mut(),
                 Entry::Vacant(place) => {
-                    let task = exercise.task(given.variation, "en")?;
-                    let solution = answer::solve(&task, &files, &Progress::new(name, true));
-                    place.insert(solution.map_err(|error| error.to_string())?.answer)
+                    let progress = Progress::new(name, true);
+                    let key = Key::find(
+                        &exercise,
+                        given.variation,
+                        &files,
+                        &progress,
+                        Language::English,
+                    );
+                    place.insert(key.map_err(|error| error.to_string())?)
                 }
             };
-            let correct = right.is(&given.said) == Some(true);
+            let correct = right.accepts(&given.said) == Some(true);
             if correct != std::mem::replace(&mut given.correct, correct) {
                 let (is, marked) = if correct {
                     ("correct", "incorrect")

@@ -184,7 +184,7 @@ fn every_timeline_is_available_in_korean() {
     }
     let asked = ["exercise", "majority", "--variation", "1", "--lang", "ko"];
     let text = run(&[&asked[..], &["--answer", "중단"]].concat()).stdout;
-    assert!(text.contains("틀렸습니다. 정답: 정상"), "{text}");
+    assert!(text.contains("틀렸습니다. 정답: 예"), "{text}");
     let names = [
         "etcd", "cluster", "writable", "server", "net", "clients", "node", "up", "data",
     ];

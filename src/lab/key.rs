@@ -1,0 +1,274 @@
+//! The answer key of one variation: which answers are offered, and which are accepted.
+
+use super::answer::{self, Answer, Findings, NEAR, NEAR_NINES, RUNS, Solution, TaskError, nines};
+use super::exercise::{Ask, Exercise, Task};
+use super::{reply, tell};
+use crate::api::{Estimate, Progress};
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, Language, message};
+use crate::report::text::replay::{node_list, said, state};
+use crate::scenario::{Files, Scenario};
+use serde::Serialize;
+
+/// An answer that is offered.
+#[derive(Serialize)]
+pub(crate) struct Choice {
+    /// What is graded and saved, in every language.
+    said: String,
+    label: String,
+}
+
+/// How a question is answered. It is found without simulating, so it cannot give the answer away.
+pub(crate) struct Form {
+    /// Empty if the answer is a number.
+    pub choices: Vec<Choice>,
+    /// A sentence on what to type.
+    pub help: String,
+    pub(super) nodes: Vec<String>,
+    yes_no: bool,
+    /// Without a `read_only` rule, "down" includes a service that still answers reads.
+    has_read_only: bool,
+}
+
+impl Form {
+    pub(super) fn of(ask: &Ask, yes_no: bool, scenario: &Scenario, language: Language) -> Form {
+        let name = answer::service(ask);
+        let service = scenario
+            .services
+            .iter()
+            .find(|one| Some(one.name.as_str()) == name);
+        let has_read_only = service.is_some_and(|one| one.read_only.is_some());
+        let can_degrade = service.is_some_and(|one| one.success.is_some());
+        let nodes: Vec<String> = scenario.nodes.iter().map(|one| one.name.clone()).collect();
+        let mut choices = Vec::new();
+        let mut offer = |said: &str, label: String| {
+            choices.push(Choice {
+                said: said.to_owned(),
+                label,
+            });
+        };
+        let help = match ask {
+            Ask::State { .. } if yes_no => {
+                offer("yes", said(&yes_or_no("up"), language));
+                offer("no", said(&yes_or_no("down"), language));
+                message("exercise-choose-one")
+            }
+            Ask::State { .. } => {
+                let states = [
+                    ("up", true),
+                    ("degraded", can_degrade),
+                    ("read_only", has_read_only),
+                    ("down", true),
+                ];
+                for (word, _) in states.into_iter().filter(|(_, is_possible)| *is_possible) {
+                    offer(&word.replace('_', " "), said(&state(word, 1.0), language));
+                }
+                message("exercise-choose-one")
+            }
+            Ask::Nodes { .. } | Ask::Next { .. } => {
+                nodes.iter().for_each(|node| offer(node, node.clone()));
+                offer("nobody", node_list(&[], language));
+                match ask {
+                    Ask::Next { .. } => message("exercise-choose-one"),
+                    _ => message("exercise-choose-all"),
+                }
+            }
+            Ask::Number { .. } => message("exercise-give-count").value("nodes", nodes.len()),
+            Ask::Seconds { .. } => message("exercise-give-seconds").value("near", NEAR),
+            Ask::Nines { .. } => message("exercise-give-nines").value("near", NEAR_NINES),
+        };
+        let labels: Vec<String> = choices.iter().map(|one| one.label.clone()).collect();
+        let help = said(&help.value("answers", labels), language);
+        Form {
+            choices,
+            help,
+            nodes,
+            yes_no,
+            has_read_only,
+        }
+    }
+}
+
+fn yes_or_no(state: &str) -> Diagnostic {
+    match state {
+        "up" | "degraded" => message("exercise-yes"),
+        _ => message("exercise-no"),
+    }
+}
+
+/// One variation in one language, with every answer that is true.
+pub(crate) struct Key {
+    pub task: Task,
+    pub form: Form,
+    pub warnings: Vec<Diagnostic>,
+    pub(super) found: Findings,
+    language: Language,
+}
+
+impl Key {
+    /// Simulates a variation.
+    pub fn find(
+        exercise: &Exercise,
+        variation: usize,
+        files: &dyn Files,
+        progress: &dyn Progress,
+        language: Language,
+    ) -> Result<Key, TaskError> {
+        let code = match language {
+            Language::English => "en",
+            Language::Korean => "ko",
+        };
+        let task = exercise.task(variation, code).map_err(TaskError::Play)?;
+        let design = answer::design(&task, files)?;
+        let mut found = answer::simulate(&task, &design, progress, language)?;
+        Ok(Key {
+            form: Form::of(&task.ask, exercise.yes_no, design.scenario(), language),
+            task,
+            warnings: std::mem::take(&mut found.warnings),
+            found,
+            language,
+        })
+    }
+
+    /// The answer and the timeline of the run that is shown.
+    pub fn solution(&self) -> &Solution {
+        &self.found.solution
+    }
+
+    /// The answers of all runs, that of the shown one first.
+    fn answers(&self) -> impl Iterator<Item = &Answer> {
+        std::iter::once(&self.solution().answer).chain(&self.found.by_chance)
+    }
+
+    /// Is this a true answer? `None` if it is no answer to the question, which costs no attempt.
+    pub fn accepts(&self, text: &str) -> Option<bool> {
+        if let Some((down, _)) = &self.found.unavailability {
+            let (low, high) = bounds(down);
+            return Some(answer::is_near_nines(reply::nines(text)?, low, high));
+        }
+        let nodes = &self.form.nodes;
+        let meant = match &self.solution().answer {
+            Answer::State(_) => match reply::state(text)? {
+                "down" if self.form.yes_no => "no".to_owned(),
+                "read_only" if !self.form.has_read_only => "no".to_owned(),
+                state => state.to_owned(),
+            },
+            Answer::Number(_) if reply::is_every_node(text) => nodes.len().to_string(),
+            Answer::Nodes(_) | Answer::Next(_) if reply::is_every_node(text) => nodes.join(","),
+            Answer::Nodes(_) | Answer::Next(_) => {
+                let exists =
+                    |name: &String| nodes.iter().any(|node| node.eq_ignore_ascii_case(name));
+                reply::names(text)?
+                    .iter()
+                    .all(exists)
+                    .then(|| text.to_owned())?
+            }
+            // An outage may be off by a second, but a small loss is not the same as none.
+            Answer::Seconds { low, high } if answer::losing_protocol(&self.task.ask).is_some() => {
+                let near = low * (1.0 - NEAR)..=high * (1.0 + NEAR);
+                return Some(reply::seconds(text)?.iter().any(|one| near.contains(one)));
+            }
+            _ => text.to_owned(),
+        };
+        let all = self.answers().chain(&self.found.with_read_only);
+        all.map(|answer| answer.is(&meant)).max()?
+    }
+
+    fn in_words(&self, answer: &Answer) -> String {
+        match (answer, &self.found.unavailability) {
+            (Answer::State(state), _) if self.form.yes_no => said(&yes_or_no(state), self.language),
+            (Answer::Nines(nines), Some((down, _))) if !nines.is_finite() => {
+                let (low, _) = bounds(down);
+                match low.is_finite() {
+                    true => said(
+                        &message("exercise-at-least-nines").value("nines", low),
+                        self.language,
+                    ),
+                    false => "100%".to_owned(),
+                }
+            }
+            _ => tell::in_words(answer, self.language),
+        }
+    }
+
+    fn all_in_words(&self) -> Vec<String> {
+        let mut all = Vec::new();
+        for words in self.answers().map(|answer| self.in_words(answer)) {
+            if !all.contains(&words) {
+                all.push(words);
+            }
+        }
+        all
+    }
+
+    /// The right answers in words.
+    pub fn says(&self) -> String {
+        self.all_in_words().join(" / ")
+    }
+
+    /// Sentences on how the answer was found, and on how `text` was graded.
+    pub fn notes(&self, text: &str) -> Vec<String> {
+        let mut notes = Vec::new();
+        if let [shown, _, ..] = self.all_in_words().as_slice() {
+            notes.push(
+                message("exercise-by-chance")
+                    .value("runs", RUNS)
+                    .value("answer", shown),
+            );
+        }
+        if matches!(self.solution().answer, Answer::Seconds { low, high } if high - low >= 0.1) {
+            notes.push(message("exercise-range-of-runs").value("runs", RUNS));
+        }
+        if let Some(other) = &self.found.with_read_only {
+            notes.push(message("exercise-with-read-only").value("answer", self.in_words(other)));
+        }
+        if reply::state(text) == Some("read_only") && !self.form.has_read_only {
+            let down = self.in_words(&Answer::State("down".to_owned()));
+            notes.push(message("exercise-reads-not-asked").value("answer", down));
+        }
+        let sentence = |note: &Diagnostic| said(note, self.language);
+        let mut notes: Vec<String> = notes.iter().map(sentence).collect();
+        if let Some((down, cause)) = &self.found.unavailability {
+            notes.extend(
+                [arithmetic(down), Some(interval(down))]
+                    .iter()
+                    .flatten()
+                    .map(sentence),
+            );
+            notes.extend(cause.iter().map(|cause| format!("{cause}.")));
+            // Other questions have their warnings in the timeline.
+            for warning in &self.warnings {
+                notes.push(sentence(
+                    &message("exercise-warning").value("warning", sentence(warning)),
+                ));
+            }
+        }
+        notes
+    }
+}
+
+/// The confidence interval in nines.
+fn bounds(down: &Estimate) -> (f64, f64) {
+    (nines(down.high.min(1.0)), nines(down.low.max(0.0)))
+}
+
+fn arithmetic(down: &Estimate) -> Option<Diagnostic> {
+    let share = Some(down.estimate).filter(|share| *share > 0.0)?;
+    let decimals = (nines(share) - 1e-6).ceil() as usize + 1;
+    let note = message("exercise-arithmetic").value("down", share);
+    let note = note.value("share", format!("{share:.decimals$}"));
+    Some(
+        note.value("nines", nines(share))
+            .value("downtime", share * Nanos::SECONDS_PER_YEAR),
+    )
+}
+
+fn interval(down: &Estimate) -> Diagnostic {
+    let (low, high) = bounds(down);
+    let note = match high.is_finite() {
+        _ if down.high - down.low <= 1e-6 * down.estimate => return message("exercise-exact"),
+        true => message("exercise-interval").value("high", high),
+        false => message("exercise-open-interval"),
+    };
+    note.value("low", low).value("confidence", down.confidence)
+}

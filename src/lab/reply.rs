@@ -1,0 +1,119 @@
+//! Reads what a student has typed, in English or Korean. `None` means that it is not understood.
+
+use crate::scenario::units;
+use std::collections::BTreeSet;
+
+/// The words for each state, and for yes and no, without spaces, hyphens and underscores.
+const STATES: [(&str, &[&str]); 6] = [
+    ("yes", &["yes", "y", "예", "네", "응", "가능", "가능합니다"]),
+    (
+        "no",
+        &[
+            "no",
+            "n",
+            "아니요",
+            "아니오",
+            "아뇨",
+            "아니",
+            "불가",
+            "불가능",
+            "불가능합니다",
+        ],
+    ),
+    ("up", &["up", "works", "정상"]),
+    ("degraded", &["degraded", "저하", "성능저하"]),
+    ("read_only", &["readonly", "읽기전용"]),
+    ("down", &["down", "중단"]),
+];
+const NO_NODE: [&str; 7] = [
+    "nobody",
+    "none",
+    "no node",
+    "neither",
+    "없음",
+    "없다",
+    "없습니다",
+];
+const EVERY_NODE: [&str; 6] = ["all", "both", "모두", "전부", "둘 다", "둘다"];
+
+/// In lower case, without the words around an answer.
+fn bare(said: &str) -> String {
+    let said = said.to_lowercase();
+    let said = said.trim().trim_end_matches(['.', '!']);
+    let said = said
+        .trim_start_matches("about ")
+        .trim_start_matches(['약', '~']);
+    said.trim_end_matches("입니다").trim().to_owned()
+}
+
+fn without_unit<'a>(said: &'a str, units: &[&str]) -> &'a str {
+    let number = units.iter().find_map(|unit| said.strip_suffix(unit));
+    number.unwrap_or(said).trim_end()
+}
+
+fn number(text: &str) -> Option<f64> {
+    text.parse()
+        .ok()
+        .filter(|number: &f64| number.is_finite() && *number >= 0.0)
+}
+
+/// A state as timelines name it, `yes` or `no`.
+pub(super) fn state(said: &str) -> Option<&'static str> {
+    let said = bare(said).replace([' ', '-', '_'], "");
+    let known = STATES
+        .iter()
+        .find(|(_, words)| words.contains(&said.as_str()));
+    known.map(|(state, _)| *state)
+}
+
+pub(super) fn is_every_node(said: &str) -> bool {
+    EVERY_NODE.contains(&bare(said).as_str())
+}
+
+/// Names of nodes, in lower case.
+pub(super) fn names(said: &str) -> Option<BTreeSet<String>> {
+    let said = bare(said);
+    if NO_NODE.contains(&said.as_str()) {
+        return Some(BTreeSet::new());
+    }
+    let words = said.split([',', ' ', ';', '+', '와', '과']);
+    let names = words.filter(|word| !["", "and", "or", "및", "또는"].contains(word));
+    let names: BTreeSet<String> = names.map(str::to_owned).collect();
+    (!names.is_empty()).then_some(names)
+}
+
+pub(super) fn count(said: &str) -> Option<usize> {
+    let said = bare(said);
+    if NO_NODE.contains(&said.as_str()) {
+        return Some(0);
+    }
+    without_unit(&said, &["servers", "server", "nodes", "node", "대", "개"])
+        .parse()
+        .ok()
+}
+
+/// Two readings, because the comma of `1,050` may be a decimal mark or a thousands separator.
+pub(super) fn seconds(said: &str) -> Option<[f64; 2]> {
+    let mut said = bare(said);
+    for (word, unit) in [("밀리초", "ms"), ("초", "s"), ("분", "min"), ("시간", "h")] {
+        said = said.replace(word, unit);
+    }
+    let read = |text: String| number(&text).or_else(|| units::duration_s(&text).ok());
+    let decimal = read(said.replace(',', "."));
+    let is_group = |after: &str| after.bytes().take_while(u8::is_ascii_digit).count() == 3;
+    let is_grouped = !said.starts_with('0') && said.split(',').skip(1).all(is_group);
+    let grouped = read(said.replace(',', "")).filter(|_| is_grouped);
+    Some([decimal.or(grouped)?, grouped.or(decimal)?])
+}
+
+/// Nines, or an availability in percent.
+pub(super) fn nines(said: &str) -> Option<f64> {
+    let said = bare(said).replace(',', ".");
+    match said.strip_suffix('%') {
+        Some(percent) => {
+            let percent = number(percent.trim_end()).filter(|percent| *percent <= 100.0)?;
+            Some(-(1.0 - percent / 100.0).log10())
+        }
+        None => number(without_unit(&said, &["nines", "nine", "나인"])),
+    }
+}
