@@ -29,6 +29,7 @@ pub mod state;
 pub mod step;
 pub(crate) mod survival;
 pub mod variables;
+pub(crate) mod voting;
 pub mod waits;
 
 pub use alike::Alike;
@@ -111,6 +112,12 @@ pub trait Automaton<const W: usize>: Send + Sync {
     /// What it contributes to timelines. Only the automata of this crate have a narrator.
     #[doc(hidden)]
     fn narrator(&self) -> Option<&dyn narration::Narrator<W>> {
+        None
+    }
+
+    /// How it counts votes, if it has a quorum. Only the automata of this crate report that.
+    #[doc(hidden)]
+    fn voting(&self) -> Option<&dyn voting::Voting<W>> {
         None
     }
 

@@ -62,6 +62,32 @@ pub(crate) struct Label {
     pub ko: String,
 }
 
+/// What a daemon is on the nodes that `when` selects.
+#[derive(Default, PartialEq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Role {
+    pub when: String,
+    pub tone: String,
+    pub leads: bool,
+    pub split_brain: bool,
+    pub en: String,
+    pub ko: String,
+}
+
+/// A row of the lab's cards.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Daemon {
+    pub name: String,
+    pub process: String,
+    pub resources: String,
+    pub on: String,
+    pub votes: bool,
+    pub heartbeats: Vec<String>,
+    pub vote_requests: Vec<String>,
+    pub roles: Vec<Role>,
+}
+
 /// A configuration of a system in which the loss of one server stops some of its signals.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -91,6 +117,11 @@ pub(crate) struct Words {
     pub reasons: Texts,
     pub signals: BTreeMap<String, Label>,
     pub hidden_signals: Vec<String>,
+    pub daemons: Vec<Daemon>,
+    pub node_states: Vec<Role>,
+    pub process_states: Vec<Role>,
+    pub votes: Texts,
+    pub services: Texts,
     pub actions: Texts,
     pub parts: BTreeMap<String, Texts>,
     pub faults: Texts,
@@ -169,6 +200,7 @@ mod tests {
                 &words.waits,
                 &words.reasons,
                 &words.actions,
+                &words.votes,
                 &words.faults,
                 &words.members,
                 &words.conditions,

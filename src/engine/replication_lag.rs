@@ -35,6 +35,16 @@ pub struct LagRecord {
     pub flapping: Option<Flapping>,
 }
 
+/// The losses of a replication that is still running.
+#[derive(PartialEq)]
+pub(crate) struct RunningLoss {
+    pub count: usize,
+    /// The length of the lost writes, which grows at `rate` from `since` on.
+    pub lost: Nanos,
+    pub rate: f64,
+    pub since: Nanos,
+}
+
 /// An interval of writes held by the same copies.
 struct Entry<const W: usize> {
     shard: usize,
@@ -182,6 +192,23 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         self.record_writes(state, end);
         self.end_interruption(end);
         std::mem::take(&mut self.record)
+    }
+
+    /// The losses so far, including the writes that a replaced primary is acknowledging.
+    pub(crate) fn running_loss(&self) -> RunningLoss {
+        let (shards, losses) = (self.system.shards(), &self.record.losses);
+        let is_stale = |shard: &usize| {
+            (self.flows.iter())
+                .any(|flow| flow.shard == *shard && flow.is_stale && !flow.writers.is_empty())
+        };
+        let stale = (0..shards).filter(is_stale).count();
+        let is_new = stale > 0 && self.losing_until.is_none_or(|last| last < self.since);
+        RunningLoss {
+            count: losses.len() + usize::from(is_new),
+            lost: Nanos(losses.iter().map(|loss| loss.lost.0).sum()),
+            rate: stale as f64 / shards as f64,
+            since: if stale > 0 { self.since } else { Nanos::ZERO },
+        }
     }
 
     /// Records the writes made since the flows last changed.

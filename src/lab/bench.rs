@@ -7,8 +7,9 @@ use super::failed::Failed;
 use super::frames;
 use super::gray;
 use super::language::Language;
+use super::scene::{self, Scene, numbers};
 use crate::api::{Design, DesignOptions, Source};
-use crate::automaton::{Nanos, Node, NodeSet};
+use crate::automaton::Nanos;
 use crate::engine::replay::Plan;
 use crate::model::{Model, build, with_width};
 use crate::protocol;
@@ -170,7 +171,7 @@ impl Bench {
                 labels.insert(name.to_owned(), label);
             }
         }
-        let numbers = |nodes: NodeSet<W>| nodes.iter().map(|node: Node| node.0).collect::<Value>();
+        let scene = Scene::new(&model, scenario, language);
         let of_scenario = scenario.processes.iter();
         let of_scenario = of_scenario.map(|one| json!({ "name": one.name, "nodes": one.nodes }));
         let managed = model.automata().flat_map(|automaton| automaton.processes());
@@ -184,9 +185,12 @@ impl Bench {
             json!({ "name": one.name, "kind": kind, "nodes": one.nodes })
         });
         let services = scenario.services.iter();
-        let services = services.map(
-            |one| json!({ "name": one.name, "needs": one.up_origin.written().trim_matches('"') }),
-        );
+        let services = services.map(|one| {
+            json!({
+                "name": one.name, "label": language.service(scenario, &one.name),
+                "needs": one.up_origin.written().trim_matches('"'),
+            })
+        });
         let mut notes = self.design.diagnostics().to_vec();
         if !scenario.ranges().is_empty() {
             notes.push(crate::diagnostic::Diagnostic::note(
@@ -201,6 +205,9 @@ impl Bench {
             "processes": of_scenario.chain(managed).collect::<Vec<_>>(),
             "protocols": protocols,
             "labels": labels,
+            "daemons": scene.daemons(),
+            "quorums": scene.quorums(),
+            "domains": scene::domains(scenario),
             "services": services.collect::<Vec<_>>(),
             "text": self.design.text(),
             "diagnostics": diagnostics::with_texts(&notes),

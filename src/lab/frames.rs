@@ -3,7 +3,8 @@
 
 use super::gray;
 use super::language::Language;
-use crate::automaton::{Nanos, Node, NodeSet, SetId, State, Timer, TimerClass};
+use super::scene::{Scene, numbers};
+use crate::automaton::{Nanos, NodeSet, SetId, State, Timer, TimerClass};
 use crate::diagnostic::Wording;
 use crate::engine::chronicle::Chronicle;
 use crate::engine::replay::{self, Plan, Witness};
@@ -31,6 +32,8 @@ struct Frame<const W: usize> {
     faults: Vec<usize>,
     signals: BTreeMap<SetId, NodeSet<W>>,
     services: BTreeMap<usize, Seen<W>>,
+    /// The changes of roles, votes, messages and harm.
+    scene: Value,
     /// Reactions of the software that are under way, and until when.
     running: Vec<(Nanos, Timer)>,
 }
@@ -73,6 +76,7 @@ struct Camera<'a, const W: usize> {
     language: &'a Language,
     rules: RuleFinder<W>,
     chronicle: Chronicle<'a, W>,
+    scene: Scene<'a, W>,
     state: State<W>,
     signals: Vec<(SetId, Option<NodeSet<W>>)>,
     gray: gray::Entries,
@@ -112,6 +116,7 @@ impl<'a, const W: usize> Camera<'a, W> {
             language,
             rules: RuleFinder::new(model),
             chronicle: Chronicle::new(model),
+            scene: Scene::new(model, scenario, language),
             state: blueprint.blank_state(),
             signals: shown.map(|id| (id, None)).collect(),
             gray,
@@ -132,6 +137,7 @@ impl<'a, const W: usize> Camera<'a, W> {
                 faults: Vec::new(),
                 signals: BTreeMap::new(),
                 services: BTreeMap::new(),
+                scene: Value::Null,
                 running: Vec::new(),
             });
         }
@@ -152,6 +158,9 @@ impl<'a, const W: usize> Camera<'a, W> {
             }
         }
         let next = player.next_time().unwrap_or(Nanos::NEVER);
+        if !more_at_once && next > at {
+            self.update_scene(player);
+        }
         let is_new = self.frames.last().is_some_and(|last| last.at == at);
         if more_at_once || next <= at || !(is_new || next >= self.asked_at + PAUSE) {
             return;
@@ -168,6 +177,19 @@ impl<'a, const W: usize> Camera<'a, W> {
         }
         if self.frames.last().is_some_and(|last| last.at == at) {
             self.frame(at).running = running(self.model, player);
+        }
+    }
+
+    fn update_scene(&mut self, player: &EventLoop<'_, W>) {
+        let at = player.now();
+        let current = self.frames.last_mut().filter(|last| last.at == at);
+        let mut changes = current.map_or(Value::Null, |frame| frame.scene.take());
+        self.state.copy_from(player.state());
+        self.model.inspect(&mut self.state, |step| {
+            self.scene.update(step, &self.chronicle, at, &mut changes);
+        });
+        if !changes.is_null() {
+            self.frame(at).scene = changes;
         }
     }
 
@@ -288,6 +310,9 @@ impl<'a, const W: usize> Camera<'a, W> {
                 "reach": reach,
                 "services": services.collect::<Map<String, Value>>(),
             });
+            for (key, changes) in frame.scene.as_object().into_iter().flatten() {
+                told[key] = changes.clone();
+            }
             for (id, (table, key)) in &self.gray {
                 if let Some(nodes) = frame.signals.get(id) {
                     told[*table][key] = numbers(*nodes);
@@ -340,8 +365,4 @@ fn running<const W: usize>(model: &Model<W>, player: &EventLoop<'_, W>) -> Vec<(
         .collect();
     found.sort_by(Ord::cmp);
     found
-}
-
-fn numbers<const W: usize>(nodes: NodeSet<W>) -> Value {
-    nodes.iter().map(|node: Node| node.0).collect()
 }

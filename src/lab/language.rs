@@ -4,6 +4,7 @@ use crate::automaton::Reason;
 use crate::data::words;
 use crate::diagnostic;
 use crate::runner::conditions;
+use crate::scenario::Scenario;
 use crate::scenario::error::Result;
 use crate::scenario::fault_words::FaultWords;
 use crate::scenario::template::Template;
@@ -98,7 +99,9 @@ impl Language {
     pub fn label(&self, kind: &str, instance: &str, signal: &str) -> Option<Label> {
         let labels = &words::of(kind).signals;
         let own = signal.strip_prefix(instance);
+        let hidden = &words::of(kind).hidden_signals;
         let (key, about) = match own.and_then(|own| own.strip_prefix('.')) {
+            Some(own) if hidden.iter().any(|name| name == own) => return None,
             None => ("address".to_owned(), signal),
             Some(own) if labels.contains_key(own) => (own.to_owned(), own),
             Some(own) => match own.rsplit_once('.') {
@@ -120,7 +123,16 @@ impl Language {
         text.to_owned()
     }
 
-    fn choose<'a>(&self, english: &'a str, korean: &'a str) -> &'a str {
+    /// The display name of a service.
+    pub(super) fn service<'a>(&self, scenario: &'a Scenario, name: &'a str) -> &'a str {
+        let label = scenario
+            .labels
+            .get(name)
+            .or_else(|| words::common().services.get(name));
+        label.map_or(name, |label| label.get(self.of_texts()))
+    }
+
+    pub(super) fn choose<'a>(&self, english: &'a str, korean: &'a str) -> &'a str {
         if self.is_korean { korean } else { english }
     }
 }

@@ -19,5 +19,6 @@ mod reply;
 pub mod request;
 pub mod results;
 mod rounding;
+mod scene;
 mod study;
 pub mod tell;

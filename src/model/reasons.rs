@@ -41,6 +41,11 @@ impl<const W: usize> Model<W> {
         narrator.further_reason(&Step::new(state, &self.interest, &mut Silent))
     }
 
+    /// Lets `read` query the automata in this state, which stays as it is.
+    pub(crate) fn inspect(&self, state: &mut State<W>, read: impl FnOnce(&Step<'_, W>)) {
+        read(&Step::new(state, &self.interest, &mut Silent));
+    }
+
     /// The automata that write each set, one bit each.
     pub fn authors(&self) -> Vec<u128> {
         let owner = |set: usize| self.blueprint.set_info(SetId(set as u32)).owner.0;

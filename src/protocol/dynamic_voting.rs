@@ -30,6 +30,7 @@
 
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::voting::{Ballot, Voting};
 use crate::automaton::{
     Automaton, Blueprint, Command, Mark, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
 };
@@ -251,6 +252,10 @@ impl<const W: usize> Automaton<W> for DynamicVoting<W> {
         &self.name
     }
 
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        (!self.is_blind()).then_some(self)
+    }
+
     fn reads(&self) -> Vec<SetId> {
         let mut reads = Vec::new();
         self.alive.signals(&mut reads);
@@ -296,5 +301,21 @@ impl<const W: usize> Automaton<W> for DynamicVoting<W> {
 
     fn actions(&self) -> &[&'static str] {
         &ACTIONS
+    }
+}
+
+impl<const W: usize> Voting<W> for DynamicVoting<W> {
+    fn observers(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.alive(step)
+    }
+
+    fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
+        let (electorate, alive) = (step.get(self.signals.electorate), self.alive(step));
+        let ballot = Ballot::majority(electorate, self.group_of(node, alive, step));
+        let breaks_tie = ballot.is_tie() && matches!(self.rule, Rule::DynamicLinear | Rule::Hybrid);
+        ballot
+            .noting(breaks_tie, "first_replica")
+            .decided(step.has(self.signals.primary, node), "all_needed")
+            .noting(electorate != self.members, "shrunk")
     }
 }

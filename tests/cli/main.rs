@@ -23,6 +23,7 @@ mod general;
 mod import;
 mod interruption;
 mod lab;
+mod lab_votes;
 mod library;
 mod library_analyses;
 mod new;

@@ -22,7 +22,7 @@ struct Handover<const W: usize> {
 pub(super) struct WriteHistory<'m, const W: usize> {
     pub automaton: usize,
     system: &'m dyn Replication<W>,
-    tracker: LagTracker<'m, W>,
+    pub tracker: LagTracker<'m, W>,
     clients: SetId,
     flows: Vec<Flow<W>>,
     /// For each shard, its last current writers, even while it has none.

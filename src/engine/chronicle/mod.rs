@@ -4,7 +4,7 @@
 mod lost_writes;
 
 use super::event_loop::EventLoop;
-use super::replication_lag::DataLoss;
+use super::replication_lag::{DataLoss, RunningLoss};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{Flow, Nanos, NodeSet, SetId, State, Timer};
 use crate::diagnostic::{Diagnostic, message};
@@ -162,6 +162,19 @@ impl<'m, const W: usize> Chronicle<'m, W> {
         }
         self.incidents.sort_by(|a, b| a.t_s.total_cmp(&b.t_s));
         (self.incidents, all)
+    }
+
+    /// The losses of each replicated system so far.
+    pub fn running_losses(&self) -> Vec<RunningLoss> {
+        self.writes
+            .iter()
+            .map(|one| one.tracker.running_loss())
+            .collect()
+    }
+
+    /// Whether a split brain is going on.
+    pub fn has_split_brain(&self) -> bool {
+        !self.ongoing.is_empty()
     }
 
     /// A split brain in a part that the service reads, or else the fencing of all nodes that it

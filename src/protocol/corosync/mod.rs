@@ -47,6 +47,7 @@
 //! path; stalled and full disks; changes of the configuration at run time; what else `votes` and
 //! `qdevice` name.
 
+mod ballot;
 mod links;
 mod qdevice;
 mod settings;
@@ -56,6 +57,7 @@ mod votes;
 use super::membership::Membership;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Node, NodeSet, Reason, SetId, Sets, Step, Timer, Timers,
 };
@@ -436,6 +438,10 @@ impl<const W: usize> Corosync<W> {
 impl<const W: usize> Automaton<W> for Corosync<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -13,6 +13,7 @@
 //! allow_downscale is marked as dangerous), changes of the configuration at run time,
 //! master_wins (no device of corosync 3 asks for it).
 
+use crate::automaton::voting::{Ballot, Voter};
 use crate::automaton::{
     Blueprint, Counter, Counters, Delay, Node, NodeSet, Reason, SetId, Sets, Step, Timer, Timers,
 };
@@ -269,6 +270,46 @@ impl<const W: usize> Votes<W> {
         } else {
             Reason::keyed("corosync.no_majority", ring).with([total, expected, needed])
         })
+    }
+
+    /// The votes of those `here` and of the device, out of the votes that a member expects.
+    pub(super) fn ballot(
+        &self,
+        node: Node,
+        (here, members): (NodeSet<W>, NodeSet<W>),
+        (host, has_device): (Option<Node>, bool),
+        step: &Step<'_, W>,
+    ) -> Ballot {
+        let (rules, expected) = (&self.rules, step.count(self.expected(node, node)));
+        // A lowered expectation is only a number: it does not say whose votes are missing.
+        let is_lowered = expected < self.votes(members) + rules.device_votes;
+        let voters = if is_lowered {
+            self.ring(node, step)
+        } else {
+            members
+        };
+        let device = Voter {
+            node: host,
+            kind: Some("device"),
+            votes: rules.device_votes,
+            counts: has_device,
+        };
+        let ballot =
+            Ballot::weighted(voters, here, &|voter| rules.votes[voter.index()]).with(device);
+        let absent = Voter {
+            node: None,
+            kind: Some("absent"),
+            votes: expected.saturating_sub(ballot.total()),
+            counts: false,
+        };
+        let ballot = ballot
+            .with(absent)
+            .needing(step.count(self.known.quorum.at(node)));
+        let breaks_tie = ballot.is_tie() && rules.tie_breaker.is_some();
+        ballot
+            .noting(rules.two_node, "two_node")
+            .noting(breaks_tie, "tie_breaker")
+            .noting(is_lowered, "lowered")
     }
 
     fn votes(&self, nodes: NodeSet<W>) -> u64 {

@@ -63,6 +63,7 @@ mod sync;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::narration::{Narrator, Remark};
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, Replication, SetId, Sets,
     State, Step, Timer, TimerClass, Timers,
@@ -445,6 +446,10 @@ impl<const W: usize> Narrator<W> for Drbd<W> {
 impl<const W: usize> Automaton<W> for Drbd<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        (self.settings.quorum != settings::Quorum::Off).then_some(self)
     }
 
     fn narrator(&self) -> Option<&dyn Narrator<W>> {

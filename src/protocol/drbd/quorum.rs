@@ -12,6 +12,7 @@
 
 use super::Drbd;
 use super::settings::Quorum;
+use crate::automaton::voting::{Ballot, Voting};
 use crate::automaton::{Node, NodeSet, Step};
 
 impl<const W: usize> Drbd<W> {
@@ -139,5 +140,30 @@ impl<const W: usize> Drbd<W> {
             }
         }
         step.put_private(self.own.errors, errors);
+    }
+}
+
+impl<const W: usize> Voting<W> for Drbd<W> {
+    fn observers(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.own.up) & step.get(self.world.running) & self.data
+    }
+
+    fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
+        let answering = step.get(self.world.reach.at(node))
+            & step.get(self.world.running)
+            & step.get(self.own.up);
+        let linked = step.get(self.own.linked.at(node)) & answering;
+        let (here, quorate) = (linked.with(node), self.suffices(node, linked, step));
+        let count = self.voters(node, here, step);
+        let voters = if count == self.data.len() {
+            self.data
+        } else {
+            here & self.data
+        };
+        Ballot::majority(voters, here)
+            .needing(self.settings.quorum.of(count) as u64)
+            .decided(quorate, if quorate { "diskless" } else { "redundancy" })
+            .noting(!quorate && self.has_quorum(node, step), "unnoticed")
+            .noting(voters != self.data, "left_out")
     }
 }

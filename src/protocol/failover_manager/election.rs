@@ -230,6 +230,28 @@ impl<const W: usize> FailoverManager<W> {
         }
     }
 
+    /// The running standbys that could hold an election.
+    pub(super) fn electors(&self, e: &Election<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.db.signals.readable)
+            .filter(|node| !step.get(e.own.voters.at(node)).is_empty())
+    }
+
+    /// The voters in a standby's copy of the table, and those of them that it sees.
+    pub(super) fn electorate(
+        &self,
+        e: &Election<W>,
+        standby: Node,
+        step: &Step<'_, W>,
+    ) -> (NodeSet<W>, NodeSet<W>) {
+        let voters = step.get(e.own.voters.at(standby)).with(standby);
+        let answering =
+            self.databases(step) & (step.get(self.db.signals.readable) | self.settings.witness);
+        (
+            voters,
+            voters & answering & self.db.servers.reach(standby, step),
+        )
+    }
+
     /// The candidate that a standby finds best. It is promoted only if it finds so itself.
     pub(super) fn elect(
         &self,
@@ -243,9 +265,7 @@ impl<const W: usize> FailoverManager<W> {
         if !(db.followers(primary, step) & readable).contains(standby) {
             return Err(no_replica);
         }
-        let voters = step.get(e.own.voters.at(standby)).with(standby);
-        let answering = self.databases(step) & (readable | self.settings.witness);
-        let visible = voters & answering & db.servers.reach(standby, step);
+        let (voters, visible) = self.electorate(e, standby, step);
         let monitored = visible & step.get(self.signals.acting);
         let promoted = monitored & step.get(db.signals.primary);
         if !promoted.is_empty() && !db.diverged(step).contains(standby) {

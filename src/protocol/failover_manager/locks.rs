@@ -6,6 +6,7 @@
 //! many passes as it needs to declare a primary down.
 
 use super::FailoverManager;
+use crate::automaton::voting::Ballot;
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Sets, Step, Timer, Waits};
 use crate::protocol::Site;
 use crate::scenario::error::Result;
@@ -60,12 +61,23 @@ impl<const W: usize> FailoverManager<W> {
         })
     }
 
-    fn can_win(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> bool {
-        let counted = match l.of_all {
+    fn counted(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        match l.of_all {
             true => self.db.servers.members,
             false => self.answering(monitor, step),
-        };
-        2 * self.within_reach(l, monitor, step).len() > counted.len()
+        }
+    }
+
+    pub(super) fn lock_ballot(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> Ballot {
+        Ballot::majority(
+            self.counted(l, monitor, step),
+            self.within_reach(l, monitor, step),
+        )
+        .noting(true, "locks")
+    }
+
+    fn can_win(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> bool {
+        2 * self.within_reach(l, monitor, step).len() > self.counted(l, monitor, step).len()
     }
 
     fn acquire(&self, l: Locks, monitor: Node, step: &mut Step<'_, W>) {

@@ -27,6 +27,7 @@
 //! failed recovery of Orchestrator leaves behind.
 
 mod api_server;
+mod ballot;
 mod commits;
 mod election;
 mod fencing;
@@ -43,6 +44,7 @@ use super::optional_set::OptionalSet;
 use super::streaming::{self, Diverged, Streaming};
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::narration::Narrator;
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Mark, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
     Timer, Waits,
@@ -304,6 +306,10 @@ impl<const W: usize> Protocol<W> for FailoverManager<W> {
 impl<const W: usize> Automaton<W> for FailoverManager<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        (self.election.is_some() || self.locks.is_some()).then_some(self)
     }
 
     fn narrator(&self) -> Option<&dyn Narrator<W>> {

@@ -75,6 +75,7 @@
 //! while it waits for a primary component, and positions finer than the sequence of primary views.
 //! garbd keeps its view on disk as mariadbd does.
 
+mod ballot;
 mod flows;
 mod gather;
 mod gray;
@@ -90,6 +91,7 @@ use super::generations::Generations;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::gray::Gray;
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
     Timer, Timers,
@@ -391,6 +393,10 @@ impl<const W: usize> Galera<W> {
 impl<const W: usize> Automaton<W> for Galera<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
     }
 
     fn replication(&self) -> Option<&dyn Replication<W>> {

@@ -78,7 +78,7 @@ impl<const W: usize> Galera<W> {
     }
 
     /// The newest primary component that any of these was in.
-    fn last_of(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn last_of(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let newest = self.newest(self.identified(nodes, step), step);
         newest.map_or(NodeSet::EMPTY, |node| self.last_primary(node, step))
     }

@@ -41,7 +41,7 @@ impl<const W: usize> Galera<W> {
         k.sequence.close_gaps(self.members, step);
     }
 
-    fn goodbyes(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn goodbyes(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let left = |node| step.get(self.known.left.at(node));
         (nodes & step.get(self.known.bereft))
             .iter()

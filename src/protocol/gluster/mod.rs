@@ -69,6 +69,7 @@
 //! anybody gave up; glusterd apart from its brick; a brick that stops and starts
 //! in one instant.
 
+mod ballot;
 mod connection;
 mod copies;
 mod flows;
@@ -77,6 +78,7 @@ mod reasons;
 mod settings;
 
 use super::{About, Protocol, Site, names};
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Node, NodeSet, Reason, Replication, SetId, Sets, Step, Timer,
     TimerClass, Timers,
@@ -395,6 +397,10 @@ impl<const W: usize> Protocol<W> for Gluster<W> {}
 impl<const W: usize> Automaton<W> for Gluster<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
     }
 
     fn replication(&self) -> Option<&dyn Replication<W>> {

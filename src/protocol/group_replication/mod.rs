@@ -37,6 +37,7 @@
 //! after `force_members` on the wrong side (those left out are expelled here), ClusterSet.
 
 mod actions;
+mod ballot;
 mod gray;
 mod settings;
 
@@ -45,6 +46,7 @@ use super::generations::Generations;
 use super::refusals::Refusals;
 use super::{About, Protocol, Site, by_node, names};
 use crate::automaton::gray::Gray;
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Flow, Mark, Node, NodeSet, ProcessCommand, Reason,
     Replication, SetId, State, Step, Timer, Waits,
@@ -493,6 +495,10 @@ impl<const W: usize> Protocol<W> for GroupReplication<W> {}
 impl<const W: usize> Automaton<W> for GroupReplication<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

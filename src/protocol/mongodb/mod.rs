@@ -40,6 +40,7 @@
 //! latency of up to 2 s that writes have for about 17 s after a change of the sync source (M). "No
 //! route to host", which can end a wait for a silent member early. Elections among dropped members.
 
+mod ballot;
 mod election;
 mod settings;
 mod sync;
@@ -48,6 +49,7 @@ use super::daemons::Daemons;
 use super::streaming::{self, Diverged, Quorum, Streaming};
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::narration::{Narrator, Remark};
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Flow, Mark, Nanos, Node, NodeSet, Reason, Replication,
     SetId, State, Step, Timer, Waits,
@@ -363,6 +365,10 @@ impl<const W: usize> Narrator<W> for Mongodb<W> {
 impl<const W: usize> Automaton<W> for Mongodb<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
     }
 
     fn narrator(&self) -> Option<&dyn Narrator<W>> {

@@ -34,12 +34,14 @@
 //! 0.1 s; the second for which a node disconnects from the third one; Khepri's elections; metadata that
 //! a restarted side loses. `autoheal` prefers the side with most clients, taken to be the largest.
 
+mod ballot;
 mod boot;
 mod partitions;
 
 use super::daemons::Daemons;
 use super::start_deadline::StartDeadline;
 use super::{About, Protocol, Site, names};
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Nanos, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
     Timers, Waits,
@@ -291,6 +293,10 @@ impl<const W: usize> Protocol<W> for Rabbitmq<W> {
 impl<const W: usize> Automaton<W> for Rabbitmq<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        (self.has_khepri || self.pause == Pause::InMinority).then_some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

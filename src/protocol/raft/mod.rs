@@ -38,6 +38,7 @@
 //! the backoff between the notifications of a ZooKeeper election.
 
 mod autopilot;
+mod ballot;
 mod election;
 mod gray;
 mod leases;
@@ -51,6 +52,7 @@ use super::generations::Generations;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::gray::Detector;
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Flow, Node, NodeSet, Reason, Replication, SetId, Sets,
     State, Step, Timer, Timers,
@@ -386,6 +388,10 @@ impl<const W: usize> Protocol<W> for Raft<W> {
 impl<const W: usize> Automaton<W> for Raft<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
     }
 
     fn replication(&self) -> Option<&dyn Replication<W>> {

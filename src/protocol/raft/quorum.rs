@@ -44,6 +44,10 @@ impl<const W: usize> Quorum<W> {
         !self.groups.is_empty()
     }
 
+    pub fn weight(&self, node: Node) -> u64 {
+        self.weights.get(node.index()).copied().unwrap_or(1)
+    }
+
     pub fn is_met(&self, nodes: NodeSet<W>, voters: NodeSet<W>) -> bool {
         match self.is_hierarchical() {
             false => 2 * (nodes & voters).len() > voters.len(),

@@ -72,6 +72,7 @@
 //! moves a shard as a whole); AOF loss (0-1 s of acknowledged writes at a power loss, M). With NT
 //! 15 s the rules are 1.4 s (7 %) quicker than the measurement.
 
+mod ballot;
 mod detect;
 mod election;
 mod flows;
@@ -84,6 +85,7 @@ mod settings;
 
 use super::full_disks::FullDisks;
 use super::{About, Protocol, Site, names};
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
     Timer, TimerClass, Timers,
@@ -426,6 +428,10 @@ impl<const W: usize> RedisCluster<W> {
 impl<const W: usize> Automaton<W> for RedisCluster<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
     }
 
     fn replication(&self) -> Option<&dyn Replication<W>> {

@@ -48,6 +48,7 @@
 //! vote (they do when they reach each other); quorums that differ between sentinels; data lost by a
 //! master without persistence that restarts before SDOWN.
 
+mod ballot;
 mod failover;
 mod flows;
 mod replicas;
@@ -55,6 +56,7 @@ mod settings;
 
 use super::full_disks::FullDisks;
 use super::{About, Protocol, Site, names};
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
     Timer, Timers,
@@ -368,6 +370,10 @@ impl<const W: usize> RedisSentinel<W> {
 impl<const W: usize> Automaton<W> for RedisSentinel<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
     }
 
     fn replication(&self) -> Option<&dyn Replication<W>> {

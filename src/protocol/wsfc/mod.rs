@@ -53,6 +53,7 @@ use super::hosted::{self, Hosted};
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, by_node, names};
 use crate::automaton::narration::{Narrator, Remark};
+use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Delay, Mark, Nanos, Node, NodeSet, Reason, SetId,
     State, Step, Timer, Timers,
@@ -269,6 +270,10 @@ impl<const W: usize> Protocol<W> for Wsfc<W> {
 impl<const W: usize> Automaton<W> for Wsfc<W> {
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -1,8 +1,9 @@
 //! Which nodes are the cluster, and which of them vote.
 
 use super::{Witness, Wsfc};
+use crate::automaton::voting::{Ballot, Voter, Voting};
 use crate::automaton::{
-    Command, Delay, KillTarget, Nanos, NodeSet, ProcessCommand, Reason, Step, Timer,
+    Command, Delay, KillTarget, Nanos, Node, NodeSet, ProcessCommand, Reason, Step, Timer,
 };
 use crate::protocol::hosted::{any_of, change, keep};
 
@@ -399,5 +400,43 @@ impl<const W: usize> Wsfc<W> {
             (true, false) => Reason::keyed("wsfc.no_witness", nodes).with([own, all]),
             _ => Reason::keyed("wsfc.no_majority", nodes).with([own, all]),
         })
+    }
+}
+
+impl<const W: usize> Voting<W> for Wsfc<W> {
+    fn observers(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.ready(step) | (step.get(self.signals.member) & self.beating(step))
+    }
+
+    fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
+        let (running, cluster) = (self.observers(step), step.get(self.own.cluster));
+        let group = self.extend(NodeSet::single(node), running, step);
+        let members = group & step.get(self.signals.member);
+        let here = members | group.when(members.is_empty());
+        let voters = step.get(self.signals.voter);
+        let (own, all) = self.votes(here, step);
+        let reaches = own > (here & voters).len();
+        // Only one side can lock the witness; the regroup decides which.
+        let rivals = (cluster & self.beating(step)) - here;
+        let has_rival = !self.largest(rivals, true, step).is_empty();
+        let is_contested =
+            reaches && has_rival && here.intersects(cluster) && self.has_majority(here, step);
+        let witness = Voter {
+            node: self.witness_host,
+            kind: Some("witness"),
+            votes: (all - voters.len()) as u64,
+            counts: reaches && !has_rival,
+        };
+        let ballot = Ballot::majority(voters, here).with(witness);
+        let quorate = ballot.quorate || here.intersects(step.get(self.own.forced));
+        let idle_witness = self.witness != Witness::None && all == voters.len();
+        ballot
+            .decided(quorate, "forced")
+            .noting(is_contested, "contested")
+            .noting(!quorate && !members.is_empty(), "unnoticed")
+            .noting(
+                self.dynamic && (voters != self.weighted || idle_witness),
+                "dynamic",
+            )
     }
 }
