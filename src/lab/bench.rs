@@ -199,7 +199,7 @@ impl Bench {
         }
         Ok(json!({
             "name": scenario.name,
-            "about": scenario.description,
+            "about": language.description(&scenario.description),
             "nodes": scenario.nodes.iter().map(|node| &node.name).collect::<Vec<_>>(),
             "components": components.collect::<Vec<_>>(),
             "processes": of_scenario.chain(managed).collect::<Vec<_>>(),

@@ -7,7 +7,8 @@ use crate::runner::conditions;
 use crate::scenario::Scenario;
 use crate::scenario::error::Result;
 use crate::scenario::fault_words::FaultWords;
-use crate::scenario::template::Template;
+use crate::scenario::library;
+use crate::scenario::template::{TEMPLATES, Template};
 use crate::scenario::waits::WaitWords;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -95,6 +96,17 @@ impl Language {
         template.or_else(design).unwrap_or(english).to_owned()
     }
 
+    /// The description of a scenario, translated if it is that of a template or a shipped design.
+    pub(super) fn description(&self, english: &str) -> String {
+        let template = TEMPLATES.iter().find(|one| one.about == english);
+        let mut designs = library::shipped_names().into_iter();
+        let design = designs.find(|name| library::description(name) == Some(english));
+        self.design(
+            template.map(|one| one.name).or(design).unwrap_or_default(),
+            english,
+        )
+    }
+
     /// What a machine says of itself while it is in a signal of such a protocol.
     pub fn label(&self, kind: &str, instance: &str, signal: &str) -> Option<Label> {
         let labels = &words::of(kind).signals;
@@ -142,8 +154,6 @@ mod tests {
     use super::*;
     use crate::automaton::NodeSet;
     use crate::protocol::{CATALOGUE, about};
-    use crate::scenario::library;
-    use crate::scenario::template::TEMPLATES;
 
     fn korean() -> Language {
         Language::named("ko").expect("sound texts")
