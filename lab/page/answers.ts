@@ -13,8 +13,15 @@ export type Question = { language: string } & (
   | { ask: "open"; subject: Subject }
   | { ask: "play"; subject: Subject; faults: string; until_s: number }
   | { ask: "study"; subject: Subject; set?: Record<string, string> }
-  | { ask: "exercise"; name: string; variation: number }
-  | { ask: "answer"; name: string; variation: number; said: string }
+  | { ask: "exercise"; name: string; text?: string; variation?: number; student?: string }
+  | {
+      ask: "answer";
+      name: string;
+      text?: string;
+      variation?: number;
+      student?: string;
+      said: string;
+    }
 );
 
 export interface Menu {
@@ -22,6 +29,8 @@ export interface Menu {
   designs: { design: string; about: string }[];
   /** With the variation whose numbers are one's own. */
   exercises: { name: string; title: string; variations: number; own: number }[];
+  /** With the names of their core exercises, and of the others. */
+  chapters: { title: string; exercises: string[]; further: string[] }[];
 }
 
 /** A warning or a note about a design or a result. */
@@ -220,23 +229,6 @@ export interface Studied {
     root_cause: { kind: string; share: number; says: string } | null;
   }[];
   diagnostics: Diagnostic[];
-}
-
-export interface Asked {
-  title: string;
-  situation: string;
-  question: string;
-  hint: string;
-  faults: string;
-  ask: { what: "state" | "nodes" | "number" | "seconds" | "next" | "nines" };
-}
-
-export interface Judged {
-  correct: boolean | null;
-  says?: string;
-  answer?: string;
-  explanation?: string;
-  rule?: string;
 }
 
 /** Why there is no answer. */

@@ -21,8 +21,7 @@ async function routeOf(hash: string): Promise<Route> {
   if (view === "course" || view === "design") {
     return { view };
   }
-  const place = await linked(hash);
-  return place ? { view: "sandbox", place } : { view: "sandbox" };
+  return { view: "sandbox", ...(await linked(hash)) };
 }
 
 export function App() {

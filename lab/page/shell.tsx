@@ -6,7 +6,7 @@ import type { Menu } from "./answers";
 import type { Results } from "./exercises/results";
 import { Icon } from "./icons";
 import { kept } from "./save";
-import type { Place } from "./situation";
+import type { Place, Task } from "./situation";
 import { type Code, useWords } from "./words";
 
 const VIEWS = ["course", "sandbox", "design"] as const;
@@ -15,6 +15,7 @@ const VIEWS = ["course", "sandbox", "design"] as const;
 export interface Route {
   view: (typeof VIEWS)[number];
   place?: Place | "broken";
+  task?: Task;
 }
 
 interface Shared {

@@ -32,6 +32,17 @@ export interface Place extends Situation {
   now?: number;
 }
 
+/** An exercise. A teacher's has the name of its file, and the text unless it is packed into the page. */
+export interface Task {
+  name: string;
+  text?: string;
+  /** From 1; by default the one that the student's name selects. */
+  variation?: number;
+}
+
+/** What a link opens. */
+export type Target = { place: Place } | { task: Task };
+
 async function through(
   bytes: Uint8Array<ArrayBuffer>,
   way: CompressionStream | DecompressionStream,
@@ -41,25 +52,43 @@ async function through(
 }
 
 /** The part of a link behind #. */
-export async function link(place: Place): Promise<string> {
-  const text = new TextEncoder().encode(JSON.stringify(place));
+export async function link(target: Target): Promise<string> {
+  if ("task" in target && target.task.text === undefined) {
+    const { name, variation } = target.task;
+    return `exercise=${encodeURIComponent(name)}${variation ? `&variation=${variation}` : ""}`;
+  }
+  const text = new TextEncoder().encode(JSON.stringify("task" in target ? target : target.place));
   const packed = await through(text, new CompressionStream("deflate-raw"));
   const letters = Array.from(packed, (byte) => String.fromCharCode(byte)).join("");
   return btoa(letters).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
 /** What such a part says; one that was written by hand is plain JSON. */
-export async function linked(hash: string): Promise<Place | "broken" | undefined> {
-  const text = decodeURIComponent(hash.replace(/^#/, ""));
-  if (!text) {
+export async function linked(hash: string): Promise<Target | { place: "broken" } | undefined> {
+  const part = hash.replace(/^#/, "");
+  if (!part) {
     return undefined;
   }
+  if (part.startsWith("exercise=")) {
+    const fields = new URLSearchParams(part);
+    const [name, variation] = [fields.get("exercise"), fields.get("variation")];
+    const isValid = name && /^[1-9]\d{0,5}$/.test(variation ?? "1");
+    return isValid
+      ? { task: variation ? { name, variation: Number(variation) } : { name } }
+      : { place: "broken" };
+  }
   try {
+    const text = decodeURIComponent(part);
     const json = text.startsWith("{") ? text : await unpacked(text);
-    const place = JSON.parse(json) as Partial<Place>;
-    return place.subject ? { acts: [], ...place, subject: place.subject } : "broken";
+    const { task, ...place } = JSON.parse(json) as Partial<Place> & { task?: Task };
+    if (typeof task?.name === "string") {
+      return { task };
+    }
+    return place.subject
+      ? { place: { acts: [], ...place, subject: place.subject } }
+      : { place: "broken" };
   } catch {
-    return "broken";
+    return { place: "broken" };
   }
 }
 

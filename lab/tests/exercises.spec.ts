@@ -1,75 +1,142 @@
-// Every exercise, answered right and wrong. The program knows what is right.
+// One exercise of each kind, and a teacher's file. tests/cli/exercise_facts.rs has all variations.
 
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { expect, type Page, test } from "@playwright/test";
-import { answer } from "./program";
+import { PROGRAM } from "./program";
 
-type What = "state" | "nodes" | "number" | "seconds" | "next" | "nines";
+const FILE = fileURLToPath(new URL("../../exercises/witness.toml", import.meta.url));
 
-const ANY: Record<What, string> = {
-  state: "up",
-  nodes: "nobody",
-  number: "0",
-  seconds: "1",
-  next: "nobody",
-  nines: "1",
-};
+let page: Page;
+test.describe.configure({ mode: "serial" });
+test.beforeAll(async ({ browser }) => {
+  page = await browser.newPage({ reducedMotion: "reduce" });
+  // As if the file were packed into the page.
+  await page.addInitScript(
+    (text) => {
+      new MutationObserver((_, observer) => {
+        if (document.head) {
+          const textContent = JSON.stringify([{ name: "packed.toml", text }]);
+          const fields = { type: "application/json", id: "quorate-exercises", textContent };
+          document.head.append(Object.assign(document.createElement("script"), fields));
+          observer.disconnect();
+        }
+      }).observe(document, { childList: true, subtree: true });
+    },
+    readFileSync(FILE, "utf8").replace("A witness at a third site", "<b>Packed</b>"),
+  );
+  await page.goto("");
+});
+test.afterAll(() => page.close());
 
-/** Gives an answer in the way that the page offers. */
-async function say(page: Page, what: What, said: string): Promise<void> {
-  const panel = page.locator(".exercise");
-  if (what === "state" || what === "next") {
-    await panel.getByRole("button", { name: said, exact: true }).click();
-  } else if (what === "nodes") {
-    for (const name of said === "nobody" ? [] : said.split(", ")) {
-      await panel.getByLabel(name, { exact: true }).check();
-    }
-    await panel.locator("button[type=submit]").click();
-  } else {
-    await panel.getByLabel("Your answer").fill(said);
-    await panel.getByRole("button", { name: "Submit" }).click();
-  }
+const press = (name: string) => page.getByRole("button", { name, exact: true }).click();
+const shows = (selector: string, text: string | RegExp) =>
+  expect(page.locator(selector)).toContainText(text, { timeout: 30_000 });
+
+async function follow(link: string): Promise<void> {
+  await page.evaluate((hash) => {
+    location.hash = hash;
+  }, link);
+  await expect(page.locator(".exercise h2")).toBeFocused();
 }
 
-const { exercises } = JSON.parse(answer({ ask: "menu" })) as {
-  exercises: { name: string; title: string }[];
-};
-
-test("there is a course", () => expect(exercises.length).toBeGreaterThanOrEqual(20));
-
-for (const { name, title } of exercises) {
-  test(`${name}: right and wrong`, async ({ page }) => {
-    const asked = JSON.parse(answer({ ask: "exercise", name, variation: 1 }));
-    const what = asked.ask.what as What;
-    const judged = answer({ ask: "answer", name, variation: 1, said: ANY[what] });
-    const right = (JSON.parse(judged).answer as string).split(" to ")[0]?.replace(/ s$/, "") ?? "";
-    const { nodes } = JSON.parse(
-      answer({ ask: "open", subject: { exercise: name, variation: 1 } }),
-    ) as { nodes: string[] };
-    const other = right === "nobody" ? (nodes[0] ?? "") : "nobody";
-    const wrong: Record<What, string> = {
-      state: right === "up" ? "down" : "up",
-      nodes: other,
-      next: other,
-      number: String(Number(right) + 1),
-      seconds: "100000",
-      nines: "40",
-    };
-    await page.goto("");
-    for (const [said, verdict] of [
-      [wrong[what], "Incorrect."],
-      [right.split(", ")[0] && what === "next" ? (right.split(", ")[0] ?? "") : right, "Correct."],
-    ] as const) {
-      await page.getByRole("button", { name: "Exercises" }).click();
-      await page.getByRole("dialog").getByRole("button", { name: title }).first().click();
-      await expect(page.locator(".question")).toBeVisible();
-      await say(page, what, said);
-      await expect(page.locator(".judged")).toContainText(verdict, { timeout: 30_000 });
-      await expect(page.locator(".rule")).toBeVisible();
-    }
-    const saved = await page.evaluate(() => localStorage.getItem("quorate-results"));
-    expect(JSON.parse(saved ?? "{}").answers).toMatchObject([
-      { correct: false },
-      { correct: true },
-    ]);
-  });
+async function type(said: string): Promise<void> {
+  await page.getByLabel("Your answer").fill(said);
+  await page.keyboard.press("Enter");
 }
+
+test("the list has the packed exercise and six chapters, and the keyboard answers", async () => {
+  await expect(page.locator(".exercise-list h3")).toHaveCount(7, { timeout: 30_000 });
+  await press("<b>Packed</b>");
+  await expect(page.locator(".exercise h2")).toBeFocused();
+  await expect(page.locator(".choices button")).toHaveText(["yes", "no"]);
+  await shows(".board", "site2");
+  await page.keyboard.press("Tab");
+  await page.keyboard.press("Enter");
+  await shows(".judged", "Incorrect. The answer: no");
+  await expect(page.locator(".judged")).toBeFocused();
+  await press("한국어");
+  await shows(".judged", "정답: 아니요");
+  await press("English");
+  await shows(".judged", "Incorrect.");
+  const saved = await page.evaluate(() => localStorage.getItem("quorate-results"));
+  expect(JSON.parse(saved ?? "{}").answers).toEqual([
+    { exercise: "packed.toml", variation: 1, said: "yes", correct: false },
+  ]);
+});
+
+test("the board stops at the moment in question, although the service returns later", async () => {
+  await follow("exercise=silent-node");
+  await press("no");
+  await shows(".judged", "Correct.");
+  await shows(".downtime", "4 min");
+  await shows(".verdict .state", "down");
+});
+
+test("the board plays the loss that was asked about, and then takes more faults", async () => {
+  await follow("exercise=next-loss&variation=3");
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await page.locator(".choices").getByText("server1").click();
+  await shows(".judged", "Incorrect. The answer: server3");
+  await shows(".downtime", "10 min");
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await press("Power on server3");
+  await shows(".verdict .state", "up");
+});
+
+test("sets, seconds and nines are graded", async () => {
+  await follow("exercise=two-masters");
+  await page.getByRole("checkbox", { name: "lb1" }).check();
+  await page.getByRole("checkbox", { name: "lb2" }).check();
+  await press("Submit");
+  await shows(".judged", "Correct.");
+  await follow("exercise=lost-writes");
+  await type("many");
+  await shows(".exercise", "not a valid answer");
+  await type("2");
+  await shows(".judged", "Correct.");
+  await shows(".counters .lost", "2 s");
+  await follow("exercise=eight-nines");
+  await type("8");
+  await shows(".workings", /3\.2 nines.*exact.*down at once/);
+  await shows(".verdict .state", "down");
+});
+
+test("a teacher's file is answered, collected and shared unanswered", async () => {
+  await press("Exercises");
+  await page.getByLabel("Your name").fill("C");
+  await page.getByLabel("Open an exercise file").setInputFiles(FILE);
+  await press("no");
+  await shows(".judged", "Correct.");
+  await press("Exercises");
+  const download = page.waitForEvent("download");
+  await press("Save my answers for the teacher");
+  const folder = test.info().outputPath("answers");
+  await (await download).saveAs(`${folder}/c.json`);
+  const collect = ["exercise", "collect", folder, "--exercise", FILE, "--format", "csv"];
+  expect(execFileSync(PROGRAM, collect, { stdio: "pipe" }).toString()).toContain(
+    "witness.toml,1,no,1",
+  );
+  await press("Close");
+
+  await press("Share");
+  await press("Copy a link to this question");
+  const { hash } = new URL(await page.locator(".address").inputValue());
+  await follow("exercise=majority");
+  await follow(hash);
+  await shows(".exercise h2", "A witness");
+  await expect(page.locator(".judged")).toHaveCount(0);
+});
+
+test("a dropped file with a mistake says where it is", async () => {
+  await page.evaluate(
+    (text) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([text], "mine.toml"));
+      dispatchEvent(new DragEvent("drop", { dataTransfer }));
+    },
+    readFileSync(FILE, "utf8").replace("lesson", "lessn"),
+  );
+  await shows(".exercise .problem", /mine\.toml.*line 2/);
+});

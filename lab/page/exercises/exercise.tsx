@@ -1,248 +1,187 @@
-// Somebody says first what will happen, and then sees it.
+// One exercise: the student predicts, and the board then plays to the moment in question.
 
-import { useEffect, useState } from "preact/hooks";
-import type { Asked, Bench, Judged, Menu } from "../answers";
-import { Dialog } from "../dialog";
-import { ask } from "../engine";
-import { save } from "../save";
-import { useWords } from "../words";
-import { first, type Results } from "./results";
-
-export interface Task {
-  name: string;
-  /** From 1 on. */
-  variation: number;
-}
-
-interface ExercisesProps {
-  menu: Menu;
-  mine: Results;
-  keep(results: Results): void;
-  open(task: Task): void;
-  close(): void;
-}
-
-export function Exercises({ menu, mine, keep, open, close }: ExercisesProps) {
-  const words = useWords();
-  const answered = first(mine);
-  const right = [...answered.values()].filter(Boolean).length;
-  const signs = { true: " ✓", false: " ✕", undefined: "" };
-  return (
-    <Dialog title={words.exercises} close={close}>
-      <p class="soft">{words.say}</p>
-      <p class="buttons">
-        <label>
-          {words.your_name}{" "}
-          <input
-            value={mine.student}
-            onInput={(event) => keep({ ...mine, student: event.currentTarget.value })}
-          />
-        </label>
-        {answered.size > 0 && (
-          <>
-            <span>{words.answered(right, answered.size)}</span>
-            <button
-              type="button"
-              disabled={!mine.student.trim()}
-              onClick={() => save(`${mine.student}.json`, JSON.stringify(mine, null, 2))}
-            >
-              {words.save_answers}
-            </button>
-          </>
-        )}
-      </p>
-      <ol class="menu">
-        {menu.exercises.map(({ name, title, own }) => (
-          <li key={name}>
-            <button type="button" onClick={() => open({ name, variation: own })}>
-              <b>{title}</b>
-              {signs[`${answered.get(name)}`]}
-            </button>
-          </li>
-        ))}
-      </ol>
-    </Dialog>
-  );
-}
+import type { ComponentChildren } from "preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Problem as Failure } from "../answers";
+import { ask, latest } from "../engine";
+import { Problem } from "../problem";
+import { useShell } from "../shell";
+import type { Task } from "../situation";
+import type { Simulation } from "../stage/simulation";
+import { clock, useTexts, useWords } from "../words";
+import type { Asked, Graded, Judged } from "./answers";
+import { Form } from "./form";
+import { withText } from "./own";
+import { TEXTS } from "./words";
 
 interface Props {
+  simulation: Simulation;
+  /** Read once: another task needs another `key`. */
   task: Task;
-  menu: Menu;
-  bench: Bench;
-  /** Remembers an answer. */
-  answered(answer: Results["answers"][number]): void;
-  /** Plays what the exercise does to the cluster. */
-  reveal(faults: string): void;
-  open(task: Task): void;
-  end(): void;
+  onAsked?(asked: Asked): void;
+  onAnswered?(correct: boolean): void;
+  /** Further buttons. */
+  children?: ComponentChildren;
 }
 
-export function Exercise({ task, menu, bench, answered, reveal, open, end }: Props) {
-  const words = useWords();
+/** The faults of an exercise reach the board only with the answer. */
+export function isUnanswered(simulation: Simulation): boolean {
+  return simulation.situation?.script === undefined;
+}
+
+export function Exercise(props: Props) {
+  const [task, setTask] = useState(() => withText(props.task));
+  const vary = (variation: number) => setTask({ ...task, variation });
+  return <Variation key={task.variation ?? 0} {...props} task={task} vary={vary} />;
+}
+
+function Variation(props: Props & { vary(variation: number): void }) {
+  const { simulation, task, vary, children } = props;
+  const texts = useTexts(TEXTS);
+  const language = useWords().code;
+  const shell = useShell();
   const [asked, setAsked] = useState<Asked>();
+  const [said, setSaid] = useState<string>();
   const [judged, setJudged] = useState<Judged>();
-  const [said, setSaid] = useState("");
-  const [isHinted, setHinted] = useState(false);
-  const { name, variation } = task;
-  const language = words.code;
-  useEffect(() => {
-    setAsked(undefined);
-    ask<Asked>({ ask: "exercise", language, name, variation }).then(setAsked);
-  }, [name, variation, language]);
-  if (!asked) {
-    return null;
+  const [problem, setProblem] = useState<Failure>();
+  const graded = judged?.correct === null ? undefined : judged;
+  const heading = useRef<HTMLHeadingElement>(null);
+  // A name that is entered after the answer must not change the question.
+  const student = useRef("");
+  if (said === undefined) {
+    student.current = shell.results.student;
   }
-  const judge = async (answer: string) => {
-    setSaid(answer);
-    const found = await ask<Judged>({ ask: "answer", language, name, variation, said: answer });
-    setJudged(found);
-    const { correct } = found;
-    if (typeof correct === "boolean") {
-      answered({ exercise: name, variation, said: answer, correct });
-      reveal(asked.faults);
+  const request = { ...task, language, student: student.current };
+
+  const play = ({ subject, service }: Asked, show?: Graded["show"]) => {
+    if (show) {
+      const until = show.faults ? show.at_s : 0;
+      const runs = !matchMedia("(prefers-reduced-motion: reduce)").matches;
+      simulation.show(
+        { subject, script: show.faults, acts: [] },
+        { now: runs ? 0 : until, runs, until },
+      );
+    } else {
+      simulation.show({ subject, acts: [] });
+    }
+    simulation.selectService(service ?? undefined);
+  };
+
+  // Both requests are repeated in a new language, which must neither replay nor count again.
+  useEffect(() => {
+    const got = (found: Asked) => {
+      if (found.variation !== asked?.variation) {
+        play(found);
+      }
+      setAsked(found);
+      props.onAsked?.(found);
+    };
+    return latest(ask<Asked>({ ...request, ask: "exercise" }), got, setProblem);
+  }, [language, request.student]);
+  useEffect(() => {
+    if (said !== undefined) {
+      return latest(ask<Judged>({ ...request, ask: "answer", said }, true), setJudged, setProblem);
+    }
+  }, [language, said]);
+  useLayoutEffect(() => {
+    if (asked && graded && said !== undefined) {
+      const { correct } = graded;
+      const given = { exercise: task.name, variation: asked.variation, said, correct };
+      shell.setResults({ ...shell.results, answers: [...shell.results.answers, given] });
+      play(asked, graded.show);
+      props.onAnswered?.(correct);
+    }
+  }, [graded !== undefined]);
+  useEffect(() => heading.current?.focus(), [asked !== undefined]);
+
+  const isGrading = said !== undefined && !judged;
+  const answer = (next: string) => {
+    if (!isGrading && next !== said) {
+      setJudged(undefined);
+      setSaid(next);
     }
   };
-  const place = menu.exercises.findIndex((exercise) => exercise.name === name);
-  const next = menu.exercises[place + 1];
-  const variations = menu.exercises[place]?.variations ?? 1;
-  const isOver = typeof judged?.correct === "boolean";
   return (
     <section class="exercise">
-      <h2>{asked.title}</h2>
-      <p>{asked.situation}</p>
-      <p class="question">{plain(asked)}</p>
-      {!isOver && <Answers asked={asked} bench={bench} said={said} say={setSaid} judge={judge} />}
-      {!isOver && (
-        <p>
-          {isHinted ? (
-            <em>{asked.hint}</em>
+      {problem && <Problem problem={problem} />}
+      {asked && !problem && (
+        <>
+          <h2 ref={heading} tabIndex={-1}>
+            {asked.title}
+          </h2>
+          <p>{asked.situation}</p>
+          <p class="question">{asked.question}</p>
+          {graded ? (
+            <Verdict
+              asked={asked}
+              said={said}
+              graded={graded}
+              again={() => play(asked, graded.show)}
+            />
           ) : (
-            <button type="button" onClick={() => setHinted(true)}>
-              {words.hint}
-            </button>
+            <>
+              <Form key={asked.variation} asked={asked} answer={answer} />
+              <p role="status" class={judged ? "bad" : "soft"}>
+                {isGrading ? texts.grading : judged && texts.not_understood}
+              </p>
+              <details>
+                <summary>{texts.hint}</summary>
+                {asked.hint}
+              </details>
+            </>
           )}
-        </p>
+        </>
       )}
-      <div role="status">
-        {judged && !isOver && <p class="bad">{words.not_understood}</p>}
-        {judged && isOver && (
-          <>
-            <p class={`judged ${judged.correct ? "good" : "bad"}`}>
-              {judged.correct ? `✓ ${words.right}` : `✕ ${words.wrong}`}{" "}
-              {words.the_answer(judged.answer ?? "")}
-            </p>
-            {!judged.correct && <p class="soft">{words.said(said)}</p>}
-            <p>{judged.explanation}</p>
-            <p class="rule">
-              <b>{words.rule}:</b> {judged.rule}
-            </p>
-          </>
-        )}
-      </div>
-      <p class="buttons">
-        {isOver && next && (
-          <button
-            type="button"
-            class="main"
-            onClick={() => open({ name: next.name, variation: next.own })}
-          >
-            {words.next_exercise}
+      <p class="buttons onward">
+        {children}
+        {asked && asked.variations > 1 && (
+          <button type="button" onClick={() => vary((asked.variation % asked.variations) + 1)}>
+            {texts.variation}
           </button>
         )}
-        {variations > 1 && (
-          <button
-            type="button"
-            onClick={() => open({ name, variation: (variation % variations) + 1 })}
-          >
-            {words.other_numbers}
-          </button>
-        )}
-        <button type="button" onClick={end}>
-          {words.end_exercise}
-        </button>
       </p>
     </section>
   );
 }
 
-/** The question without the words that somebody would have to type in a terminal. */
-function plain({ question, ask }: Asked): string {
-  const hasButtons = ["state", "nodes", "next"].includes(ask.what);
-  return hasButtons ? question.replace(/\s*\([^()]*\)\s*$/, "") : question;
-}
-
-interface AnswersProps {
+interface VerdictProps {
   asked: Asked;
-  bench: Bench;
-  said: string;
-  say(answer: string): void;
-  judge(answer: string): void;
+  said: string | undefined;
+  graded: Graded;
+  again(): void;
 }
 
-/** Buttons where the answer is one of a few, else a field. */
-function Answers({ asked, bench, said, say, judge }: AnswersProps) {
-  const words = useWords();
-  const { what } = asked.ask;
-  const choice = (answer: string, text: string) => (
-    <button key={answer} type="button" onClick={() => judge(answer)}>
-      {text}
-    </button>
-  );
-  if (what === "state") {
-    const { up, read_only, down } = words.states;
-    return (
-      <p class="buttons">
-        {choice("up", up)}
-        {choice("read only", read_only)}
-        {choice("down", down)}
-      </p>
-    );
-  }
-  if (what === "next") {
-    return (
-      <p class="buttons">
-        {bench.nodes.map((node) => choice(node, node))}
-        {choice("nobody", words.nobody)}
-      </p>
-    );
-  }
-  const submit = (event: Event) => {
-    event.preventDefault();
-    judge(said || (what === "nodes" ? "nobody" : ""));
-  };
-  if (what === "nodes") {
-    const names = said.split(",").filter(Boolean);
-    const turn = (node: string) =>
-      say((names.includes(node) ? names.filter((name) => name !== node) : [...names, node]).join());
-    return (
-      <form class="buttons" onSubmit={submit}>
-        {bench.nodes.map((node) => (
-          <label key={node}>
-            <input type="checkbox" checked={names.includes(node)} onChange={() => turn(node)} />{" "}
-            {node}
-          </label>
-        ))}
-        <button type="submit" class={names.length > 0 ? "main" : ""}>
-          {names.length > 0 ? words.check : words.nobody}
-        </button>
-      </form>
-    );
-  }
+function Verdict({ asked, said, graded, again }: VerdictProps) {
+  const texts = useTexts(TEXTS);
+  const verdict = useRef<HTMLParagraphElement>(null);
+  useLayoutEffect(() => verdict.current?.focus(), []);
+  const { correct, show } = graded;
+  const shown = asked.ask.what === "nines" ? texts.shows_example : texts.stops_at(clock(show.at_s));
   return (
-    <form class="buttons" onSubmit={submit}>
-      <label>
-        <span class="hidden">{words.answer}</span>
-        <input
-          inputMode="decimal"
-          size={6}
-          value={said}
-          onInput={(event) => say(event.currentTarget.value)}
-        />{" "}
-        {words.units[what]}
-      </label>
-      <button type="submit" class="main" disabled={!said.trim()}>
-        {words.check}
-      </button>
-    </form>
+    <>
+      <p class={`judged ${correct ? "good" : "bad"}`} ref={verdict} tabIndex={-1}>
+        {correct ? `✓ ${texts.right}` : `✕ ${texts.wrong}`} {texts.the_answer}: {graded.says}
+      </p>
+      <p class="soft">
+        {texts.answer}: {asked.choices.find((one) => one.said === said)?.label ?? said}
+      </p>
+      <p>{graded.explanation}</p>
+      <ul class="workings">
+        {graded.notes.map((note) => (
+          <li key={note}>{note}</li>
+        ))}
+      </ul>
+      <p class="rule">
+        <b>{texts.rule}:</b> {graded.rule}
+      </p>
+      {show.faults && (
+        <p class="soft">
+          {show.lost ? texts.shows_loss(show.lost) : shown}{" "}
+          <button type="button" onClick={again}>
+            {texts.again}
+          </button>
+        </p>
+      )}
+    </>
   );
 }

@@ -2,16 +2,20 @@
 
 import { useCallback, useEffect, useState } from "preact/hooks";
 import type { Subject } from "../answers";
-import { Exercise, Exercises, type Task } from "../exercises/exercise";
+import type { Asked } from "../exercises/answers";
+import { Exercise, isUnanswered } from "../exercises/exercise";
+import { Exercises, following } from "../exercises/list";
+import { PACKED, taskIn } from "../exercises/own";
+import { TEXTS as EXERCISE_TEXTS } from "../exercises/words";
 import { Problem } from "../problem";
 import { Header, useShell } from "../shell";
-import type { Situation } from "../situation";
+import type { Situation, Task } from "../situation";
 import { worstService } from "../stage/outages";
 import { useSimulation } from "../stage/simulation";
 import { Stage } from "../stage/stage";
 import { useTexts, useWords } from "../words";
 import { Chooser, written } from "./chooser";
-import { Share } from "./share";
+import { Share, ShareQuestion } from "./share";
 import { Studies, type Study } from "./study";
 import { TEXTS } from "./words";
 
@@ -22,32 +26,45 @@ type Window = "choose" | "exercises" | "study" | "share";
 export function Sandbox() {
   const words = useWords();
   const texts = useTexts(TEXTS);
-  const { navigate, route, menu, results, setResults } = useShell();
+  const exerciseTexts = useTexts(EXERCISE_TEXTS);
+  const { navigate, route, menu } = useShell();
   const simulation = useSimulation();
   const { situation, bench, moment, clock, show } = simulation;
-  const [window_, setWindow] = useState<Window>();
+  const [window_, setWindow] = useState<Window | undefined>(
+    PACKED.length > 0 && !location.href.includes("#") ? "exercises" : undefined,
+  );
   const [task, setTask] = useState<Task>();
+  const [asked, setAsked] = useState<Asked>();
   /** Counts the openings, so that the same exercise can start again. */
   const [turn, setTurn] = useState(0);
   const [studies, setStudies] = useState<Study[]>([]);
 
+  const openTask = useCallback((task: Task | undefined) => {
+    setTask(task);
+    setAsked(undefined);
+    setTurn((turn) => turn + 1);
+    setWindow(undefined);
+  }, []);
   const open = useCallback(
-    (subject: Subject, task?: Task) => {
-      show({ subject, acts: [] });
-      setTask(task);
-      setTurn((turn) => turn + 1);
-      setWindow(undefined);
+    (subject: Subject) => {
+      const task = taskIn(subject);
+      openTask(task);
+      if (!task) {
+        show({ subject, acts: [] });
+      }
     },
-    [show],
+    [show, openTask],
   );
-  const openTask = (task: Task) => open({ exercise: task.name, variation: task.variation }, task);
 
   const { place } = route;
   useEffect(() => {
+    if (route.task) {
+      return openTask(route.task);
+    }
     const found = place === "broken" ? undefined : place;
     setTask(undefined);
     show(found ?? START, { now: found?.now ?? 0, runs: false });
-  }, [place, show]);
+  }, [place, route.task, show, openTask]);
   useEffect(() => {
     const over = (event: DragEvent) => event.preventDefault();
     const drop = async (event: DragEvent) => {
@@ -67,13 +84,14 @@ export function Sandbox() {
 
   const subject = situation?.subject;
   const service = simulation.service ?? worstService(simulation.story?.moments ?? [], clock.now);
-  const isAsked = task !== undefined && situation?.script === undefined;
+  const isAsked = task !== undefined && isUnanswered(simulation);
+  const next = task && asked && menu && !isAsked && following(task, menu);
   const template = subject && "template" in subject ? subject : undefined;
   const known = menu?.templates.find((one) => one.template === template?.template);
   const count = template?.nodes ?? known?.nodes ?? 1;
   const titleOf = (): string => {
     if (task) {
-      return menu?.exercises.find((one) => one.name === task.name)?.title ?? "";
+      return asked?.title ?? "";
     }
     const design = subject && "design" in subject ? subject.design : undefined;
     return (template && words.titles[template.template]) ?? design ?? bench?.name ?? "";
@@ -81,7 +99,12 @@ export function Sandbox() {
   const [least, most] = known?.range ?? [1, 1];
   const resize = (nodes: number) => template && open({ template: template.template, nodes });
   const tools = (["exercises", "study", "share"] as const).map((name) => (
-    <button key={name} type="button" onClick={() => setWindow(name)}>
+    <button
+      key={name}
+      type="button"
+      disabled={isAsked && name === "study"}
+      onClick={() => setWindow(name)}
+    >
       {words[name]}
     </button>
   ));
@@ -119,17 +142,20 @@ export function Sandbox() {
       </Header>
       <Stage simulation={simulation} isLocked={isAsked} isGuided={task !== undefined}>
         {place === "broken" && <Problem problem={{ message: words.broken_link }} />}
-        {task && menu && bench && situation && (
-          <Exercise
-            key={turn}
-            task={task}
-            menu={menu}
-            bench={bench}
-            answered={(answer) => setResults({ ...results, answers: [...results.answers, answer] })}
-            reveal={(script) => show({ ...situation, script, acts: [] }, { now: 0, runs: true })}
-            open={openTask}
-            end={() => setTask(undefined)}
-          />
+        {task && (
+          <Exercise key={turn} simulation={simulation} task={task} onAsked={setAsked}>
+            {next && (
+              <button type="button" class="main" onClick={() => openTask(next)}>
+                {exerciseTexts.next}
+              </button>
+            )}
+            <button
+              type="button"
+              onClick={() => (situation ? setTask(undefined) : open(START.subject))}
+            >
+              {exerciseTexts.end}
+            </button>
+          </Exercise>
         )}
         {moment && !task && situation?.acts.length === 0 && clock.now === 0 && (
           <section class="invitation">
@@ -149,13 +175,7 @@ export function Sandbox() {
         <Chooser menu={menu} open={open} close={() => setWindow(undefined)} />
       )}
       {menu && window_ === "exercises" && (
-        <Exercises
-          menu={menu}
-          mine={results}
-          keep={setResults}
-          open={openTask}
-          close={() => setWindow(undefined)}
-        />
+        <Exercises menu={menu} open={openTask} close={() => setWindow(undefined)} />
       )}
       {menu && subject && window_ === "study" && (
         <Studies
@@ -168,7 +188,10 @@ export function Sandbox() {
           close={() => setWindow(undefined)}
         />
       )}
-      {bench && situation && window_ === "share" && (
+      {task && asked && window_ === "share" && (
+        <ShareQuestion task={task} asked={asked} close={() => setWindow(undefined)} />
+      )}
+      {!task && bench && situation && window_ === "share" && (
         <Share
           bench={bench}
           place={{ ...situation, now: clock.now }}

@@ -3,15 +3,18 @@
 import { useState } from "preact/hooks";
 import type { Bench } from "../answers";
 import { Dialog } from "../dialog";
+import type { Asked } from "../exercises/answers";
+import { TEXTS } from "../exercises/words";
 import { save } from "../save";
-import { link, type Place, script } from "../situation";
-import { useWords } from "../words";
+import { link, type Place, script, type Target, type Task } from "../situation";
+import { useTexts, useWords } from "../words";
 
-export function Share({ bench, place, close }: { bench: Bench; place: Place; close(): void }) {
+function CopyLink({ target, label }: { target: Target; label: string }) {
   const words = useWords();
   const [copied, setCopied] = useState<string>();
+  const isLocal = ["", "127.0.0.1", "localhost"].includes(location.hostname);
   const copy = async () => {
-    const address = new URL(`#${await link(place)}`, location.href).href;
+    const address = new URL(`#${await link(target)}`, location.href).href;
     history.replaceState(null, "", address);
     try {
       await navigator.clipboard.writeText(address);
@@ -21,15 +24,43 @@ export function Share({ bench, place, close }: { bench: Bench; place: Place; clo
     setCopied(address);
   };
   return (
-    <Dialog title={words.share} close={close}>
+    <>
       <p>
         <button type="button" onClick={copy}>
-          {words.copy_link}
+          {label}
         </button>{" "}
         {copied && <span role="status">{words.copied}</span>}
       </p>
-      {copied && location.hostname === "127.0.0.1" && <p>{words.only_here}</p>}
-      {copied && <input class="address" readOnly aria-label={words.copy_link} value={copied} />}
+      {copied && isLocal && <p>{words.only_here}</p>}
+      {copied && <input class="address" readOnly aria-label={label} value={copied} />}
+    </>
+  );
+}
+
+export function ShareQuestion({ task, asked, close }: { task: Task; asked: Asked; close(): void }) {
+  const texts = useTexts(TEXTS);
+  const [isOwn, setOwn] = useState(false);
+  const { variation: _, ...exercise } = task;
+  const shared = isOwn ? exercise : { ...exercise, variation: asked.variation };
+  return (
+    <Dialog title={useWords().share} close={close}>
+      <p>{texts.unanswered}</p>
+      {asked.variations > 1 && (
+        <label>
+          <input type="checkbox" checked={isOwn} onChange={() => setOwn(!isOwn)} />{" "}
+          {texts.own_variation}
+        </label>
+      )}
+      <CopyLink key={isOwn} target={{ task: shared }} label={texts.copy_link} />
+    </Dialog>
+  );
+}
+
+export function Share({ bench, place, close }: { bench: Bench; place: Place; close(): void }) {
+  const words = useWords();
+  return (
+    <Dialog title={words.share} close={close}>
+      <CopyLink target={{ place }} label={words.copy_link} />
       <p class="buttons">
         <button type="button" onClick={() => save("scenario.toml", bench.text)}>
           {words.save_scenario}

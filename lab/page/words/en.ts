@@ -178,32 +178,11 @@ export const en = {
   copy_link: "Copy a link to this state",
   copied: "Copied.",
   only_here:
-    "The link works only on this computer. To share it, send the two files or the standalone page (docs/lab.md).",
+    "This address works only on this computer. The part from # on also works after the address of any other copy of this page.",
   broken_link: "This link is incomplete. Copy the whole link and try again.",
   save_faults: "Save the fault script",
   save_scenario: "Save the scenario",
   replay: "To replay the two files on the command line:",
-
-  // exercises
-  question: "Question",
-  hint: "Hint",
-  say: "Predict the result, then watch the simulation.",
-  answer: "Your answer",
-  check: "Submit",
-  right: "Correct.",
-  wrong: "Incorrect.",
-  said: (answer: string): string => `Your answer: ${answer}`,
-  not_understood: "That is not a valid answer to this question. See the hint.",
-  the_answer: (answer: string): string => `The answer: ${answer}`,
-  rule: "Takeaway",
-  next_exercise: "Next exercise",
-  other_numbers: "Another variation",
-  end_exercise: "Back to the lab",
-  units: { seconds: "seconds", nines: "nines", number: "nodes" } as Record<string, string>,
-  your_name: "Your name",
-  save_answers: "Save my answers for the teacher",
-  answered: (right: number, all: number): string =>
-    `${right} of ${all} correct on the first attempt`,
 
   // diagnostics
   warning: "Warning",
