@@ -1,5 +1,7 @@
 // What the engine answers (src/lab/request.rs). Machines are numbers: their places in `nodes`.
 
+import type { DesignQuestion } from "./design/types";
+
 /** Where a cluster comes from. */
 export type Subject =
   | { template: string; nodes?: number }
@@ -9,6 +11,7 @@ export type Subject =
 
 /** What can be asked. */
 export type Question = { language: string } & (
+  | DesignQuestion
   | { ask: "menu"; student: string }
   | { ask: "open"; subject: Subject }
   | { ask: "play"; subject: Subject; faults: string; until_s: number }

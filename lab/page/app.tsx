@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { Problem as Failure, Menu } from "./answers";
+import { Design } from "./design/design";
 import { ask, latest } from "./engine";
 import { keep, type Results, results as storedResults } from "./exercises/results";
 import { Problem } from "./problem";
@@ -61,6 +62,7 @@ export function App() {
       {route && (
         <Shell.Provider value={{ route, navigate, menu, results, setResults, setLanguage }}>
           {route.view === "sandbox" && <Sandbox />}
+          {route.view === "design" && <Design />}
         </Shell.Provider>
       )}
     </Language.Provider>

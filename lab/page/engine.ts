@@ -10,64 +10,84 @@ export class Refused extends Error {
   }
 }
 
-type Door = (question: string) => Promise<string>;
+type Transport = (request: string) => Promise<string>;
 
-/** What stands in an element of the page, if it is there. */
-function embedded(id: string): string | undefined {
-  return document.getElementById(id)?.textContent?.trim() || undefined;
+/** The engine of the single-file lab. */
+interface Embedded {
+  workerUrl: string;
+  module: WebAssembly.Module;
 }
 
-async function compiled(packed: string): Promise<WebAssembly.Module> {
-  const bytes = Uint8Array.from(atob(packed), (letter) => letter.charCodeAt(0));
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return WebAssembly.compile(await new Response(stream).arrayBuffer());
+async function unpack(): Promise<Embedded | undefined> {
+  // The engine follows this script, so that the page paints before it has been read.
+  await new Promise((resolve) => addEventListener("DOMContentLoaded", resolve));
+  const [packed, script] = ["engine", "worker"].map(
+    (id) => document.getElementById(id)?.textContent,
+  );
+  if (!packed || !script) {
+    return undefined;
+  }
+  const workerUrl = URL.createObjectURL(new Blob([script], { type: "text/javascript" }));
+  const worker = new Worker(workerUrl);
+  const bytes = await new Promise<BufferSource>((resolve, reject) => {
+    worker.onmessage = ({ data }) => resolve(data);
+    worker.onerror = ({ message }) => reject(message);
+    worker.postMessage({ packed });
+  });
+  worker.terminate();
+  return { workerUrl, module: await WebAssembly.compile(bytes) };
 }
 
-/** A worker of its own for each door: a study must not hold up the board. */
-function inside(module: Promise<WebAssembly.Module>, source: string): Door {
-  const address = URL.createObjectURL(new Blob([source], { type: "text/javascript" }));
-  const worker = new Worker(address);
+function inWorker({ workerUrl, module }: Embedded, signal?: AbortSignal): Transport {
+  signal?.throwIfAborted();
+  const worker = new Worker(workerUrl);
   const waiting: ((answer: string) => void)[] = [];
   worker.onmessage = (message: MessageEvent<string>) => waiting.shift()?.(message.data);
-  module.then((ready) => worker.postMessage(ready));
-  return async (question) => {
-    await module;
-    return new Promise((resolve) => {
+  worker.postMessage({ module });
+  signal?.addEventListener("abort", () => worker.terminate());
+  return (request) =>
+    new Promise((resolve, reject) => {
+      signal?.addEventListener("abort", reject);
       waiting.push(resolve);
-      worker.postMessage(question);
+      worker.postMessage(request);
     });
-  };
 }
 
-async function served(question: string): Promise<string> {
+async function served(request: string): Promise<string> {
   const headers = { "Content-Type": "application/json" };
-  const answer = await fetch("ask", { method: "POST", headers, body: question });
+  const answer = await fetch("ask", { method: "POST", headers, body: request });
   return answer.text();
 }
 
-function doors(): [Door, Door] {
-  const packed = embedded("engine");
-  const source = embedded("worker");
-  if (!packed || !source) {
-    return [served, served];
-  }
-  const module = compiled(packed);
-  return [inside(module, source), inside(module, source)];
+const embedded = unpack();
+
+async function connect(signal?: AbortSignal): Promise<Transport> {
+  const engine = await embedded;
+  return engine ? inWorker(engine, signal) : served;
 }
 
-const [quick, slow] = doors();
+const [foreground, background] = [connect(), connect()];
 
-/** Sends a request. Long simulations run in the background, so that they do not block the board. */
-export async function ask<T>(
-  question: Question,
-  inBackground: boolean = question.ask === "study",
-): Promise<T> {
-  const door = inBackground ? slow : quick;
-  const answer = JSON.parse(await door(JSON.stringify(question))) as T & { error?: Problem };
+async function send<T>(question: Question, connection: Promise<Transport>): Promise<T> {
+  const transport = await connection;
+  const answer = JSON.parse(await transport(JSON.stringify(question))) as T & { error?: Problem };
   if (answer.error) {
     throw new Refused(answer.error);
   }
   return answer;
+}
+
+/** Sends a request. Long simulations run in the background, so that they do not block the board. */
+export function ask<T>(
+  question: Question,
+  inBackground: boolean = question.ask === "study",
+): Promise<T> {
+  return send(question, inBackground ? background : foreground);
+}
+
+/** Runs a request in a worker that lives until `signal` aborts. A server finishes it regardless. */
+export function askCancellable<T>(question: Question, signal: AbortSignal): Promise<T> {
+  return send(question, connect(signal));
 }
 
 export function problemOf(error: unknown): Problem {

@@ -1,4 +1,6 @@
-// The engine in a worker: the first message is the module, every other one a question.
+// A worker that unpacks the engine, or is given its module and then answers requests.
+
+import { decompress, initSync } from "brotli-dec-wasm/web";
 
 interface Exports {
   memory: WebAssembly.Memory;
@@ -7,21 +9,47 @@ interface Exports {
   length(): number;
 }
 
+/** The Brotli decoder in Base64, which bundle.js fills in. */
+declare const DECODER: string;
+
+let module: WebAssembly.Module;
 let engine: Exports | undefined;
 
-function answer(question: string, { memory, ...engine }: Exports): string {
-  const bytes = new TextEncoder().encode(question);
-  const room = engine.question(bytes.length);
-  new Uint8Array(memory.buffer, room, bytes.length).set(bytes);
-  const place = engine.answer();
-  // The memory may have grown, and the old buffer is gone then.
-  return new TextDecoder().decode(new Uint8Array(memory.buffer, place, engine.length()));
+function fromBase64(text: string): Uint8Array<ArrayBuffer> {
+  const letters = atob(text);
+  const bytes = new Uint8Array(letters.length);
+  for (let index = 0; index < bytes.length; index++) {
+    bytes[index] = letters.charCodeAt(index);
+  }
+  return bytes;
 }
 
-self.onmessage = ({ data }: MessageEvent<string | WebAssembly.Module>) => {
-  if (typeof data !== "string") {
-    engine = new WebAssembly.Instance(data, {}).exports as unknown as Exports;
-  } else if (engine) {
-    self.postMessage(answer(data, engine));
+function answer(question: string): string {
+  try {
+    engine ??= new WebAssembly.Instance(module, {}).exports as unknown as Exports;
+    const bytes = new TextEncoder().encode(question);
+    const room = engine.question(bytes.length);
+    new Uint8Array(engine.memory.buffer, room, bytes.length).set(bytes);
+    const place = engine.answer();
+    // The memory may have grown, and the old buffer is gone then.
+    return new TextDecoder().decode(new Uint8Array(engine.memory.buffer, place, engine.length()));
+  } catch (error) {
+    // A trap leaves the instance unusable.
+    engine = undefined;
+    const message = `The engine failed; try this scenario on the command line. 엔진 오류입니다. 명령줄에서 실행해 보세요. (${error})`;
+    return JSON.stringify({ error: { message } });
+  }
+}
+
+self.onmessage = ({
+  data,
+}: MessageEvent<string | { packed: string } | { module: WebAssembly.Module }>) => {
+  if (typeof data === "string") {
+    self.postMessage(answer(data));
+  } else if ("packed" in data) {
+    initSync({ module: fromBase64(DECODER) });
+    self.postMessage(decompress(fromBase64(data.packed)));
+  } else {
+    module = data.module;
   }
 };

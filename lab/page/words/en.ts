@@ -210,7 +210,7 @@ export const en = {
     `Outages that ended in a failover: ${count} of ${faults} caused by a fault.`,
   few_failovers: "Too few to show a distribution of failover times.",
   main_cause: (cause: string): string => `Main cause: ${cause}`,
-  durations: { ms: "ms", s: "s", min: "min", h: "h", d: "days" },
+  durations: { ms: "ms", s: "s", min: "min", h: "h", d: "days", y: "yr" },
 };
 
 /** What a language has to say. */

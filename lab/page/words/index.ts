@@ -17,7 +17,7 @@ export function useWords(): Words {
 
 /** A time in two or three digits, in the unit that suits it. */
 export function duration(seconds: number, words: Words): string {
-  const { ms, s, min, h, d } = words.durations;
+  const { ms, s, min, h, d, y } = words.durations;
   if (seconds === 0) {
     return `0 ${s}`;
   }
@@ -26,7 +26,8 @@ export function duration(seconds: number, words: Words): string {
     [120, 1, s],
     [7200, 60, min],
     [172_800, 3600, h],
-    [Number.POSITIVE_INFINITY, 86_400, d],
+    [31_557_600, 86_400, d],
+    [Number.POSITIVE_INFINITY, 31_557_600, y],
   ];
   for (const [below, unit, name] of steps) {
     if (seconds < below) {

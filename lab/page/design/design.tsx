@@ -1,0 +1,130 @@
+// The drawing board: edit a design, see its availability and cost, and compare it with others.
+
+import { useState } from "preact/hooks";
+import { Icon } from "../icons";
+import { Chooser } from "../sandbox/chooser";
+import { kept, save } from "../save";
+import { Header, useShell } from "../shell";
+import { useTexts, useWords } from "../words";
+import { Canvas } from "./canvas";
+import { Comparison, type Pin } from "./comparison";
+import { storedSources, useDraft } from "./draft";
+import { Editor, fileName } from "./editor";
+import { useEstimates } from "./estimates";
+import { Result } from "./result";
+import { Sliders } from "./sliders";
+import { TEXTS } from "./words";
+
+const PINS = "quorate-pins";
+
+function unusedTitle(name: string, pins: Pin[]): string {
+  let number = 1;
+  while (pins.some(({ title }) => title === `${name} #${number}`)) {
+    number++;
+  }
+  return `${name} #${number}`;
+}
+
+export function Design() {
+  const words = useWords();
+  const texts = useTexts(TEXTS);
+  const { route, navigate, menu } = useShell();
+  const draft = useDraft(route.place === "broken" ? undefined : route.place?.subject);
+  const [isChoosing, setChoosing] = useState(false);
+  const [pins, showPins] = useState(() => storedSources<Pin>(PINS));
+  const setPins = (pins: Pin[]) => {
+    kept.set(PINS, JSON.stringify(pins));
+    showPins(pins);
+  };
+  const { source, valid } = draft;
+  const current =
+    valid && valid.source === source
+      ? { ...source, drawing: valid.drawing, title: texts.current }
+      : undefined;
+  const outcomes = useEstimates(current ? [current, ...pins] : pins);
+  const outcome = (current && outcomes.shift()) ?? {};
+  const unpinned = pins.some(({ text }) => text === current?.text) ? undefined : current;
+  const columns = pins.map((pin, index) => ({
+    pin,
+    outcome: outcomes[index] ?? {},
+    isPinned: true,
+  }));
+  const pin = () =>
+    unpinned &&
+    setPins([...pins, { ...unpinned, title: unusedTitle(unpinned.drawing.name, pins) }]);
+  const tools = source && (
+    <>
+      <button type="button" aria-disabled={!draft.canUndo} onClick={draft.undo}>
+        <Icon name="undo" /> {words.undo}
+      </button>
+      <button
+        type="button"
+        disabled={!current}
+        onClick={() => navigate({ view: "sandbox", place: { subject: source, acts: [] } })}
+      >
+        {texts.inject}
+      </button>
+      <button type="button" onClick={() => save(fileName(source), source.text)}>
+        {texts.save}
+      </button>
+    </>
+  );
+
+  return (
+    <>
+      <Header tools={tools}>
+        <h1>
+          <button type="button" onClick={() => setChoosing(true)}>
+            {valid?.drawing.name ?? words.lab} <span aria-hidden="true">▾</span>
+            <span class="hidden">{words.choose}</span>
+          </button>
+        </h1>
+      </Header>
+      <main class="design" data-ready={current ? "yes" : "no"}>
+        {!valid && !draft.problem && <p>{draft.refusal ?? words.loading}</p>}
+        {valid && (
+          <>
+            <section class="outcome">
+              <p class="buttons">
+                <button type="button" class="main" aria-disabled={!unpinned} onClick={pin}>
+                  {texts.pin}
+                </button>
+                {pins.length > 0 && (
+                  <button
+                    type="button"
+                    onClick={() => document.getElementById("comparison")?.scrollIntoView()}
+                  >
+                    {texts.pinned(pins.length)}
+                  </button>
+                )}
+              </p>
+              <Result outcome={outcome} />
+            </section>
+            <section class="drawing" inert={!current}>
+              <Canvas drawing={valid.drawing} draft={draft} />
+              <Sliders sliders={valid.drawing.sliders} draft={draft} />
+            </section>
+          </>
+        )}
+        {source && <Editor source={source} draft={draft} />}
+        {pins.length > 0 && (
+          <Comparison
+            columns={unpinned ? [...columns, { pin: unpinned, outcome, isPinned: false }] : columns}
+            open={draft.open}
+            remove={(pin) => setPins(pins.filter((other) => other !== pin))}
+          />
+        )}
+      </main>
+      {menu && isChoosing && (
+        <Chooser
+          menu={menu}
+          close={() => setChoosing(false)}
+          open={(subject) => {
+            draft.open(subject);
+            setChoosing(false);
+          }}
+        />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,101 @@
+// An estimate: nines with their range, the main cause, the cost and what it assumes.
+
+import { useRef } from "preact/hooks";
+import type { Interval } from "../answers";
+import { Diagnostics } from "../diagnostics";
+import { Problem } from "../problem";
+import { duration, useTexts, useWords } from "../words";
+import type { Outcome } from "./estimates";
+import type { Estimated } from "./types";
+import { TEXTS } from "./words";
+
+/** The end of the scale. */
+const MAX_NINES = 9;
+
+/** Until a new estimate arrives, the previous one stays, marked as out of date. */
+export function Result({ outcome }: { outcome: Outcome }) {
+  const words = useWords();
+  const texts = useTexts(TEXTS);
+  const last = useRef<Estimated>();
+  last.current = outcome.estimate ?? last.current;
+  if (outcome.problem) {
+    return <Problem problem={outcome.problem} />;
+  }
+  if (!last.current) {
+    return <p class="estimate">{words.studying}</p>;
+  }
+  const { services, cost, scope, range_means, assumptions, not_modelled, diagnostics } =
+    last.current;
+  const stage = outcome.estimate?.stage ?? "stale";
+  const money = (amount: number) => `${amount.toLocaleString(words.code)} ${cost.currency}`;
+  return (
+    <div class="estimate" data-stage={stage}>
+      <p class="progress-note" role="status">
+        {texts.stages[stage]}
+      </p>
+      {services.map((service) => (
+        <Service key={service.name} service={service} />
+      ))}
+      <p class="cost">{texts.cost(money(cost.per_year))}</p>
+      <p class="soft">{scope}</p>
+      <details>
+        <summary>{texts.assumptions}</summary>
+        {[range_means, ...assumptions].map((text) => (
+          <p key={text}>{text}</p>
+        ))}
+        <p>
+          {texts.not_modelled}: {not_modelled.join(", ")}
+        </p>
+        {cost.items.map(({ label, count, each_per_year }) => (
+          <p key={label}>
+            {label}: {count} × {money(each_per_year)}
+          </p>
+        ))}
+        <p>{cost.says}</p>
+      </details>
+      <Diagnostics all={diagnostics} />
+    </div>
+  );
+}
+
+function Service({ service }: { service: Estimated["services"][number] }) {
+  const words = useWords();
+  const texts = useTexts(TEXTS);
+  const range = ([, low, high]: Interval, format: (value: number) => string): string =>
+    low === null
+      ? texts.unknown
+      : high === null
+        ? texts.at_least(format(low))
+        : texts.range(format(low), format(high));
+  const time = (seconds: number) => duration(seconds, words);
+  const [nines, low, high] = service.nines;
+  const [down] = service.downtime_s_per_year;
+  const downRange = range(service.downtime_s_per_year, time);
+  const at = (nines: number) => `${(100 * Math.min(nines, MAX_NINES)) / MAX_NINES}%`;
+  return (
+    <div class="service">
+      <p class="headline">
+        {service.label}:{" "}
+        {nines === null ? (
+          <b>{range(service.nines, (bound) => words.nines(bound.toFixed(1)))}</b>
+        ) : (
+          <>
+            <b>{words.nines(nines.toFixed(1))}</b>{" "}
+            <span>({range(service.nines, (bound) => bound.toFixed(1))})</span>
+          </>
+        )}
+      </p>
+      <div class="scale" aria-hidden="true">
+        <i style={{ left: at(low ?? 0), right: `calc(100% - ${at(high ?? MAX_NINES)})` }} />
+        {nines !== null && <b style={{ left: at(nines) }} />}
+        {Array.from({ length: MAX_NINES + 1 }, (_, tick) => (
+          <span key={tick} style={{ left: at(tick) }}>
+            {tick}
+          </span>
+        ))}
+      </div>
+      <p>{words.down_a_year(down ? `${time(down)} (${downRange})` : downRange)}</p>
+      {service.main_cause && <p>{words.main_cause(service.main_cause)}</p>}
+    </div>
+  );
+}

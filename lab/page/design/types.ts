@@ -1,0 +1,82 @@
+// Requests and responses of the drawing board (src/lab/design/). Machines and sites go by name.
+
+import type { Diagnostic, Interval, Subject } from "../answers";
+
+export type DesignQuestion =
+  | { ask: "design"; subject: Subject }
+  | { ask: "edit"; subject: Subject; edit: Edit }
+  | { ask: "estimate"; subject: Subject; stage: Estimated["stage"] }
+  | { ask: "compare"; designs: { name: string; estimate: Estimated }[] };
+
+/** A scenario's text. The engine finds the files that it refers to by `name`. */
+export interface Source {
+  name: string;
+  text: string;
+}
+
+export type Edit =
+  | { do: "move"; machine: string; site: string }
+  | { do: "set"; slider: string; value: number }
+  | { do: `${"add" | "remove"}-${"machine" | "witness" | "site"}` };
+
+/** An edit that is sent back unchanged, unless `why_not` rules it out. */
+export interface Offer {
+  edit: Edit;
+  label: string;
+  why_not: string | null;
+}
+
+export interface Machine {
+  name: string;
+  witness: boolean;
+  site: string | null;
+  processes: string[];
+  remove: Offer;
+}
+
+/** A duration in seconds. */
+export interface Slider {
+  id: string;
+  section: "machines" | "sites" | "timeouts";
+  label: string;
+  help: string;
+  value: number;
+  min: number;
+  max: number;
+}
+
+export interface Cost {
+  currency: string;
+  per_year: number;
+  items: { label: string; count: number; each_per_year: number }[];
+  /** Where the prices come from. */
+  says: string;
+}
+
+export interface Drawing {
+  name: string;
+  text: string;
+  machines: Machine[];
+  sites: { name: string; remove: Offer }[];
+  offers: Offer[];
+  sliders: Slider[];
+  /** What else the last edit changed. */
+  changes: string[];
+}
+
+export interface Estimated {
+  stage: "first" | "refined";
+  services: {
+    name: string;
+    label: string;
+    nines: Interval;
+    downtime_s_per_year: Interval;
+    main_cause: string | null;
+  }[];
+  cost: Cost;
+  scope: string;
+  range_means: string;
+  assumptions: string[];
+  not_modelled: string[];
+  diagnostics: Diagnostic[];
+}
