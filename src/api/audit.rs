@@ -233,7 +233,7 @@ fn check_files(
         mut diagnostics,
         ..
     } = Cluster::read(files, options.profile.as_deref(), None, progress)?;
-    let findings = findings_with(&gathered.site, &rules, &hints)?;
+    let findings = findings_with(&gathered.site, &rules, &hints, &gathered.setup)?;
     let (mut costs, mut assumed) = (Costs::default(), Assumed::default());
     let mut of_model = Vec::new();
     let without_model = |reason: serde_json::Value| match options.no_cost {

@@ -4,7 +4,7 @@ pub(crate) mod hints;
 pub(crate) mod sources;
 
 use super::{Design, Diagnostic, Error, Guess, ImportReport, ImportedMachine, Progress, Settings};
-use crate::configuration::audit::{Rules, findings_with};
+use crate::configuration::audit::{Rules, Setup, findings_with};
 use crate::configuration::draft::guesses::Guesses;
 use crate::configuration::hints::Hints;
 use crate::configuration::listing;
@@ -142,7 +142,7 @@ pub fn import(
             schema: SCHEMA,
             hosts: site.hosts.iter().map(|host| host.name.clone()).collect(),
             values: (site.files().flat_map(|file| listing::settings(&file.root))).collect(),
-            findings: findings_without_cost(site, &rules, &hints)?,
+            findings: findings_without_cost(site, &rules, &hints, &gathered.setup)?,
             assumed: imported.assumed,
             unknown: imported.unknown,
             scenario: imported.scenario,
@@ -187,8 +187,9 @@ fn findings_without_cost(
     site: &Site,
     rules: &Rules,
     hints: &Hints,
+    setup: &Setup,
 ) -> Result<Vec<FindingReport>, Error> {
-    let all = findings_with(site, rules, hints)?;
+    let all = findings_with(site, rules, hints, setup)?;
     let redacted = listing::redacted_lines(site);
     let report = |one| FindingReport::new(one, None).without_quoting(&redacted);
     Ok(all.iter().map(report).collect())

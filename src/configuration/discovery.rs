@@ -2,6 +2,7 @@
 //! host's /etc, one host's own, an unpacked support report, or single files.
 
 use super::assumption::Assumption;
+use super::audit::Setup;
 use super::hints::{Hint, Hints};
 use super::intake::{Tree, folder, is_in_etc, joined};
 use super::site::{File, Site};
@@ -125,6 +126,8 @@ pub struct Skipped {
 
 /// The result of a search.
 pub struct Gathered {
+    /// The scripts beside the files, for the audit.
+    pub(crate) setup: Setup,
     /// The recognised files, by host.
     pub site: Site,
     /// What was assumed to assign them.
@@ -203,6 +206,7 @@ pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hin
         why: Diagnostic::note("skip-left-over"),
     }));
     Gathered {
+        setup: Setup::of(&tree),
         site,
         assumptions,
         skipped,

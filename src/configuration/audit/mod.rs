@@ -10,11 +10,13 @@ pub(super) mod keywords;
 mod language;
 pub(crate) mod model_rules;
 mod rules;
+mod steps;
 #[cfg(feature = "files")]
 pub(crate) mod trap_conditions;
 pub(crate) mod traps;
 
 pub use rules::{Rule, Rules, Severity, Story};
+pub(crate) use steps::Setup;
 
 use super::formats::compose;
 use super::hints::{Hints, Members};
@@ -61,14 +63,15 @@ pub enum Mended {
 /// Everything that the rules find in the files of a cluster, by file and line. Call it after the
 /// scenario is written: a change needs to know what became of a setting.
 pub fn findings(site: &Site, rules: &Rules) -> Result<Vec<Finding>, String> {
-    findings_with(site, rules, &Hints::default())
+    findings_with(site, rules, &Hints::default(), &Setup::default())
 }
 
-/// The same with the addresses and members that the user states.
+/// The same with the addresses and members that the user states, and with the scripts beside the files.
 pub(crate) fn findings_with(
     site: &Site,
     rules: &Rules,
     hints: &Hints,
+    setup: &Setup,
 ) -> Result<Vec<Finding>, String> {
     let mut found = Vec::new();
     for file in site.files() {
@@ -93,7 +96,9 @@ pub(crate) fn findings_with(
             Members::Count(count) => (system.clone(), *count),
         });
     environment.add_global("stated", Value::from(Serde(BTreeMap::from_iter(stated))));
+    environment.add_global("setup", setup.text());
     let around = Around::of(site, rules);
+    found.extend(setup.findings(rules, &environment, &around.cluster)?);
     for (place, host) in site.hosts.iter().enumerate() {
         for format in formats_of(host) {
             let files: Vec<&File> = host.of(format).collect();

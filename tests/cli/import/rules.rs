@@ -48,7 +48,10 @@ fn every_rule_speaks_of_its_example() {
     {
         assert!(!rule.example.is_empty(), "{} has no example", rule.code);
         // Scripts are in no format, so only a folder can hold them.
-        if rule.format == "keepalived" && rule.example.contains("#!") {
+        if rule.format == "keepalived" && rule.example.contains("#!")
+            || rule.format == "step"
+            || rule.when.contains(" in setup")
+        {
             let files = rule
                 .example
                 .split("=== ")

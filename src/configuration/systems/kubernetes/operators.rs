@@ -178,6 +178,7 @@ impl<'a> Resource<'a, '_> {
         }
         let pod = pod.or(inherited);
         scheduling::read(facts, pod.unwrap_or(section), None, self.objects);
+        risks::of_strimzi_affinity(facts, pod.unwrap_or(section));
         workload.settings.add_all(section.get("configuration"));
         self.found.push(workload);
         let last = self.found.len() - 1;

@@ -192,19 +192,42 @@ pub(super) fn read(
     }
 }
 
-/// Notes an SQL server whose volumes are all mounted where neither its image nor a setting puts the data.
-pub(super) fn check_data_directory(facts: &mut Item, container: &Item, settings: &Settings) {
+/// Notes a server whose volumes are all mounted where neither its image nor a setting puts the data.
+pub(super) fn check_data_directory(
+    facts: &mut Item,
+    daemon: &str,
+    container: &Item,
+    settings: &Settings,
+) {
+    let image = container.word("image");
+    let is_official = facts.has("official_image");
+    // Words of the paths that may hold the data, and the settings that move it.
+    let (usual, moves): (&str, &[&str]) = match daemon {
+        "mysql" | "postgresql" => (
+            "var bitnami home opt pgdata mysql postgres postgresql",
+            &["pgdata", " _d "],
+        ),
+        "etcd" if image.contains("coreos/") || image.contains("etcd-development/") => {
+            ("default", &["config_file", "_sh ", " cd "])
+        }
+        "mongodb" if is_official => ("data", &["dbpath", "config", " _f "]),
+        "redis" if is_official => ("data", &[" dir ", " cd ", "sentinel"]),
+        "zookeeper" if is_official => ("data conf", &[]),
+        "rabbitmq" if is_official => ("var", &["mnesia"]),
+        "kafka" if image.contains("confluentinc/") => ("var", &["log_dir"]),
+        _ if image.contains("bitnami") => ("bitnami", &["dir ", "dirs ", "dbpath"]),
+        _ => return,
+    };
     let mounts = container.each("volumeMounts.mountPath");
     let may_hold_data = |path: &&Item| {
-        !path.value.starts_with("/etc")
-            && has_word(
-                &path.value,
-                "var bitnami home opt pgdata mysql postgres postgresql",
-            )
+        !path.value.starts_with("/etc") && has_word(&path.value, usual)
+            || path.value.ends_with(".etcd")
     };
     let is_moved = settings.is_partial
         || container.has("envFrom")
-        || settings.mentions(&["datadir", "data_dir", "pgdata", " _d "]);
+        || container.has("workingDir")
+        || settings.mentions(&["datadir", "data_dir"])
+        || settings.mentions(moves);
     if let Some(first) = mounts.first()
         && !is_moved
         && !facts.has("ephemeral")

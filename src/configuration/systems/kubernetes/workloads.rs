@@ -115,6 +115,9 @@ pub(super) fn read<'a>(object: &'a Item, objects: &Objects<'_>) -> Option<Worklo
             .is_some_and(|one| !one.items.is_empty() && selects(one, template))
     };
     let is_served = objects.near("Service", object).iter().any(serves);
+    for service in objects.near("Service", object).into_iter().filter(serves) {
+        risks::of_service(facts, service, pod);
+    }
     let is_add_on = daemon.is_none()
         && (is_among(object.word("metadata.namespace"), ADD_ON_NAMESPACES)
             || has_word(name, "operator provisioner exporter")
@@ -206,8 +209,14 @@ pub(super) fn classify(workload: &mut Workload<'_>, objects: &Objects<'_>) -> Op
     {
         workload.facts.set("forces_new_cluster", true, place);
     }
-    if is_among(daemon.name, "mysql postgresql") {
-        volumes::check_data_directory(&mut workload.facts, container, &workload.settings);
+    volumes::check_data_directory(
+        &mut workload.facts,
+        daemon.name,
+        container,
+        &workload.settings,
+    );
+    if daemon.name == "etcd" {
+        risks::of_quorum_probes(&mut workload.facts, container, &workload.settings);
     }
     let (system, roles) =
         daemons::classify(daemon, object.id(), pod, container, &workload.settings)?;

@@ -1,0 +1,131 @@
+//! Rules about the scripts and playbooks that set a cluster up. Their text is searched, not run.
+
+use super::{Finding, Rule, Rules};
+use crate::configuration::source::{Generated, Source};
+use crate::configuration::syntax::shape::Shape;
+use minijinja::{Environment, Value, context};
+use std::sync::Arc;
+
+/// The most steps on which one rule is tried, because each may search all text.
+const MAX_TRIED: usize = 100;
+
+/// The scripts, playbooks, programs and documents among the input.
+#[derive(Default)]
+pub(crate) struct Setup {
+    /// None if they are not all known, so that nothing follows from what they omit.
+    files: Option<Vec<(Arc<Source>, Shape)>>,
+    /// The names of all files.
+    names: String,
+}
+
+impl Setup {
+    #[cfg(feature = "files")]
+    pub fn of(tree: &crate::configuration::intake::Tree<'_>) -> Setup {
+        const MAX_BYTES: usize = 4 << 20;
+        let (mut files, mut names, mut size) = (Vec::new(), String::new(), 0);
+        for (source, shape) in tree.sources() {
+            names.extend([source.name(), "\n"]);
+            if matches!(
+                shape,
+                Shape::Script | Shape::Playbook | Shape::Code | Shape::Document
+            ) {
+                size += source.text.len();
+                if size > MAX_BYTES {
+                    return Setup::default();
+                }
+                files.push((source, shape));
+            }
+        }
+        Setup {
+            files: Some(files),
+            names,
+        }
+    }
+
+    /// All their text, and the names of all files.
+    pub(super) fn text(&self) -> Value {
+        self.files.as_ref().map_or(Value::UNDEFINED, |files| {
+            let all = files
+                .iter()
+                .flat_map(|(source, shape)| steps(source, *shape));
+            Value::from(all.fold(self.names.to_lowercase(), |text, (_, step)| {
+                text + &step + "\n"
+            }))
+        })
+    }
+
+    /// Applies the rules `in = "step"`, each at most once to a file.
+    pub(super) fn findings(
+        &self,
+        rules: &Rules,
+        environment: &Environment<'static>,
+        cluster: &Value,
+    ) -> Result<Vec<Finding>, String> {
+        let mut files = Vec::new();
+        for (source, shape) in self.files.iter().flatten() {
+            if matches!(shape, Shape::Script | Shape::Playbook) {
+                let steps = steps(source, *shape);
+                let around = context! {
+                    script => Vec::from_iter(steps.iter().map(|(_, step)| step.as_str())).join("\n"),
+                    playbook => *shape == Shape::Playbook,
+                    name => source.name().to_lowercase(),
+                    cluster => cluster.clone(),
+                };
+                files.push((source, steps, around));
+            }
+        }
+        let mut found = Vec::new();
+        for rule in rules.all().filter(|rule| rule.format == "step") {
+            let when = environment.compile_expression(&rule.when);
+            let when = when.map_err(|error| format!("rule {}: {error:#}", rule.code))?;
+            let mut room = MAX_TRIED;
+            for (source, steps, around) in &files {
+                let candidates = steps
+                    .iter()
+                    .filter(|(_, step)| rule.at.iter().any(|part| step.contains(part.as_str())));
+                let first = candidates.take(room).find(|(_, step)| {
+                    room -= 1;
+                    let context = context! { it => step.as_str(), ..around.clone() };
+                    when.eval(&context).is_ok_and(|value| value.is_true())
+                });
+                found.extend(first.map(|(line, _)| finding(rule, source, *line)));
+            }
+        }
+        Ok(found)
+    }
+}
+
+/// The lines of a script or the named tasks of a playbook, by line number: in lower case, with single
+/// spaces, and without quotes and comment lines.
+fn steps(source: &Source, shape: Shape) -> Vec<(usize, String)> {
+    let mut found: Vec<(usize, String)> = Vec::new();
+    for (index, line) in source.text.lines().enumerate() {
+        let line = Vec::from_iter(line.split_whitespace()).join(" ");
+        let line = line.to_lowercase().replace(['"', '\''], "");
+        // In a document, `#` is also the prompt before a command.
+        if line.is_empty() || line.starts_with('#') && shape != Shape::Document {
+            continue;
+        }
+        let is_in_task = shape == Shape::Playbook && !line.starts_with("- name:");
+        match found.last_mut() {
+            Some((_, step)) if is_in_task || step.ends_with('\\') => step.extend(["\n", &line]),
+            _ => found.push((index + 1, line)),
+        }
+    }
+    found
+}
+
+/// Its place has a line number but no text, because any word of a command may be a secret.
+fn finding(rule: &Rule, source: &Source, line: usize) -> Finding {
+    let mut blank = Generated::new(&source.path, false);
+    blank.push("", line);
+    Finding {
+        code: rule.code.clone(),
+        severity: rule.severity,
+        place: blank.into_source(&source.host, &source.path).whole(),
+        message: rule.text.clone(),
+        write: rule.write.clone(),
+        mended_by: None,
+        about_data: rule.about_data,
+    }
+}
