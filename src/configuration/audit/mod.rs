@@ -170,6 +170,22 @@ fn roots<'a>(files: &[&'a File], rules: &Rules) -> Vec<&'a Item> {
     }
 }
 
+/// Whether a container can resolve no plain names other than those of the known containers.
+fn is_closed(site: &Site, container: &Item) -> bool {
+    let mut is_open = ["network_mode", "dns", "dns_search", "external_links"]
+        .iter()
+        .any(|key| container.get(key).is_some());
+    for item in site
+        .hosts
+        .iter()
+        .flat_map(|host| host.items("compose"))
+        .filter(|item| item.is("networks"))
+    {
+        item.walk(&mut |_, one| is_open |= one.is("external"));
+    }
+    !is_open && site.with("compose").count() == 1
+}
+
 fn formats_of(host: &Host) -> BTreeSet<&'static str> {
     host.files.iter().map(|file| file.format.name).collect()
 }
@@ -261,6 +277,7 @@ impl<'a> Look<'a> {
             here => around.hosts[host].clone(),
             host => name,
             containers => around.containers.clone(),
+            closed => container.is_some_and(|one| is_closed(site, one)),
             contained => container.is_some(),
             container => container.map(|one| Value::from(Serde(context::table(&[one])))),
             alone => site.files().count() == 1,

@@ -85,7 +85,7 @@ impl Setup {
                     .filter(|(_, step)| rule.at.iter().any(|part| step.contains(part.as_str())));
                 let first = candidates.take(room).find(|(_, step)| {
                     room -= 1;
-                    let context = context! { it => step.as_str(), ..around.clone() };
+                    let context = context! { it => step.as_str(), always => is_unconditional(source, step), ..around.clone() };
                     when.eval(&context).is_ok_and(|value| value.is_true())
                 });
                 found.extend(first.map(|(line, _)| finding(rule, source, *line)));
@@ -113,6 +113,28 @@ fn steps(source: &Source, shape: Shape) -> Vec<(usize, String)> {
         }
     }
     found
+}
+
+/// Whether a task runs whatever the state of the cluster, in a playbook that is not meant for repairs.
+fn is_unconditional(source: &Source, task: &str) -> bool {
+    let has = |text: &str, parts: &str| parts.split(' ').any(|part| text.contains(part));
+    let selects_hosts = |(_, rest): (&str, &str)| {
+        let condition = rest.lines().next().unwrap_or_default();
+        has(condition, "hostname group_names role") && !condition.contains(" and ")
+    };
+    // Another list of tasks may be included under a condition.
+    (source.text.contains("hosts:")
+        || source.name().starts_with("main.") && !source.path.contains("handlers"))
+        && !has(
+            source.name(),
+            "boot clean destroy reset recover remove restore rejoin reinit uninstall purge fail",
+        )
+        && !has(
+            &source.text,
+            "block: fail: assert: end_play end_host never prompt",
+        )
+        && !has(task, "creates removes || then")
+        && task.split_once("when:").is_none_or(selects_hosts)
 }
 
 /// Its place has a line number but no text, because any word of a command may be a secret.

@@ -38,6 +38,27 @@ fn file_of(format: &str) -> &str {
     }
 }
 
+fn case_of(name: &str, example: &str) -> Case {
+    let files = example
+        .split("=== ")
+        .filter_map(|part| part.split_once('\n'));
+    Case::of(name, &Vec::from_iter(files))
+}
+
+#[test]
+fn guarded_and_complete_setups_are_not_reported() {
+    let rules = Rules::built_in().expect("rules");
+    for (code, line) in [
+        ("Q0331", "      when: is_first_run"),
+        ("Q1825", "repmgrd -d"),
+        ("Q1008", "systemctl enable zookeeper"),
+    ] {
+        let example = &rules.get(code).expect("a rule").example;
+        let case = case_of(&format!("sound-{code}"), &format!("{example}{line}\n"));
+        assert!(!case.findings().contains(&code), "{code}");
+    }
+}
+
 #[test]
 fn every_rule_speaks_of_its_example() {
     let rules = Rules::built_in().unwrap_or_else(|error| panic!("{error}"));
@@ -52,11 +73,7 @@ fn every_rule_speaks_of_its_example() {
             || rule.format == "step"
             || rule.when.contains(" in setup")
         {
-            let files = rule
-                .example
-                .split("=== ")
-                .filter_map(|part| part.split_once('\n'));
-            let case = Case::of(&rule.code, &Vec::from_iter(files));
+            let case = case_of(&rule.code, &rule.example);
             assert!(
                 case.findings().contains(&rule.code.as_str()),
                 "{}",
@@ -231,6 +248,15 @@ fn sound_or_doubtful_variants_of_examples_have_no_finding() {
         ("Q0227", "name: b", "name: b\ntags:\n  nofailover: true"),
         ("Q0227", "db\nname: b", "other\nname: b"),
         ("Q0227", "port 8008", "port 8008\n  server x unknown:5432"),
+        ("Q0447", "store", "copy"),
+        ("Q0447", "6379", "6379\n    network_mode: host"),
+        ("Q0437", "two", "one"),
+        ("Q0448", "two", "one"),
+        ("Q1909", "two", "one"),
+        ("Q1221", "/var/lib/mongodb", "/data/db"),
+        ("Q1222", ":16", ":18"),
+        ("Q2005", "http", "80"),
+        ("Q2097", "/health", "/livez"),
         ("Q0230", "8009", "8008"),
         ("Q0231", "5433", "6432"),
         ("Q0232", "listen db", "listen db_ro"),
