@@ -12,8 +12,14 @@ const COMMON: &str = "common";
 const PROFILES: &str = "profiles";
 
 fn main() {
-    // The last two are embedded by `include_dir!`, which does not notice new files by itself.
-    for folder in ["models", "scenarios", "assets/diagnostics", "exercises"] {
+    // The last three are embedded by `include_dir!`, which does not notice new files by itself.
+    for folder in [
+        "models",
+        "scenarios",
+        "assets/diagnostics",
+        "exercises",
+        "course",
+    ] {
         println!("cargo::rerun-if-changed={folder}");
     }
     let mut models = files_in_subfolders("models");

@@ -6,6 +6,7 @@
 
 pub mod answer;
 pub mod bench;
+pub(crate) mod course;
 mod design;
 mod diagnostics;
 pub mod exercise;

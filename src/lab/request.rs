@@ -2,6 +2,7 @@
 //! browser, or by way of `quorate lab`. Nothing is remembered from one question to the next.
 
 use super::bench::{Bench, Subject};
+use super::course;
 use super::design;
 use super::exercise::{self, Exercise};
 use super::failed::Failed;
@@ -28,6 +29,10 @@ enum Question {
         #[serde(default)]
         student: String,
     },
+    /// The chapters of the course.
+    Course {},
+    /// Does this attempt meet a chapter's challenge?
+    Challenge(course::Attempt),
     /// Everything that is needed to draw a cluster.
     Open { subject: Subject },
     /// What becomes of it under a fault script.
@@ -81,6 +86,8 @@ pub fn answer(question: &str) -> String {
 fn find(question: &Question, language: &Language) -> Result<Value, Failed> {
     match question {
         Question::Menu { student } => menu(student, language),
+        Question::Course {} => course::chapters(language),
+        Question::Challenge(attempt) => course::judge(attempt, language),
         Question::Open { subject } => Bench::open(subject)?.describe(language),
         Question::Play {
             subject,

@@ -8,6 +8,7 @@ mod assumptions;
 mod backtest;
 mod claims;
 mod compare;
+mod course;
 mod decisions;
 mod demand_keys;
 mod drawing_board;

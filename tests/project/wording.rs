@@ -88,6 +88,7 @@ fn the_manual_and_the_texts_use_standard_terms() {
         ("models", "jinja"),
         ("assets", "toml"),
         ("exercises", "toml"),
+        ("course", "toml"),
     ];
     for (folder, extension) in folders {
         paths.extend(files(&root.join(folder), extension));
