@@ -29,14 +29,22 @@ export function onLink(moment: Moment, a: End, b: number): Active[] {
   return [...new Set([...onPath(moment, a, b), ...onPath(moment, b, a)])];
 }
 
-/** Whether a link is cut in both directions; one that is only too lossy to use is not. */
-export function isCut(moment: Moment, a: End, b: number): boolean {
-  if (a === USERS ? has(moment, "net.clients", b) : (moment.reach[a]?.has(b) ?? true)) {
-    return false;
+/** Whether any packets get from one end to the other, even if too few to use the link. */
+export function passes(moment: Moment, from: End, to: End): boolean {
+  const [a, b] = to === USERS ? [to, from] : [from, to];
+  if (
+    b === USERS ||
+    (a === USERS ? has(moment, "net.clients", b) : (moment.reach[a]?.has(b) ?? true))
+  ) {
+    return true;
   }
   const drops = (fault: Active) => fault.kind !== "degrade" || fault.loss === 1;
-  const isWired = moment.wired[a]?.has(b);
-  return !isWired || (onPath(moment, a, b).some(drops) && onPath(moment, b, a).some(drops));
+  return Boolean(moment.wired[a]?.has(b)) && !onPath(moment, from, to).some(drops);
+}
+
+/** Whether a link is cut in both directions. */
+export function isCut(moment: Moment, a: End, b: number): boolean {
+  return !passes(moment, a, b) && !passes(moment, b, a);
 }
 
 export function label(fault: GrayFault, words: Words): string {

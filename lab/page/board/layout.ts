@@ -1,141 +1,127 @@
-// Where things stand on the board, in pixels: machines in a ring below their users, or in columns by
-// site; too many for cables are a plain list.
+// Machines stand in lanes beside a channel that holds the links, so no link runs behind a card.
+// This file chooses the lanes and the font size; the browser places the cards.
 
 import type { Bench } from "../answers";
+import { enclose, type Group, groupsOf, type Item, nodesOf } from "./groups";
 
-export interface Point {
-  x: number;
-  y: number;
-}
-
-export interface Box extends Point {
+export interface Size {
   width: number;
   height: number;
 }
 
-export interface Layout {
-  height: number;
-  users: Point;
-  /** The centre of each machine. */
-  machines: Point[];
-  card: { width: number; height: number };
-  /** The room of each site, by its name. */
-  sites: (Box & { name: string })[];
-  hasCables: boolean;
+/** The size is the least that it needs, in em. */
+export interface Layout extends Size {
+  /** A `list` has too many machines for links. */
+  shape: "row" | "rows" | "columns" | "list";
+  /** The groups that contain every machine. */
+  groups: Group[];
+  lanes: Item[][];
 }
 
-/** Machines that can be drawn with all cables between them. */
-const MOST_WITH_CABLES = 12;
-const NARROW = 600;
-const USERS = 64;
-const GAP = 18;
+const MOST_WITH_LINKS = 12;
+const NARROW = 560;
+/** In pixels. */
+const FONT = { least: 11, compact: 12, comfortable: 13, usual: 15, most: 20 };
+/** In em, as in board.css. */
+const EM = {
+  head: 3.6,
+  daemon: 1.35,
+  gap: 0.7,
+  label: 2.4,
+  padding: 1.1,
+  users: 6.5,
+  channel: 5.5,
+  letter: 0.56,
+};
 
-export function layout(bench: Bench, width: number): Layout {
-  const count = bench.nodes.length;
-  const isNarrow = width < NARROW;
-  const card = {
-    width: isNarrow ? Math.min(190, (width - 3 * GAP) / 2) : count <= 4 ? 196 : 158,
-    height: count <= 4 && !isNarrow ? 118 : 100,
-  };
-  const users = { x: width / 2, y: 30 };
-  const hasCables = count <= MOST_WITH_CABLES;
-  const plain = { users, card, hasCables, sites: [] };
-  const sites = bench.components.filter((one) => one.kind === "site");
-  const placed = new Set(sites.flatMap((site) => site.nodes));
-  const isDisjoint = placed.size === sites.reduce((sum, site) => sum + site.nodes.length, 0);
-  if (hasCables && sites.length > 1 && isDisjoint) {
-    const rest = [...bench.nodes.keys()].filter((node) => !placed.has(node));
-    const groups = sites.map(({ name, nodes }) => ({ name, nodes }));
-    return inSites([...groups, { name: "", nodes: rest }], count, width, { ...plain, card });
-  }
-  const columns = isNarrow ? 2 : Math.max(1, Math.floor((width - GAP) / (card.width + GAP)));
-  if (!hasCables || (isNarrow && count > 1)) {
-    const machines = inRows(count, columns, width, card);
-    const last = machines.at(-1)?.y ?? 0;
-    return { ...plain, machines, height: last + card.height / 2 + GAP };
-  }
-  const sizes = [
-    { card, height: count <= 2 ? 300 : count <= 4 ? 420 : 560 },
-    { card: { width: 128, height: 84 }, height: 640 },
-  ];
-  for (const { card, height } of sizes) {
-    const machines = inRing(count, width, height, card);
-    if (!isTight(machines, card)) {
-      return { ...plain, card, machines, height };
+export function hasLinks(bench: Bench): boolean {
+  return bench.nodes.length <= MOST_WITH_LINKS;
+}
+
+export function daemonsOn(bench: Bench, node: number) {
+  return [...bench.daemons.entries()].filter(([, daemon]) => daemon.nodes.includes(node));
+}
+
+/** The least width of a card, in em. */
+export function cardWidth(bench: Bench, node: number): number {
+  const rows = daemonsOn(bench, node).map(([, { name }]) =>
+    Math.max(12.5, name.length * EM.letter + 5.5),
+  );
+  return Math.min(18, Math.max(9.5, (bench.nodes[node]?.length ?? 0) * EM.letter + 4, ...rows));
+}
+
+function sizeOf(bench: Bench, items: Item[]): Size {
+  const sizes = items.map((item) => {
+    if (typeof item === "number") {
+      const height = EM.head + daemonsOn(bench, item).length * EM.daemon;
+      return { width: cardWidth(bench, item), height };
     }
-  }
-  const machines = inRows(count, columns, width, card);
-  return { ...plain, machines, height: (machines.at(-1)?.y ?? 0) + card.height / 2 + GAP };
+    const { width, height } = sizeOf(bench, item.items);
+    const lines = Math.ceil(item.groups.length / nodesOf(item).length);
+    return { width: width + EM.padding, height: height + lines * EM.label };
+  });
+  return {
+    width: sizes.reduce((sum, { width }) => sum + width + EM.gap, -EM.gap),
+    height: Math.max(0, ...sizes.map(({ height }) => height)),
+  };
 }
 
-/** Do any two cards touch? */
-function isTight(places: Point[], card: Layout["card"]): boolean {
-  return places.some((a, place) =>
-    places
-      .slice(place + 1)
-      .some((b) => Math.abs(a.x - b.x) < card.width + 6 && Math.abs(a.y - b.y) < card.height + 6),
+/** The ways to make two lanes, the most even first. */
+function halves<T extends Item>(items: T[]): T[][][] {
+  const longest = (lanes: T[][]) => Math.max(...lanes.map((lane) => lane.flatMap(nodesOf).length));
+  return items
+    .slice(1)
+    .map((_, index) => [items.slice(0, -index - 1), items.slice(-index - 1)])
+    .sort((a, b) => longest(a) - longest(b));
+}
+
+function fit(layout: Size, room: Size): number {
+  return Math.min(room.width / layout.width, room.height / layout.height);
+}
+
+export function layout(bench: Bench, room: Size): Layout {
+  const count = bench.nodes.length;
+  const all = groupsOf(bench);
+  const { groups, items } = enclose([...bench.nodes.keys()], all);
+  const arrange = (shape: Layout["shape"], lanes: Item[][]): Layout => {
+    const sizes = lanes.map((lane) => sizeOf(bench, lane));
+    const beside = (shape === "rows" ? EM.users : 0) + (groups.length > 0 ? EM.padding : 0);
+    const above = (shape === "row" ? 2.2 : 0) + (groups.length > 0 ? EM.label : 0);
+    const width = Math.max(...sizes.map(({ width }) => width)) + beside;
+    const height = sizes.reduce((sum, { height }) => sum + height, above + EM.channel);
+    return { shape, groups, lanes, width, height };
+  };
+  if (!hasLinks(bench)) {
+    return arrange("list", [items]);
+  }
+  const row = arrange("row", [items]);
+  const whole = halves(items);
+  const columns = whole[0] ? arrange("columns", whole[0]) : row;
+  if (room.width < NARROW) {
+    return columns;
+  }
+  const inner = all.filter((group) => !groups.includes(group));
+  const inPieces = halves(items.flatMap(nodesOf)).map((lanes) =>
+    lanes.map((nodes) => enclose(nodes, inner)).map((one) => (one.groups[0] ? [one] : one.items)),
+  );
+  const inRows = (ways: Item[][][]) => ways.map((lanes) => arrange("rows", lanes));
+  const best = (options: Layout[]) =>
+    options.find((one) => fit(one, room) >= FONT.comfortable) ??
+    options.sort((a, b) => fit(b, room) - fit(a, room)).find((one) => fit(one, room) >= FONT.least);
+  const preferred = count > 2 ? [...inRows(whole), row] : [row];
+  return (
+    best(preferred) ??
+    best(inRows(inPieces)) ??
+    preferred.find((one) => one.width * FONT.least <= room.width) ??
+    columns
   );
 }
 
-function inRows(count: number, columns: number, width: number, card: Layout["card"]): Point[] {
-  return Array.from({ length: count }, (_, place) => {
-    const row = Math.floor(place / columns);
-    const inRow = Math.min(columns, count - row * columns);
-    const x = (width * ((place % columns) + 0.5)) / inRow;
-    return { x, y: USERS + GAP + card.height / 2 + row * (card.height + 2 * GAP) };
-  });
-}
-
-function inRing(count: number, width: number, height: number, card: Layout["card"]): Point[] {
-  const middle = { x: width / 2, y: USERS + (height - USERS) / 2 };
-  const across = count === 1 ? 0 : Math.min(width / 2 - card.width / 2 - GAP, 360);
-  const down = count <= 2 ? 0 : (height - USERS - card.height) / 2 - GAP / 2;
-  return Array.from({ length: count }, (_, place) => {
-    // The users are above the middle, so no machine is.
-    const angle = (2 * Math.PI * (place - 0.5)) / count - Math.PI / 2;
-    return { x: middle.x + across * Math.cos(angle), y: middle.y + down * Math.sin(angle) };
-  });
-}
-
-function inSites(
-  groups: { name: string; nodes: number[] }[],
-  count: number,
-  width: number,
-  plain: Omit<Layout, "machines" | "height">,
-): Layout {
-  const { card } = plain;
-  const machines: Point[] = Array.from({ length: count }, () => ({ x: 0, y: 0 }));
-  const used = groups.filter((group) => group.nodes.length > 0);
-  const columns = Math.max(1, Math.min(used.length, Math.floor(width / (card.width + 2 * GAP))));
-  const room = width / columns;
-  const sites: Layout["sites"] = [];
-  let top = USERS + GAP;
-  let lowest = top;
-  for (const [place, { name, nodes }] of used.entries()) {
-    const column = place % columns;
-    if (column === 0) {
-      top = lowest;
-    }
-    const head = name ? 34 : GAP;
-    for (const [row, node] of nodes.entries()) {
-      const y = top + head + card.height / 2 + row * (card.height + GAP);
-      machines[node] = { x: room * (column + 0.5), y };
-    }
-    const height = head + nodes.length * (card.height + GAP);
-    if (name) {
-      sites.push({ name, x: room * column + 6, y: top, width: room - 12, height });
-    }
-    lowest = Math.max(lowest, top + height + GAP);
+/** In pixels. What does not fit at the least size scrolls. */
+export function fontSize(layout: Layout, room: Size): number {
+  if (layout.shape === "list" || layout.shape === "columns") {
+    return room.width < NARROW ? FONT.compact : FONT.comfortable;
   }
-  return { ...plain, machines, sites, height: lowest };
-}
-
-/** Do the lines from `a` to `b` and from `c` to `d` cross? */
-export function cross([a, b]: [Point, Point], [c, d]: [Point, Point]): boolean {
-  return side(a, b, c) !== side(a, b, d) && side(c, d, a) !== side(c, d, b);
-}
-
-/** On which side of the line from `a` to `b` a point is. */
-function side(a: Point, b: Point, point: Point): boolean {
-  return (b.x - a.x) * (point.y - a.y) - (b.y - a.y) * (point.x - a.x) > 0;
+  const most = Math.min(FONT.most, Math.max(FONT.usual, room.width / 68));
+  return Math.max(FONT.least, Math.floor(2 * Math.min(most, fit(layout, room))) / 2);
 }

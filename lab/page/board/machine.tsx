@@ -1,15 +1,13 @@
-// One machine on the board: is it on, what does it say of itself, and what else can happen to it.
+// A machine's card, with a row for each daemon, and the panel of its actions.
 
-import type { Bench, Tone, Wait } from "../answers";
+import type { Bench, Wait } from "../answers";
 import { Icon } from "../icons";
 import { has, type Moment } from "../story";
-import { digits, useWords } from "../words";
+import { duration, useWords } from "../words";
 import type { Do } from "./board";
 import { isCut, label, pauseOf, remedy, restore } from "./gray";
 import { Inject } from "./inject";
-import type { Layout, Point } from "./layout";
-
-const ORDER: Tone[] = ["bad", "busy", "good", "plain"];
+import { cardWidth, daemonsOn } from "./layout";
 
 interface Props {
   bench: Bench;
@@ -17,8 +15,6 @@ interface Props {
   moment: Moment;
   waits: readonly Wait[];
   now: number;
-  place: Point;
-  size: Layout["card"];
   /** The part of a split network. */
   part: string | undefined;
   isChosen: boolean;
@@ -26,21 +22,28 @@ interface Props {
   act: Do;
 }
 
-/** What a machine says of itself, the worst first. */
-function beliefs(bench: Bench, moment: Moment, node: number) {
-  const held = Object.entries(bench.labels).filter(([signal]) => has(moment, signal, node));
-  const labels = held.map(([, label]) => label);
-  return labels.sort((a, b) => ORDER.indexOf(a.tone) - ORDER.indexOf(b.tone));
+/** Each daemon on a machine, with its role. */
+function Daemons({ bench, moment, node }: Pick<Props, "bench" | "moment" | "node">) {
+  return (
+    <ul class="daemons">
+      {daemonsOn(bench, node).map(([index, { name }]) => {
+        const role = moment.roles[index]?.[node];
+        return (
+          <li key={index} class={`${role?.tone ?? ""} ${role?.leads ? "leads" : ""}`}>
+            <span class="daemon">{name}</span> <span class="role">{role?.says}</span>
+          </li>
+        );
+      })}
+    </ul>
+  );
 }
 
 export function Machine(props: Props) {
-  const { bench, node, moment, waits, now, place, size, part, isChosen, choose, act } = props;
+  const { bench, node, moment, waits, now, part, isChosen, choose, act } = props;
   const words = useWords();
   const name = bench.nodes[node] ?? "";
   const isOn = has(moment, "node.up", node);
   const isFrozen = has(moment, "node.frozen", node);
-  const says = isOn ? beliefs(bench, moment, node) : [];
-  const room = size.height > 110 ? 3 : 2;
   const wait = waits.find((wait) => wait.node === node);
   const isHeldUp = Object.values(moment.services).some((seen) => seen.why?.nodes.includes(node));
   const pause = pauseOf(moment, node, null);
@@ -56,14 +59,18 @@ export function Machine(props: Props) {
       ? pause
         ? words.gray.states.pause
         : words.frozen
-      : undefined;
+      : isHeldUp
+        ? words.held_up
+        : words.on;
+  const look = !isOn ? "off" : isFrozen ? "frozen" : isHeldUp ? "blocked" : "";
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the name in it is a button that does the same.
     // biome-ignore lint/a11y/useKeyWithClickEvents: see above.
     <div
       onClick={(event) => (event.target as Element).closest("button") || choose()}
-      class={`machine ${isOn ? "" : "off"} ${isFrozen ? "frozen" : ""} ${isChosen ? "chosen" : ""}`}
-      style={{ left: place.x, top: place.y, width: size.width, height: size.height }}
+      class={`machine ${look} ${isChosen ? "chosen" : ""}`}
+      style={{ "--least": `${cardWidth(bench, node)}em` }}
+      data-box={node}
     >
       <div class="head">
         <button
@@ -85,29 +92,22 @@ export function Machine(props: Props) {
         >
           <Icon name="power" />
         </button>
-      </div>
-      <ul>
-        {state && <li class={isOn ? "busy" : "plain"}>{state}</li>}
-        {faults
-          .map((fault) => label(fault, words))
-          .map((text) => (
-            <li key={text} class="gray" title={text}>
-              {text}
-            </li>
-          ))}
-        {isOn && isHeldUp && says[0]?.tone !== "bad" && <li class="bad">{words.held_up}</li>}
-        {isOn && part && <li class="part">{part}</li>}
-        {says.slice(0, Math.max(1, room - Number(Boolean(part)) - faults.length)).map((label) => (
-          <li key={label.says} class={label.tone}>
-            {label.says}
-          </li>
-        ))}
-      </ul>
-      {wait && (
-        <p class="wait" title={wait.says}>
-          <Icon name="wait" /> {digits(wait.until_s - now)} {words.durations.s}
+        <p class="condition">
+          {isOn && part && <span class="part">{part}</span>} <span>{state}</span>{" "}
+          {wait && (
+            <span class="wait" title={wait.says}>
+              <Icon name="wait" />
+              {duration(wait.until_s - now, words)}
+            </span>
+          )}
         </p>
-      )}
+      </div>
+      <Daemons bench={bench} moment={moment} node={node} />
+      {faults.map((fault) => (
+        <p key={JSON.stringify(fault)} class="gray">
+          {label(fault, words)}
+        </p>
+      ))}
     </div>
   );
 }

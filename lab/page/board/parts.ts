@@ -1,8 +1,10 @@
 // The sides of a network partition.
 
 import type { Bench } from "../answers";
+import type { Act } from "../situation";
 import type { Moment } from "../story";
 import { isCut, USERS } from "./gray";
+import { isWorking } from "./groups";
 
 /** Machines that have a path to each other, and whether users are with them. */
 export interface Part {
@@ -12,7 +14,11 @@ export interface Part {
 
 /** The parts into which the network has fallen, the one of the users first. */
 export function parts(bench: Bench, moment: Moment): Part[] {
-  const left = new Set(bench.nodes.keys());
+  // The machines of a failed site are gone, not on a side of their own.
+  const gone = bench.components.flatMap(({ kind, name, nodes }) =>
+    kind === "site" && !isWorking(moment, name) ? nodes : [],
+  );
+  const left = new Set([...bench.nodes.keys()].filter((node) => !gone.includes(node)));
   const found: Part[] = [];
   for (const first of left) {
     const nodes = [first];
@@ -29,4 +35,44 @@ export function parts(bench: Bench, moment: Moment): Part[] {
     found.push({ nodes: nodes.sort((a, b) => a - b), users });
   }
   return found.sort((a, b) => Number(b.users) - Number(a.users));
+}
+
+/** Sides are told apart by shape and letter. */
+const SHAPES = ["▲", "■", "◆", "★", "✚"];
+
+/** The name of a machine's side; undefined without a partition. */
+export function sideOf(network: Part[], node: number): string | undefined {
+  const index = network.findIndex((part) => part.nodes.includes(node));
+  const letter = index < 26 ? String.fromCharCode(65 + index) : index + 1;
+  return network.length > 1 && index >= 0
+    ? `${SHAPES[index % SHAPES.length]} ${letter}`
+    : undefined;
+}
+
+/** The steps that cut these links: one partition, if they are all the links between its sides. */
+export function cut(bench: Bench, crossed: string[][]): Act["fields"][] {
+  const isCrossed = (a: string, b: string) =>
+    crossed.some((ends) => ends.includes(a) && ends.includes(b));
+  const left = new Set([USERS, ...bench.nodes]);
+  const groups: string[][] = [];
+  for (const first of left) {
+    const group = [first];
+    left.delete(first);
+    for (const name of group) {
+      for (const other of left) {
+        if (!isCrossed(name, other)) {
+          left.delete(other);
+          group.push(other);
+        }
+      }
+    }
+    groups.push(group);
+  }
+  const between = groups.flatMap((group, place) =>
+    groups.slice(place + 1).map((other) => group.length * other.length),
+  );
+  const isWhole = between.reduce((sum, count) => sum + count, 0) === crossed.length;
+  return groups.length > 1 && isWhole
+    ? [{ do: "partition", groups }]
+    : crossed.map((link) => ({ do: "cut", link }));
 }

@@ -55,6 +55,8 @@ export function Stage({ simulation, isLocked = false, isGuided = false, children
           <Board
             bench={bench}
             moment={moment}
+            moments={moments}
+            service={service}
             waits={waits}
             now={clock.now}
             chosen={node}

@@ -1,0 +1,61 @@
+// The links. A click cuts one or restores it.
+
+import type { Bench, End } from "../answers";
+import { type Active, has, type Moment } from "../story";
+import { useWords } from "../words";
+import type { Do } from "./board";
+import { isCut, label, nameOfEnd, onLink, onPath, restore, USERS } from "./gray";
+import { along, type Route } from "./routes";
+
+interface Props {
+  bench: Bench;
+  moment: Moment;
+  route: Route;
+  chosen: number | undefined;
+  act: Do;
+}
+
+export function Cable({ bench, moment, route, chosen, act }: Props) {
+  const words = useWords();
+  const { a, b, curve } = route;
+  const isDown = isCut(moment, a, b);
+  const isDead = [a, b].some((end) => end !== USERS && !has(moment, "node.up", end));
+  const faults = onLink(moment, a, b);
+  const works = !isDown && faults.length === 0;
+  const [forth, back] = [onPath(moment, a, b), onPath(moment, b, a)];
+  const isOneWay = (fault: Active) => forth.includes(fault) !== back.includes(fault);
+  const { x, y, angle } = along(route, route.mark);
+  const named = (end: End) => (end === USERS ? words.users : nameOfEnd(bench, end));
+  const link = [a, b].map((end) => nameOfEnd(bench, end));
+  const [start, ...rest] = curve.map(({ x, y }) => `${x} ${y}`);
+  const d = `M${start}C${rest.join(" ")}`;
+  const state = `${isDown ? "cut" : works ? "" : "impaired"} ${isDead ? "dead" : ""}`;
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: the buttons of each machine do the same by keyboard.
+    <g
+      class={`cable ${state} ${a === USERS ? "of-users" : ""} ${a === chosen || b === chosen ? "near" : ""}`}
+      onClick={() => (works ? act({ do: "cut", link }) : act(...restore(bench, moment, a, b)))}
+    >
+      <title>{(works ? words.cut : words.mend)(named(a), named(b))}</title>
+      <path class="wire" d={d} />
+      <path class="reach" d={d} />
+      {isDown ? (
+        <text x={x} y={y + 5}>
+          ✂
+        </text>
+      ) : (
+        faults.map((fault, row) => (
+          <g key={JSON.stringify(fault)} class="mark" transform={`translate(${x} ${y + row * 26})`}>
+            {isOneWay(fault) && (
+              <path
+                d="M-7 -6L9 0L-7 6z"
+                transform={`rotate(${forth.includes(fault) ? angle : angle + 180})`}
+              />
+            )}
+            <text y={isOneWay(fault) ? -10 : 4}>{label(fault, words)}</text>
+          </g>
+        ))
+      )}
+    </g>
+  );
+}

@@ -1,0 +1,158 @@
+// The users, the machines in their enclosures, and the links, which a drawn line cuts.
+
+import type { JSX } from "preact";
+import { useMemo, useRef, useState } from "preact/hooks";
+import type { Bench, Wait } from "../answers";
+import { Icon } from "../icons";
+import type { Moment } from "../story";
+import { useTexts, useWords } from "../words";
+import type { Do } from "./board";
+import { Cable } from "./cables";
+import { Enclosure } from "./enclosure";
+import { nameOfEnd, USERS } from "./gray";
+import { firstOf, type Item, nodesOf } from "./groups";
+import { fontSize, hasLinks, layout } from "./layout";
+import { Machine } from "./machine";
+import { useBoxes, useRoom } from "./measure";
+import { cut, type Part, sideOf } from "./parts";
+import { type Line, type Point, routes, separates } from "./routes";
+import { type Requests, Traffic } from "./traffic";
+import { TEXTS } from "./words";
+
+/** A line that is shorter was a click. */
+const SHORTEST_LINE = 40;
+/** The links of more machines are drawn faintly. */
+const MOST_WITH_BOLD_LINKS = 5;
+
+export interface View {
+  bench: Bench;
+  moment: Moment;
+  waits: readonly Wait[];
+  now: number;
+  chosen: number | undefined;
+  choose(node: number | undefined): void;
+  act: Do;
+}
+
+interface Props extends View {
+  network: Part[];
+  requests: Requests | undefined;
+  moves: boolean;
+}
+
+export function Drawing(props: Props) {
+  const { bench, moment, waits, now, chosen, choose, act, network, requests, moves } = props;
+  const words = useWords();
+  const texts = useTexts(TEXTS);
+  const frame = useRef<HTMLDivElement>(null);
+  const scene = useRef<HTMLDivElement>(null);
+  const room = useRoom(frame);
+  // Machines keep their places when a fault adds a line of text above or below the frame.
+  const plan = useMemo(() => layout(bench, room), [bench, room.width, innerHeight]);
+  const boxes = useBoxes(scene, plan);
+  const links = useMemo(() => routes(plan, boxes), [plan, boxes]);
+  const cables = useMemo(
+    () =>
+      links.map((route) => (
+        <Cable key={`${route.a} ${route.b}`} {...{ bench, moment, route, chosen, act }} />
+      )),
+    [bench, moment, links, chosen, act],
+  );
+  const traffic = useMemo(
+    () => <Traffic moment={moment} routes={links} requests={requests} moves={moves} />,
+    [moment, links, requests, moves],
+  );
+
+  const [line, setLine] = useState<Line>();
+  const isLong = ([a, b]: Line) => Math.hypot(b.x - a.x, b.y - a.y) > SHORTEST_LINE;
+  const point = (event: PointerEvent): Point => {
+    const box = scene.current?.getBoundingClientRect();
+    return { x: event.clientX - (box?.left ?? 0), y: event.clientY - (box?.top ?? 0) };
+  };
+  const begin = (event: PointerEvent) => {
+    if (hasLinks(bench) && event.button === 0 && !(event.target as Element).closest("button")) {
+      setLine([point(event), point(event)]);
+      // The target keeps the pointer, so that a click on a card or a link still reaches it.
+      (event.target as Element).setPointerCapture(event.pointerId);
+    }
+  };
+  const extend = (event: PointerEvent) => {
+    if (line) {
+      const next: Line = [line[0], point(event)];
+      setLine(next);
+      if (isLong(next)) {
+        scene.current?.setPointerCapture(event.pointerId);
+      }
+    }
+  };
+  const finish = () => {
+    const crossed = line && isLong(line) ? links.filter((route) => separates(line, route)) : [];
+    const ends = crossed.map(({ a, b }) => [nameOfEnd(bench, a), nameOfEnd(bench, b)]);
+    if (ends.length > 0) {
+      act(...cut(bench, ends));
+    }
+    setLine(undefined);
+  };
+
+  const users = (
+    <div class="users" data-box={USERS} data-outcome={requests?.outcome}>
+      <span>
+        <Icon name="users" /> {words.users}
+      </span>
+      {requests && <b>{texts.outcomes[requests.outcome]}</b>}
+    </div>
+  );
+  const shared = { bench, moment, act };
+  const draw = (item: Item): JSX.Element =>
+    typeof item === "number" ? (
+      <Machine
+        key={item}
+        {...shared}
+        node={item}
+        waits={waits}
+        now={now}
+        part={sideOf(network, item)}
+        isChosen={chosen === item}
+        choose={() => choose(chosen === item ? undefined : item)}
+      />
+    ) : (
+      <Enclosure key={firstOf(item)} {...shared} groups={item.groups} count={nodesOf(item).length}>
+        <div class="lane">{item.items.map(draw)}</div>
+      </Enclosure>
+    );
+
+  return (
+    <div class="frame" ref={frame}>
+      <div
+        class={`scene as-${plan.shape} ${bench.nodes.length > MOST_WITH_BOLD_LINKS ? "dense" : ""}`}
+        ref={scene}
+        style={{ fontSize: fontSize(plan, room) }}
+        onPointerDown={begin}
+        onPointerMove={extend}
+        onPointerUp={finish}
+        onPointerCancel={() => setLine(undefined)}
+      >
+        {plan.shape !== "rows" && users}
+        <Enclosure {...shared} groups={plan.groups} count={bench.nodes.length}>
+          <div class="lanes">
+            <div class="channel" data-box="channel">
+              {plan.shape === "rows" && users}
+            </div>
+            {plan.lanes.map((lane, index) => (
+              <div key={index} class={`lane ${index < plan.lanes.length - 1 ? "before" : "after"}`}>
+                {lane.map(draw)}
+              </div>
+            ))}
+          </div>
+        </Enclosure>
+        <svg class="cables" aria-hidden="true">
+          {cables}
+          {line && (
+            <line class="drawn" x1={line[0].x} y1={line[0].y} x2={line[1].x} y2={line[1].y} />
+          )}
+        </svg>
+        {traffic}
+      </div>
+    </div>
+  );
+}

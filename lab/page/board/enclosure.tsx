@@ -1,0 +1,66 @@
+// The outline around machines that fail together, with a button for each thing they share.
+
+import type { ComponentChildren } from "preact";
+import type { Bench } from "../answers";
+import { Icon } from "../icons";
+import { has, type Moment } from "../story";
+import { useTexts, useWords } from "../words";
+import type { Do } from "./board";
+import { type Group, isWorking } from "./groups";
+import { TEXTS } from "./words";
+
+interface Props {
+  bench: Bench;
+  moment: Moment;
+  groups: Group[];
+  /** The number of machines inside. */
+  count: number;
+  act: Do;
+  children: ComponentChildren;
+}
+
+export function Enclosure({ bench, moment, groups, count, act, children }: Props) {
+  const words = useWords();
+  const texts = useTexts(TEXTS);
+  const controls = groups.map((group) => {
+    const { name } = group;
+    const kind = bench.components.find((one) => one === group)?.kind;
+    if (kind) {
+      const works = isWorking(moment, name);
+      return {
+        works,
+        icon: <Icon name={kind === "power" ? "bolt" : kind} />,
+        text: words.component[kind](name),
+        title: works ? words.fails(name) : words.works(name),
+        toggle: () => act({ do: "happen", event: `${name}.failure` }),
+      };
+    }
+    const works = group.nodes.some((node) => has(moment, "node.up", node));
+    const nodes = group.nodes.map((node) => bench.nodes[node] ?? "");
+    return {
+      works,
+      icon: <Icon name="power" />,
+      text: `${texts.domains[group.kind] ?? group.kind} ${name}`,
+      title: works ? texts.all_off(name) : texts.all_on(name),
+      toggle: () => act({ do: works ? "power_off" : "start", nodes }),
+    };
+  });
+  if (controls.length === 0) {
+    return <>{children}</>;
+  }
+  return (
+    <div
+      class={`enclosure ${controls.every(({ works }) => works) ? "" : "off"}`}
+      style={{ "--count": count }}
+    >
+      <div class="components">
+        {controls.map(({ works, icon, text, title, toggle }) => (
+          <button key={text} type="button" aria-pressed={!works} title={title} onClick={toggle}>
+            {icon} {text}: {works ? words.on : words.off}
+          </button>
+        ))}
+      </div>
+      {children}
+    </div>
+  );
+}
