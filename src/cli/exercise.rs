@@ -6,6 +6,7 @@ use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output};
 use crate::diagnostic::Language;
+use crate::lab::course;
 use crate::lab::exercise::{self, Exercise};
 use crate::lab::key::Key;
 use crate::lab::results::{Given, Results, SCHEMA, variation_of};
@@ -77,19 +78,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     let chosen = Language::from_code(language).unwrap_or_default();
     let is_json = arguments.format == AnswerFormat::Json;
     let Some(name) = &arguments.name else {
-        if is_json {
-            let one = |(name, exercise): &(&str, Exercise)| json!({ "name": name, "title": exercise.title(language), "variations": exercise.variations() });
-            let all: Vec<Value> = shipped.iter().map(one).collect();
-            output::print(&json::indented(
-                &json!({ "schema": SCHEMA, "exercises": all }),
-            ))?;
-            return Ok(Ending::Ok);
-        }
-        let list = shipped
-            .iter()
-            .map(|(name, one)| (*name, one.title(language)));
-        output::print(&report::list_in(list, chosen))?;
-        return Ok(Ending::Ok);
+        return list(language, is_json);
     };
     let known = shipped.into_iter().find(|(one, _)| one == name);
     let exercise = match known {
@@ -182,6 +171,29 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
         save(file, student, given)?;
     }
     Ok(if correct { Ending::Ok } else { Ending::Refuted })
+}
+
+/// Prints the shipped exercises by chapter.
+fn list(language: &str, is_json: bool) -> Outcome {
+    let chosen = Language::from_code(language).unwrap_or_default();
+    let chapters =
+        course::outline(chosen).map_err(|failed| failed.told()["message"].to_string())?;
+    let mut text = report::list_heading(chosen);
+    let mut all: Vec<Value> = Vec::new();
+    for (number, chapter) in (1_usize..).zip(&chapters) {
+        text += &format!("\n{number}. {}\n", chapter.title);
+        for name in chapter.exercises.iter().chain(&chapter.further) {
+            let exercise = exercise::named(name)?;
+            let (title, variations) = (exercise.title(language), exercise.variations());
+            text += &report::list_row(name, &title);
+            all.push(json!({ "name": name, "title": title, "variations": variations, "chapter": number }));
+        }
+    }
+    if is_json {
+        text = json::indented(&json!({ "schema": SCHEMA, "exercises": all }));
+    }
+    output::print(&text)?;
+    Ok(Ending::Ok)
 }
 
 /// Prompts until the answer can be understood.

@@ -130,11 +130,16 @@ fn menu(student: &str, language: &Language) -> Result<Value, Failed> {
             "variations": variations, "own": variation_of(student.trim(), variations),
         })
     };
+    let chapters = course::outline(language.of_texts())?;
+    let chapters = chapters.iter().map(
+        |one| json!({ "title": one.title, "exercises": one.exercises, "further": one.further }),
+    );
     Ok(json!({
         "version": env!("CARGO_PKG_VERSION"),
         "languages": LANGUAGES,
         "templates": templates.collect::<Vec<_>>(),
         "designs": designs,
+        "chapters": chapters.collect::<Vec<_>>(),
         "exercises": exercises.iter().map(exercise).collect::<Vec<_>>(),
     }))
 }

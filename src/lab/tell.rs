@@ -18,20 +18,19 @@ fn language_of(code: &str) -> Language {
 
 /// All exercises: names and titles.
 pub fn list<'a>(exercises: impl Iterator<Item = (&'a str, String)>) -> String {
-    list_in(exercises, Language::English)
+    let rows: String = exercises
+        .map(|(name, title)| list_row(name, &title))
+        .collect();
+    list_heading(Language::English) + &rows
 }
 
-/// [`list`] in a language.
-pub(crate) fn list_in<'a>(
-    exercises: impl Iterator<Item = (&'a str, String)>,
-    language: Language,
-) -> String {
-    let heading = message("exercise-list").value("command", "quorate exercise majority");
-    let mut text = said(&heading, language) + "\n";
-    for (name, title) in exercises {
-        let _ = writeln!(text, "  {name:20} {title}");
-    }
-    text
+pub(crate) fn list_heading(language: Language) -> String {
+    let heading = message("exercise-list").value("command", "quorate exercise one-server");
+    said(&heading, language) + "\n"
+}
+
+pub(crate) fn list_row(name: &str, title: &str) -> String {
+    format!("  {name:20} {title}\n")
 }
 
 /// What is asked.

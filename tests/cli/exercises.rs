@@ -94,7 +94,12 @@ fn answers_are_understood_as_people_give_them() {
 
 #[test]
 fn a_class_answers_and_is_collected() {
-    assert!(succeeds(&["exercise"]).contains("majority"));
+    let list = succeeds(&["exercise"]);
+    let second = list.split("\n\n").find(|part| part.starts_with("2. "));
+    assert!(
+        second.is_some_and(|part| part.contains("  majority ")),
+        "{list}"
+    );
     let folder = folder("exercises");
     let file = |name: &str| folder.join(name).to_string_lossy().into_owned();
     let (kim, lee) = (file("kim.json"), file("lee.json"));
