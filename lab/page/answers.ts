@@ -1,5 +1,6 @@
 // What the engine answers (src/lab/request.rs). Machines are numbers: their places in `nodes`.
 
+import type { CourseQuestion } from "./course/answers";
 import type { DesignQuestion } from "./design/types";
 
 /** Where a cluster comes from. */
@@ -11,6 +12,7 @@ export type Subject =
 
 /** What can be asked. */
 export type Question = { language: string } & (
+  | CourseQuestion
   | DesignQuestion
   | { ask: "menu"; student: string }
   | { ask: "open"; subject: Subject }

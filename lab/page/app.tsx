@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { Problem as Failure, Menu } from "./answers";
+import { Course } from "./course/course";
 import { Design } from "./design/design";
 import { ask, latest } from "./engine";
 import { keep, type Results, results as storedResults } from "./exercises/results";
@@ -21,6 +22,10 @@ async function routeOf(hash: string): Promise<Route> {
   const view = hash.slice(1);
   if (view === "course" || view === "design") {
     return { view };
+  }
+  const lesson = /^course=(\d+)(?:\.(\d+))?$/.exec(view);
+  if (lesson) {
+    return { view: "course", lesson: [Number(lesson[1]), Number(lesson[2] ?? 0)] };
   }
   return { view: "sandbox", ...(await linked(hash)) };
 }
@@ -61,6 +66,7 @@ export function App() {
       {problem && <Problem problem={problem} />}
       {route && (
         <Shell.Provider value={{ route, navigate, menu, results, setResults, setLanguage }}>
+          {route.view === "course" && <Course />}
           {route.view === "sandbox" && <Sandbox />}
           {route.view === "design" && <Design />}
         </Shell.Provider>

@@ -16,6 +16,7 @@ export interface Route {
   view: (typeof VIEWS)[number];
   place?: Place | "broken";
   task?: Task;
+  lesson?: [chapter: number, page: number];
 }
 
 interface Shared {

@@ -4,13 +4,13 @@ import { useEffect, useState } from "preact/hooks";
 import type { Menu } from "../answers";
 import { Dialog } from "../dialog";
 import { ask, latest } from "../engine";
-import { save } from "../save";
 import { useShell } from "../shell";
 import type { Task } from "../situation";
 import { useTexts, useWords } from "../words";
 import type { Asked } from "./answers";
 import { PACKED } from "./own";
 import { first } from "./results";
+import { Student } from "./student";
 import { TEXTS } from "./words";
 
 /** The exercise that follows in the list. */
@@ -43,9 +43,8 @@ interface Props {
 
 export function Exercises({ menu, open, close }: Props) {
   const texts = useTexts(TEXTS);
-  const { results, setResults } = useShell();
+  const { results } = useShell();
   const answered = first(results);
-  const right = [...answered.values()].filter(Boolean).length;
   const entry = (name: string) => {
     const own = PACKED.find((one) => one.name === name);
     const correct = answered.get(name);
@@ -73,27 +72,7 @@ export function Exercises({ menu, open, close }: Props) {
       <p class="soft">
         {texts.predict} {texts.name_first}
       </p>
-      <p class="buttons">
-        <label>
-          {texts.your_name}{" "}
-          <input
-            value={results.student}
-            onInput={(event) => setResults({ ...results, student: event.currentTarget.value })}
-          />
-        </label>
-        {answered.size > 0 && (
-          <>
-            <span>{texts.score(right, answered.size)}</span>
-            <button
-              type="button"
-              disabled={!results.student.trim()}
-              onClick={() => save(`${results.student}.json`, JSON.stringify(results, null, 2))}
-            >
-              {texts.save}
-            </button>
-          </>
-        )}
-      </p>
+      <Student />
       <div class="exercise-list">
         {PACKED.length > 0 && (
           <section>

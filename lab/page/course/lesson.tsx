@@ -1,0 +1,134 @@
+// One page of a chapter beside the board, with the way to the other pages.
+
+import { useLayoutEffect } from "preact/hooks";
+import { Exercise, isUnanswered } from "../exercises/exercise";
+import { useShell } from "../shell";
+import { useSimulation } from "../stage/simulation";
+import { Stage } from "../stage/stage";
+import { useTexts } from "../words";
+import type { Chapter } from "./answers";
+import { Challenge } from "./challenge";
+import { Points, Title } from "./parts";
+import { type Page, type Progress, pagesOf, visit } from "./progress";
+import { Narration } from "./step";
+import { TEXTS } from "./words";
+
+interface Props {
+  chapter: Chapter;
+  number: number;
+  page: Page;
+  progress: Progress;
+}
+
+export function Lesson({ chapter, number, page, progress }: Props) {
+  const texts = useTexts(TEXTS);
+  const { navigate } = useShell();
+  const simulation = useSimulation();
+  const pages = pagesOf(chapter);
+  const index = pages.findIndex(({ id }) => id === page.id);
+  const finish = () => progress.finish(page);
+  const turn = (by: number) =>
+    pages[index + by] ? visit(number, index + by) : navigate({ view: "course" });
+  const label = ({ kind, id }: Page) => {
+    const ids = pages.filter((other) => other.kind === kind).map((other) => other.id);
+    return texts.kinds[kind] + (ids.length > 1 ? ` ${ids.indexOf(id) + 1}/${ids.length}` : "");
+  };
+
+  useLayoutEffect(() => {
+    progress.enter(page);
+    const step = chapter.steps.at(page.kind === "goals" ? 0 : -1);
+    if (step && (page.kind === "goals" || page.kind === "summary")) {
+      simulation.show({ ...step.cluster, acts: [] });
+      finish();
+    }
+  }, [page.id]);
+  useLayoutEffect(() => {
+    const press = (event: KeyboardEvent) => {
+      // A Korean layout gives other letters for these keys.
+      const key = /^[a-z]$/i.test(event.key) ? `Key${event.key.toUpperCase()}` : event.code;
+      const by = { KeyN: 1, KeyB: -1 }[key];
+      const isTyping = (event.target as Element).closest("dialog, select, input:not([type=radio])");
+      if (by && !isTyping && !event.ctrlKey && !event.metaKey && !event.altKey) {
+        turn(by);
+      }
+    };
+    addEventListener("keydown", press);
+    return () => removeEventListener("keydown", press);
+  });
+
+  return (
+    <Stage
+      simulation={simulation}
+      isGuided
+      isLocked={page.kind === "exercise" && isUnanswered(simulation)}
+    >
+      <section class="lesson" key={page.id}>
+        <nav class="lesson-pages" aria-label={texts.pages}>
+          {pages.map((other, at) => (
+            <button
+              key={other.id}
+              type="button"
+              title={other.kind === "step" ? `${label(other)}: ${other.step.title}` : label(other)}
+              aria-current={at === index}
+              data-done={progress.isDone(other)}
+              onClick={() => visit(number, at)}
+            />
+          ))}
+        </nav>
+        {page.kind === "goals" && (
+          <>
+            <Title>{chapter.title}</Title>
+            <p>{texts.goals}</p>
+            <Points points={chapter.goals} />
+            <p class="soft">{texts.how}</p>
+          </>
+        )}
+        {page.kind === "step" && (
+          <Narration step={page.step} simulation={simulation} finish={finish} />
+        )}
+        {page.kind === "exercise" && (
+          <Exercise simulation={simulation} task={{ name: page.name }} />
+        )}
+        {page.kind === "challenge" && (
+          <Challenge chapter={chapter} simulation={simulation} finish={finish} />
+        )}
+        {page.kind === "summary" && <Summary chapter={chapter} />}
+        <footer>
+          <button type="button" aria-keyshortcuts="B" onClick={() => turn(-1)}>
+            {texts.back}
+          </button>
+          <span class="soft">{label(page)}</span>
+          <button
+            type="button"
+            class={progress.isDone(page) ? "main" : ""}
+            aria-keyshortcuts="N"
+            onClick={() => turn(1)}
+          >
+            {page.kind === "summary" ? texts.chapters : texts.next}
+          </button>
+        </footer>
+      </section>
+    </Stage>
+  );
+}
+
+function Summary({ chapter }: { chapter: Chapter }) {
+  const texts = useTexts(TEXTS);
+  const further = useShell().menu?.exercises.filter(({ name }) => chapter.further.includes(name));
+  return (
+    <>
+      <Title>{texts.remember}</Title>
+      <Points points={chapter.summary} />
+      {chapter.further.length > 0 && (
+        <details>
+          <summary>{texts.further}</summary>
+          {further?.map(({ name, title }) => (
+            <p key={name}>
+              <a href={`#exercise=${name}`}>{title}</a>
+            </p>
+          ))}
+        </details>
+      )}
+    </>
+  );
+}

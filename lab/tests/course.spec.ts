@@ -1,0 +1,149 @@
+// The course, as a student goes through it.
+
+import { readFileSync } from "node:fs";
+import { expect, type Page, test } from "@playwright/test";
+import type { Chapter } from "../page/course/answers";
+import { answer } from "./program";
+
+test.use({ contextOptions: { reducedMotion: "reduce" } });
+
+const result = (page: Page) => page.locator(".lesson-result");
+const title = (page: Page) => page.locator(".lesson h2");
+const ready = (page: Page) =>
+  page.locator('.bench[aria-busy="false"]').waitFor({ timeout: 20_000 });
+
+async function press(page: Page, name: string | RegExp): Promise<void> {
+  await page.getByRole("button", { name, exact: true }).first().click();
+}
+
+async function act(page: Page, name: string | RegExp): Promise<void> {
+  await press(page, name);
+  await ready(page);
+}
+
+async function select(page: Page, machine: string): Promise<void> {
+  await page.locator(".machine .name", { hasText: machine }).click();
+}
+
+async function judged(page: Page, says: string): Promise<void> {
+  await press(page, "Check my solution");
+  await expect(result(page)).toContainText(says, { timeout: 20_000 });
+  await ready(page);
+}
+
+const SOLUTIONS: ((page: Page) => Promise<void>)[] = [
+  (page) => act(page, /switch1/),
+  async (page) => {
+    await act(page, /site2/);
+    await judged(page, "3 of 5 votes, 3 needed");
+    await act(page, /site3/);
+    await judged(page, "Outside the rules");
+    await act(page, "Undo");
+    await act(page, "Power off server1");
+  },
+  async (page) => {
+    await select(page, "server1");
+    await act(page, "Kill");
+  },
+  async (page) => {
+    await select(page, "db1");
+    await act(page, "disconnect → db2");
+    await act(page, "Wait a minute");
+    await act(page, "Power off db1");
+    await select(page, "db2");
+    await act(page, /promote/i);
+  },
+  async (page) => {
+    await select(page, "db1");
+    await page.getByRole("combobox", { name: "Fault", exact: true }).selectOption("disk_stalled");
+    await act(page, "Inject");
+  },
+  async (page) => {
+    for (const name of ["5 50 credits", "3 20 credits", "10 10 credits"]) {
+      await page.getByRole("radio", { name }).check();
+    }
+    await expect(page.getByText("Cost: 80 of 80 credits")).toBeVisible();
+  },
+];
+
+async function answerExercise(page: Page): Promise<void> {
+  await page.locator(".exercise .question").waitFor();
+  const input = page.locator(".exercise input").first();
+  if (await input.count()) {
+    await ((await input.getAttribute("type")) === "checkbox" ? input.check() : input.fill("2"));
+  }
+  await page.locator(".exercise button").first().click();
+  await page.locator(".judged").waitFor();
+}
+
+SOLUTIONS.forEach((solve, index) => {
+  test(`chapter ${index + 1} can be finished`, async ({ page }) => {
+    const chapter: Chapter = JSON.parse(answer({ ask: "course" })).chapters[index];
+    await page.goto(`#course=${index + 1}`);
+    await ready(page);
+    for (const step of chapter.steps) {
+      await page.keyboard.press("n");
+      await expect(title(page)).toHaveText(step.title);
+      await ready(page);
+      if (step.task) {
+        await press(page, `Power off ${step.faults?.at(-1)?.nodes}`);
+      } else if (step.result) {
+        await page.locator(".lesson-options button").first().press("Enter");
+      }
+      await page.getByText(step.result ?? step.text).waitFor();
+      await expect(page.locator(".lesson [colspan], .lesson-notice, .problem")).toHaveCount(0);
+      if (step.expect.up !== undefined) {
+        await expect(page.locator(".verdict .state")).toContainText(
+          step.expect.up ? /\bup\b/i : /\bdown\b/i,
+        );
+      }
+    }
+    for (const number of chapter.exercises.keys()) {
+      await press(page, "Next");
+      await expect(page.locator(".lesson footer")).toContainText(`Exercise ${number + 1}/`);
+      await answerExercise(page);
+    }
+    await press(page, "Next");
+    await judged(page, "Not yet");
+    await solve(page);
+    await judged(page, "Challenge solved");
+    await press(page, "Next");
+    await press(page, "All chapters");
+    await expect(page.locator(".course-chapters > li").nth(index)).toContainText(
+      /(\d+) of \1 done ✓/,
+    );
+  });
+});
+
+test("a wrong action is undone, and progress is resumed, saved and reset", async ({ page }) => {
+  await page.goto("#course=2.13");
+  await ready(page);
+  await answerExercise(page);
+  await press(page, /^Step 6/);
+  await expect(title(page)).toHaveText("Buy a fourth server");
+  await act(page, "Power off server1");
+  await expect(result(page)).toHaveCount(0);
+  await act(page, "Restore this step");
+  await press(page, "Next");
+  await press(page, "Yes");
+  await expect(result(page)).toContainText("Not quite. The answer: No");
+  await expect(page.locator(".bench")).toContainText("2 of 4 votes");
+  await press(page, "한국어");
+  await expect(result(page)).toContainText("4표 중 2표");
+  await press(page, "English");
+
+  await press(page, "Course");
+  await page.reload();
+  await press(page, "Continue with chapter 2");
+  await expect(title(page)).toHaveText("Why half is not enough");
+  await page.goBack();
+  await page.getByLabel("Your name").fill("Minji");
+  const [file] = await Promise.all([page.waitForEvent("download"), press(page, /^Save my/)]);
+  expect(JSON.parse(readFileSync(await file.path(), "utf8"))).toMatchObject({
+    student: "Minji",
+    answers: [{ exercise: "majority" }],
+  });
+  await press(page, "Reset progress");
+  await press(page, "Erase everything");
+  await expect(page.getByText(/^0 of \d+ done/)).toHaveCount(6);
+});
