@@ -1,11 +1,12 @@
-//! `quorate check`: is a scenario valid? Nothing is simulated.
+//! `quorate check`: is a scenario or an exercise valid? Only exercises are simulated.
 
+use super::exercise::{self, file::ExerciseFile};
 use super::next::Next;
 use super::options::{Format, ScenarioOptions};
 use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, output, presentation};
-use crate::api::{self, Check, CheckOptions};
+use super::{Ending, Outcome, output, presentation, say};
+use crate::api::{self, Check, CheckOptions, Diagnostic, Source};
 use crate::report::files::{json, markdown};
 use crate::report::text::check::human;
 use crate::report::text::summary;
@@ -16,7 +17,7 @@ use std::path::{Path, PathBuf};
 #[derive(Clone, Debug, Args)]
 #[command(args = presentation::options())]
 pub struct CheckArguments {
-    /// Scenario files (TOML)
+    /// Scenario or exercise files (TOML)
     #[arg(required = true)]
     scenarios: Vec<PathBuf>,
     #[command(flatten)]
@@ -45,12 +46,26 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
         parameters: arguments.parameters,
         strict: arguments.strict,
     };
-    let mut checks = Vec::new();
+    let (mut checks, mut exercises) = (Vec::new(), Vec::new());
     for path in &arguments.scenarios {
         if progress::is_stopped() {
             break;
         }
-        let design = arguments.change.load(path)?;
+        let source = Source::from_path(path)?;
+        if let Some(file) = ExerciseFile::detect(source.name(), source.text())? {
+            if arguments.change.profile.is_some() || !arguments.change.set.is_empty() {
+                let unused = Diagnostic::warning("teaching-unused-overrides");
+                say::diagnostic(&unused.value("file", source.name()));
+            }
+            let checked = exercise::check::check(&file, &options)?;
+            match arguments.format {
+                Format::Json => exercises.push(checked),
+                Format::Md => output::print(&markdown::code_block(&checked.human()))?,
+                Format::Human | Format::Csv => output::print(&checked.human())?,
+            }
+            continue;
+        }
+        let design = arguments.change.load_source(source)?;
         let check = api::check(&design, &options, &Progress::new(design.name(), true))?;
         match arguments.format {
             Format::Json => checks.push(check),
@@ -68,7 +83,11 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
         }
     }
     if arguments.format == Format::Json {
-        output::print(&json::indented(&serde_json::json!({ "scenarios": checks })))?;
+        let mut all = serde_json::json!({ "scenarios": checks });
+        if !exercises.is_empty() {
+            all["exercises"] = serde_json::json!(exercises);
+        }
+        output::print(&json::indented(&all))?;
     }
     Ok(Ending::Ok)
 }

@@ -1,6 +1,12 @@
 //! `quorate exercise`: predict how a cluster behaves, then check the prediction.
 
+pub(super) mod check;
 mod collect;
+pub(super) mod file;
+pub(super) mod pack;
+mod scores;
+mod sheet;
+mod source_map;
 
 use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
@@ -59,6 +65,10 @@ pub struct ExerciseArguments {
 enum Action {
     /// Grade the results files in a folder and print a table of the class
     Collect(CollectArguments),
+    /// Print the answers to every variation, and solutions to the challenges of the course
+    Sheet(sheet::SheetArguments),
+    /// Write one HTML file with the lab and your own exercises
+    Pack(pack::PackArguments),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -67,11 +77,14 @@ enum AnswerFormat {
     Json,
 }
 
-/// Lists exercises, asks one, or collects what was answered.
+/// Lists exercises, asks one, or runs a subcommand for teachers.
 pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     arguments.threads.start()?;
-    if let Some(Action::Collect(arguments)) = &arguments.action {
-        return collect(arguments);
+    match &arguments.action {
+        Some(Action::Collect(arguments)) => return collect(arguments),
+        Some(Action::Sheet(arguments)) => return sheet::sheet(arguments),
+        Some(Action::Pack(arguments)) => return pack::pack(arguments),
+        None => {}
     }
     let shipped = exercise::shipped().map_err(Failure::Other)?;
     let language = &arguments.lang;

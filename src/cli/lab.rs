@@ -1,11 +1,13 @@
 //! `quorate lab`: the page on which a class takes clusters apart, served from the program itself.
 
+mod start;
+
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, progress, say};
 use crate::lab::request;
 use crate::scenario::disk::read_text;
 use clap::Args;
-use serde_json::json;
+use start::Start;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -13,8 +15,6 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use tiny_http::{Header, Method, Request, Response, Server};
 
-/// The page, made by `lab/build`.
-const PAGE: &[u8] = include_bytes!("../../assets/lab/page.html");
 /// What the page may do: only what is in it, and questions to this program.
 const POLICY: &str = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; \
                       img-src data: blob:; connect-src 'self'; base-uri 'none'; form-action 'none'; \
@@ -29,7 +29,7 @@ const LOOK: Duration = Duration::from_millis(200);
 /// Arguments of `quorate lab`.
 #[derive(Clone, Debug, Args)]
 pub struct LabArguments {
-    /// Open the page with this scenario (TOML), or a shipped design, e.g. @galera-3/with-haproxy
+    /// Open the page with this scenario or exercise (TOML), or a shipped design, e.g. @galera-3/with-haproxy
     scenario: Option<PathBuf>,
     /// The port on 127.0.0.1 [default: one that is free]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
@@ -55,10 +55,7 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
         output::print(&format!("{}\n", request::answer(&question)))?;
         return Ok(Ending::Ok);
     }
-    let opened = match &arguments.scenario {
-        None => String::new(),
-        Some(path) => hash(path)?,
-    };
+    let start = Arc::new(Start::with(arguments.scenario.as_deref())?);
     let stop = progress::catch_interrupt();
     let server = Server::http(("127.0.0.1", arguments.port))
         .map_err(|error| format!("cannot serve on port {}: {error}", arguments.port))?;
@@ -66,7 +63,7 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
         .server_addr()
         .to_ip()
         .map_or(0, |address| address.port());
-    let address = format!("http://127.0.0.1:{port}/{opened}");
+    let address = format!("http://127.0.0.1:{port}/{}", start.hash);
     output::print(&format!("{address}\n"))?;
     say::note("the lab is open at this address, on this machine only; Ctrl-C closes it");
     if !arguments.no_open && open::that_detached(&address).is_err() {
@@ -78,11 +75,12 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
     // The workers are not joined: a study that is being computed must not delay the end.
     for _ in 0..THREADS {
         let (server, hosts, busy) = (server.clone(), hosts.clone(), busy.clone());
+        let start = start.clone();
         std::thread::spawn(move || {
             loop {
                 if let Ok(request) = server.recv() {
                     busy.fetch_add(1, Ordering::Relaxed);
-                    serve(request, &hosts);
+                    serve(request, &hosts, &start);
                     busy.fetch_sub(1, Ordering::Relaxed);
                 }
             }
@@ -98,28 +96,9 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
     Ok(Ending::Ok)
 }
 
-/// The part of the address that opens a scenario.
-fn hash(path: &Path) -> Result<String, Failure> {
-    let name = path.to_string_lossy();
-    let subject = match name.strip_prefix('@').filter(|_| !path.exists()) {
-        Some(design) => json!({ "design": design.trim_end_matches(".toml") }),
-        None => {
-            let name = path.file_stem().map(|stem| stem.to_string_lossy());
-            json!({ "text": read_text(path)?, "name": name })
-        }
-    };
-    let state = json!({ "subject": subject }).to_string();
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
-    let escaped = state.bytes().map(|byte| match plain(byte) {
-        true => char::from(byte).to_string(),
-        false => format!("%{byte:02X}"),
-    });
-    Ok(format!("#{}", escaped.collect::<String>()))
-}
-
 /// Answers a request. Pages of other origins, and names that lead here by way of somebody's DNS, get
 /// nothing.
-fn serve(mut request: Request, hosts: &[String]) {
+fn serve(mut request: Request, hosts: &[String], start: &Start) {
     let header = |name: &'static str| {
         let mut headers = request.headers().iter();
         let found = headers.find(|header| header.field.equiv(name));
@@ -130,7 +109,11 @@ fn serve(mut request: Request, hosts: &[String]) {
         && header("Origin").is_none_or(|from| from.strip_prefix("http://").is_some_and(is_host));
     let (status, kind, body) = match (request.method(), request.url()) {
         _ if !is_ours => (403, "text/plain", b"this page may not ask here\n".to_vec()),
-        (Method::Get, "/") => (200, "text/html; charset=utf-8", PAGE.to_vec()),
+        (Method::Get, "/") => (
+            200,
+            "text/html; charset=utf-8",
+            start.page.as_bytes().to_vec(),
+        ),
         (Method::Post, "/ask") => {
             let mut question = String::new();
             let read = request
@@ -139,7 +122,8 @@ fn serve(mut request: Request, hosts: &[String]) {
                 .read_to_string(&mut question);
             match read {
                 Ok(_) => {
-                    let answer = request::answer(&question).into_bytes();
+                    let answer =
+                        request::answer_with(&question, start.opened.as_ref()).into_bytes();
                     (200, "application/json", answer)
                 }
                 Err(error) => (400, "text/plain", error.to_string().into_bytes()),

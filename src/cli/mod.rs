@@ -145,7 +145,7 @@ pub enum Command {
     Report(report::ReportArguments),
     /// List the supported systems, or the signals, actions and parameters of one
     Protocols(protocols::ProtocolsArguments),
-    /// Validate scenarios without simulating them
+    /// Validate scenarios and exercise files
     Check(check::CheckArguments),
     /// Print the JSON schema of scenario files, for editors
     Schema,

@@ -139,7 +139,13 @@ impl ScenarioOptions {
 
     /// Reads a design and prints its diagnostics.
     pub(crate) fn load(&self, path: &Path) -> Result<Design, Failure> {
-        let design = self.load_without_notes(path)?;
+        self.load_source(Source::from_path(path)?)
+    }
+
+    /// The same for a file that has been read already; a pipe can be read only once.
+    pub(super) fn load_source(&self, source: Source) -> Result<Design, Failure> {
+        let design = Design::load(source, &self.design_options())?;
+        announce(Path::new(design.source().name()), &design);
         let diagnostics = design.diagnostics().iter();
         diagnostics
             .filter(|one| one.severity == Severity::Note)

@@ -1,24 +1,23 @@
 //! Finds the right answer to an exercise by simulation, and grades a student's answer.
 
 use super::exercise::{Ask, Task};
-use super::reply;
+use super::{opened, reply};
 use crate::api::{self, Design, DesignOptions, Estimate, Progress, RunOptions, Source};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Severity, message};
-use crate::model::{build, with_width};
-use crate::protocol::CATALOGUE;
 use crate::report::causes::main_cause;
 use crate::report::text::layout::folded;
 use crate::report::text::replay::said;
 use crate::runner::RunError;
 use crate::runner::analysis::replay::{self, Event, Replay, Timeline};
 use crate::scenario::faults::{self, Action, Fault, FaultScript, Verb, When};
-use crate::scenario::snapshot::Snapshot;
-use crate::scenario::{Files, Scenario, read};
+use crate::scenario::{Files, Scenario};
 use std::collections::BTreeSet;
 
 /// The name of the scenario in errors.
-const SCENARIO: &str = "the scenario of the exercise";
+pub(crate) const SCENARIO: &str = "the scenario of the exercise";
+/// The name of the fault script in errors.
+pub(crate) const SCRIPT: &str = "the script of the exercise";
 /// Replications of a script; they differ in their timer offsets and random delays.
 pub(super) const RUNS: u64 = 100;
 /// After the name of a protocol, this asks for its lost writes instead of an outage.
@@ -125,7 +124,7 @@ pub(super) fn simulate(
 ) -> Result<Findings, TaskError> {
     let script = match task.faults.trim() {
         "" => faults::calm(),
-        _ => faults::script("the script of the exercise", &task.faults)?,
+        _ => faults::script(SCRIPT, &task.faults)?,
     };
     let service = service(&task.ask);
     let known = &design.scenario().services;
@@ -163,19 +162,8 @@ pub(super) fn losing_protocol(ask: &Ask) -> Option<&str> {
 }
 
 /// A design owns its files, so those that the scenario and its model read are copied.
-pub(super) fn design(task: &Task, files: &dyn Files) -> Result<Design, api::Error> {
-    let copies = Snapshot::of(files, &|files| {
-        let context = read::Surroundings {
-            files,
-            catalogue: CATALOGUE,
-            profile: None,
-            overrides: &[],
-        };
-        // Errors come again when the design is loaded and simulated.
-        if let Ok(scenario) = read::scenario(SCENARIO, &task.scenario, &context) {
-            with_width!(&scenario, W => drop(build::model::<W>(&scenario, files)));
-        }
-    });
+pub(crate) fn design(task: &Task, files: &dyn Files) -> Result<Design, api::Error> {
+    let copies = opened::copies(&[&task.scenario], files);
     let source = Source::from_text(SCENARIO, task.scenario.as_str()).with_files(copies);
     Design::load(source, &DesignOptions::default())
 }

@@ -7,6 +7,7 @@ use super::failed::Failed;
 use super::frames;
 use super::gray;
 use super::language::Language;
+use super::opened::{Opened, Readable, shipped_beside};
 use super::scene::{self, Scene, numbers};
 use crate::api::{Design, DesignOptions, Source};
 use crate::automaton::Nanos;
@@ -45,19 +46,24 @@ pub struct Bench {
 impl Bench {
     /// Reads the scenario.
     pub fn open(subject: &Subject) -> Result<Bench, Failed> {
-        Bench::with_overrides(subject, Vec::new())
+        Bench::load(subject, Vec::new(), None)
     }
 
-    pub(super) fn with_overrides(
+    /// The same with overrides, and with the file that the lab was started with.
+    pub(super) fn load(
         subject: &Subject,
         set: Vec<(String, String)>,
+        opened: Option<&Opened>,
     ) -> Result<Bench, Failed> {
         let (name, text) = match subject {
             Subject::Template { template, nodes } => {
                 (template.clone(), rendered(template, *nodes)?)
             }
             Subject::Design { design } => {
-                let text = library::shipped(design);
+                let own = opened.filter(|opened| opened.name == *design);
+                let text = own
+                    .map(|opened| opened.text.as_str())
+                    .or(library::shipped(design));
                 let text =
                     text.ok_or_else(|| Failed::says(format!("there is no design {design}")))?;
                 (design.clone(), text.to_owned())
@@ -71,14 +77,11 @@ impl Bench {
             }
             Subject::Text { text, name } => (name.clone(), text.clone()),
         };
-        let folder = name.rsplit_once('/').map_or("", |(folder, _)| folder);
-        // Never the disk: the served page must not be able to read the files of this machine.
-        let shipped = || ShippedFiles(folder.to_owned());
-        let source = Source::from_text(name.as_str(), text).with_files(shipped());
+        let source = Source::from_text(name.as_str(), text).with_files(Readable::by(&name, opened));
         let options = DesignOptions { profile: None, set };
         Ok(Bench {
             design: Design::load(source, &options)?,
-            files: shipped(),
+            files: shipped_beside(&name),
         })
     }
 
@@ -91,7 +94,7 @@ impl Bench {
         self.design.scenario()
     }
 
-    /// The files that it may name.
+    /// The shipped files that it may name.
     pub fn files(&self) -> &ShippedFiles {
         &self.files
     }
@@ -125,7 +128,7 @@ impl Bench {
             script.until = script.until.max(Nanos::from_seconds(until_s));
         }
         let scenario = &self.scenario().for_script(&script)?;
-        let model: Model<W> = build::model(scenario, self.files())?;
+        let model: Model<W> = build::model(scenario, self.design.files())?;
         let plan = Plan::new(&script, &model, scenario)?;
         let (frames, waits) = frames::play(&model, scenario, &plan, language)
             .map_err(|error| Failed::says(error.to_string()))?;
@@ -145,7 +148,7 @@ impl Bench {
 
     fn described<const W: usize>(&self, language: &Language) -> Result<Value, Failed> {
         let scenario = self.scenario();
-        let model: Model<W> = build::model(scenario, self.files())?;
+        let model: Model<W> = build::model(scenario, self.design.files())?;
         let blueprint = model.blueprint();
         let mut labels = Map::new();
         let mut protocols = Vec::new();

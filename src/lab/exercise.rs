@@ -119,8 +119,8 @@ impl Exercise {
         self.title.in_language(language).to_owned()
     }
 
-    /// One variation, counted from 1; beyond the last they begin again.
-    pub fn task(&self, variation: usize, language: &str) -> Result<Task, String> {
+    /// A template with the numbers of a variation.
+    pub(crate) fn fill(&self, text: &str, variation: usize) -> Result<String, minijinja::Error> {
         let at = variation.max(1) - 1;
         let numbers: BTreeMap<&String, &toml::Value> = (self.numbers.iter())
             .map(|(name, list)| (name, &list[at % list.len()]))
@@ -129,8 +129,13 @@ impl Exercise {
         let mut environment = Environment::new();
         environment.set_undefined_behavior(UndefinedBehavior::Strict);
         environment.set_fuel(Some(MAX_FUEL));
+        environment.render_str(text, numbers)
+    }
+
+    /// One variation, counted from 1; beyond the last they begin again.
+    pub fn task(&self, variation: usize, language: &str) -> Result<Task, String> {
         let render = |text: &str| {
-            let filled = environment.render_str(text, numbers.clone());
+            let filled = self.fill(text, variation);
             filled.map_err(|error| format!("{error:#}"))
         };
         let text = |text: &Text| render(text.in_language(language).trim());
@@ -148,10 +153,14 @@ impl Exercise {
     }
 }
 
+/// The file of a built-in exercise.
+pub(crate) fn shipped_text(name: &str) -> Option<&'static str> {
+    EXERCISES.get_file(format!("{name}.toml"))?.contents_utf8()
+}
+
 /// The exercise of this name that comes with the program.
 pub fn named(name: &str) -> Result<Exercise, String> {
-    let file = EXERCISES.get_file(format!("{name}.toml"));
-    let text = file.and_then(|file| file.contents_utf8());
+    let text = shipped_text(name);
     Exercise::read(
         name,
         text.ok_or_else(|| format!("there is no exercise {name}"))?,

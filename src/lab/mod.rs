@@ -15,6 +15,7 @@ mod frames;
 mod gray;
 pub(crate) mod key;
 pub mod language;
+pub(crate) mod opened;
 mod quiz;
 mod reply;
 pub mod request;

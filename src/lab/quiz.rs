@@ -5,10 +5,10 @@ use super::exercise::{self, Exercise};
 use super::failed::Failed;
 use super::key::{Form, Key};
 use super::language::Language;
+use super::opened::{Opened, Readable};
 use super::results::variation_of;
 use super::{reply, tell};
 use crate::api::NoProgress;
-use crate::scenario::library::ShippedFiles;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::fmt::Write;
@@ -39,10 +39,14 @@ impl Request {
 }
 
 /// The question, without its answer.
-pub(super) fn ask(request: &Request, language: &Language) -> Result<Value, Failed> {
+pub(super) fn ask(
+    request: &Request,
+    language: &Language,
+    opened: Option<&Opened>,
+) -> Result<Value, Failed> {
     let (exercise, variation) = request.read()?;
     let task = exercise.task(variation, language.code())?;
-    let design = answer::design(&task, &ShippedFiles(String::new()))?;
+    let design = answer::design(&task, &Readable::by(&request.name, opened))?;
     let form = Form::of(
         &task.ask,
         exercise.yes_no,
@@ -62,11 +66,15 @@ pub(super) fn ask(request: &Request, language: &Language) -> Result<Value, Faile
 }
 
 /// The verdict, and what the board is to show.
-pub(super) fn judge(request: &Request, language: &Language) -> Result<Value, Failed> {
+pub(super) fn judge(
+    request: &Request,
+    language: &Language,
+    opened: Option<&Opened>,
+) -> Result<Value, Failed> {
     let said = request.said.as_deref();
     let said = said.ok_or_else(|| Failed::says("the request `answer` needs the field `said`"))?;
     let (exercise, variation) = request.read()?;
-    let (files, progress) = (ShippedFiles(String::new()), NoProgress::default());
+    let (files, progress) = (Readable::by(&request.name, opened), NoProgress::default());
     let key = Key::find(&exercise, variation, &files, &progress, language.of_texts())?;
     let Some(correct) = key.accepts(said) else {
         return Ok(json!({ "correct": null, "says": tell::not_understood(language.code()) }));

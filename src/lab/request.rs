@@ -7,6 +7,7 @@ use super::design;
 use super::exercise::{self, Exercise};
 use super::failed::Failed;
 use super::language::Language;
+use super::opened::Opened;
 use super::results::variation_of;
 use super::{quiz, study};
 use crate::report::page::LANGUAGES;
@@ -75,36 +76,46 @@ struct Envelope {
 
 /// Answers a question. Whatever goes wrong is in the answer too, as `error`.
 pub fn answer(question: &str) -> String {
+    answer_with(question, None)
+}
+
+/// The same in a lab that was started with a file.
+pub(crate) fn answer_with(question: &str, opened: Option<&Opened>) -> String {
     let answer = serde_json::from_str::<Envelope>(question)
         .map_err(|error| Failed::invalid_question(&error))
-        .and_then(|asked| find(&asked.question, &Language::named(&asked.language)?));
+        .and_then(|asked| find(&asked.question, &Language::named(&asked.language)?, opened));
     let mut answer = answer.unwrap_or_else(|failed| json!({ "error": failed.told() }));
     answer["schema"] = SCHEMA.into();
     answer.to_string()
 }
 
-fn find(question: &Question, language: &Language) -> Result<Value, Failed> {
+fn find(
+    question: &Question,
+    language: &Language,
+    opened: Option<&Opened>,
+) -> Result<Value, Failed> {
+    let open = |subject| Bench::load(subject, Vec::new(), opened);
     match question {
         Question::Menu { student } => menu(student, language),
         Question::Course {} => course::chapters(language),
         Question::Challenge(attempt) => course::judge(attempt, language),
-        Question::Open { subject } => Bench::open(subject)?.describe(language),
+        Question::Open { subject } => open(subject)?.describe(language),
         Question::Play {
             subject,
             faults,
             until_s,
-        } => Bench::open(subject)?.play(faults, *until_s, language),
-        Question::Design { subject } => design::describe(&Bench::open(subject)?, language),
+        } => open(subject)?.play(faults, *until_s, language),
+        Question::Design { subject } => design::describe(&open(subject)?, language),
         Question::Edit { subject, edit } => {
-            design::describe_edited(&Bench::open(subject)?, edit, language)
+            design::describe_edited(&open(subject)?, edit, language)
         }
         Question::Estimate { subject, stage } => {
-            design::estimate(&Bench::open(subject)?, *stage, language)
+            design::estimate(&open(subject)?, *stage, language)
         }
         Question::Compare { designs } => Ok(design::compare(designs, language)),
-        Question::Study(request) => study::study(request, language),
-        Question::Exercise(request) => quiz::ask(request, language),
-        Question::Answer(request) => quiz::judge(request, language),
+        Question::Study(request) => study::study(request, language, opened),
+        Question::Exercise(request) => quiz::ask(request, language, opened),
+        Question::Answer(request) => quiz::judge(request, language, opened),
     }
 }
 

@@ -4,6 +4,7 @@ use super::bench::{Bench, Subject};
 use super::diagnostics;
 use super::failed::Failed;
 use super::language::Language;
+use super::opened::Opened;
 use super::rounding::rounded;
 use crate::api::{self, Estimate, NoProgress, RunOptions};
 use crate::report::causes;
@@ -33,7 +34,11 @@ pub(super) struct Request {
 }
 
 /// Answers the question `study`.
-pub(super) fn study(request: &Request, language: &Language) -> Result<Value, Failed> {
+pub(super) fn study(
+    request: &Request,
+    language: &Language,
+    opened: Option<&Opened>,
+) -> Result<Value, Failed> {
     let simulation = serde_json::from_value(Value::Object(request.simulation.clone()));
     let simulation = simulation.map_err(|error| Failed::invalid_question(&error))?;
     let overrides = request.set.iter().map(|(path, value)| {
@@ -42,7 +47,7 @@ pub(super) fn study(request: &Request, language: &Language) -> Result<Value, Fai
             .map_or_else(|| value.to_string(), str::to_owned);
         (path.clone(), text)
     });
-    let bench = Bench::with_overrides(&request.subject, overrides.collect())?;
+    let bench = Bench::load(&request.subject, overrides.collect(), opened)?;
     let options = RunOptions { simulation };
     let run = api::run(bench.design(), &options, &NoProgress::default())?;
     let outcome = &run.outcome;

@@ -178,17 +178,12 @@ fn header<'a>(asked: &BTreeSet<&'a str>) -> Vec<&'a str> {
 
 /// A row for each student, a column for each exercise; the first answer counts.
 pub fn class(class: &[Results]) -> String {
-    graded_table(class, &[])
-}
-
-/// The same where the exercises named in `ungraded` could not be graded.
-pub(crate) fn graded_table(class: &[Results], ungraded: &[String]) -> String {
     let asked = asked(class);
     let mut table = plain_table();
     table.set_header(header(&asked).into_iter().map(terminal));
     for one in class {
         table.add_row(
-            cells(one, &asked, ungraded)
+            cells(one, &asked, &[])
                 .iter()
                 .map(|cell| terminal(cell).into_owned()),
         );

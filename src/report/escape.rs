@@ -98,6 +98,16 @@ fn plain(text: &str, cell: &mut String) {
     }
 }
 
+/// JSON that may stand between script tags: no text in it can end the element or open a
+/// comment.
+pub(crate) fn inside_script(value: &serde_json::Value) -> String {
+    value
+        .to_string()
+        .replace('<', "\\u003c")
+        .replace('\u{2028}', "\\u2028")
+        .replace('\u{2029}', "\\u2029")
+}
+
 /// One word of a command, in quotation marks where a shell would read more into it.
 pub fn shell_word(text: &str) -> Cow<'_, str> {
     let safe = |c: char| c.is_ascii_alphanumeric() || "_@%+=:,./-".contains(c);

@@ -21,7 +21,8 @@ impl Snapshot {
         taking.1.into_inner()
     }
 
-    fn find(&self, path: &str, typed: bool) -> Option<Content> {
+    /// `None` if the work did not ask for this file.
+    pub fn find(&self, path: &str, typed: bool) -> Option<Content> {
         let found = self.0.iter().find(|one| one.0 == path && one.1 == typed);
         found.map(|one| one.2.clone())
     }
@@ -61,6 +62,8 @@ impl Files for Taking<'_> {
     }
 
     fn series(&self, request: &SeriesRequest) -> SeriesAnswer {
+        // A design that is given the snapshot fits the series again, from its file.
+        drop(self.bytes(&request.path, request.typed));
         let (fit, fits) = (self.0.series(request), &mut self.1.borrow_mut().1);
         if fits.iter().all(|(known, _)| known != request) {
             fits.push((request.clone(), fit.clone()));

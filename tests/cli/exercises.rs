@@ -121,7 +121,7 @@ fn a_class_answers_and_is_collected() {
     assert_eq!(say("Lee", &lee, "perhaps").code, Some(2));
     let path = folder.to_string_lossy().into_owned();
     let table = succeeds(&["exercise", "collect", &path]);
-    assert!(table.contains("incorrect (2)"), "{table}");
+    assert!(table.contains("Lee           0  2"), "{table}");
     let asked = ["exercise", "majority", "--format", "json"];
     let question: Value = serde_json::from_str(&succeeds(&asked)).expect("JSON");
     assert!(question["question"].is_string() && question["answer"].is_null());
@@ -203,6 +203,7 @@ fn collect_skips_foreign_files_and_believes_no_grade() {
         "| A |  | correct | 1 |",
         "| B |  | incorrect | 0 |",
         "| C | not graded |  | 0 |",
+        "| correct answers | not graded | 1 of 2 |  |",
     ];
     assert_eq!(rows, expected, "{}", ran.stderr);
     for words in [

@@ -1,6 +1,9 @@
 //! `quorate lab`: the page comes from the program, and nobody else's page may ask it.
 
-use crate::support::program::succeeds;
+use crate::support::program::{folder, succeeds};
+use crate::teaching::EXERCISE;
+use serde_json::{Value, json};
+use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::process::{Child, Command, Stdio};
@@ -33,13 +36,20 @@ impl Lab {
         (Lab { program, port }, address)
     }
 
+    /// A request as the page sends it.
+    fn post(&self, request: &Value) -> Value {
+        let host = format!("Host: 127.0.0.1:{}\r\n", self.port);
+        let response = self.ask("POST /ask", &host, &request.to_string());
+        serde_json::from_str(response.split_once("\r\n\r\n").expect("a body").1).expect("JSON")
+    }
+
     /// The answer to a request with these headers.
     fn ask(&self, request: &str, headers: &str, body: &str) -> String {
         let mut stream = TcpStream::connect(("127.0.0.1", self.port)).expect("somebody is there");
         let length = body.len();
         write!(
             stream,
-            "{request} HTTP/1.1\r\n{headers}Connection: close\r\nContent-Length: {length}\r\n\r\n{body}"
+            "{request} HTTP/1.1\r\n{headers}TE: identity\r\nConnection: close\r\nContent-Length: {length}\r\n\r\n{body}"
         )
         .expect("sent");
         let mut answer = String::new();
@@ -96,7 +106,7 @@ fn it_opens_with_a_scenario() {
         "{address}"
     );
     let (_lab, address) = Lab::open(&["scenarios/full-copy/2-node.toml"]);
-    assert!(address.contains("%22name%22%3A%222-node%22"), "{address}");
+    assert!(address.contains("%3A%222-node%22"), "{address}");
 }
 
 #[test]
@@ -106,9 +116,74 @@ fn a_program_can_ask_what_the_page_asks() {
         "--ask",
         "{\"ask\":\"open\",\"subject\":{\"template\":\"etcd\"}}",
     ]);
-    let answer: serde_json::Value = serde_json::from_str(&answer).expect("JSON");
-    assert_eq!(
-        answer["nodes"],
-        serde_json::json!(["etcd1", "etcd2", "etcd3"])
+    let answer: Value = serde_json::from_str(&answer).expect("JSON");
+    assert_eq!(answer["nodes"], json!(["etcd1", "etcd2", "etcd3"]));
+}
+
+#[test]
+fn a_scenario_keeps_the_files_that_it_names_and_gets_no_others() {
+    let folder = folder("lab-files");
+    let base = "schema = 1\nname = 'base'\nprofile = 'site.toml'\n[[node]]\nname = 's'\ncount = 2\n\
+                repair = { dist = 'empirical', file = 'repairs.csv', column = 'hours', unit = 'h' }\n\
+                [service.data]\nup = 'any(node.up)'\n";
+    let mine = format!("extends = 'base.toml'\n{}", "# a long file\n".repeat(500));
+    fs::copy("models/profiles/textbook-99.toml", folder.join("site.toml")).unwrap();
+    for (name, text) in [
+        ("base.toml", base),
+        ("other.toml", base),
+        ("mine.toml", &mine),
+        ("repairs.csv", "hours\n1\n2\n4\n"),
+    ] {
+        fs::write(folder.join(name), text).unwrap();
+    }
+    let (lab, address) = Lab::open(&[folder.join("mine.toml").to_str().unwrap()]);
+    assert!(
+        address.len() < 100 && address.contains("design%22%3A%22mine"),
+        "{address}"
     );
+    fs::remove_file(folder.join("repairs.csv")).unwrap();
+    let opened = lab.post(&json!({ "ask": "open", "subject": { "design": "mine" } }));
+    assert_eq!(opened["text"], mine, "{opened}");
+
+    let edited = json!({ "name": "mine", "text": mine + "[[node]]\nname = 's'\ncount = 3\n" });
+    let opened = lab.post(&json!({ "ask": "open", "subject": edited }));
+    assert_eq!(opened["nodes"], json!(["s1", "s2", "s3"]));
+    for request in [
+        json!({ "ask": "play", "subject": edited }),
+        json!({ "ask": "study", "subject": edited, "replications": 2 }),
+        json!({ "ask": "edit", "subject": edited, "edit": { "do": "add-machine" } }),
+    ] {
+        assert_eq!(lab.post(&request)["error"], Value::Null);
+    }
+    let absolute = folder.join("other.toml");
+    for (name, path) in [
+        ("mine", "other.toml"),
+        ("mine", absolute.to_str().unwrap()),
+        ("theirs", "base.toml"),
+    ] {
+        let subject = json!({ "name": name, "text": format!("extends = '{path}'") });
+        let refused = lab.post(&json!({ "ask": "open", "subject": subject }));
+        assert!(
+            refused["error"]
+                .to_string()
+                .contains(&format!("the page cannot read {path}")),
+            "{refused}"
+        );
+    }
+}
+
+#[test]
+fn an_exercise_opens_with_the_files_of_every_variation() {
+    let folder = folder("lab-exercise");
+    let text = EXERCISE.replace("profile = \"textbook-99\"", "extends = '{{ k }}.toml'");
+    let base = "profile = 'textbook-99'";
+    for (name, text) in [("1.toml", base), ("2.toml", base), ("my own.toml", &text)] {
+        fs::write(folder.join(name), text).unwrap();
+    }
+    let (lab, address) = Lab::open(&[folder.join("my own.toml").to_str().unwrap()]);
+    assert!(address.ends_with("#exercise=my%20own.toml\n"), "{address}");
+    let page = lab.ask("GET /", &format!("Host: localhost:{}\r\n", lab.port), "");
+    assert!(page.contains("[{\"name\":\"my own.toml\""));
+    let said = json!({ "ask": "answer", "name": "my own.toml", "text": text, "variation": 2, "said": "down" });
+    assert_eq!(lab.post(&said)["correct"], true);
 }

@@ -41,4 +41,5 @@ mod storage;
 mod study;
 mod summary;
 mod sweep;
+mod teaching;
 mod verify;

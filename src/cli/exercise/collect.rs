@@ -1,5 +1,6 @@
 //! `quorate exercise collect`: the table of a class, with every answer graded again.
 
+use super::scores::{self, Score};
 use crate::cli::progress::{self, Progress};
 use crate::cli::{Ending, Failure, Outcome, output};
 use crate::diagnostic::Language;
@@ -63,8 +64,8 @@ pub(super) fn collect(arguments: &CollectArguments) -> Outcome {
     let answers = class.iter().flat_map(|one| &one.answers);
     let names: BTreeSet<String> = answers.map(|given| given.exercise.clone()).collect();
     let mut ungraded = Vec::new();
-    for name in names {
-        let graded = grade(&name, &mut class);
+    for name in &names {
+        let graded = grade(name, &mut class);
         if progress::is_stopped() {
             return Err(Failure::Interrupted);
         }
@@ -74,18 +75,24 @@ pub(super) fn collect(arguments: &CollectArguments) -> Outcome {
             ));
             let answers = class.iter_mut().flat_map(|one| &mut one.answers);
             answers
-                .filter(|given| given.exercise == name)
+                .filter(|given| given.exercise == *name)
                 .for_each(|given| given.correct = false);
-            ungraded.push(name);
+            ungraded.push(name.clone());
         }
     }
+    let scores = names
+        .iter()
+        .map(|name| Score::of(name, &class, !ungraded.contains(name)));
+    let scores: Vec<Score<'_>> = scores.collect();
     output::print(&match arguments.format {
-        TableFormat::Human => tell::graded_table(&class, &ungraded),
-        TableFormat::Json => {
-            json::indented(&json!({ "schema": SCHEMA, "class": class, "not_graded": ungraded }))
-        }
+        TableFormat::Human => scores::human(&class, scores),
+        TableFormat::Json => json::indented(
+            &json!({ "schema": SCHEMA, "class": class, "not_graded": ungraded, "exercises": scores }),
+        ),
         TableFormat::Csv => tell::graded_csv(&class, &ungraded),
-        TableFormat::Md => tell::graded_markdown(&class, &ungraded),
+        TableFormat::Md => {
+            tell::graded_markdown(&class, &ungraded) + &scores::markdown_row(&scores)
+        }
     })?;
     Ok(Ending::Ok)
 }

@@ -1,5 +1,6 @@
 //! The HTML file of a report or a study: one template, one stylesheet, one script.
 
+use crate::report::escape::inside_script;
 use minijinja::{Environment, context};
 use serde_json::Value;
 
@@ -50,16 +51,6 @@ impl Document<'_> {
             .render_named_str("page.html", PAGE, page)
             .expect("the template is part of the program")
     }
-}
-
-/// JSON that may stand between script tags: no text in it can end the element or open a
-/// comment.
-fn inside_script(value: &Value) -> String {
-    value
-        .to_string()
-        .replace('<', "\\u003c")
-        .replace('\u{2028}', "\\u2028")
-        .replace('\u{2029}', "\\u2029")
 }
 
 /// The strings of the script by key and language.

@@ -1,0 +1,107 @@
+//! `quorate check` for an exercise file: every variation must have an answer.
+
+use super::file::ExerciseFile;
+use crate::api::{self, CheckOptions};
+use crate::cli::progress::Progress;
+use crate::cli::{Failure, presentation, say};
+use crate::diagnostic::{Diagnostic, Severity, message};
+use crate::lab::answer;
+use crate::lab::exercise::Ask;
+use crate::lab::key::Key;
+use crate::report::escape::terminal;
+use crate::report::text::layout::folded;
+use crate::scenario::disk::DiskFiles;
+use crate::scenario::document::Value;
+use crate::scenario::refused;
+use serde::Serialize;
+use std::path::Path;
+
+/// A valid exercise.
+#[derive(Serialize)]
+pub(in crate::cli) struct Checked {
+    exercise: String,
+    /// The right answer to each variation.
+    answers: Vec<String>,
+    /// The signals or parameters of the first variation, if they were asked for.
+    remarks: Vec<String>,
+    diagnostics: Vec<Diagnostic>,
+}
+
+/// Simulates every variation, and prints the warnings.
+pub(in crate::cli) fn check(
+    file: &ExerciseFile,
+    options: &CheckOptions,
+) -> Result<Checked, Failure> {
+    let files = DiskFiles::around(Path::new(file.path()));
+    let keys = file.keys(&files, presentation::wording().language())?;
+    let mut remarks = Vec::new();
+    let mut warnings = unused_numbers(file);
+    for (variation, key) in file.variations().zip(&keys) {
+        let design = answer::design(&key.task, &files)?;
+        if options.strict
+            && let Some(first) = refused::all(design.scenario()).first()
+        {
+            return Err(file.locate(first.error().into(), variation));
+        }
+        if variation == 1 && (options.signals || options.parameters) {
+            remarks = api::check(&design, options, &Progress::new(file.name(), true))?.remarks;
+        }
+        let is_unused =
+            matches!(key.task.ask, Ask::Nines { .. }) && !key.task.faults.trim().is_empty();
+        let unused = is_unused.then(|| Diagnostic::warning("teaching-unused-faults"));
+        for one in design
+            .diagnostics()
+            .iter()
+            .chain(&key.warnings)
+            .chain(&unused)
+        {
+            if one.severity == Severity::Warning && !warnings.contains(one) {
+                warnings.push(one.clone());
+            }
+        }
+    }
+    for warning in &warnings {
+        let in_file = Diagnostic::warning("teaching-in-file").value("file", file.path());
+        say::diagnostic(&in_file.value("finding", warning));
+    }
+    Ok(Checked {
+        exercise: file.path().to_owned(),
+        answers: keys.iter().map(Key::says).collect(),
+        remarks,
+        diagnostics: warnings,
+    })
+}
+
+fn unused_numbers(file: &ExerciseFile) -> Vec<Diagnostic> {
+    let Some(Value::Table(numbers)) = file.document.child("numbers").map(|item| &item.value) else {
+        return Vec::new();
+    };
+    let environment = minijinja::Environment::new();
+    let templates = file
+        .templates()
+        .filter_map(|(_, text)| environment.template_from_str(text).ok());
+    let used: Vec<String> = templates
+        .flat_map(|one| one.undeclared_variables(false))
+        .collect();
+    let unused = numbers
+        .entries
+        .iter()
+        .filter(|entry| !used.contains(&entry.key));
+    unused
+        .map(|entry| Diagnostic::warning("teaching-unused-number").value("name", &entry.key))
+        .collect()
+}
+
+impl Checked {
+    pub fn human(&self) -> String {
+        let valid = message("teaching-valid").value("file", &self.exercise);
+        let valid = valid.value("count", self.answers.len());
+        let mut text = format!("{}\n", terminal(&valid.text(presentation::wording())));
+        for (index, answer) in self.answers.iter().enumerate() {
+            text += &format!("  {}. {}", index + 1, folded(&terminal(answer)));
+        }
+        self.remarks
+            .iter()
+            .fold(text, |text, line| text + &terminal(line) + "\n")
+    }
+}

@@ -1,0 +1,163 @@
+//! `quorate exercise pack`: the single-file lab with a teacher's exercises in it.
+
+use super::check::check;
+use super::file::ExerciseFile;
+use crate::api::CheckOptions;
+use crate::cli::{Ending, Failure, Outcome, say};
+use crate::lab::{answer, exercise};
+use crate::report::escape::{inside_script, terminal};
+use crate::report::files::replace::replace;
+use crate::scenario::Files;
+use crate::scenario::disk::read_text;
+use crate::scenario::library::ShippedFiles;
+use clap::Args;
+use serde_json::{Value, json};
+use std::path::PathBuf;
+
+const LAB: &str = "quorate-lab.html";
+/// The element in which the page looks for exercises.
+const START: &str = r#"<script type="application/json" id="quorate-exercises">"#;
+const END: &str = "</script>";
+/// Only the single-file lab has this element.
+const ENGINE: &str = r#" id="engine""#;
+
+/// Arguments of `quorate exercise pack`.
+#[derive(Clone, Debug, Args)]
+pub(super) struct PackArguments {
+    /// Exercise files, in the order in which the page lists them
+    #[arg(required = true, value_name = "FILE")]
+    exercises: Vec<String>,
+    /// The HTML file to write
+    #[arg(short, long, value_name = "FILE")]
+    output: PathBuf,
+    /// The single-file lab, or a packed page whose exercises are replaced [default:
+    /// quorate-lab.html beside the program]
+    #[arg(long, value_name = "FILE")]
+    lab: Option<PathBuf>,
+}
+
+/// Checks the exercises and writes the page.
+pub(super) fn pack(arguments: &PackArguments) -> Outcome {
+    let output = arguments.output.display();
+    // `-o *.toml` would otherwise overwrite the first exercise.
+    if arguments
+        .output
+        .extension()
+        .is_some_and(|end| end.eq_ignore_ascii_case("toml"))
+    {
+        return Err(
+            format!("--output {output} names a TOML file; name the page, e.g. class.html").into(),
+        );
+    }
+    let lab = arguments.lab.clone().map_or_else(beside_program, Ok)?;
+    let text = read_text(&lab)?;
+    let page = Page::read(&text)
+        .filter(|_| text.contains(ENGINE))
+        .ok_or_else(|| {
+            format!(
+                "{} is not a complete single-file lab; give --lab the {LAB} of the release archive",
+                lab.display()
+            )
+        })?;
+    let mut files: Vec<ExerciseFile> = Vec::new();
+    for path in &arguments.exercises {
+        let file = ExerciseFile::find(path)?;
+        let name = file.name();
+        if exercise::shipped_text(name).is_some() {
+            return Err(format!(
+                "{name} is a built-in exercise, which every lab has; name a TOML file of your own"
+            )
+            .into());
+        }
+        if let Some(other) = files.iter().find(|other| other.name() == name) {
+            return Err(format!(
+                "{} and {path} have the same file name, which identifies an exercise in links and answers; rename one",
+                other.path()
+            ).into());
+        }
+        check(&file, &CheckOptions::default())?;
+        for variation in file.variations() {
+            let design = answer::design(&file.exercise.task(variation, "en")?, &OnlyShipped);
+            design.map_err(|error| file.locate(error.into(), variation))?;
+        }
+        files.push(file);
+    }
+    replace(&arguments.output, page.with(&files).as_bytes())
+        .map_err(|error| format!("cannot write {output}: {error}"))?;
+    let names: Vec<&str> = files.iter().map(ExerciseFile::name).collect();
+    let earlier = page.exercises.iter().filter_map(|one| one["name"].as_str());
+    for name in earlier.filter(|name| !names.contains(name)) {
+        eprintln!(
+            "warning: {} was in {} and is left out; name its file to keep it",
+            terminal(name),
+            lab.display()
+        );
+    }
+    say::note(&format!(
+        "wrote {output}: the lab with {}",
+        names.join(", ")
+    ));
+    Ok(Ending::Ok)
+}
+
+fn beside_program() -> Result<PathBuf, Failure> {
+    let program = std::env::current_exe().and_then(std::fs::canonicalize);
+    let lab = program.ok().map(|program| program.with_file_name(LAB));
+    lab.filter(|lab| lab.is_file()).ok_or_else(|| {
+        format!(
+            "there is no {LAB} beside the program; name it with --lab. It is in the release archive, and `lab/build --alone` builds it from source"
+        ).into()
+    })
+}
+
+/// The files that a packed page has.
+struct OnlyShipped;
+
+impl Files for OnlyShipped {
+    fn read(&self, path: &str) -> Result<String, String> {
+        ShippedFiles(String::new()).read(path).map_err(|_| {
+            format!("a packed page cannot read {path}; write its contents into the exercise")
+        })
+    }
+}
+
+/// A page of the lab, cut at the end of its head, where the exercises stand.
+pub(in crate::cli) struct Page<'a> {
+    before: &'a str,
+    exercises: Vec<Value>,
+    after: &'a str,
+}
+
+impl Page<'_> {
+    /// `None` if the text is no HTML page, or is cut short.
+    pub fn read(text: &str) -> Option<Page<'_>> {
+        let (head, after) = text.split_at(text.find("</head>")?);
+        let (before, exercises) = match head.split_once(START) {
+            Some((before, rest)) => (
+                before,
+                serde_json::from_str(rest.trim_end().strip_suffix(END)?).ok()?,
+            ),
+            None => (head, Vec::new()),
+        };
+        after.contains("</html>").then_some(Page {
+            before,
+            exercises,
+            after,
+        })
+    }
+
+    /// The page with these exercises instead of its own.
+    pub fn with(&self, files: &[ExerciseFile]) -> String {
+        let list = files
+            .iter()
+            .map(|file| json!({ "name": file.name(), "text": file.text() }));
+        [
+            self.before,
+            START,
+            &inside_script(&list.collect()),
+            END,
+            self.after,
+        ]
+        .concat()
+    }
+}
