@@ -15,6 +15,9 @@ test.beforeEach(async ({ page }) => {
 
 test("a design is drawn, compared and saved, and `quorate run` agrees", async ({ page }, info) => {
   test.setTimeout(180_000);
+  await page.locator("h1 button").click();
+  await page.getByRole("button", { name: /^Redis with Sentinel/ }).click();
+  await expect(page.locator("h1")).toContainText("redis");
   const sites = page.locator("[data-site]");
   await press(page, "Add a site");
   await expect(sites).toHaveCount(1);
@@ -27,7 +30,7 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   await expect(sites.last().locator(".server")).toHaveCount(1);
   await sites.first().locator(".server b").first().dragTo(sites.last());
   await expect(sites.last().locator(".server")).toHaveCount(2);
-  await page.getByLabel("MTTR of etcd").press("ArrowRight");
+  await page.getByLabel("MTTR of redis").press("ArrowRight");
   await expect(text(page)).toHaveValue(/mttr = "6h"/);
 
   await expect(page.locator(".comparison [data-stage=refined]")).toHaveCount(2, {

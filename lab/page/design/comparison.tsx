@@ -77,7 +77,7 @@ export function Comparison({ columns, open, remove }: Props) {
 function Placement({ drawing: { machines } }: { drawing: Drawing }) {
   return (
     <p class="buttons placement">
-      {[...new Set(machines.map(({ site }) => site))].map((name) => (
+      {[...new Set(machines.map(({ site }) => site))].sort().map((name) => (
         <span key={name}>
           {name && `${name}: `}
           {machines

@@ -35,7 +35,7 @@ export function Editor({ source, draft }: { source: Source; draft: Draft }) {
           <ol aria-hidden="true">
             {lines.map((line, index) => (
               <li key={index} class={index + 1 === place?.line ? "faulty" : ""}>
-                {line}{" "}
+                {line}
               </li>
             ))}
           </ol>
@@ -43,7 +43,6 @@ export function Editor({ source, draft }: { source: Source; draft: Draft }) {
             ref={field}
             aria-label={texts.text}
             aria-invalid={problem !== undefined}
-            wrap="off"
             spellcheck={false}
             autocapitalize="off"
             value={source.text}

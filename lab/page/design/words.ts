@@ -1,6 +1,6 @@
 const en = {
   pin: "Pin to compare",
-  pinned: (count: number): string => `Comparison (${count} pinned)`,
+  pinned: (count: number): string => `Comparison (${count})`,
   save: "Save",
   inject: "Inject faults",
   text: "Scenario text",

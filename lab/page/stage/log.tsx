@@ -16,7 +16,7 @@ function news(
 ) {
   const lines = moment.faults.map((fault) => ({ kind: "fault", text: fault }));
   if (before) {
-    bench.daemons?.forEach(({ name, nodes }, daemon) => {
+    bench.daemons.forEach(({ name, nodes }, daemon) => {
       for (const node of nodes.filter((node) => has(moment, "node.up", node))) {
         const role = moment.roles[daemon]?.[node];
         if (role && role.says !== before.roles[daemon]?.[node]?.says) {
