@@ -108,6 +108,75 @@ fn harm_is_unknown_where_nothing_tracks_writes() {
     );
 }
 
+#[test]
+fn special_rules_decide_and_are_named() {
+    let (cut, half) = (
+        [(10, "cut", 1)],
+        [(10, "power_off", 1), (10, "power_off", 2)],
+    );
+    let in_turn = [(10, "power_off", 3), (60, "power_off", 2)];
+    let corosync = |option: &str| format!("kind = 'corosync'\nquorum.{option} = true");
+    let cases = [
+        (
+            2,
+            corosync("two_node"),
+            &cut[..],
+            json!([[1, 2, 1, true], [1, 2, 1, true]]),
+            "two_node",
+        ),
+        (
+            2,
+            corosync("auto_tie_breaker"),
+            &cut[..],
+            json!([[1, 2, 2, true], [1, 2, 2, false]]),
+            "auto_tie_breaker",
+        ),
+        (
+            4,
+            corosync("last_man_standing"),
+            &in_turn[..],
+            json!([[2, 2, 2, true]]),
+            "last_man_standing",
+        ),
+        (
+            4,
+            "kind = 'gluster'".to_owned(),
+            &half[..],
+            json!([[2, 4, 3, true]]),
+            "first brick",
+        ),
+    ];
+    for (nodes, protocol, faults, sides, rule) in cases {
+        let text = format!(
+            "schema = 1\nname = 't'\n[[node]]\nname = 'n'\ncount = {nodes}\n[process.d]\n\
+             [protocol.p]\nprocess = 'd'\n{protocol}\n[service.s]\nup = 'any(node.up)'\n"
+        );
+        let end = Board::open(json!({ "name": "t", "text": text })).play(faults, &mut |_| {});
+        assert_eq!(meter(&end), sides, "{rule}");
+        assert!(
+            end["votes"]["0"][0]["note"].to_string().contains(rule),
+            "{end}"
+        );
+    }
+}
+
+#[test]
+fn a_replaced_master_loses_writes_until_it_is_demoted() {
+    let board = Board::open(json!({ "template": "redis-sentinel" }));
+    let mut was_split = false;
+    let end = board.play(&[(10, "freeze", 0), (100, "thaw", 0)], &mut |moment| {
+        let is_stale = !list(&moment["signals"]["sentinel.stale"]).is_empty();
+        assert_eq!(moment["harm"]["split_brain"], is_stale);
+        assert_eq!(moment["harm"]["losing"], f64::from(is_stale));
+        was_split |= is_stale;
+    });
+    assert!(
+        was_split && end["harm"]["lost_s"].as_f64() > Some(1.0),
+        "{end}"
+    );
+    assert_eq!(end["harm"]["losses"], 2);
+}
+
 /// For each system, a signal that only nodes with quorum are in.
 const NEEDS_QUORUM: [(&str, &str); 7] = [
     ("Raft", "committing"),

@@ -35,7 +35,7 @@ impl<const W: usize> Voting<W> for Corosync<W> {
             ..ballot
         }
         .decided(quorate, rule)
-        .noting(is_contested, "contested")
+        .noting(is_contested && served.contains(node), "contested")
         .noting(told && !quorate, "forming")
         .noting(has_device && !served.contains(node), "device_silent");
         ballot.note = ballot.note.or(standing_rule);

@@ -17,7 +17,9 @@ impl<const W: usize> Voting<W> for Gluster<W> {
             self.settings.quorum,
         );
         match quorum {
-            Quorum::Count(needed) => ballot.needing(needed as u64),
+            Quorum::Count(needed) => ballot
+                .needing(needed as u64)
+                .noting(2 * needed <= self.bricks.len(), "no_majority_needed"),
             Quorum::Auto => {
                 let (is_tie, holds) = (
                     ballot.is_tie(),
