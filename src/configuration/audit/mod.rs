@@ -170,7 +170,7 @@ fn roots<'a>(files: &[&'a File], rules: &Rules) -> Vec<&'a Item> {
     }
 }
 
-/// Whether a container can resolve no plain names other than those of the known containers.
+/// Whether a container shares its networks only with the known containers, and has no DNS of its own.
 fn is_closed(site: &Site, container: &Item) -> bool {
     let mut is_open = ["network_mode", "dns", "dns_search", "external_links"]
         .iter()

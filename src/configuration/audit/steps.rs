@@ -131,7 +131,7 @@ fn is_unconditional(source: &Source, task: &str) -> bool {
         )
         && !has(
             &source.text,
-            "block: fail: assert: end_play end_host never prompt",
+            "block:\n block:\r fail: assert: end_play end_host never prompt",
         )
         && !has(task, "creates removes || then")
         && task.split_once("when:").is_none_or(selects_hosts)
