@@ -85,7 +85,7 @@ fn compare(a: &Value, b: &Value, language: &str) -> Value {
 
 /// Whether all services are up 20 minutes after these machines have failed together.
 fn survives(drawing: &Value, machines: Value) -> bool {
-    let faults = format!("[[fault]]\nat = '10s'\ndo = 'power_off'\nnodes = {machines}\n");
+    let faults = format!("[[fault]]\nat = '10s'\ndo = 'crash'\nnodes = {machines}\n");
     let played = ok(ask(
         json!({ "ask": "play", "subject": subject(drawing), "faults": faults, "until_s": 1200 }),
     ));
@@ -291,6 +291,7 @@ fn refined_estimates_equal_a_run_and_are_compared_fairly() {
     );
     let two = after(&one, "add-machine");
     let housed = after(&two, "add-site");
+    let spread = estimate(&after(&housed, "add-site"), "refined");
     let design = Design::from_text("mine", text(&housed)).expect("a design");
     let run = api::run(&design, &RunOptions::default(), &NoProgress::default()).expect("a run");
     let [one, two, housed] = [one, two, housed].map(|drawing| estimate(&drawing, "refined"));
@@ -308,6 +309,11 @@ fn refined_estimates_equal_a_run_and_are_compared_fairly() {
         "“A”의 다운타임이 “B”보다 짧습니다",
     );
     assert_eq!(compare(&two, &two, "en")["verdict"], "undecided");
+    contains(&housed["scope"], "Only machines and sites fail");
+    contains(
+        &compare(&housed, &spread, "en")["says"],
+        "downtime from failure of site1",
+    );
     let unfair = compare(&two, &housed, "en");
     assert_eq!(unfair["verdict"], "incomparable");
     contains(&unfair["says"], "site failures");

@@ -34,7 +34,7 @@ impl Cost {
         Ok(Cost { prices, items })
     }
 
-    pub fn per_year(&self) -> f64 {
+    fn per_year(&self) -> f64 {
         self.items
             .iter()
             .map(|(_, count, each)| *count as f64 * each)

@@ -16,6 +16,7 @@ use crate::runner;
 use crate::runner::assumptions::{Assumed, Basis, readable};
 use crate::runner::causes::UNKNOWN;
 use crate::runner::outcome::ServiceOutcome;
+use crate::scenario::{ComponentKind, Scenario};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -42,6 +43,7 @@ pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Resu
             (run.outcome, run.assumed)
         }
     };
+    let omitted = omitted(scenario, &assumed);
     let services = outcome.services.iter().map(|(name, found)| {
         let [middle, low, high] = unavailability(found);
         // A simulation without outages gives only a bound.
@@ -69,10 +71,10 @@ pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Resu
             "nines": nines,
             "downtime_s_per_year": downtime,
             "main_cause": cause,
-            "causes": rounded_json(json!(causes(found, &assumed))),
+            "causes": rounded_json(json!(causes(found, &omitted))),
         })
     });
-    let mut scope = vec![scope(design, &assumed)];
+    let mut scope = vec![scope(scenario, &assumed, &omitted)];
     for (name, found) in &outcome.services {
         let failed = found.failures_beyond_downtime();
         scope.extend(failed.map(|failed| {
@@ -136,7 +138,45 @@ fn unavailability(found: &ServiceOutcome) -> [f64; 3] {
     }
 }
 
-fn causes(found: &ServiceOutcome, assumed: &Assumed) -> Causes {
+/// The codes of the causes that are left out, regardless of the number and placement of machines.
+/// Otherwise a second machine or site would seem to change what is modelled.
+fn omitted(scenario: &Scenario, assumed: &Assumed) -> Vec<String> {
+    let mut codes: Vec<String> = assumed
+        .not_modelled
+        .iter()
+        .map(|entry| entry.code.clone())
+        .collect();
+    // A site with two machines counts as a correlated failure.
+    let mut apart = scenario.clone();
+    for component in &mut apart.components {
+        if component.kind == ComponentKind::Site {
+            component.nodes.truncate(1);
+        }
+    }
+    for entry in Assumed::of(&apart, Basis::Central).not_modelled {
+        if !codes.contains(&entry.code) {
+            codes.push(entry.code);
+        }
+    }
+    if scenario.nodes.len() == 1 && scenario.profile.is_none() {
+        let of_clusters = [
+            (
+                "not-modelled-failed-failovers",
+                scenario.coverages.is_empty() && scenario.environment.failover.is_none(),
+            ),
+            (
+                "not-modelled-correlated-failures",
+                scenario.shocks.is_empty(),
+            ),
+            ("not-modelled-partitions", scenario.partitions.is_empty()),
+        ];
+        let absent = of_clusters.into_iter().filter(|(_, is_absent)| *is_absent);
+        codes.extend(absent.map(|(code, _)| code.to_owned()));
+    }
+    codes
+}
+
+fn causes(found: &ServiceOutcome, omitted: &[String]) -> Causes {
     let roots = found
         .causes
         .root_causes
@@ -150,19 +190,14 @@ fn causes(found: &ServiceOutcome, assumed: &Assumed) -> Causes {
                 share: root.share,
             })
             .collect(),
-        omitted: assumed
-            .not_modelled
-            .iter()
-            .map(|entry| entry.code.clone())
-            .collect(),
+        omitted: omitted.to_vec(),
         requests_fail: found.failures_beyond_downtime().is_some(),
     }
 }
 
 /// What fails in the estimate, and what does not.
-fn scope(design: &Design, assumed: &Assumed) -> Diagnostic {
-    let scenario = design.scenario();
-    let omits = |code: &str| assumed.not_modelled.iter().any(|entry| entry.is(code));
+fn scope(scenario: &Scenario, assumed: &Assumed, omitted: &[String]) -> Diagnostic {
+    let omits = |code: &str| omitted.iter().any(|own| own == code);
     let has_others = scenario.profile.is_some()
         || scenario.components.len() != scenario.zones().len()
         || !(scenario.maintenances.is_empty()
