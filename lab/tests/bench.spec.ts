@@ -16,13 +16,13 @@ const state = (page: Page) => page.locator(".verdict .state");
 
 test("two machines of three are off: no quorum, and the rule is told", async ({ page }) => {
   await open(page);
-  await expect(state(page)).toContainText("write: up");
+  await expect(state(page)).toContainText("Writes: up");
   await page.getByLabel("Power off etcd1").click();
   await page.getByLabel("Power off etcd2").click();
-  await expect(state(page)).toContainText("write: down");
+  await expect(state(page)).toContainText("Writes: down");
   await expect(page.getByRole("status").first()).toContainText("1 of 3 members is not a majority");
   await page.getByLabel("Power on etcd1").click();
-  await expect(state(page)).toContainText("write: up", { timeout: 20_000 });
+  await expect(state(page)).toContainText("Writes: up", { timeout: 20_000 });
 });
 
 test("a line across the cables splits the network, and it heals", async ({ page }) => {
@@ -37,7 +37,7 @@ test("a line across the cables splits the network, and it heals", async ({ page 
   await page.mouse.move(box.x + box.width - 5, below.y - 5, { steps: 4 });
   await page.mouse.up();
   await expect(page.locator(".split")).toContainText("B: etcd3");
-  await expect(state(page)).toContainText("write: up");
+  await expect(state(page)).toContainText("Writes: up");
   await page.getByRole("button", { name: "Restore all links" }).click();
   await expect(page.locator(".split")).toHaveCount(0);
 });
@@ -72,7 +72,7 @@ test("several things at the same moment, and undone", async ({ page }) => {
   await expect(entry).toContainText("power off etcd2");
   await page.getByRole("button", { name: "Undo" }).click();
   await page.getByRole("button", { name: "Undo" }).click();
-  await expect(state(page)).toContainText("write: up");
+  await expect(state(page)).toContainText("Writes: up");
 });
 
 test("a link brings others to the same situation", async ({ page, context }) => {
@@ -80,7 +80,7 @@ test("a link brings others to the same situation", async ({ page, context }) => 
   await page.getByLabel("Power off etcd1").click();
   await page.getByLabel("Power off etcd2").click();
   // Until the story of these cuts has come, there is nothing to play either.
-  await expect(state(page)).toContainText("write: down", { timeout: 20_000 });
+  await expect(state(page)).toContainText("Writes: down", { timeout: 20_000 });
   await expect(page.getByRole("button", { name: "Play" })).toBeDisabled({ timeout: 20_000 });
   const here = await said(page);
   await page.getByRole("button", { name: "Share" }).click();
@@ -88,7 +88,7 @@ test("a link brings others to the same situation", async ({ page, context }) => 
   const address = await page.getByLabel("Copy a link").last().inputValue();
   const other = await context.newPage();
   await other.goto(address);
-  await expect(state(other)).toContainText("write: down", { timeout: 20_000 });
+  await expect(state(other)).toContainText("Writes: down", { timeout: 20_000 });
   expect(await said(other)).toEqual(here);
 });
 
@@ -166,5 +166,5 @@ test("a click while the engine is busy keeps the fault before it", async ({ page
       await Promise.resolve();
     }
   });
-  await expect(state(page)).toContainText("write: down", { timeout: 20_000 });
+  await expect(state(page)).toContainText("Writes: down", { timeout: 20_000 });
 });

@@ -1,0 +1,34 @@
+// Takes the manual's pictures of the single-file lab.
+//   lab/build --alone && node lab/screenshots.js
+
+import { execSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { chromium } from "@playwright/test";
+
+const lab = new URL("dist/quorate-lab.html", import.meta.url).href;
+const browser = await chromium.launch({
+  executablePath: execSync("command -v chromium", { encoding: "utf8" }).trim(),
+});
+const page = await browser.newPage({ locale: "en-US", reducedMotion: "reduce" });
+const press = (name) => page.getByRole("button", { name }).first().click();
+const capture = (name) =>
+  page.screenshot({ path: fileURLToPath(new URL(`../docs/images/${name}`, import.meta.url)) });
+
+const script = '[[fault]]\nat = "20s"\ndo = "power_off"\nnodes = ["db1"]\n';
+await page.goto(
+  `${lab}#${encodeURIComponent(JSON.stringify({ subject: { template: "patroni" }, script, now: 90 }))}`,
+);
+await page.locator(".log").waitFor();
+await capture("lab-board.png");
+
+await page.goto(`${lab}#design`);
+await press("Clusters");
+await press(/^Redis with Sentinel/);
+await page.getByText("MTBF of redis").waitFor();
+for (const part of ["site", "site", "site", "machine", "witness"]) {
+  await press(`Add a ${part}`);
+}
+await page.locator(".witness").waitFor();
+await page.locator("[data-stage=refined]").waitFor({ timeout: 120_000 });
+await capture("lab-design.png");
+await browser.close();
