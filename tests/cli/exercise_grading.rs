@@ -74,7 +74,7 @@ fn the_states_follow_from_the_rules_of_the_service() {
     );
     let degraded = file(
         STATE,
-        "up = 'any(node.up)'\nsuccess = 'count(node.up) / 2'",
+        "up = 'any(node.up)'\nsuccess = 'ratio(count(node.up), 2)'",
         ONE_OFF,
     );
     assert_eq!(choices(&degraded), json!(["up", "degraded", "down"]));

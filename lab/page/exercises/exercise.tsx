@@ -155,6 +155,11 @@ function Verdict({ asked, said, graded, again }: VerdictProps) {
   const texts = useTexts(TEXTS);
   const verdict = useRef<HTMLParagraphElement>(null);
   useLayoutEffect(() => verdict.current?.focus(), []);
+  const watch = () => {
+    again();
+    // On a narrow screen the board is below the text.
+    document.querySelector(".bench")?.scrollIntoView({ block: "nearest" });
+  };
   const { correct, show } = graded;
   const shown = asked.ask.what === "nines" ? texts.shows_example : texts.stops_at(clock(show.at_s));
   return (
@@ -177,7 +182,7 @@ function Verdict({ asked, said, graded, again }: VerdictProps) {
       {show.faults && (
         <p class="soft">
           {show.lost ? texts.shows_loss(show.lost) : shown}{" "}
-          <button type="button" onClick={again}>
+          <button type="button" onClick={watch}>
             {texts.again}
           </button>
         </p>
