@@ -79,7 +79,9 @@ export function story(played: Played, atLeast: number): Story {
     harm: { losses: null, lost_s: null, losing: 0, split_brain: null },
   };
   const affected: Record<string, number[]> = {};
-  const end = played.frames.findLastIndex((frame) => frame.faults.length > 0) + 1 + MOST;
+  const lastFault = played.frames.findLastIndex((frame) => frame.faults.length > 0);
+  const lastNeeded = played.frames.findLastIndex((frame) => frame.t_s <= atLeast);
+  const end = Math.max(lastFault + MOST, lastNeeded) + 1;
   for (const frame of played.frames.slice(0, end)) {
     const signals = updated(before.signals, frame.signals);
     Object.assign(affected, frame.gray);
