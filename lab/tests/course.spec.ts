@@ -51,7 +51,7 @@ const SOLUTIONS: ((page: Page) => Promise<void>)[] = [
     await act(page, "Wait a minute");
     await act(page, "Power off db1");
     await select(page, "db2");
-    await act(page, /promote/i);
+    await act(page, /^promote/i);
   },
   async (page) => {
     await select(page, "db1");
@@ -125,14 +125,15 @@ test("a wrong action is undone, and progress is resumed, saved and reset", async
   await expect(result(page)).toHaveCount(0);
   await act(page, "Restore this step");
   await press(page, "Next");
+  await page.emulateMedia({ reducedMotion: "no-preference" });
   await press(page, "Yes");
-  await expect(result(page)).toContainText("Not quite. The answer: No");
+  await expect(result(page)).toContainText("Not quite. The answer: No", { timeout: 20_000 });
   await expect(page.locator(".bench")).toContainText("2 of 4 votes");
   await press(page, "한국어");
   await expect(result(page)).toContainText("4표 중 2표");
   await press(page, "English");
 
-  await press(page, "Course");
+  await press(page, "All chapters");
   await page.reload();
   await press(page, "Continue with chapter 2");
   await expect(title(page)).toHaveText("Why half is not enough");

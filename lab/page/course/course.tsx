@@ -17,7 +17,8 @@ export function Course() {
   const words = useWords();
   const texts = useTexts(TEXTS);
   const progress = useProgress();
-  const [number = 0, index = 0] = useShell().route.lesson ?? [];
+  const { route, navigate } = useShell();
+  const [number = 0, index = 0] = route.lesson ?? [];
   const [isGlossaryOpen, setGlossaryOpen] = useState(false);
   const { answer, problem } = useAnswer<{ chapters: Chapter[] }>({
     ask: "course",
@@ -27,14 +28,21 @@ export function Course() {
   const chapter = chapters[number - 1];
   const page = chapter && pagesOf(chapter)[index];
   const terms = chapters.flatMap(({ steps }) => steps.flatMap((step) => step.terms ?? []));
-  const glossary = (
-    <button type="button" onClick={() => setGlossaryOpen(true)}>
-      {texts.glossary}
-    </button>
+  const tools = (
+    <>
+      {page && (
+        <button type="button" onClick={() => navigate({ view: "course" })}>
+          {texts.chapters}
+        </button>
+      )}
+      <button type="button" onClick={() => setGlossaryOpen(true)}>
+        {texts.glossary}
+      </button>
+    </>
   );
   return (
     <>
-      <Header tools={glossary}>
+      <Header tools={tools}>
         <h1>{page ? `${number}. ${chapter.title}` : words.lab}</h1>
       </Header>
       {!answer && (

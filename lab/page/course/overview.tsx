@@ -26,6 +26,8 @@ export function Overview({ chapters, progress }: { chapters: Chapter[]; progress
     <main class="course">
       <Title>{texts.headline}</Title>
       <p>{texts.about}</p>
+      <p class="soft">{texts.kept}</p>
+      <Student />
       {next ? (
         <button type="button" class="main" onClick={() => visit(next.number, next.index)}>
           {last < 0 ? texts.start : texts.resume(next.number)}
@@ -55,8 +57,6 @@ export function Overview({ chapters, progress }: { chapters: Chapter[]; progress
           );
         })}
       </ol>
-      <Student />
-      <p class="soft">{texts.kept}</p>
       <button type="button" onClick={() => setResetting(true)}>
         {texts.reset}
       </button>

@@ -40,7 +40,7 @@ const en = {
   cost: (cost: number, limit: number) => `Cost: ${cost} of ${limit} credits`,
   yours: "Yours",
   judge: "Check my solution",
-  solution: "Solution:",
+  solution: "One solution:",
   kinds: {
     goals: "Goals",
     step: "Step",
@@ -99,7 +99,7 @@ const ko: typeof en = {
   cost: (cost, limit) => `비용: ${limit}크레딧 중 ${cost}크레딧`,
   yours: "내 설계",
   judge: "내 풀이 확인",
-  solution: "해설:",
+  solution: "풀이 예:",
   kinds: {
     goals: "목표",
     step: "단계",

@@ -13,7 +13,6 @@ use serde_json::{Value, json};
 
 /// A chapter as lists of exercises and answer sheets need it.
 pub(crate) struct Outline {
-    pub name: &'static str,
     pub title: String,
     pub exercises: Vec<String>,
     /// Optional exercises.
@@ -28,7 +27,6 @@ pub(crate) fn outline(language: diagnostic::Language) -> Result<Vec<Outline>, Fa
     for name in chapter::names() {
         let chapter = Chapter::read(name, language)?;
         outlines.push(Outline {
-            name,
             title: chapter.title,
             exercises: chapter.exercises,
             further: chapter.further,
