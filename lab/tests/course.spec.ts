@@ -77,7 +77,7 @@ async function answerExercise(page: Page): Promise<void> {
 }
 
 SOLUTIONS.forEach((solve, index) => {
-  test(`chapter ${index + 1} can be finished`, async ({ page }) => {
+  test(`chapter ${index + 1} can be finished @file`, async ({ page }) => {
     const chapter: Chapter = JSON.parse(answer({ ask: "course" })).chapters[index];
     await page.goto(`#course=${index + 1}`);
     await ready(page);
@@ -115,7 +115,9 @@ SOLUTIONS.forEach((solve, index) => {
   });
 });
 
-test("a wrong action is undone, and progress is resumed, saved and reset", async ({ page }) => {
+test("a wrong action is undone, and progress is resumed, saved and reset @file", async ({
+  page,
+}) => {
   await page.goto("#course=2.13");
   await ready(page);
   await answerExercise(page);
