@@ -13,7 +13,8 @@ impl<const W: usize> Raft<W> {
     /// Handles the processes that have ended or started; has one started?
     pub(super) fn follow_processes(&self, step: &mut Step<'_, W>) -> bool {
         let (before, now) = (step.get(self.own.live), self.working(step));
-        let (frozen, dormant) = (step.get(self.process.frozen), step.get(self.own.dormant));
+        let frozen = step.get(self.process.frozen) | step.get(self.world.frozen);
+        let dormant = step.get(self.own.dormant);
         let hung_leaders = (step.get(self.signals.leader) - step.get(self.own.syncing)) & frozen;
         step.put_private(self.own.dormant, dormant & frozen | hung_leaders);
         if before == now {

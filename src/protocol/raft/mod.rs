@@ -400,7 +400,12 @@ impl<const W: usize> Automaton<W> for Raft<W> {
 
     fn reads(&self) -> Vec<SetId> {
         let process = &self.process;
-        let mut reads = vec![process.works, process.stopped, process.frozen];
+        let mut reads = vec![
+            process.works,
+            process.stopped,
+            process.frozen,
+            self.world.frozen,
+        ];
         if self.settings.notices_close {
             reads.push(self.world.running);
         }
