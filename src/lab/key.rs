@@ -155,14 +155,6 @@ impl Key {
             },
             Answer::Number(_) if reply::is_every_node(text) => nodes.len().to_string(),
             Answer::Nodes(_) | Answer::Next(_) if reply::is_every_node(text) => nodes.join(","),
-            Answer::Nodes(_) | Answer::Next(_) => {
-                let exists =
-                    |name: &String| nodes.iter().any(|node| node.eq_ignore_ascii_case(name));
-                reply::names(text)?
-                    .iter()
-                    .all(exists)
-                    .then(|| text.to_owned())?
-            }
             // An outage may be off by a second, but a small loss is not the same as none.
             Answer::Seconds { low, high } if answer::losing_protocol(&self.task.ask).is_some() => {
                 let near = low * (1.0 - NEAR)..=high * (1.0 + NEAR);

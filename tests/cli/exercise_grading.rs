@@ -113,7 +113,7 @@ fn where_timing_decides_every_outcome_is_right_and_is_collected() {
     );
     assert_eq!(
         verdicts(&text, &["a2", "둘 다", "a1", "a3"]),
-        json!([true, true, false, null])
+        json!([true, true, false, false])
     );
     assert!(
         judged(&text, "a1")["notes"]
