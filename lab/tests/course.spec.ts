@@ -138,7 +138,7 @@ test("a wrong action is undone, and progress is resumed, saved and reset @file",
   await press(page, "All chapters");
   await page.reload();
   await press(page, "Continue with chapter 2");
-  await expect(title(page)).toHaveText("Why half is not enough");
+  await expect(title(page)).toHaveText("Two against two");
   await page.goBack();
   await page.getByLabel("Your name").fill("Minji");
   const [file] = await Promise.all([page.waitForEvent("download"), press(page, /^Save my/)]);
