@@ -314,6 +314,7 @@ fn refined_estimates_equal_a_run_and_are_compared_fairly() {
         &compare(&housed, &spread, "en")["says"],
         "downtime from failure of site1",
     );
+    assert_eq!(compare(&two, &spread, "en")["verdict"], "incomparable");
     let unfair = compare(&two, &housed, "en");
     assert_eq!(unfair["verdict"], "incomparable");
     contains(&unfair["says"], "site failures");

@@ -177,9 +177,11 @@ fn decide(
         .filter(is_one_sided)
         .map(|code| message(code))
         .collect();
-    let of_machines = worst.share(SINGLE_FAILURES[0]) + worst.share("overlapping_crashes");
+    // The exception: machine failures alone decide it. Most causes rule that out, because they also
+    // add to the downtime of machine failures, as when a machine fails during a site outage.
+    let of_machines = worst.share(SINGLE_FAILURES[0]);
     let distorts = |one: &Diagnostic| {
-        one.is("not-modelled-node-failures") || one.is("not-modelled-failed-failovers")
+        !one.is("not-modelled-software-crashes") && !one.is("not-modelled-overload")
     };
     if !omitted.is_empty()
         && (worst.low() * of_machines <= best.high() || omitted.iter().any(distorts))
