@@ -12,6 +12,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// A chapter as lists of exercises and answer sheets need it.
+#[cfg_attr(
+    not(feature = "cli"),
+    expect(dead_code, reason = "answer sheets read the challenge")
+)]
 pub(crate) struct Outline {
     pub title: String,
     pub exercises: Vec<String>,
