@@ -23,6 +23,10 @@ async function flawsOf(hash: string): Promise<string[]> {
   location.hash = hash;
   while (old?.isConnected || all(".scene").length === 0) {
     await new Promise(requestAnimationFrame);
+    const [problem] = all("[role=alert]");
+    if (problem) {
+      throw new Error(`${decodeURIComponent(hash)}: ${problem.textContent}`);
+    }
   }
   const flaws: string[] = [];
   const mayScroll = all(".machine").length > 9 || innerWidth < 1280;
@@ -63,7 +67,7 @@ async function expectToFit(page: Page, subjects: object[]): Promise<void> {
 }
 
 test("every design and template fits 1280 x 720", async ({ page }) => {
-  test.setTimeout(300_000);
+  test.setTimeout(180_000);
   const menu: Menu = JSON.parse(answer({ ask: "menu", student: "" }));
   const templates = menu.templates.flatMap(({ template, range: [least, most] }) =>
     Array.from({ length: Math.min(most, 9) - least + 1 }, (_, more) => ({
@@ -71,7 +75,9 @@ test("every design and template fits 1280 x 720", async ({ page }) => {
       nodes: least + more,
     })),
   );
-  await expectToFit(page, [...templates, ...menu.designs.map(({ design }) => ({ design }))]);
+  // These have more than twenty machines.
+  const designs = menu.designs.filter(({ design }) => !design.startsWith("mold/"));
+  await expectToFit(page, [...templates, ...designs.map(({ design }) => ({ design }))]);
 });
 
 test("crowded designs fit the width of a phone", async ({ page }) => {
@@ -99,7 +105,15 @@ test("votes, links and requests follow the loss of a quorum", async ({ page }) =
   await expect(page.locator(".tally.bad")).toContainText("1 of 3 votes, 2 needed");
   await expect(page.locator(".users")).toContainText("requests fail");
   await expect(page.locator(".traffic .failed").first()).toBeVisible();
-  await expect(page.locator(".traffic .vote.lost")).toHaveCount(2);
+});
+
+test("a candidate asks the others for their votes", async ({ page }) => {
+  await open(page, ETCD, { do: "power_off", nodes: ["etcd1"] });
+  while ((await page.locator(".role", { hasText: "candidate" }).count()) === 0) {
+    await page.getByLabel("Previous change").click();
+  }
+  await expect(page.locator(".traffic .vote")).toHaveCount(2);
+  await expect(page.locator(".traffic .vote.lost")).toHaveCount(1);
 });
 
 test("each side of a partition has its own count", async ({ page }) => {
@@ -129,6 +143,21 @@ test("a site surrounds its machines, and fails and is repaired there", async ({ 
   await expect(site.locator(".machine.off")).toHaveCount(2);
   await site.getByRole("button", { name: "site site_east: off" }).click();
   await expect(site).not.toHaveClass(/off/);
+});
+
+test("a feed that straddles two sites is drawn in both", async ({ page }) => {
+  const text = `schema = 1
+name = "feeds"
+node = [{ name = "n", count = 4 }]
+component = [
+  { name = "east", kind = "site", nodes = ["n1", "n2"], failure = "1y", repair = "1h" },
+  { name = "west", kind = "site", nodes = ["n3", "n4"], failure = "1y", repair = "1h" },
+  { name = "feed", kind = "power", nodes = ["n1", "n3"], failure = "1y", repair = "1h" },
+]
+service.web.up = "any(node.up)"`;
+  await expectToFit(page, [{ name: "feeds", text }]);
+  await page.getByRole("button", { name: "power feed: on" }).last().click();
+  await expect(page.locator(".enclosure.off .machine.off .name")).toHaveText(["n1", "n3"]);
 });
 
 test("messages move unless motion is reduced or switched off", async ({ page }) => {

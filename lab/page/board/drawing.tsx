@@ -94,11 +94,14 @@ export function Drawing(props: Props) {
     setLine(undefined);
   };
 
+  const reached = network.filter((part) => part.users);
+  const usersSide = reached.length === 1 && sideOf(network, reached[0]?.nodes[0] ?? -1);
   const users = (
     <div class="users" data-box={USERS} data-outcome={requests?.outcome}>
       <span>
         <Icon name="users" /> {words.users}
       </span>
+      {usersSide && <span class="part">{usersSide}</span>}
       {requests && <b>{texts.outcomes[requests.outcome]}</b>}
     </div>
   );

@@ -45,7 +45,7 @@ export function daemonsOn(bench: Bench, node: number) {
 /** The least width of a card, in em. */
 export function cardWidth(bench: Bench, node: number): number {
   const rows = daemonsOn(bench, node).map(([, { name }]) =>
-    Math.max(12.5, name.length * EM.letter + 5.5),
+    Math.max(12, name.length * EM.letter + 5.5),
   );
   return Math.min(18, Math.max(9.5, (bench.nodes[node]?.length ?? 0) * EM.letter + 4, ...rows));
 }

@@ -7,7 +7,7 @@ import { type Part, sideOf } from "./parts";
 import { TEXTS } from "./words";
 
 /** More votes are drawn as a bar. */
-const MOST_PIPS = 15;
+const MOST_PIPS = 12;
 
 interface Props {
   bench: Bench;
@@ -58,6 +58,8 @@ function Meter({
   const letter = (side: Side) => sideOf(network, side.nodes[0] ?? -1);
   // In a partial partition, voters can be divided although the network is still connected.
   const nameOf = new Set(sides.map(letter)).size === sides.length ? letter : members;
+  const rank = (side: Side) =>
+    network.findIndex(({ nodes }) => nodes.includes(side.nodes[0] ?? -1));
   const notes = new Set(
     sides.flatMap((side) => {
       const isShared = sides.every(({ note }) => note === side.note);
@@ -68,7 +70,7 @@ function Meter({
   return (
     <li class="meter">
       <b>{name}</b>
-      {merged(sides).map((equal, index) => {
+      {merged([...sides].sort((a, b) => rank(a) - rank(b))).map((equal, index) => {
         const [side] = equal;
         const who = equal.length > 1 ? texts.each(equal.length) : nameOf(side);
         return (

@@ -22,6 +22,8 @@ interface Message {
 /** In milliseconds. Nothing moves for the rest of a period, which lets the browser idle. */
 const TRAVEL = 1300;
 const PERIOD = 2600;
+/** An election is on the screen for less than half a second. */
+const VOTE_SPEED = 3;
 /** With more messages, the senders take turns. */
 const MOST_AT_ONCE = 24;
 const STEPS = 12;
@@ -149,13 +151,13 @@ function Packet({ kind, route, isBack, isLost, moves, end, turn, turns }: Flight
       offset: (TRAVEL / duration) * (step / STEPS),
     }));
     const animation = element.current?.animate([...frames, { ...frames.at(-1), offset: 1 }], {
-      duration,
+      duration: kind === "vote" ? duration / VOTE_SPEED : duration,
       delay: PERIOD * turn,
       fill: "backwards",
       iterations: Number.POSITIVE_INFINITY,
     });
     return () => animation?.cancel();
-  }, [route, isBack, moves, end, turn, turns]);
+  }, [kind, route, isBack, moves, end, turn, turns]);
   const { x, y } = along(route, end);
   const rest = end * (kind === "heartbeat" ? 0.25 : kind === "vote" ? 0.42 : 0.6);
   return (
