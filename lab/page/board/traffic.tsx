@@ -24,8 +24,8 @@ const TRAVEL = 1300;
 const PERIOD = 2600;
 /** An election is on the screen for less than half a second. */
 const VOTE_SPEED = 3;
-/** With more messages, the senders take turns. */
-const MOST_AT_ONCE = 24;
+/** With more heartbeats, the senders take turns. */
+const MOST_AT_ONCE = 12;
 const STEPS = 12;
 
 /** Undefined for a condition that no machine serves, such as "at most one primary". */
@@ -88,28 +88,32 @@ interface Props {
 
 export function Traffic({ moment, routes, requests, moves }: Props) {
   const messages = messagesOf(moment, requests);
-  const turns = Math.ceil(messages.size / MOST_AT_ONCE);
+  const heartbeats = [...messages.values()].filter(({ kind }) => kind === "heartbeat");
+  const senders = [...new Set(heartbeats.map(({ from }) => from))];
+  const turns = moves ? Math.ceil(heartbeats.length / MOST_AT_ONCE) : 1;
+  const [round, setRound] = useState(0);
+  useEffect(() => {
+    const timer = turns > 1 ? setInterval(() => setRound((round) => round + 1), PERIOD) : undefined;
+    return () => clearInterval(timer);
+  }, [turns]);
   return (
     <div class="traffic" aria-hidden="true">
       {[...messages].map(([key, { kind, from, to }]) => {
         const route = routes.find(
           ({ a, b }) => (a === from && b === to) || (a === to && b === from),
         );
-        if (!route) {
+        if (!route || (kind === "heartbeat" && senders.indexOf(from) % turns !== round % turns)) {
           return null;
         }
         const isBack = route.a !== from;
         const isBlocked = !passes(moment, from, to);
         const isLost = isBlocked || kind === "failed" || !has(moment, "node.up", to);
         const obstacle = isBlocked ? (isBack ? 1 - route.mark : route.mark) : 0.9;
-        const takesTurns = kind === "heartbeat" && from !== USERS;
         return (
           <Packet
             key={key}
             {...{ kind, route, isBack, isLost, moves }}
             end={isLost ? obstacle - 0.1 : 1}
-            turn={takesTurns ? from % turns : 0}
-            turns={takesTurns ? turns : 1}
           />
         );
       })}
@@ -125,8 +129,6 @@ interface Flight {
   moves: boolean;
   /** The share of the route that it travels. */
   end: number;
-  turn: number;
-  turns: number;
 }
 
 function transformAt(route: Route, isBack: boolean, share: number): string {
@@ -138,28 +140,25 @@ function transformAt(route: Route, isBack: boolean, share: number): string {
 }
 
 /** Only transform and opacity change, so no script or layout runs while it moves. */
-function Packet({ kind, route, isBack, isLost, moves, end, turn, turns }: Flight) {
+function Packet({ kind, route, isBack, isLost, moves, end }: Flight) {
   const element = useRef<HTMLElement>(null);
   useEffect(() => {
     if (!moves) {
       return;
     }
-    const duration = PERIOD * turns;
     const frames = Array.from({ length: STEPS + 1 }, (_, step) => ({
       transform: transformAt(route, isBack, (end * step) / STEPS),
       opacity: step % STEPS === 0 ? 0 : 1,
-      offset: (TRAVEL / duration) * (step / STEPS),
+      offset: (TRAVEL / PERIOD) * (step / STEPS),
     }));
     const animation = element.current?.animate([...frames, { ...frames.at(-1), offset: 1 }], {
-      duration: kind === "vote" ? duration / VOTE_SPEED : duration,
-      delay: PERIOD * turn,
-      fill: "backwards",
+      duration: kind === "vote" ? PERIOD / VOTE_SPEED : PERIOD,
       iterations: Number.POSITIVE_INFINITY,
     });
     return () => animation?.cancel();
-  }, [kind, route, isBack, moves, end, turn, turns]);
+  }, [kind, route, isBack, moves, end]);
   const { x, y } = along(route, end);
-  const rest = end * (kind === "heartbeat" ? 0.25 : kind === "vote" ? 0.42 : 0.6);
+  const rest = end * (kind === "heartbeat" ? 0.25 : kind === "request" ? 0.68 : 0.42);
   return (
     <>
       <i
