@@ -66,7 +66,7 @@ async function expectToFit(page: Page, subjects: object[]): Promise<void> {
   expect(flaws).toEqual([]);
 }
 
-test("every design and template fits 1280 x 720", async ({ page }) => {
+test("every design and template fits 1280 x 720 @file", async ({ page }) => {
   test.setTimeout(180_000);
   const menu: Menu = JSON.parse(answer({ ask: "menu", student: "" }));
   const templates = menu.templates.flatMap(({ template, range: [least, most] }) =>
@@ -80,13 +80,13 @@ test("every design and template fits 1280 x 720", async ({ page }) => {
   await expectToFit(page, [...templates, ...designs.map(({ design }) => ({ design }))]);
 });
 
-test("crowded designs fit the width of a phone", async ({ page }) => {
+test("crowded designs fit the width of a phone @file", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 800 });
   const designs = ["full-copy/4-node", "kubernetes/external-etcd", "patroni/third-place"];
   await expectToFit(page, [...designs.map((design) => ({ design })), { ...ETCD, nodes: 21 }]);
 });
 
-test("each daemon has a row with its own role", async ({ page }) => {
+test("each daemon has a row with its own role @file", async ({ page }) => {
   await open(page, { design: "patroni/with-haproxy" });
   const card = page.locator(".machine").first();
   for (const row of [/etcd leader/, /Postgre\w+ primary/i, /keepalived MASTER/i]) {
@@ -94,7 +94,7 @@ test("each daemon has a row with its own role", async ({ page }) => {
   }
 });
 
-test("votes, links and requests follow the loss of a quorum", async ({ page }) => {
+test("votes, links and requests follow the loss of a quorum @file", async ({ page }) => {
   await open(page, ETCD, { do: "power_off", nodes: ["etcd3"] });
   await expect(page.locator(".tally.good")).toContainText("2 of 3 votes, 2 needed");
   await expect(page.locator(".pip.counts")).toHaveCount(2);
@@ -107,7 +107,7 @@ test("votes, links and requests follow the loss of a quorum", async ({ page }) =
   await expect(page.locator(".traffic .failed").first()).toBeVisible();
 });
 
-test("a candidate asks the others for their votes", async ({ page }) => {
+test("a candidate asks the others for their votes @file", async ({ page }) => {
   await open(page, ETCD, { do: "power_off", nodes: ["etcd1"] });
   while ((await page.locator(".role", { hasText: "candidate" }).count()) === 0) {
     await page.getByLabel("Previous change").click();
@@ -116,7 +116,7 @@ test("a candidate asks the others for their votes", async ({ page }) => {
   await expect(page.locator(".traffic .vote.lost")).toHaveCount(1);
 });
 
-test("each side of a partition has its own count", async ({ page }) => {
+test("each side of a partition has its own count @file", async ({ page }) => {
   const groups = [
     ["clients", "etcd1", "etcd2"],
     ["etcd3", "etcd4"],
@@ -125,7 +125,7 @@ test("each side of a partition has its own count", async ({ page }) => {
   await expect(page.locator(".tally.bad")).toHaveText([/A2 of 4 votes, 3/, /B2 of 4 votes, 3/]);
 });
 
-test("a click selects a card, cuts a link or restores it", async ({ page }) => {
+test("a click selects a card, cuts a link or restores it @file", async ({ page }) => {
   await open(page, ETCD);
   await page.locator(".role").first().click();
   await expect(page.locator(".machine.chosen")).toContainText("etcd1");
@@ -135,7 +135,7 @@ test("a click selects a card, cuts a link or restores it", async ({ page }) => {
   }
 });
 
-test("a site surrounds its machines, and fails and is repaired there", async ({ page }) => {
+test("a site surrounds its machines, and fails and is repaired there @file", async ({ page }) => {
   await open(page, { design: "patroni/two-sites" });
   const site = page.locator(".lane .enclosure", { hasText: "site_east" });
   await expect(site.locator(".name")).toHaveText(["east1", "east2"]);
@@ -145,7 +145,7 @@ test("a site surrounds its machines, and fails and is repaired there", async ({ 
   await expect(site).not.toHaveClass(/off/);
 });
 
-test("a feed that straddles two sites is drawn in both", async ({ page }) => {
+test("a feed that straddles two sites is drawn in both @file", async ({ page }) => {
   const text = `schema = 1
 name = "feeds"
 node = [{ name = "n", count = 4 }]
@@ -160,7 +160,7 @@ service.web.up = "any(node.up)"`;
   await expect(page.locator(".enclosure.off .machine.off .name")).toHaveText(["n1", "n3"]);
 });
 
-test("messages move unless motion is reduced or switched off", async ({ page }) => {
+test("messages move unless motion is reduced or switched off @file", async ({ page }) => {
   await open(page, ETCD);
   const heartbeat = page.locator(".traffic .heartbeat").first();
   const animations = () => heartbeat.evaluate((one) => one.getAnimations().length);

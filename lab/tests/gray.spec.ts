@@ -92,7 +92,7 @@ test("a staged fault marks the nodes that it has reached", async ({ page }) => {
   await expect(page.locator(".machine .gray")).toHaveCount(2);
   await expect(page.locator(".log")).toContainText("web2: app: bad configuration");
   await end(page);
-  await expect(state(page)).toContainText("site: up");
+  await expect(state(page)).toContainText("Site: up");
 });
 
 test("a restart ends a refusal, which can then be injected again", async ({ page }) => {
@@ -107,7 +107,7 @@ test("a restart ends a refusal, which can then be injected again", async ({ page
 test("a script's link can be healed after hundreds of flaps", async ({ page }) => {
   const script = '[[fault]]\nat = "1s"\ndo = "flap"\nnodes = ["web1"]\ndown = "1s"\nup = "1s"\n';
   await open(page, { script, now: 401.5 });
-  await expect(state(page)).toContainText("site: down");
+  await expect(state(page)).toContainText("Site: down");
   await end(page);
-  await expect(state(page)).toContainText("site: up");
+  await expect(state(page)).toContainText("Site: up");
 });
