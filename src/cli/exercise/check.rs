@@ -6,7 +6,6 @@ use crate::cli::progress::Progress;
 use crate::cli::{Failure, presentation, say};
 use crate::diagnostic::{Diagnostic, Severity, message};
 use crate::lab::answer;
-use crate::lab::exercise::Ask;
 use crate::lab::key::Key;
 use crate::report::escape::terminal;
 use crate::report::text::layout::folded;
@@ -46,15 +45,7 @@ pub(in crate::cli) fn check(
         if variation == 1 && (options.signals || options.parameters) {
             remarks = api::check(&design, options, &Progress::new(file.name(), true))?.remarks;
         }
-        let is_unused =
-            matches!(key.task.ask, Ask::Nines { .. }) && !key.task.faults.trim().is_empty();
-        let unused = is_unused.then(|| Diagnostic::warning("teaching-unused-faults"));
-        for one in design
-            .diagnostics()
-            .iter()
-            .chain(&key.warnings)
-            .chain(&unused)
-        {
+        for one in design.diagnostics().iter().chain(&key.warnings) {
             if one.severity == Severity::Warning && !warnings.contains(one) {
                 warnings.push(one.clone());
             }
