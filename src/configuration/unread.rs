@@ -25,7 +25,7 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
         let is_relevant = match shape {
             Shape::Document => paths.is_empty(),
             Shape::Code => {
-                paths.is_empty() || is_among(extension(&source.path), "tf pp sls nix nomad")
+                paths.is_empty() || is_among(extension(&source.path), "tf pp sls nix nomad sql")
             }
             // Packages install scripts for systems that a host does not run.
             Shape::Script => !is_in_etc(&source.path),

@@ -25,7 +25,7 @@ impl Draft<'_> {
             if !way.is_some_and(|way| {
                 way.models
                     .split_whitespace()
-                    .any(|model| self.spans_nodes(model))
+                    .any(|model| self.accounts_for(model))
             }) {
                 self.assume_about(one.key, &one.about);
             }
@@ -41,8 +41,17 @@ impl Draft<'_> {
         }
     }
 
-    /// Whether a protocol or process whose kind or name begins like this is on several nodes.
-    fn spans_nodes(&self, model: &str) -> bool {
+    /// Whether there is a guess or a kind of protocol of this name, or a protocol or process that begins
+    /// with it is on several nodes.
+    fn accounts_for(&self, model: &str) -> bool {
+        if self.assumes(model)
+            || self
+                .tables
+                .iter()
+                .any(|(_, one)| one.value("kind") == model)
+        {
+            return true;
+        }
         self.tables
             .iter()
             .any(|(_, one)| one.value("kind").starts_with(model) && one.value("on").contains(','))

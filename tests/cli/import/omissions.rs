@@ -68,7 +68,10 @@ fn unrelated_workloads_are_named() {
         "unrelated",
         &[
             ("all.yml", &*all),
-            ("join.sql", "START GROUP_REPLICATION;\n"),
+            (
+                "join.sql",
+                "CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p;\n",
+            ),
         ],
     );
     for key in [

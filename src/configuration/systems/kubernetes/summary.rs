@@ -263,6 +263,11 @@ fn adopt_files(
     }
     intake.files.retain(|file| {
         let (source, format) = (&file.root.place.source, file.format.name);
+        let mut included = BTreeMap::new();
+        file.root.walk(&mut |_, item| {
+            _ = included.insert(&item.place.source.path, &item.place.source.text)
+        });
+        included.remove(&source.path);
         let mut is_adopted = false;
         for one in workloads
             .iter_mut()
@@ -271,7 +276,9 @@ fn adopt_files(
             if has_word(format, one.daemon.map_or(one.system, |daemon| daemon.words)) {
                 is_adopted = true;
                 if one.daemon.is_some() {
-                    one.settings.add("", &source.text, &one.object.place);
+                    for text in [&source.text].into_iter().chain(included.values().copied()) {
+                        one.settings.add("", text, &one.object.place);
+                    }
                 }
             }
         }
