@@ -122,7 +122,6 @@ export interface Bench {
     nodes: number[];
     actions: { name: string; says: string }[];
   }[];
-  labels: Record<string, { tone: Tone; says: string }>;
   daemons: Daemon[];
   /** One for each vote meter; empty if nothing in the design votes. */
   quorums: { name: string; protocol: string | null }[];

@@ -22,6 +22,8 @@ use std::collections::BTreeMap;
 
 /// The sets of nodes that reach each other, one for each node.
 const REACH: &str = "net.reach";
+/// The signal of the nodes that clients reach.
+const REACHED: &str = "net.clients";
 /// While nothing else changes, rules are asked for at most so often.
 const PAUSE: Nanos = Nanos(10 * Nanos::SECOND.0);
 
@@ -213,6 +215,15 @@ impl<'a, const W: usize> Camera<'a, W> {
         let Some((by, reason)) = first.or(nodes_down.map(|reason| (None, reason))) else {
             let Service { name, blame, .. } = &model.services()[service];
             let cause = &blame.causes()[blame.cause(&self.state)];
+            let nodes = |signal: &str| {
+                let found = model.blueprint().signal_named(signal);
+                found.map_or(NodeSet::EMPTY, |id| self.state.set(id))
+            };
+            // The system works, but on the other side of a partition.
+            let is_cut_off = blame.causes().iter().any(|cause| cause == REACHED)
+                && !nodes(cause).is_empty()
+                && !nodes(cause).intersects(nodes(REACHED));
+            let cause = if is_cut_off { REACHED } else { cause };
             let clause = conditions::describe(self.scenario, name, cause);
             return Why {
                 part: String::new(),

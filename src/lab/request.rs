@@ -209,6 +209,25 @@ mod tests {
     }
 
     #[test]
+    fn clients_on_the_minority_side_are_cut_off_from_a_working_cluster() {
+        let faults = "[[fault]]\nat = '10s'\ndo = 'partition'\n\
+                      groups = [['etcd1', 'etcd2'], ['etcd3', 'clients']]\n";
+        let subject = json!({ "template": "etcd" });
+        let played = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        let why = &played["frames"][1]["services"]["write"]["why"];
+        assert_eq!(why["says"], "clients cannot reach a working server");
+    }
+
+    #[test]
+    fn a_hung_node_serves_nothing_before_it_is_fenced() {
+        let faults = "[[fault]]\nat = '10s'\ndo = 'freeze'\nnodes = ['node1']\n";
+        let subject = json!({ "template": "pacemaker-drbd" });
+        let played = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        assert_eq!(played["frames"][1]["t_s"], 10.0);
+        assert_eq!(played["frames"][1]["services"]["db"]["state"], "down");
+    }
+
+    #[test]
     fn a_backup_that_takes_over_was_waited_for() {
         let subject = json!({ "template": "pair" });
         let faults = "[[fault]]\nat = \"10s\"\ndo = \"power_off\"\nnodes = [\"server1\"]\n";

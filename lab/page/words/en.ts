@@ -51,7 +51,6 @@ export const en = {
   switch_on: (name: string): string => `Power on ${name}`,
   switch_off: (name: string): string => `Power off ${name}`,
   details: (name: string): string => `More actions for ${name}`,
-  cut_off: "unreachable by users",
   split: (parts: string[]): string => `Network partition: ${parts.join(" | ")}`,
   part: (name: string, members: string[]): string => `side ${name}: ${and(members)}`,
   draw: "Draw a line across the cables to partition the network.",

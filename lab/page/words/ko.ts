@@ -45,7 +45,6 @@ export const ko: Words = {
   switch_on: (name) => `${name} 켜기`,
   switch_off: (name) => `${name} 전원 끄기`,
   details: (name) => `${name} 추가 작업`,
-  cut_off: "사용자 접근 불가",
   split: (parts) => `네트워크 파티션: ${parts.join(" | ")}`,
   part: (name, members) => `${name} 쪽: ${members.join(", ")}`,
   draw: "케이블을 가로질러 선을 그으면 네트워크 파티션이 발생합니다.",
