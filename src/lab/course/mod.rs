@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 /// A chapter as lists of exercises and answer sheets need it.
 #[cfg_attr(
-    not(feature = "cli"),
+    not(feature = "terminal"),
     expect(dead_code, reason = "answer sheets read the challenge")
 )]
 pub(crate) struct Outline {
