@@ -1,6 +1,7 @@
 // The engine of the page is the engine of the program: the same answers, to the last digit.
 
 import { readFileSync } from "node:fs";
+import { gzipSync } from "node:zlib";
 import { expect, test } from "@playwright/test";
 import { answer } from "./program";
 
@@ -71,4 +72,18 @@ test("@file the same states and the same nines as on the command line", async ()
       expect(inPage(study), name).toBe(answer(study));
     }
   }
+});
+
+test("@file the single file is under 3 MB compressed and loads nothing", async ({
+  page,
+  baseURL = "",
+}) => {
+  expect(gzipSync(readFileSync(new URL(baseURL))).length).toBeLessThan(3_000_000);
+  const loaded: string[] = [];
+  page.on("request", (request) => loaded.push(request.url()));
+  await page.goto("");
+  await page.getByRole("button", { name: "Start the course" }).click();
+  await page.getByRole("button", { name: "Design", exact: true }).click();
+  await expect(page.locator(".estimate")).toContainText("nines", { timeout: 20_000 });
+  expect(loaded.filter((url) => !url.startsWith("blob:"))).toEqual([baseURL]);
 });
