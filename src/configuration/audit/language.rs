@@ -4,10 +4,13 @@ use super::certainty::is_placeholder;
 use crate::configuration::amount;
 use crate::configuration::machines::bare;
 use crate::configuration::source::file_name;
+use crate::configuration::syntax::shape::is_among;
+use crate::scenario::nearest;
 use crate::scenario::standby_names::StandbyNames;
 use minijinja::value::{Rest, ValueKind};
 use minijinja::{Environment, UndefinedBehavior, Value};
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 /// What conditions can be made of, besides what minijinja has.
 pub fn environment() -> Environment<'static> {
@@ -61,6 +64,10 @@ pub fn environment() -> Environment<'static> {
     environment.add_filter("host", |value: Value| bare(&value.to_string()));
     environment.add_filter("strangers", strangers);
     environment.add_filter("forgetful", forgetful);
+    environment.add_test("unmounted", is_unmounted);
+    environment.add_test("misspelling", |word: String, known: Rest<String>| {
+        nearest::slip(&word, known.iter().map(String::as_str)).is_some() && !known.contains(&word)
+    });
     environment.add_filter("unfenced", unfenced);
     environment
 }
@@ -175,27 +182,66 @@ fn forgetful(services: Vec<Value>, programs: Vec<String>) -> Vec<Value> {
             .unwrap_or_default();
         let program = file_name(&image);
         let program = program.split(':').next().unwrap_or_default();
-        programs.iter().any(|one| one == program)
-    };
-    let keeps = |service: &Value| {
-        let volumes = service.get_attr("volumes_all").unwrap_or_default();
-        let mut volumes = volumes.try_iter().into_iter().flatten();
-        let folders = data_folders(service);
-        volumes.any(|volume| {
-            let target = text(&volume, "target").or_else(|| {
-                let volume = volume.as_str()?;
-                volume.split(':').nth(1).or(Some(volume)).map(str::to_owned)
-            });
-            target.is_none_or(|target| {
-                let holds = |folder: &String| folder.starts_with(target.trim_end_matches('/'));
-                !is_configuration(&target) || folders.iter().any(holds)
-            })
+        let roles =
+            "cluster ha node server master slave primary replica standby replication galera";
+        let mut suffixes = programs
+            .iter()
+            .filter_map(|one| program.strip_prefix(one.as_str()));
+        suffixes.any(|suffix| {
+            suffix
+                .split(['-', '_'])
+                .all(|word| word.is_empty() || is_among(word, roles))
         })
     };
-    let others = ["extends", "volumes_from"];
-    let is_whole = |service: &Value| others.iter().all(|key| text(service, key).is_none());
-    let forgets = |service: &Value| is_one(service) && is_whole(service) && !keeps(service);
+    let forgets = |service: &Value| {
+        let folders = data_folders(service);
+        let keeps = |target: &String| {
+            let holds = |folder: &String| folder.starts_with(target.trim_end_matches('/'));
+            !is_configuration(target) || folders.iter().any(holds)
+        };
+        is_one(service) && lasting_mounts(service).is_some_and(|all| !all.iter().any(keeps))
+    };
     services.into_iter().filter(forgets).collect()
+}
+
+/// The targets of the named volumes and bind mounts of a container, if all are known.
+fn lasting_mounts(service: &Value) -> Option<Vec<String>> {
+    let get = |value: &Value, key: &str| value.get_attr(key).unwrap_or_default();
+    if ["extends", "volumes_from"]
+        .iter()
+        .any(|key| get(service, key).is_true())
+    {
+        return None;
+    }
+    let mut targets = Vec::new();
+    for volume in flatten(&get(service, "volumes_all")) {
+        let target = match volume.as_str() {
+            // An anonymous volume is not attached again after `docker compose down`.
+            Some(text) if text.starts_with('/') && !text.contains(':') => continue,
+            Some(text) => text
+                .rsplit(':')
+                .find(|part| part.contains(['/', '$']))?
+                .to_owned(),
+            None => get(&volume, "target").as_str()?.to_owned(),
+        };
+        targets.push(target);
+    }
+    Some(targets)
+}
+
+/// Whether a directory is certainly on no lasting volume of a container.
+fn is_unmounted(folder: Value, service: Value) -> bool {
+    let is_plain =
+        |path: &str| path.starts_with('/') && !path.contains(',') && !is_placeholder(path);
+    let Some(folder) = folder.as_str().filter(|folder| is_plain(folder)) else {
+        return false;
+    };
+    let is_apart = |target: &String| {
+        is_plain(target)
+            && !Path::new(folder).starts_with(target)
+            && !Path::new(target).starts_with(folder)
+    };
+    service.is_true() && lasting_mounts(&service).is_some_and(|all| all.iter().all(is_apart))
 }
 
 /// The paths that follow an option or variable such as `--data-dir`.
@@ -243,7 +289,7 @@ mod tests {
             ("['./my.cnf:/etc/mysql/my.cnf']", true),
             ("['./init:/docker-entrypoint-initdb.d:ro']", true),
             ("['data:/var/lib/mysql']", false),
-            ("['/var/lib/mysql']", false),
+            ("['/var/lib/mysql']", true),
             ("['data:/etcd-data']", false),
             ("[{'type': 'volume', 'target': '/var/lib/mysql'}]", false),
         ] {

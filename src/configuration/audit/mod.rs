@@ -2,6 +2,7 @@
 //!
 //! The rules are data (`models/*/audit.toml`): nothing here knows what one is about.
 
+mod addresses;
 mod agree;
 mod certainty;
 mod context;
@@ -24,6 +25,7 @@ use super::item::Item;
 use super::site::{File, Host, Site};
 use super::source::Place;
 use super::syntax::statements::CUT_OFF;
+use super::syntax::yaml;
 use super::systems::inherited;
 use language::environment;
 use minijinja::value::Serde;
@@ -86,6 +88,7 @@ pub(crate) fn findings_with(
         }));
     }
     found.extend(keywords::findings(site));
+    found.extend(addresses::findings(site));
     let mut environment = environment();
     identity::add_filters(&mut environment, site, hints);
     let stated = hints
@@ -129,7 +132,10 @@ pub(crate) fn findings_with(
         .collect();
     found.retain(|one| {
         let place = (one.place.source.path.clone(), one.place.span.start);
-        one.code != keywords::UNFIT || one.severity == Severity::Error || !told.contains(&place)
+        one.code != keywords::UNFIT
+            || one.message == addresses::MALFORMED
+            || one.severity == Severity::Error
+            || !told.contains(&place)
     });
     // The same file on several hosts is one finding each; twice in one place is one.
     found.dedup_by(|a, b| {
@@ -310,7 +316,13 @@ impl<'a> Look<'a> {
                 .iter()
                 .any(|test| rule.when.contains(test))
         };
-        if self.files.iter().any(is_partial) && tests_absence() {
+        let is_invalid = |file: &&File| {
+            file.problems
+                .iter()
+                .any(|one| one.message.starts_with(yaml::INVALID))
+        };
+        let is_unread = rule.at.is_empty() && self.files.iter().all(is_invalid);
+        if (is_unread || self.files.iter().any(is_partial)) && tests_absence() {
             return Ok(());
         }
         for (section, tables) in self.sections(rule) {

@@ -384,7 +384,7 @@ impl Rules {
         }
         if code.eq_ignore_ascii_case(UNFIT) {
             return Some(format!(
-                "{UNFIT}, error or warning\n\nA value is not a valid duration, is out of range, or is not one of the allowed keywords.\nSource: models/*/keywords.toml\n"
+                "{UNFIT}, error or warning\n\nA value is not a valid duration or IPv4 address, is out of range, or is not one of the allowed keywords.\nSource: models/*/keywords.toml\n"
             ));
         }
         let agreement = self

@@ -60,6 +60,30 @@ fn guarded_and_complete_setups_are_not_reported() {
 }
 
 #[test]
+fn mistyped_addresses_are_reported() {
+    let rules = Rules::built_in().expect("rules");
+    for (address, is_wrong) in [
+        ("10.0.0.256", true),
+        ("192.168.7", true),
+        ("10.0.0.1.2", true),
+        ("10.0.0.255", false),
+        ("10.0.0.${N}", false),
+        ("10.0.300.example", false),
+    ] {
+        let files = files_of(
+            "haproxy",
+            &format!("listen web\n  bind :80\n  server a {address}:80 check\n"),
+        );
+        let found = findings(&Site::new(files), &rules).expect("findings");
+        assert_eq!(
+            found.iter().any(|one| one.code == "Q0003"),
+            is_wrong,
+            "{address}"
+        );
+    }
+}
+
+#[test]
 fn every_rule_speaks_of_its_example() {
     let rules = Rules::built_in().unwrap_or_else(|error| panic!("{error}"));
     let mut silent = Vec::new();

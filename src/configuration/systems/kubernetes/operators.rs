@@ -56,6 +56,12 @@ pub(super) fn read<'a>(
                 objects,
             );
             pooler.facts.note("served", true);
+            let suffix = object.id().strip_prefix(spec.word("cluster.name"));
+            if let Some(name) = object.field("metadata.name")
+                && matches!(suffix, Some("-rw" | "-ro" | "-r"))
+            {
+                pooler.facts.set("name_taken", true, &name.place);
+            }
             return vec![pooler];
         }
         ("acid.zalan.do", "postgresql") => resource.zalando(),

@@ -75,7 +75,23 @@ pub(super) fn claim(facts: &mut Item, spec: &Item, objects: &Objects<'_>) {
     let free = Vec::from_iter(volumes.into_iter().copied().filter(is_free));
     scheduling::follow_volumes(facts, &free);
     note_deletion(facts, spec, "deleteClaim", "true");
-    for volume in free {
+    let mut paths = BTreeSet::new();
+    let has_modes = |volume: &&Item| {
+        let offered = volume.each("spec.accessModes");
+        offered.is_empty()
+            || spec
+                .all("accessModes")
+                .all(|mode| offered.iter().any(|one| one.value == mode.value))
+    };
+    let mut names = BTreeSet::new();
+    for volume in free.into_iter().filter(has_modes) {
+        if let Some(path) = volume.first_field(&["spec.hostPath.path", "spec.nfs.path"])
+            && !volume.has("spec.nodeAffinity")
+            && names.insert(volume.id())
+            && !paths.insert((volume.word("spec.nfs.server"), &path.value))
+        {
+            facts.set("same_path", true, &path.place);
+        }
         // `Delete` is left out, because it is the default of provisioned volumes.
         note_deletion(
             facts,

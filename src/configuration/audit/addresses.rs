@@ -1,0 +1,59 @@
+//! Mistyped IPv4 addresses, in any format.
+
+use super::keywords::UNFIT;
+use super::{Finding, Severity};
+use crate::configuration::secret::is_secret_key;
+use crate::configuration::site::Site;
+use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
+
+pub(super) const MALFORMED: &str =
+    "malformed IPv4 address: it is rejected, or does not reach the intended host";
+
+/// One finding for each mistyped address of a file. The message does not repeat the value.
+pub(super) fn findings(site: &Site) -> Vec<Finding> {
+    let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
+    for file in site.files() {
+        file.root.walk(&mut |_, item| {
+            if let Some(address) = mistyped(&item.value).or_else(|| mistyped(&item.name))
+                && !is_secret_key(&item.key)
+                && !["image", "version", "tag"]
+                    .iter()
+                    .any(|word| item.key.to_lowercase().contains(word))
+                && seen.insert((&item.place.source.path, address))
+            {
+                found.push(Finding {
+                    code: UNFIT.to_owned(),
+                    severity: Severity::Warning,
+                    place: item.place.clone(),
+                    message: MALFORMED.to_owned(),
+                    write: "four numbers from 0 to 255".to_owned(),
+                    mended_by: None,
+                    about_data: false,
+                });
+            }
+        });
+    }
+    found
+}
+
+/// Only private ranges count: other numbers may be versions, or addresses that were disguised.
+fn mistyped(text: &str) -> Option<&str> {
+    let mut words = text.split([' ', '\n', ',', ';', '=', '@', '/', '"', '\'']);
+    let is_list = text
+        .split(',')
+        .any(|word| word.trim().parse::<Ipv4Addr>().is_ok());
+    words.find_map(|word| {
+        let (host, port) = word.split_once(':').unwrap_or((word, ""));
+        let numbers = host.split('.').map(|part| part.parse().ok());
+        let numbers: Vec<u16> = numbers.collect::<Option<_>>()?;
+        let is_private = matches!(numbers[..], [10, ..] | [172, 16..=31, ..] | [192, 168, ..]);
+        let is_wrong = match numbers.len() {
+            3 => port.starts_with(|c: char| c.is_ascii_digit()) || is_list && text.contains("://"),
+            4 => numbers.iter().any(|number| *number > 255),
+            5 => true,
+            _ => false,
+        };
+        (is_private && is_wrong).then_some(host)
+    })
+}
