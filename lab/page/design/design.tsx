@@ -51,7 +51,7 @@ export function Design() {
   }));
   const pin = () =>
     unpinned &&
-    setPins([...pins, { ...unpinned, title: unusedTitle(unpinned.drawing.name, pins) }]);
+    setPins([...pins, { ...unpinned, title: unusedTitle(unpinned.drawing.title, pins) }]);
   const tools = source && (
     <>
       <button type="button" aria-disabled={!draft.canUndo} onClick={draft.undo}>
@@ -75,7 +75,7 @@ export function Design() {
       <Header tools={tools}>
         <h1>
           <button type="button" onClick={() => setChoosing(true)}>
-            {valid?.drawing.name ?? words.lab} <span aria-hidden="true">▾</span>
+            {valid?.drawing.title ?? words.lab} <span aria-hidden="true">▾</span>
             <span class="hidden">{words.choose}</span>
           </button>
         </h1>

@@ -55,6 +55,8 @@ export interface Cost {
 
 export interface Drawing {
   name: string;
+  /** The name in the text. */
+  title: string;
   text: string;
   machines: Machine[];
   sites: { name: string; remove: Offer }[];

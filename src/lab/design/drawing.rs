@@ -75,6 +75,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
     });
     Ok(json!({
         "name": design.source().name(),
+        "title": design.scenario().name,
         "text": design.text(),
         "machines": machines.collect::<Value>(),
         "sites": sites.collect::<Value>(),
