@@ -49,9 +49,13 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
     execFileSync(PROGRAM, ["-q", "run", file, "--format", "json"], { encoding: "utf8" }),
   );
   const down = run.services.write.unavailability;
-  const [nines, low, high] = [down.estimate, down.high, down.low].map((share) =>
-    (-Math.log10(share)).toFixed(1),
-  );
+  const rounded = (share: number, round = Math.floor) =>
+    (round(-10 * Math.log10(share)) / 10).toFixed(1);
+  const [nines, low, high] = [
+    rounded(down.estimate),
+    rounded(down.high),
+    rounded(down.low, Math.ceil),
+  ];
   await expect(estimate(page)).toContainText(`${nines} nines (${low} to ${high})`);
 
   await page.reload();

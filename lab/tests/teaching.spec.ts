@@ -48,7 +48,14 @@ test("a packed exercise is answered from disk @file", async ({ page }) => {
     packed,
   ]);
   await page.goto(`${pathToFileURL(packed)}#exercise=mine.toml`);
+  await expect(page.getByLabel("Your name")).toBeVisible(SLOW);
   await answer(page);
+
+  await page.getByRole("button", { name: "Share", exact: true }).click();
+  await page.getByRole("button", { name: "Copy a link to this question" }).click();
+  const { hash } = new URL(await page.locator(".address").inputValue());
+  await page.goto(`${pathToFileURL(LAB)}${hash}`);
+  await expect(page.locator(".exercise h2")).toContainText(TITLE, SLOW);
 });
 
 test("the program opens an exercise that needs another file @file", async ({ page }) => {

@@ -56,6 +56,15 @@ pub struct Solution {
     pub timeline: String,
 }
 
+/// Why a question has no single answer.
+#[derive(Clone, Copy)]
+pub(super) enum Flaw {
+    /// The outage outlasts the script, so only a lower bound on its length is known.
+    Unfinished { least_s: f64 },
+    /// The service is down before the next loss.
+    AlreadyDown,
+}
+
 /// Everything that the simulation of a task shows.
 pub(super) struct Findings {
     /// Of the first run, which the timeline and the board show.
@@ -64,6 +73,7 @@ pub(super) struct Findings {
     pub by_chance: Vec<Answer>,
     /// The answer if a read-only service counts as stopped, where it differs.
     pub with_read_only: Option<Answer>,
+    pub flaw: Option<Flaw>,
     /// The moment of the first run that the question is about.
     pub at_s: f64,
     /// Of a question about nines, with the main cause of downtime.
@@ -78,6 +88,7 @@ impl Findings {
             solution: Solution { answer, timeline },
             by_chance: Vec::new(),
             with_read_only: None,
+            flaw: None,
             at_s,
             unavailability: None,
             warnings: Vec::new(),
@@ -308,6 +319,7 @@ impl Stage<'_> {
         let mut found = at_end(runs, &|run| {
             Ok(Answer::Next(fatal[run.replication() as usize].clone()))
         })?;
+        found.flaw = ends_in(runs, service, "down").then_some(Flaw::AlreadyDown);
         if !read_only.is_empty() {
             found.with_read_only = Some(Answer::Next(&read_only | &fatal[0]));
         }
@@ -342,11 +354,23 @@ fn range(runs: &[Timeline], seconds: &dyn Fn(&Timeline) -> f64) -> Answer {
     }
 }
 
+/// Whether any run ends with the service in this state.
+fn ends_in(runs: &[Timeline], service: &str, wanted: &str) -> bool {
+    (runs.iter()).any(|run| state(run, service).is_ok_and(|last| last == wanted))
+}
+
 fn outage(runs: &[Timeline], service: &str) -> Findings {
     let stopped = ["down", "read_only"];
     let down = range(runs, &|run| longest(run, service, &["down"]).0);
     let either = range(runs, &|run| longest(run, service, &stopped).0);
     let mut found = Findings::of(down, longest(&runs[0], service, &stopped).1);
+    for (last, answer) in [("read_only", &either), ("down", &found.solution.answer)] {
+        if let Answer::Seconds { low, .. } = answer
+            && ends_in(runs, service, last)
+        {
+            found.flaw = Some(Flaw::Unfinished { least_s: *low });
+        }
+    }
     found.with_read_only = (either != found.solution.answer).then_some(either);
     found
 }

@@ -1,6 +1,8 @@
 //! The answer key of one variation: which answers are offered, and which are accepted.
 
-use super::answer::{self, Answer, Findings, NEAR, NEAR_NINES, RUNS, Solution, TaskError, nines};
+use super::answer::{
+    self, Answer, Findings, Flaw, NEAR, NEAR_NINES, RUNS, Solution, TaskError, nines,
+};
 use super::exercise::{Ask, Exercise, Task};
 use super::{reply, tell};
 use crate::api::{Estimate, Progress};
@@ -121,6 +123,13 @@ impl Key {
         let task = exercise.task(variation, code).map_err(TaskError::Play)?;
         let design = answer::design(&task, files)?;
         let mut found = answer::simulate(&task, &design, progress, language)?;
+        if let Some(flaw) = found.flaw {
+            let warning = match flaw {
+                Flaw::Unfinished { .. } => Diagnostic::warning("exercise-unfinished-outage"),
+                Flaw::AlreadyDown => Diagnostic::warning("exercise-already-down"),
+            };
+            found.warnings.push(warning.value("variation", variation));
+        }
         Ok(Key {
             form: Form::of(&task.ask, exercise.yes_no, design.scenario(), language),
             task,
@@ -163,7 +172,16 @@ impl Key {
             _ => text.to_owned(),
         };
         let all = self.answers().chain(&self.found.with_read_only);
-        all.map(|answer| answer.is(&meant)).max()?
+        let open = match self.found.flaw {
+            Some(Flaw::Unfinished { .. }) if reply::is_endless(text) => return Some(true),
+            Some(Flaw::Unfinished { least_s }) => Some(Answer::Seconds {
+                low: least_s,
+                high: f64::INFINITY,
+            }),
+            Some(Flaw::AlreadyDown) => Some(Answer::Next(nodes.iter().cloned().collect())),
+            None => None,
+        };
+        all.chain(&open).map(|answer| answer.is(&meant)).max()?
     }
 
     fn in_words(&self, answer: &Answer) -> String {
@@ -195,7 +213,13 @@ impl Key {
 
     /// The right answers in words.
     pub fn says(&self) -> String {
-        self.all_in_words().join(" / ")
+        let answers = self.all_in_words().join(" / ");
+        let text = match self.found.flaw {
+            Some(Flaw::Unfinished { .. }) => message("exercise-or-longer"),
+            Some(Flaw::AlreadyDown) => message("exercise-or-any-node"),
+            None => return answers,
+        };
+        said(&text.value("answer", answers), self.language)
     }
 
     /// Sentences on how the answer was found, and on how `text` was graded.

@@ -35,6 +35,20 @@ const NO_NODE: [&str; 7] = [
     "없습니다",
 ];
 const EVERY_NODE: [&str; 6] = ["all", "both", "모두", "전부", "둘 다", "둘다"];
+const ENDLESS: [&str; 12] = [
+    "forever",
+    "for ever",
+    "never",
+    "never ends",
+    "indefinitely",
+    "infinite",
+    "infinity",
+    "inf",
+    "∞",
+    "영원히",
+    "무한",
+    "계속",
+];
 
 /// In lower case, without the words around an answer.
 fn bare(said: &str) -> String {
@@ -68,6 +82,10 @@ pub(super) fn state(said: &str) -> Option<&'static str> {
 
 pub(super) fn is_every_node(said: &str) -> bool {
     EVERY_NODE.contains(&bare(said).as_str())
+}
+
+pub(super) fn is_endless(said: &str) -> bool {
+    ENDLESS.contains(&bare(said).as_str())
 }
 
 /// Names of nodes, in lower case.

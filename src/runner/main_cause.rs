@@ -4,13 +4,13 @@
 //! The share that it quotes is that of the root cause, which does not depend on how the service's
 //! expression is written.
 
-use super::causes::{self, UNKNOWN};
+use super::causes::{self, RootCause, UNKNOWN};
 use super::conditions;
 use super::outcome::{RunOutcome, ServiceOutcome};
 use crate::data::words::{self, SinglePoint, Text, phrase};
 use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::document::Value;
-use crate::scenario::{ProtocolSpec, Scenario};
+use crate::scenario::{ComponentKind, ProtocolSpec, Scenario};
 
 /// Columns of the sentence: two lines of 100 with a short introduction.
 const WIDEST: usize = 175;
@@ -105,6 +105,25 @@ impl Evidence<'_> {
             false => "main_one_server",
         };
         Some(self.phrase(key, &[("weakness", &weakness)]))
+    }
+
+    /// An outage counts for the failure that came last, so overlapping crashes include those during
+    /// a site outage. Sites are separate root causes, and can matter although none is the largest.
+    fn with_sites(&self, scenario: &Scenario, roots: &[RootCause]) -> Option<Text> {
+        let is_site = |root: &&RootCause| {
+            root.kind == "component"
+                && (scenario.components.iter())
+                    .any(|one| one.kind == ComponentKind::Site && one.name == root.subject)
+        };
+        let share: f64 = roots.iter().filter(is_site).map(|root| root.share).sum();
+        let largest = Text::same(&roots.iter().find(is_site)?.subject);
+        let sites = Text::same(&whole_percent(share));
+        (self.kind == "overlapping_crashes" && share > 0.5 * self.share).then(|| {
+            self.phrase(
+                "main_with_sites",
+                &[("sites", &sites), ("largest", &largest)],
+            )
+        })
     }
 
     fn phrase(&self, key: &str, values: &[(&str, &Text)]) -> Text {
@@ -202,7 +221,9 @@ fn main_cause(scenario: &Scenario, name: &str, service: &ServiceOutcome) -> Opti
         condition: failed.and_then(|one| Some((one.text.clone()?, one.share))),
     };
     let cause = failed.map_or("", |one| &one.cause);
-    (evidence.single_point(scenario, cause)).or_else(|| evidence.sentence())
+    (evidence.single_point(scenario, cause))
+        .or_else(|| evidence.with_sites(scenario, &service.causes.root_causes))
+        .or_else(|| evidence.sentence())
 }
 
 #[cfg(test)]

@@ -146,6 +146,16 @@ const WORDS: [(&str, Word); 14] = [
     ("fix", Word::Fix),
 ];
 
+/// These words mean `start` only as verbs: among keys, `start` is a duration.
+fn suggest_start(error: Box<ScenarioError>, verb: &Item) -> Box<ScenarioError> {
+    let written = reader::text(verb).unwrap_or_default().to_lowercase();
+    match written.replace(['_', '-', ' '], "").as_str() {
+        "poweron" | "powerup" | "turnon" | "switchon" | "boot" | "repair" | "restore"
+        | "recover" => error.help("did you mean `start` (bring a node or process back)?"),
+        _ => error,
+    }
+}
+
 /// Nothing happens at all.
 pub fn calm() -> FaultScript {
     FaultScript {
@@ -227,7 +237,8 @@ fn fault(item: &Item) -> Result<Fault> {
             .iter()
             .all(|key| r.item(key).is_none())
     };
-    let action = match reader::word(word_item, &[&WORDS[..], &gray].concat())? {
+    let word = reader::word(word_item, &[&WORDS[..], &gray].concat());
+    let action = match word.map_err(|error| suggest_start(error, word_item))? {
         Word::Verb(verb) => verb_action(&r, verb, word_item)?,
         Word::Gray(Kind::Cut) if is_plain() => cut(&r)?,
         Word::Gray(kind) => Injection::read(kind, &r)?.into(),

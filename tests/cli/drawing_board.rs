@@ -308,6 +308,12 @@ fn refined_estimates_equal_a_run_and_are_compared_fairly() {
         &compare(&two, &one, "ko")["says"],
         "“A”의 다운타임이 “B”보다 짧습니다",
     );
+    contains(&compare(&two, &one, "ko")["says"], "약 4.0시간");
+    // 6.68 nines are rounded down.
+    assert_eq!(two["services"][0]["shown"]["nines"][0], "6.6");
+    let mut partly_gray = two.clone();
+    partly_gray["services"][0]["causes"]["omitted"] = json!(["not-modelled-gray-process-faults"]);
+    assert_eq!(compare(&one, &partly_gray, "en")["verdict"], "better");
     assert_eq!(compare(&two, &two, "en")["verdict"], "undecided");
     contains(&housed["scope"], "Only machines and sites fail");
     contains(
@@ -328,5 +334,22 @@ fn refined_estimates_equal_a_run_and_are_compared_fairly() {
     assert_eq!(
         compare(&both(&one, &two), &both(&two, &one), "en")["verdict"],
         "mixed"
+    );
+}
+
+#[test]
+fn the_main_cause_names_sites_that_matter_together() {
+    let mut text = "schema = 1\nname = 'x'\nservice.s.up = 'count(node.up) >= 3'\n\
+        node = [{ name = 'a', count = 5, mtbf = '1y', mttr = '4h' }]\n"
+        .to_owned();
+    for (index, nodes) in ["'a1', 'a2'", "'a3', 'a4'", "'a5'"].iter().enumerate() {
+        text += &format!(
+            "[[component]]\nname = 'site{index}'\nkind = 'site'\nnodes = [{nodes}]\nmtbf = '5y'\nmttr = '4h'\n"
+        );
+    }
+    let found = estimate(&written(&text), "refined");
+    contains(
+        &found["services"][0]["main_cause"],
+        "Losing a site, such as site",
     );
 }

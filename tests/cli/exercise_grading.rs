@@ -197,3 +197,40 @@ fn a_question_that_cannot_be_graded_is_refused() {
         assert!(refused["error"].to_string().contains(words), "{refused}");
     }
 }
+
+#[test]
+fn a_question_without_a_single_answer_warns_and_accepts_every_true_one() {
+    let path = folder("exercise-flaws").join("mine.toml");
+    for (what, answers, warning) in [
+        (
+            "seconds",
+            ["9", "10h", "forever", "2"],
+            "exercise-unfinished-outage",
+        ),
+        ("next", ["none", "a1", "a2", "a3"], "exercise-already-down"),
+    ] {
+        let asked = format!("ask = {{ what = '{what}', service = 's' }}");
+        for (rule, is_flawed) in [
+            ("up = 'all(node.up)'", true),
+            ("up = 'any(node.up)'", false),
+        ] {
+            let text = file(&asked, rule, ONE_OFF);
+            assert_eq!(
+                verdicts(&text, &answers) == json!([true, true, true, false]),
+                is_flawed
+            );
+            std::fs::write(&path, text).unwrap();
+            let checked = succeeds(&["check", path.to_str().unwrap(), "--format", "json"]);
+            assert_eq!(checked.contains(warning), is_flawed, "{checked}");
+        }
+    }
+}
+
+#[test]
+fn other_words_for_starting_a_node_lead_to_the_verb() {
+    for verb in ["power_on", "repair", "restore"] {
+        let text = file(STATE, READ_ONLY, &ONE_OFF.replace("power_off", verb));
+        let error = judged(&text, "up").to_string();
+        assert!(error.contains("did you mean `start`"), "{error}");
+    }
+}

@@ -1,10 +1,9 @@
 // An estimate: nines with their range, the main cause, the cost and what it assumes.
 
 import { useRef } from "preact/hooks";
-import type { Interval } from "../answers";
 import { Diagnostics } from "../diagnostics";
 import { Problem } from "../problem";
-import { duration, useTexts, useWords } from "../words";
+import { useTexts, useWords } from "../words";
 import type { Outcome } from "./estimates";
 import type { Estimated } from "./types";
 import { TEXTS } from "./words";
@@ -60,30 +59,14 @@ export function Result({ outcome }: { outcome: Outcome }) {
 
 function Service({ service }: { service: Estimated["services"][number] }) {
   const words = useWords();
-  const texts = useTexts(TEXTS);
-  const range = ([, low, high]: Interval, format: (value: number) => string): string =>
-    low === null
-      ? texts.unknown
-      : high === null
-        ? texts.at_least(format(low))
-        : texts.range(format(low), format(high));
-  const time = (seconds: number) => duration(seconds, words);
   const [nines, low, high] = service.nines;
-  const [down] = service.downtime_s_per_year;
-  const downRange = range(service.downtime_s_per_year, time);
+  const [count, countRange] = service.shown.nines;
+  const [down, downRange] = service.shown.downtime;
   const at = (nines: number) => `${(100 * Math.min(nines, MAX_NINES)) / MAX_NINES}%`;
   return (
     <div class="service">
       <p class="headline">
-        {service.label}:{" "}
-        {nines === null ? (
-          <b>{range(service.nines, (bound) => words.nines(bound.toFixed(1)))}</b>
-        ) : (
-          <>
-            <b>{words.nines(nines.toFixed(1))}</b>{" "}
-            <span>({range(service.nines, (bound) => bound.toFixed(1))})</span>
-          </>
-        )}
+        {service.label}: <b>{words.nines(count)}</b> {countRange && <span>({countRange})</span>}
       </p>
       <div class="scale" aria-hidden="true">
         <i style={{ left: at(low ?? 0), right: `calc(100% - ${at(high ?? MAX_NINES)})` }} />
@@ -94,7 +77,7 @@ function Service({ service }: { service: Estimated["services"][number] }) {
           </span>
         ))}
       </div>
-      <p>{words.down_a_year(down ? `${time(down)} (${downRange})` : downRange)}</p>
+      <p>{words.down_a_year(downRange ? `${down} (${downRange})` : down)}</p>
       {service.main_cause && <p>{words.main_cause(service.main_cause)}</p>}
     </div>
   );

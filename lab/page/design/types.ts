@@ -72,7 +72,8 @@ export interface Estimated {
     name: string;
     label: string;
     nines: Interval;
-    downtime_s_per_year: Interval;
+    /** Rounded as by `quorate run`. The range may be empty. */
+    shown: Record<"nines" | "downtime", [value: string, range: string]>;
     main_cause: string | null;
   }[];
   cost: Cost;

@@ -12,12 +12,15 @@ import { clock, useTexts, useWords } from "../words";
 import type { Asked, Graded, Judged } from "./answers";
 import { Form } from "./form";
 import { withText } from "./own";
+import { Student } from "./student";
 import { TEXTS } from "./words";
 
 interface Props {
   simulation: Simulation;
   /** Read once: another task needs another `key`. */
   task: Task;
+  /** For a student who came by a link: the name selects the variation. */
+  asksName?: boolean;
   onAsked?(asked: Asked): void;
   onAnswered?(correct: boolean): void;
   /** Further buttons. */
@@ -103,6 +106,7 @@ function Variation(props: Props & { vary(variation: number): void }) {
   };
   return (
     <section class="exercise">
+      {props.asksName && <Student />}
       {problem && <Problem problem={problem} />}
       {asked && !problem && (
         <>

@@ -16,7 +16,7 @@ function packed(): Task[] {
 
 export const PACKED = packed();
 
-/** Adds the file of a packed exercise, which links name only. */
+/** Adds the file of a packed exercise, which a link may only name. */
 export function withText(task: Task): Task {
   return { ...PACKED.find(({ name }) => name === task.name), ...task };
 }

@@ -143,7 +143,13 @@ export function Sandbox() {
       <Stage simulation={simulation} isLocked={isAsked} isGuided={task !== undefined}>
         {place === "broken" && <Problem problem={{ message: words.broken_link }} />}
         {task && (
-          <Exercise key={turn} simulation={simulation} task={task} onAsked={setAsked}>
+          <Exercise
+            key={turn}
+            simulation={simulation}
+            task={task}
+            asksName={route.task !== undefined && window_ !== "exercises"}
+            onAsked={setAsked}
+          >
             {next && (
               <button type="button" class="main" onClick={() => openTask(next)}>
                 {exerciseTexts.next}

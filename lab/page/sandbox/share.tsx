@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import type { Bench } from "../answers";
 import { Dialog } from "../dialog";
 import type { Asked } from "../exercises/answers";
+import { withText } from "../exercises/own";
 import { TEXTS } from "../exercises/words";
 import { save } from "../save";
 import { link, type Place, script, type Target, type Task } from "../situation";
@@ -40,7 +41,7 @@ function CopyLink({ target, label }: { target: Target; label: string }) {
 export function ShareQuestion({ task, asked, close }: { task: Task; asked: Asked; close(): void }) {
   const texts = useTexts(TEXTS);
   const [isOwn, setOwn] = useState(false);
-  const { variation: _, ...exercise } = task;
+  const { variation: _, ...exercise } = withText(task);
   const shared = isOwn ? exercise : { ...exercise, variation: asked.variation };
   return (
     <Dialog title={useWords().share} close={close}>

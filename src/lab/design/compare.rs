@@ -1,11 +1,12 @@
 //! The response to `compare`: which of two estimated designs has less downtime, and why.
 //!
-//! A design wins a service only if the two ranges that the page shows do not overlap.
+//! A design wins a service only if the two ranges of its downtime do not overlap.
 
-use super::say;
+use super::{figures, say};
 use crate::data::words::Text;
-use crate::diagnostic::{Diagnostic, message};
+use crate::diagnostic::{Diagnostic, message, numbers};
 use crate::lab::language::Language;
+use crate::runner::assumptions::is_omitted;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -99,8 +100,9 @@ impl Service {
 
     fn downtime(&self) -> Diagnostic {
         match self.downtime_s_per_year[0] {
-            Some(time) => message("board-about").value("time", time),
-            None => message("board-at-most").value("time", self.high()),
+            Some(time) => message("board-about").value("time", figures::about(time)),
+            None => message("board-at-most")
+                .value("time", figures::with_units(&numbers::length(self.high()))),
         }
     }
 }
@@ -168,8 +170,9 @@ fn decide(
     let (best, worst) = (pair[side], pair[1 - side]);
 
     // A design must not win merely because it leaves out a cause that the other includes.
-    let is_one_sided =
-        |code: &&String| !worst.causes.omitted.contains(code) && !DETAILS.contains(&code.as_str());
+    let is_one_sided = |code: &&String| {
+        !is_omitted(code, &worst.causes.omitted) && !DETAILS.contains(&code.as_str())
+    };
     let omitted: Vec<Diagnostic> = best
         .causes
         .omitted
@@ -231,7 +234,7 @@ fn reason(best: &Service, worst: &Service) -> Option<Diagnostic> {
     Some(
         message("board-reason")
             .value("causes", texts)
-            .value("time", gap(root)),
+            .value("time", figures::about(gap(root))),
     )
 }
 

@@ -2,7 +2,7 @@
 
 use super::compare::{Causes, Root};
 use super::cost::Cost;
-use super::say;
+use super::{figures, say};
 use crate::api::{self, Design, NoProgress, RunOptions, RunOutcome, SimulationOptions};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, message};
@@ -70,6 +70,7 @@ pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Resu
             "label": outcome.label(name, language.of_texts()),
             "nines": nines,
             "downtime_s_per_year": downtime,
+            "shown": figures::shown(found, language.of_texts()),
             "main_cause": cause,
             "causes": rounded_json(json!(causes(found, &omitted))),
         })

@@ -9,6 +9,7 @@ mod draft;
 mod drawing;
 mod edit;
 mod estimate;
+mod figures;
 mod layout;
 mod machines;
 mod sites;

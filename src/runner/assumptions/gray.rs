@@ -60,3 +60,9 @@ pub(super) fn absent(scenario: &Scenario, basis: Basis) -> Vec<&'static str> {
     let missing = CLASSES.into_iter().filter(|(class, _)| lacks(class));
     missing.map(|(_, code)| code).collect()
 }
+
+/// Whether a list of omissions covers a code. One entry can stand for all classes of gray failure.
+pub(crate) fn is_omitted(code: &str, omitted: &[String]) -> bool {
+    let is_class = CLASSES.iter().any(|(_, class)| *class == code);
+    (omitted.iter()).any(|one| one == code || (is_class && one == "not-modelled-gray-failures"))
+}

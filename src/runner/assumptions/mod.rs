@@ -7,6 +7,8 @@ mod merge;
 mod omitted;
 mod stated;
 
+pub(crate) use gray::is_omitted;
+
 use crate::automaton::Nanos;
 use crate::diagnostic::numbers::significant;
 use crate::diagnostic::{Diagnostic, Wording, message};

@@ -1,0 +1,67 @@
+//! Nines and downtime as texts, rounded as in the summary of a run.
+
+use crate::data::words::Text;
+use crate::diagnostic::Language;
+use crate::report::text::digits;
+use crate::report::text::forecast::{self, Spread};
+use crate::runner::outcome::ServiceOutcome;
+use serde_json::{Value, json};
+
+/// Each figure with its range, which is empty for an exact result or a bound.
+pub(super) fn shown(found: &ServiceOutcome, language: Language) -> Value {
+    let (nines, downtime) = match found.forecast.as_ref().map(Spread::from) {
+        Some(spread) => (
+            [forecast::nines(spread.median), spread.nines(language)],
+            [forecast::downtime(spread.median), spread.downtime(language)],
+        ),
+        None => sampled(found, language),
+    };
+    let downtime = downtime.map(|text| with_units(&text).get(language).to_owned());
+    json!({ "nines": nines, "downtime": downtime })
+}
+
+fn sampled(found: &ServiceOutcome, language: Language) -> ([String; 2], [String; 2]) {
+    let (share, time) = (&found.unavailability, &found.downtime_s_per_year);
+    let times = match digits::is_bound(time) {
+        true => String::new(),
+        false => digits::duration_interval(time, language),
+    };
+    let nines = if times.is_empty() {
+        String::new()
+    } else if share.low > 0.0 {
+        let most = (10.0 * share.low.log10().abs()).ceil() / 10.0;
+        digits::range(
+            &forecast::nines(share.high),
+            &format!("{most:.1}"),
+            language,
+        )
+    } else {
+        format!("> {}", forecast::nines(share.high))
+    };
+    (
+        [digits::nines(share), nines],
+        [digits::duration(time), times],
+    )
+}
+
+/// A length of time with two digits.
+pub(super) fn about(seconds: f64) -> Text {
+    with_units(&digits::duration(&forecast::rough(seconds)))
+}
+
+/// Lengths of time in both languages. The page spells out Korean units.
+pub(super) fn with_units(times: &str) -> Text {
+    let units = [
+        (" us", "마이크로초"),
+        (" ms", "밀리초"),
+        (" s", "초"),
+        (" min", "분"),
+        (" h", "시간"),
+        (" d", "일"),
+    ];
+    let mut text = Text::same(times);
+    for (symbol, word) in units {
+        text.ko = text.ko.replace(symbol, word);
+    }
+    text
+}
