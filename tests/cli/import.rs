@@ -22,6 +22,7 @@ mod redis;
 use crate::support::program;
 mod rules;
 mod sarif;
+mod serving;
 mod single_points;
 mod vagrant;
 

@@ -84,7 +84,13 @@ fn identifiers(text: &str) -> impl Iterator<Item = &str> {
 /// Whether a task may run. A condition that cannot be evaluated is taken to hold.
 fn passes(scope: &mut Scope, task: &Value) -> bool {
     data::list(&task["when"]).iter().all(|condition| {
-        let condition = data::text(condition);
+        // Ansible substitutes templates first, as in `inventory_hostname == "{{ primary }}"`.
+        let mut condition = data::text(condition);
+        for (open, close) in [("\"{{", "}}\""), ("'{{", "}}'")] {
+            if condition.matches(open).count() == condition.matches(close).count() {
+                condition = condition.replace(open, "((").replace(close, ") ~ \"\")");
+            }
+        }
         let value = scope.evaluate(&condition);
         let is_open = |part: &str| {
             !identifiers(part).any(|word| is_among(word, ROUTINE))

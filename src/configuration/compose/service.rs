@@ -264,14 +264,15 @@ fn is_auxiliary(container: &Container, service: &Item) -> bool {
         .command
         .first()
         .is_none_or(|word| word.value.starts_with('-'));
-    if has_only_flags || service.get("ports").is_some() || programs.iter().any(may_serve) {
+    let is_job = has(&container.name.to_lowercase(), |lists| &lists.jobs);
+    let listens = service.get("ports").is_some() && !(is_job && own.iter().any(is_client));
+    if has_only_flags || listens || programs.iter().any(may_serve) {
         return false;
     }
     let is_opaque = |name: &&str| {
         (name.ends_with(".sh") || name.starts_with('$')) && !is_known(name) && !is_client(name)
     };
-    has(&container.name.to_lowercase(), |lists| &lists.jobs)
-        || programs.iter().any(is_client) && !programs.iter().any(is_opaque)
+    is_job || programs.iter().any(is_client) && !programs.iter().any(is_opaque)
 }
 
 /// The services that the files, variables and command of a proxy name, whatever their syntax.

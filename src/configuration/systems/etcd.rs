@@ -161,7 +161,9 @@ fn listed(host: &Host) -> Vec<(&str, &str)> {
 /// The release in the tag of an image, such as `quay.io/coreos/etcd:v3.4.23`.
 fn release(site: &Site) -> Option<(String, &Item)> {
     let containers = site.hosts.iter().flat_map(Host::containers);
+    let pods = site.hosts.iter().flat_map(|host| host.items("kubeadm"));
     containers
+        .chain(pods)
         .filter_map(|one| one.get("image"))
         .find_map(|image| {
             let (_, tag) = image.value.rsplit_once("etcd:")?;

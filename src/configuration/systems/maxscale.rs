@@ -116,6 +116,41 @@ fn targets<'a>(host: &'a Host, service: &Item) -> Vec<&'a Item> {
         .unwrap_or_default()
 }
 
+/// The `members` that the services for writes, or those for replicas only, list. `None` unless they leave some out.
+fn subset(
+    draft: &mut Draft<'_>,
+    host: &Host,
+    members: &[usize],
+    for_reads: bool,
+) -> Option<Vec<usize>> {
+    let services = routed::sections(host, "service")
+        .take(MAX_MONITORS)
+        .filter(|one| for_reads == (one.text("router_options") == Some("slave")));
+    let servers = Vec::from_iter(services.flat_map(|one| targets(host, one)));
+    let is_listed = |server: &&Item| servers.iter().any(|one| one.name == server.name);
+    if routed::listed(host, None).iter().all(is_listed) {
+        return None;
+    }
+    let machine = |server: &&Item| {
+        draft
+            .machines
+            .find(server.text("address")?)
+            .filter(|one| draft.takes_part(*one) || members.contains(one))
+    };
+    let listed = Vec::from_iter(servers.iter().map(machine));
+    if listed.contains(&None) {
+        draft.assume_that("maxscale-service-servers");
+        return None;
+    }
+    let kept = Vec::from_iter(
+        members
+            .iter()
+            .copied()
+            .filter(|one| listed.contains(&Some(*one))),
+    );
+    (1..members.len()).contains(&kept.len()).then_some(kept)
+}
+
 /// The databases of some servers, each with the members that MaxScale uses. Missing ones are added.
 fn databases(
     draft: &mut Draft<'_>,
@@ -183,7 +218,12 @@ fn databases(
                 .any(|target| target.name == server.name)
         })
     };
-    let topology = Topology::of(draft, machines.clone());
+    let mut topology = Topology::of(draft, machines.clone());
+    if topology.is_guessed
+        && let Some(writers) = subset(draft, &site.hosts[host], &machines, false)
+    {
+        topology.machines.sort_by_key(|one| !writers.contains(one));
+    }
     let has_failover = monitor
         .and_then(|monitor| monitor.get("auto_failover"))
         .is_some_and(Item::is_on);
@@ -266,20 +306,50 @@ fn write(draft: &mut Draft<'_>) {
             "cooperative_monitoring_locks",
         ],
     );
+    if let Some(service) = routed::sections(host, "service").next() {
+        service.used("protocol.maxscale.on");
+    }
     draft.process("maxscale", &machines);
-    let mut proxies = Vec::new();
+    let (mut proxies, mut read_services) = (Vec::new(), Vec::new());
     for (monitor, work, servers) in routes {
         let name = draft.name("maxscale");
+        let readers = subset(draft, host, &servers, true);
+        let writers = subset(draft, host, &servers, false);
+        if let Some(writers) = &writers {
+            let names = draft.nodes(writers).join(", ");
+            draft.assume_about("maxscale-writers", names);
+        }
         let mut protocol = draft.protocol(&name, "readwritesplit", &machines);
         protocol.put("server_process", quoted(&work.process), "");
-        protocol.put("servers", quoted(&draft.set(&servers)), "");
+        protocol.put(
+            "servers",
+            quoted(&draft.set(writers.as_ref().unwrap_or(&servers))),
+            "",
+        );
         protocol.put("primary", quoted(routed::primary(&work)), "");
         protocol.time(
             "retry",
             monitor.and_then(|monitor| monitor.get("monitor_interval")),
         );
         draft.add(Part::Protocols, protocol.table);
-        proxies.push(Proxy::router(name, machines.clone(), work));
+        let mut proxy = Proxy::router(name, machines.clone(), work);
+        let mut reads_on = |servers: Option<Vec<usize>>| {
+            Some(format!(
+                "{} & {}",
+                draft.set(&servers?),
+                proxy.reads.as_ref()?
+            ))
+        };
+        if let Some(writes) = reads_on(readers) {
+            read_services.push(Proxy {
+                name: format!("{}_reads", proxy.name),
+                writes,
+                reads: None,
+                ..proxy.clone()
+            });
+        }
+        proxy.reads = reads_on(writers).or(proxy.reads);
+        proxies.push(proxy);
     }
     if let Some(router) = shard_services(host).find_map(|service| service.get("router"))
         && proxies.len() > 1
@@ -297,5 +367,7 @@ fn write(draft: &mut Draft<'_>) {
             ..proxies[0].clone()
         });
     }
-    draft.proxies.extend(proxies);
+    draft
+        .proxies
+        .extend(proxies.into_iter().chain(read_services));
 }

@@ -101,7 +101,9 @@ pub fn write(draft: &mut Draft<'_>) {
                     .iter()
                     .any(|machine| address.machines.contains(machine))
         });
-        let behind = served.map_or(String::new(), |one| format!("proc.{} & ", one.name));
+        let behind = served.map_or("node.running & ".to_owned(), |one| {
+            format!("proc.{} & ", one.name)
+        });
         if served.is_none() {
             draft.assume_that("service-behind-virtual-ip");
         }

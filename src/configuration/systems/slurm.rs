@@ -96,6 +96,18 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     if machines.is_empty() {
         return;
     }
+    // With a single compute node, that node decides whether jobs run.
+    let nodes =
+        all().filter(|item| item.is("NodeName") && !item.name.eq_ignore_ascii_case("DEFAULT"));
+    let nodes = Vec::from_iter(
+        nodes
+            .take(2)
+            .filter_map(|item| hosts_of_slurm(&item.name))
+            .flatten(),
+    );
+    if matches!(&nodes[..], [only] if !names.contains(&only.as_str())) {
+        draft.assume_that("slurm-one-compute-node");
+    }
     draft.assume_that("slurm-controllers-only");
     let name = draft.name("slurm");
     draft.process("slurmctld", &machines);

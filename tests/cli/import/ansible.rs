@@ -107,3 +107,18 @@ fn an_unknown_condition_is_a_guess_unless_it_is_routine() {
         );
     }
 }
+
+#[test]
+fn a_condition_may_quote_a_template() {
+    let play = "- hosts: lb\n  vars:\n    chosen: lb2\n  tasks:\n    - template: src=front.j2 dest=/etc/haproxy/haproxy.cfg\n      when: inventory_hostname == '{{ chosen }}'\n";
+    let front = "listen web\n  bind :80\n  server a 192.0.2.1:80 check\n";
+    let case = Case::of(
+        "quoted-condition",
+        &[
+            ("inventory.yml", INVENTORY),
+            ("site.yml", play),
+            ("front.j2", front),
+        ],
+    );
+    assert_eq!(case.running("haproxy"), ["lb2"]);
+}

@@ -53,6 +53,31 @@ impl<'a> Member<'a> {
         said.map_or(100, |number| number as i64).clamp(1, 254)
     }
 
+    /// What positive weights add to the priority while all checks pass.
+    fn bonus(&self) -> i64 {
+        let mut sum = 0;
+        for (list, kind) in [
+            ("track_script", "vrrp_script"),
+            ("track_process", "vrrp_track_process"),
+        ] {
+            let weight = |tracked: &Item| {
+                let check = self
+                    .named(kind, tracked.words().next()?)
+                    .filter(|check| check.get(probes::LATE).is_none())?;
+                tracked
+                    .get("weight")
+                    .or(holds(check, "weight", &self.id))?
+                    .number()
+            };
+            let tracked = self.section.all(list).flat_map(|block| &block.items);
+            sum += tracked
+                .filter_map(weight)
+                .map(|one| (one as i64).clamp(0, 253))
+                .sum::<i64>();
+        }
+        sum
+    }
+
     /// A section of the same host by its name: a script, a process.
     fn named(&self, kind: &str, name: &str) -> Option<&'a Item> {
         let mut all = self.host.items("keepalived");
@@ -164,7 +189,13 @@ fn members<'a>(draft: &mut Draft<'a>) -> BTreeMap<String, Vec<Member<'a>>> {
 
 /// Finds out who can have an address.
 fn router<'a>(draft: &mut Draft<'a>, mut members: Vec<Member<'a>>, place: usize) -> Router<'a> {
-    members.sort_by_key(|member| std::cmp::Reverse(member.priority()));
+    // The model has one weight for all routers, so what a router has more goes into its priority.
+    let common = members.iter().map(Member::bonus).min().unwrap_or(0);
+    if members.iter().any(|member| member.bonus() > common) {
+        draft.assume_that("keepalived-weights");
+    }
+    let priority = |member: &Member<'_>| (member.priority() + member.bonus() - common).min(254);
+    members.sort_by_cached_key(|member| std::cmp::Reverse(priority(member)));
     let mut seen = BTreeSet::new();
     members.retain(|member| seen.insert(member.machine));
     let own: Vec<usize> = members.iter().map(|member| member.machine).collect();
@@ -180,11 +211,7 @@ fn router<'a>(draft: &mut Draft<'a>, mut members: Vec<Member<'a>>, place: usize)
     for (index, machine) in machines.iter().enumerate() {
         let member = members.iter().find(|member| member.machine == *machine);
         let below = priorities.last().map_or(100, |lowest| (lowest - 1).max(1));
-        priorities.push(
-            member
-                .or(members.get(index))
-                .map_or(below, Member::priority),
-        );
+        priorities.push(member.or(members.get(index)).map_or(below, priority));
         if place == 0 {
             draft.role(
                 *machine,

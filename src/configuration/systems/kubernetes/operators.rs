@@ -62,6 +62,10 @@ pub(super) fn read<'a>(
             {
                 pooler.facts.set("name_taken", true, &name.place);
             }
+            pooler.facts.note("pools", short(spec.word("cluster.name")));
+            if spec.word("type") == "ro" {
+                pooler.facts.note("for_reads", true);
+            }
             return vec![pooler];
         }
         ("acid.zalan.do", "postgresql") => resource.zalando(),

@@ -189,8 +189,16 @@ impl Writer<'_, '_> {
             false => program.to_owned(),
         };
         let process = self.draft.process(&name, nodes);
-        // Patroni starts PostgreSQL itself.
-        if (placed.cluster.word("system"), program) != ("patroni", "postgres") {
+        if placed
+            .pods
+            .iter()
+            .all(|(_, pod)| pod.has("never_restarted"))
+        {
+            process
+                .settings
+                .push(("restart", quoted("no"), "restartPolicy: Never"));
+        } else if (placed.cluster.word("system"), program) != ("patroni", "postgres") {
+            // Patroni starts PostgreSQL itself.
             process.settings.extend([
                 (
                     "restart",
@@ -457,7 +465,12 @@ impl Writer<'_, '_> {
                 .map(|key| topic.integer(key).unwrap_or(1))
         };
         topics.sort_by_key(shape);
+        let count = topics.len();
         topics.dedup_by_key(|topic| shape(topic));
+        if topics.len() < count {
+            self.doubts
+                .assume_about("kubernetes-equal-topics", &cluster.name);
+        }
         let mut services = Vec::new();
         for (index, topic) in topics.into_iter().enumerate() {
             if index >= MAX_TOPICS {

@@ -49,6 +49,7 @@ fn choose<'a>(facts: &[&'a Item], doubts: &mut Doubts) -> (Vec<&'a Item>, Vec<&'
         (
             one.key != "cluster",
             one.has("store"),
+            one.has("pools"),
             !one.has("proxy_of"),
             !one.has("system"),
             !one.has("served"),
@@ -154,7 +155,16 @@ fn write_cluster(
             &format!("protocol.{platform}.workload.{name}"),
             doubts,
         );
-        let up = format!("any({platform}.{name})");
+        let mut up = format!("any({platform}.{name})");
+        // A pooler is a second way to its database, which keeps its own service.
+        if let Some(cluster) = workload.text("pools") {
+            match services.iter().find(|(name, _)| name == cluster) {
+                Some((_, database)) if !workload.has("for_reads") => {
+                    up = format!("{up} and {database}")
+                }
+                _ => doubts.assume_about("kubernetes-pooler", &workload.name),
+            }
+        }
         match workload
             .text("proxy_of")
             .filter(|cluster| services.iter().any(|(name, _)| name == cluster))

@@ -86,6 +86,9 @@ fn pod(object: &Item) -> Option<Vec<Item>> {
     if let Some((_, tag)) = container.word("image").split_once("kube-apiserver:") {
         items.push(Item::at("kubernetesVersion", tag, &container.place));
     }
+    if let Some(image) = container.get("image").filter(|_| component == "etcd") {
+        pod.set("image", &image.value, &image.place);
+    }
     items.push(pod);
     if !arguments.is_empty() {
         items.extend(nested(section, arguments, object));

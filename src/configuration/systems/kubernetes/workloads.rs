@@ -130,6 +130,10 @@ pub(super) fn read<'a>(object: &'a Item, objects: &Objects<'_>) -> Option<Worklo
                 || !is_served && (kind == "DaemonSet" || kind == "Pod" && !facts.has("keeps_data")),
         ),
         ("bare_pod", kind == "Pod"),
+        (
+            "never_restarted",
+            kind == "Pod" && pod.word("restartPolicy") == "Never",
+        ),
         ("no_readiness_probe", !pod.has("containers.readinessProbe")),
         (
             "official_image",

@@ -73,9 +73,10 @@ impl<'a> Writer<'a, '_> {
                 .or(all.first().copied());
             if let Some(named) = named.filter(|_| !parts.is_empty()) {
                 let name = self.configuration.names[named.name.as_str()].clone();
-                draft
-                    .services
-                    .push((name, format!("any({} & net.clients)", parts.join(" & "))));
+                draft.services.push((
+                    name,
+                    format!("any({} & node.running & net.clients)", parts.join(" & ")),
+                ));
             }
         }
     }

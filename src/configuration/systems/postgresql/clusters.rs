@@ -44,7 +44,7 @@ pub fn setting<'a>(host: &'a Host, key: &str) -> Option<&'a Item> {
 }
 
 /// The endpoint that a standby follows.
-fn upstream(host: &Host) -> Option<String> {
+pub fn upstream(host: &Host) -> Option<String> {
     let Some(link) = setting(host, "primary_conninfo") else {
         return Some(
             host.setting("repmgr", &["upstream"])?

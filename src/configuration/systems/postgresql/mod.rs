@@ -119,6 +119,11 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
         machines
             .iter()
             .for_each(|one| draft.mark_guessed(*one, "postgres"));
+    } else if hosts
+        .iter()
+        .all(|at| clusters::upstream(&site.hosts[*at]).is_none())
+    {
+        draft.assume_that("repmgr-first-is-primary");
     }
     draft.process("postgres", &machines);
     let port =

@@ -47,11 +47,23 @@ pub const SYSTEM: System = System {
 fn write(draft: &mut Draft<'_>) {
     let sentinels = instances::read(draft, "sentinel", 26379);
     let servers = instances::read(draft, "redis", 6379).into_iter();
-    let (clustered, others) =
+    let (clustered, mut others): (Vec<_>, Vec<_>) =
         servers.partition(|one| one.get("cluster-enabled").is_some_and(Item::is_on));
+    if sentinels.is_empty()
+        && others.iter().all(|one| one.port == others[0].port)
+        && draft.site.hosts.iter().any(has_resource)
+    {
+        others.retain(|one| one.is_container);
+    }
     let replication = Replication::new(draft, others, sentinels);
     sentinel::write(draft, replication);
     cluster::write(draft, clustered);
+}
+
+/// Whether Pacemaker starts the servers and gives them their roles.
+fn has_resource(host: &Host) -> bool {
+    host.items("pacemaker")
+        .any(|item| item.key == "primitive" && item.value.rsplit(':').next() == Some("redis"))
 }
 
 /// Instances at one address are told apart by their ports, which is left to the importer.
