@@ -24,7 +24,7 @@ test.beforeAll(async ({ browser }) => {
         }
       }).observe(document, { childList: true, subtree: true });
     },
-    readFileSync(FILE, "utf8").replace("A witness at a third site", "<b>Packed</b>"),
+    readFileSync(FILE, "utf8").replace("Losing a whole site", "<b>Packed</b>"),
   );
   await page.goto("");
 });

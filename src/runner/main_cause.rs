@@ -129,7 +129,19 @@ impl Evidence<'_> {
     fn phrase(&self, key: &str, values: &[(&str, &Text)]) -> Text {
         let share = Text::same(&whole_percent(self.share));
         let own = [("service", &self.service), ("share", &share)];
-        phrase(key, &[values, &own].concat())
+        let mut text = phrase(key, &[values, &own].concat());
+        text.en = without_repeated_noun(&text.en, &self.service.en, "service");
+        text.ko = without_repeated_noun(&text.ko, &self.service.ko, "서비스");
+        text
+    }
+}
+
+/// Drops the noun after a name that already ends with it, such as "Mail service".
+fn without_repeated_noun(sentence: &str, name: &str, noun: &str) -> String {
+    let (start, last) = name.split_at(name.rfind(' ').map_or(0, |at| at + 1));
+    match last.eq_ignore_ascii_case(noun) {
+        true => sentence.replace(&format!("{name} {noun}"), &format!("{start}{noun}")),
+        false => sentence.to_owned(),
     }
 }
 

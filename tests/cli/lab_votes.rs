@@ -305,3 +305,25 @@ fn votes_and_roles_agree_with_the_model_under_random_faults() {
     }
     assert!(without_quorum > 100, "{without_quorum}");
 }
+
+#[test]
+fn a_fencing_race_highlights_only_the_resource_of_the_winner() {
+    let asked = ask(&json!({ "ask": "exercise", "name": "who-shoots-whom", "variation": 1 }));
+    let end = Board::open(asked["subject"].clone()).play(&[(10, "cut", 1)], &mut |_| {});
+    let roles = &end["roles"];
+    let coordinator = json!({ "says": "coordinator", "tone": "plain", "leads": false });
+    assert_eq!(roles["1"]["0"], coordinator, "{roles}");
+    assert_eq!(roles["2"]["0"]["leads"], true, "{roles}");
+    assert_eq!(roles.to_string().matches("true").count(), 1, "{roles}");
+}
+
+#[test]
+fn a_cause_does_not_repeat_the_word_service() {
+    let text = "schema = 1\nname = 'one'\n[[node]]\nname = 'a'\nmtbf = '1y'\nmttr = '4h'\n\
+        [service.web]\nlabel = { en = 'Service', ko = '메일 서비스' }\nup = 'any(node.up)'\n";
+    let subject = json!({ "text": text, "name": "one" });
+    for (language, part) in [("en", "stops the service ("), ("ko", "메일 서비스가")] {
+        let found = ask(&json!({ "ask": "study", "subject": subject, "language": language }));
+        assert!(found.to_string().contains(part), "{found}");
+    }
+}

@@ -81,7 +81,7 @@ impl Rules {
         };
         let mut reasons = vec![result.value("target", self.availability)];
         let cause = causes::main_cause(&service.causes, language.of_texts());
-        reasons.extend(cause.map(|cause| message("course-cause").value("cause", cause)));
+        reasons.extend(cause.map(|cause| message("course-downtime").value("cause", cause)));
         Ok(feedback(verdict, &reasons, language))
     }
 }

@@ -35,6 +35,8 @@ struct Scope<'a, const W: usize> {
     model: &'a Model<W>,
     protocol: Option<&'a ProtocolSpec>,
     prefix: String,
+    /// The path of a resource's parameters.
+    table: String,
     process: Option<SetId>,
 }
 
@@ -44,6 +46,7 @@ impl<'a, const W: usize> Scope<'a, W> {
             model,
             protocol,
             prefix: prefix.to_owned(),
+            table: String::new(),
             process: None,
         }
     }
@@ -68,6 +71,11 @@ impl<'a, const W: usize> Scope<'a, W> {
             ("~", name) => domain(self.set(name)?),
             ("$", path) => {
                 domain(blueprint.signal_named(self.protocol?.parameters.text_if_any(path)?)?)
+            }
+            ("?", flag) => {
+                let path = format!("{}.{flag}", self.table);
+                let is_set = self.protocol?.parameters.flag(&path).ok()?;
+                Term::Fixed(blueprint.all_nodes().when(is_set))
             }
             ("@", role) => {
                 Term::Instance(place_of(self.model, self.protocol?)?, role, self.process?)
@@ -228,7 +236,8 @@ fn add_resources<'a, const W: usize>(
     let automaton = model.automata().find(|one| one.name() == spec.name);
     let killable = automaton.map(|one| one.processes()).unwrap_or_default();
     for name in spec.parameters.names(&entry.resources) {
-        let scope = Scope::new(model, Some(spec), &format!("{}.{name}", spec.name));
+        let mut scope = Scope::new(model, Some(spec), &format!("{}.{name}", spec.name));
+        scope.table = format!("{}.{name}", entry.resources);
         let mut row = scope.daemon(entry, name, None);
         row.process = killable
             .iter()
