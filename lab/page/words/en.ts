@@ -152,7 +152,7 @@ export const en = {
   nobody: "nobody",
   waits_for: (what: string, time: string): string => `Waiting for ${what}: ${time}`,
   reacts: "The software has not finished reacting.",
-  all_well: "Requests succeed.",
+  all_well: "No outage so far.",
   goes_on: "This pattern repeats.",
   at_rest: "Nothing else will change until you act.",
   needs: (rule: string): string => `requires ${rule}`,

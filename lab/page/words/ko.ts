@@ -141,7 +141,7 @@ export const ko: Words = {
   nobody: "없음",
   waits_for: (what, time) => `대기 중: ${what} (${time})`,
   reacts: "소프트웨어의 처리가 아직 끝나지 않았습니다.",
-  all_well: "요청이 정상 처리됩니다.",
+  all_well: "지금까지 서비스 중단이 없습니다.",
   goes_on: "계속 이렇게 반복됩니다.",
   at_rest: "조작하기 전까지 상태가 바뀌지 않습니다.",
   needs: (rule) => `필요 조건: ${rule}`,
