@@ -12,9 +12,6 @@ use serde_json::{Map, Value};
 
 static CHAPTERS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/course");
 
-/// A step of a fault script, with `at` in seconds.
-pub(super) type Fault = Map<String, Value>;
-
 /// A chapter in one language.
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]

@@ -1,7 +1,6 @@
 //! Fault challenges: cause a given harm with a few faults. They are judged on the frames that the
 //! board shows, so the verdict cannot contradict the picture.
 
-use super::chapter::Fault;
 use super::{Verdict, feedback};
 use crate::diagnostic::{Diagnostic, message};
 use crate::lab::bench::Bench;
@@ -14,6 +13,9 @@ use serde_json::{Map, Value};
 const WATCH_S: f64 = 600.0;
 /// The latest time of a fault, in seconds.
 const LATEST_S: f64 = 86_400.0;
+
+/// A step of a fault script, with `at` in seconds.
+pub(super) type Fault = Map<String, Value>;
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]

@@ -7,7 +7,8 @@ mod faults;
 use super::failed::Failed;
 use super::language::Language;
 use crate::diagnostic::{self, Diagnostic, Wording};
-use chapter::{Chapter, Fault, Rules};
+use chapter::{Chapter, Rules};
+use faults::Fault;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
