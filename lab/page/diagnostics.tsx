@@ -2,7 +2,7 @@ import type { Diagnostic } from "./answers";
 import { type Code, useWords } from "./words";
 
 /** The warnings and notes that the command line prints. Notes are folded away. */
-export function Diagnostics({ all }: { all: Diagnostic[] }) {
+export function Diagnostics({ all, isFolded }: { all: Diagnostic[]; isFolded?: boolean }) {
   const words = useWords();
   if (all.length === 0) {
     return null;
@@ -10,8 +10,9 @@ export function Diagnostics({ all }: { all: Diagnostic[] }) {
   const texts = (list: Diagnostic[]) => [
     ...new Set(list.map((one) => one.text[words.code as Code])),
   ];
-  const warnings = texts(all.filter((one) => one.severity !== "note"));
-  const notes = texts(all.filter((one) => one.severity === "note"));
+  const isNote = (one: Diagnostic) => isFolded || one.severity === "note";
+  const warnings = texts(all.filter((one) => !isNote(one)));
+  const notes = texts(all.filter(isNote));
   return (
     <div class="diagnostics">
       {warnings.map((text) => (

@@ -139,9 +139,9 @@ test("a site surrounds its machines, and fails and is repaired there @file", asy
   await open(page, { design: "patroni/two-sites" });
   const site = page.locator(".lane .enclosure", { hasText: "site_east" });
   await expect(site.locator(".name")).toHaveText(["east1", "east2"]);
-  await site.getByRole("button", { name: "site site_east: on" }).click();
+  await site.getByRole("button", { name: "site_east: on" }).click();
   await expect(site.locator(".machine.off")).toHaveCount(2);
-  await site.getByRole("button", { name: "site site_east: off" }).click();
+  await site.getByRole("button", { name: "site_east: off" }).click();
   await expect(site).not.toHaveClass(/off/);
 });
 
@@ -170,4 +170,10 @@ test("messages move unless motion is reduced or switched off @file", async ({ pa
   await expect.poll(animations).toBe(1);
   await page.getByLabel("Animate").uncheck();
   await expect.poll(animations).toBe(0);
+});
+
+test("the header counts the nodes of all tiers", async ({ page }) => {
+  await page.goto(hashOf({ subject: { template: "three-tier" }, acts: [], now: 0 }));
+  await expect(page.locator(".count")).toContainText("11 nodes", { timeout: 20_000 });
+  await expect(page.locator(".machine")).toHaveCount(11);
 });

@@ -150,3 +150,36 @@ test("a wrong action is undone, and progress is resumed, saved and reset @file",
   await press(page, "Erase everything");
   await expect(page.getByText(/^0 of \d+ done/)).toHaveCount(6);
 });
+
+test("the banner drops a gray failure with its server, and names one left behind", async ({
+  page,
+}) => {
+  await page.goto("#course=5.6");
+  await ready(page);
+  await act(page, "Do it for me");
+  await expect(page.locator(".verdict")).toContainText("Recovered after");
+  await expect(page.locator(".verdict")).not.toContainText("gray failure");
+  await act(page, "Next");
+  await act(page, "Yes");
+  await expect(page.locator(".verdict")).toContainText("A gray failure remains on server1.");
+  await page.goto("#course=5.4");
+  await act(page, "Show what happens");
+  await expect(page.locator(".diagnostics details")).toContainText("client_timeout");
+  await expect(page.locator(".verdict")).toContainText("A gray failure is in effect");
+});
+
+test("an open question locks only the actions, and a solved one says so", async ({ page }) => {
+  await page.goto("#course=2.16");
+  await ready(page);
+  const power = page.getByRole("button", { name: "Power off server1" });
+  await expect(power).toBeDisabled();
+  await expect(page.getByRole("button", { name: "site1: on", exact: true })).toBeDisabled();
+  await page.getByLabel("Animate").click();
+  await expect(page.locator(".earlier")).toHaveCount(0);
+  await press(page, "no");
+  await expect(page.getByRole("button", { name: "Power off server3" })).toBeEnabled();
+  await press(page, "Back");
+  await expect(page.locator(".judged")).toHaveCount(0);
+  await press(page, "Next");
+  await expect(page.locator(".earlier")).toContainText("You have solved this exercise.");
+});

@@ -28,7 +28,7 @@ export function Board({ moments, service, ...view }: Props) {
   const [moves, setMoves] = useMotion();
   // The running clock renders the board in every frame; a stable `act` lets most of it be reused.
   const latest = useRef(view.act);
-  latest.current = view.act;
+  latest.current = view.isLocked ? () => {} : view.act;
   const act = useCallback<Do>((...steps) => latest.current(...steps), []);
   const network = useMemo(() => parts(bench, moment), [bench, moment]);
   const requests = useMemo(() => requestsOf(moments, moment, service), [moments, moment, service]);

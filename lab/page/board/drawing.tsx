@@ -32,6 +32,8 @@ export interface View {
   chosen: number | undefined;
   choose(node: number | undefined): void;
   act: Do;
+  /** It can be read and scrolled, but takes no actions. */
+  isLocked: boolean;
 }
 
 interface Props extends View {
@@ -105,7 +107,7 @@ export function Drawing(props: Props) {
       {requests && <b>{texts.outcomes[requests.outcome]}</b>}
     </div>
   );
-  const shared = { bench, moment, act };
+  const shared = { bench, moment, act, isLocked: props.isLocked };
   const draw = (item: Item): JSX.Element =>
     typeof item === "number" ? (
       <Machine
@@ -128,6 +130,7 @@ export function Drawing(props: Props) {
     <div class="frame" ref={frame}>
       <div
         class={`scene as-${plan.shape} ${bench.nodes.length > MOST_WITH_BOLD_LINKS ? "dense" : ""}`}
+        data-locked={props.isLocked}
         ref={scene}
         style={{ fontSize: fontSize(plan, room) }}
         onPointerDown={begin}

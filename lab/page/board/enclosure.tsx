@@ -16,21 +16,24 @@ interface Props {
   /** The number of machines inside. */
   count: number;
   act: Do;
+  isLocked: boolean;
   children: ComponentChildren;
 }
 
-export function Enclosure({ bench, moment, groups, count, act, children }: Props) {
+export function Enclosure({ bench, moment, groups, count, act, isLocked, children }: Props) {
   const words = useWords();
   const texts = useTexts(TEXTS);
   const controls = groups.map((group) => {
     const { name } = group;
+    // A name such as site1 already tells the kind.
+    const caption = (full: string) => (name.toLowerCase().includes(group.kind) ? name : full);
     const kind = bench.components.find((one) => one === group)?.kind;
     if (kind) {
       const works = isWorking(moment, name);
       return {
         works,
         icon: <Icon name={kind === "power" ? "bolt" : kind} />,
-        text: words.component[kind](name),
+        text: caption(words.component[kind](name)),
         title: works ? words.fails(name) : words.works(name),
         toggle: () => act({ do: "happen", event: `${name}.failure` }),
       };
@@ -40,7 +43,7 @@ export function Enclosure({ bench, moment, groups, count, act, children }: Props
     return {
       works,
       icon: <Icon name="power" />,
-      text: `${texts.domains[group.kind] ?? group.kind} ${name}`,
+      text: caption(`${texts.domains[group.kind] ?? group.kind} ${name}`),
       title: works ? texts.all_off(name) : texts.all_on(name),
       toggle: () => act({ do: works ? "power_off" : "start", nodes }),
     };
@@ -55,7 +58,14 @@ export function Enclosure({ bench, moment, groups, count, act, children }: Props
     >
       <div class="components">
         {controls.map(({ works, icon, text, title, toggle }) => (
-          <button key={text} type="button" aria-pressed={!works} title={title} onClick={toggle}>
+          <button
+            key={text}
+            type="button"
+            disabled={isLocked}
+            aria-pressed={!works}
+            title={title}
+            onClick={toggle}
+          >
             {icon} {text}: {works ? words.on : words.off}
           </button>
         ))}

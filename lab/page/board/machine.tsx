@@ -18,6 +18,7 @@ interface Props {
   /** The part of a split network. */
   part: string | undefined;
   isChosen: boolean;
+  isLocked: boolean;
   choose(): void;
   act: Do;
 }
@@ -39,7 +40,7 @@ function Daemons({ bench, moment, node }: Pick<Props, "bench" | "moment" | "node
 }
 
 export function Machine(props: Props) {
-  const { bench, node, moment, waits, now, part, isChosen, choose, act } = props;
+  const { bench, node, moment, waits, now, part, isChosen, isLocked, choose, act } = props;
   const words = useWords();
   const name = bench.nodes[node] ?? "";
   const isOn = has(moment, "node.up", node);
@@ -67,7 +68,7 @@ export function Machine(props: Props) {
     // biome-ignore lint/a11y/noStaticElementInteractions: the name in it is a button that does the same.
     // biome-ignore lint/a11y/useKeyWithClickEvents: see above.
     <div
-      onClick={(event) => (event.target as Element).closest("button") || choose()}
+      onClick={(event) => isLocked || (event.target as Element).closest("button") || choose()}
       class={`machine ${look} ${isChosen ? "chosen" : ""}`}
       style={{ "--least": `${cardWidth(bench, node)}em` }}
       data-box={node}
@@ -76,6 +77,7 @@ export function Machine(props: Props) {
         <button
           type="button"
           class="name"
+          disabled={isLocked}
           aria-expanded={isChosen}
           title={words.details(name)}
           onClick={choose}
@@ -85,6 +87,7 @@ export function Machine(props: Props) {
         <button
           type="button"
           class="power"
+          disabled={isLocked}
           aria-pressed={isOn}
           aria-label={isOn ? words.switch_off(name) : words.switch_on(name)}
           title={isOn ? words.switch_off(name) : words.switch_on(name)}

@@ -47,6 +47,11 @@ function merged(sides: Side[]): [Side, ...Side[]][] {
   return [...lines.values()];
 }
 
+/** The numbers alone suggest the opposite verdict, so the note must be read. */
+function isOverruled({ votes, needed, quorate, note }: Side): boolean {
+  return Boolean(note) && quorate !== votes >= needed;
+}
+
 function Meter({
   bench,
   network,
@@ -68,7 +73,7 @@ function Meter({
     }),
   );
   return (
-    <li class="meter">
+    <li class={`meter ${sides.some(isOverruled) ? "overruled" : ""}`}>
       <b>{name}</b>
       {merged([...sides].sort((a, b) => rank(a) - rank(b))).map((equal, index) => {
         const [side] = equal;
@@ -85,7 +90,11 @@ function Meter({
             <b>
               <span aria-hidden="true">{side.quorate ? "✓" : "✕"} </span>
               <span class={bench.quorums.length > 2 ? "hidden" : ""}>
-                {side.quorate ? texts.quorate : texts.inquorate}
+                {side.quorate
+                  ? texts.quorate
+                  : isOverruled(side)
+                    ? texts.withheld
+                    : texts.inquorate}
               </span>
             </b>
           </span>

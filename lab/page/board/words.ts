@@ -7,6 +7,7 @@ const en = {
   each: (sides: number) => `${sides} sides, each`,
   quorate: "quorum",
   inquorate: "no quorum",
+  withheld: "but no quorum",
   legend: "Legend",
   messages: {
     heartbeat: "heartbeat",
@@ -28,6 +29,7 @@ const ko: typeof en = {
   each: (sides) => `${sides}개 그룹 각각`,
   quorate: "쿼럼 있음",
   inquorate: "쿼럼 없음",
+  withheld: "그래도 쿼럼 없음",
   legend: "범례",
   messages: { heartbeat: "하트비트", vote: "투표 요청", request: "요청", failed: "실패한 요청" },
   animate: "애니메이션",

@@ -60,6 +60,7 @@ export function Lesson({ chapter, number, page, progress }: Props) {
     <Stage
       simulation={simulation}
       isGuided
+      isNarrated={page.kind === "step"}
       isLocked={page.kind === "exercise" && isUnanswered(simulation)}
     >
       <section class="lesson" key={page.id}>

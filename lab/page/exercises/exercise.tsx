@@ -97,6 +97,8 @@ function Variation(props: Props & { vary(variation: number): void }) {
   }, [graded !== undefined]);
   useEffect(() => heading.current?.focus(), [asked !== undefined]);
 
+  const earlier = shell.results.answers.filter(({ exercise }) => exercise === task.name);
+  const isSolved = earlier.some(({ correct }) => correct);
   const isGrading = said !== undefined && !judged;
   const answer = (next: string) => {
     if (!isGrading && next !== said) {
@@ -124,6 +126,11 @@ function Variation(props: Props & { vary(variation: number): void }) {
             />
           ) : (
             <>
+              {earlier.length > 0 && (
+                <p class={`earlier ${isSolved ? "good" : "soft"}`}>
+                  {isSolved ? texts.solved : texts.tried} {texts.first_counts}
+                </p>
+              )}
               <Form key={asked.variation} asked={asked} answer={answer} />
               <p role="status" class={judged ? "bad" : "soft"}>
                 {isGrading ? texts.grading : judged && texts.not_understood}

@@ -89,6 +89,8 @@ export function Sandbox() {
   const template = subject && "template" in subject ? subject : undefined;
   const known = menu?.templates.find((one) => one.template === template?.template);
   const count = template?.nodes ?? known?.nodes ?? 1;
+  // In some templates, the count sizes only one group of nodes.
+  const total = bench?.nodes.length ?? count;
   const titleOf = (): string => {
     if (task) {
       return asked?.title ?? "";
@@ -128,7 +130,7 @@ export function Sandbox() {
             >
               −
             </button>{" "}
-            {words.machines(count)}{" "}
+            {words.machines(total)}{" "}
             <button
               type="button"
               aria-label={words.more}
@@ -187,6 +189,7 @@ export function Sandbox() {
         <Studies
           menu={menu}
           subject={subject}
+          countsAll={total === count}
           title={template ? `${titleOf()} × ${count}` : titleOf()}
           service={service}
           studies={studies}

@@ -23,13 +23,15 @@ interface Props {
   menu: Menu;
   subject: Subject;
   title: string;
+  /** The size of the template is its whole number of nodes. */
+  countsAll: boolean;
   service: string;
   studies: Study[];
   keep(studies: Study[]): void;
   close(): void;
 }
 
-export function Studies({ menu, subject, title, service, studies, keep, close }: Props) {
+export function Studies({ menu, subject, title, countsAll, service, studies, keep, close }: Props) {
   const words = useWords();
   const [state, setState] = useState<"idle" | "busy" | string>("idle");
   const [isLong, setLong] = useState(false);
@@ -77,7 +79,7 @@ export function Studies({ menu, subject, title, service, studies, keep, close }:
               disabled={state === "busy"}
               onClick={() => study({ template, nodes }, `${words.titles[template]} × ${nodes}`)}
             >
-              {words.with_machines(nodes)}
+              {countsAll ? words.with_machines(nodes) : `× ${nodes}`}
             </button>
           ))}
         <label>

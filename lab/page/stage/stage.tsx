@@ -21,11 +21,19 @@ interface Props {
   isLocked?: boolean;
   /** The side panel leads, so narrow screens show it first. */
   isGuided?: boolean;
+  /** The side panel explains the limits of the model, so warnings are folded away. */
+  isNarrated?: boolean;
   /** The top of the side panel. */
   children?: ComponentChildren;
 }
 
-export function Stage({ simulation, isLocked = false, isGuided = false, children }: Props) {
+export function Stage({
+  simulation,
+  isLocked = false,
+  isGuided = false,
+  isNarrated = false,
+  children,
+}: Props) {
   const words = useWords();
   const { situation, bench, story, moment, problem, clock, isBusy, node, act } = simulation;
   const runs = (wait: Wait) => wait.from_s <= clock.now && wait.until_s > clock.now;
@@ -40,7 +48,7 @@ export function Stage({ simulation, isLocked = false, isGuided = false, children
       {problem && <Problem problem={problem} />}
       {!problem && !isReady && <p class="bench">{words.loading}</p>}
       {isReady && (
-        <div class="bench" inert={isLocked} aria-busy={isBusy}>
+        <div class="bench" aria-busy={isBusy}>
           <Verdict
             bench={bench}
             moment={moment}
@@ -62,6 +70,7 @@ export function Stage({ simulation, isLocked = false, isGuided = false, children
             chosen={node}
             choose={simulation.selectNode}
             act={act}
+            isLocked={isLocked}
           />
           <Timeline simulation={simulation} story={story} outages={past} isLocked={isLocked} />
         </div>
@@ -74,7 +83,12 @@ export function Stage({ simulation, isLocked = false, isGuided = false, children
             <Details bench={bench} node={node} moment={moment} act={act} />
           </NodePanel>
         )}
-        {bench && <Diagnostics all={[...(story?.diagnostics ?? []), ...bench.diagnostics]} />}
+        {bench && (
+          <Diagnostics
+            all={[...(story?.diagnostics ?? []), ...bench.diagnostics]}
+            isFolded={isNarrated}
+          />
+        )}
         {isReady && <Log bench={bench} story={story} now={clock.now} />}
       </aside>
     </main>

@@ -37,7 +37,7 @@ export function Timeline({ simulation, story, outages, isLocked }: Props) {
   );
   const toggle = clock.isPlaying ? "pause" : "play";
   return (
-    <section class="timeline" aria-label={words.time}>
+    <fieldset class="timeline" disabled={isLocked} aria-label={words.time}>
       <div class="buttons">
         {stepButton("back", -1, clock.now <= 0)}
         <button type="button" class="play" aria-disabled={isOver} onClick={simulation.togglePlay}>
@@ -76,6 +76,6 @@ export function Timeline({ simulation, story, outages, isLocked }: Props) {
         <Shortcuts simulation={simulation} isLocked={isLocked} />
       </div>
       <Axis moments={story.moments} outages={outages} clock={clock} />
-    </section>
+    </fieldset>
   );
 }

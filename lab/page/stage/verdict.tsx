@@ -1,13 +1,22 @@
 // The state of a service, its reason, and the downtime and data loss so far.
 
 import type { Bench, Harm, State, Wait } from "../answers";
-import { harmAt, type Moment } from "../story";
+import { harmAt, has, type Moment } from "../story";
 import { duration, useTexts, useWords } from "../words";
 import { downtime, type Outage, serviceLabel, timeIn } from "./outages";
 import { TEXTS } from "./words";
 
 /** So that no state is told by colour alone. */
 const SIGNS: Record<State, string> = { up: "✓", degraded: "◐", read_only: "◑", down: "✕" };
+
+/** The running nodes that a gray failure affects. A link counts only while both ends run. */
+function impairedNodes(moment: Moment): number[] {
+  const isOn = (node: number) => has(moment, "node.up", node);
+  const ends = moment.gray.flatMap(({ on, peer }) =>
+    on.map((node) => (typeof peer === "number" ? [node, peer] : [node])),
+  );
+  return [...new Set(ends.filter((nodes) => nodes.every(isOn)).flat())];
+}
 
 interface Props {
   bench: Bench;
@@ -58,14 +67,19 @@ export function Verdict({
           ? atRest
           : "";
     }
-    if (moment.gray.length > 0) {
-      return words.gray.may_hurt;
+    const down = downtime(outages);
+    const recovered = texts.recovered(duration(down, words));
+    const impaired = impairedNodes(moment);
+    if (impaired.length > 0) {
+      const serving = moment.serving[service];
+      const hasMoved = down > 0 && serving && !impaired.some((node) => serving.includes(node));
+      const names = impaired.map((node) => bench.nodes[node]).join(", ");
+      return hasMoved ? `${recovered} ${texts.still_gray(names)}` : words.gray.may_hurt;
     }
     if (harm.split_brain) {
       return "";
     }
-    const down = downtime(outages);
-    return down > 0 ? texts.recovered(duration(down, words)) : words.all_well;
+    return down > 0 ? recovered : words.all_well;
   };
   return (
     <section class={`verdict ${seen.state === "up" && harm.split_brain ? "degraded" : seen.state}`}>
