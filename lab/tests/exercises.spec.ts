@@ -125,7 +125,7 @@ test("a teacher's file is answered, collected and shared unanswered", async () =
   const { hash } = new URL(await page.locator(".address").inputValue());
   await follow("exercise=majority");
   await follow(hash);
-  await shows(".exercise h2", "A witness");
+  await shows(".exercise h2", "Losing a whole site");
   await expect(page.locator(".judged")).toHaveCount(0);
 });
 

@@ -78,6 +78,7 @@ export function Board({ moments, service, ...view }: Props) {
             </button>
           </p>
         ) : (
+          !view.isLocked &&
           bench.nodes.length > 1 &&
           moment.gray.length === 0 && (
             <p class="soft">{hasLinks(bench) ? words.draw : texts.no_links}</p>
