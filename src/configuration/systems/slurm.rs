@@ -99,10 +99,12 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     // With a single compute node, that node decides whether jobs run.
     let nodes =
         all().filter(|item| item.is("NodeName") && !item.name.eq_ignore_ascii_case("DEFAULT"));
+    let lists = BTreeSet::from_iter(nodes.map(|item| item.name.as_str()));
     let nodes = Vec::from_iter(
-        nodes
+        lists
+            .into_iter()
             .take(2)
-            .filter_map(|item| hosts_of_slurm(&item.name))
+            .filter_map(hosts_of_slurm)
             .flatten(),
     );
     if matches!(&nodes[..], [only] if !names.contains(&only.as_str())) {
