@@ -100,6 +100,7 @@ pub(crate) fn findings_with(
         });
     environment.add_global("stated", Value::from(Serde(BTreeMap::from_iter(stated))));
     environment.add_global("setup", setup.text());
+    environment.add_global("variables", Value::from_iter(setup.variables.clone()));
     let around = Around::of(site, rules);
     found.extend(setup.findings(rules, &environment, &around.cluster)?);
     for (place, host) in site.hosts.iter().enumerate() {

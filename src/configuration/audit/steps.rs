@@ -4,6 +4,7 @@ use super::{Finding, Rule, Rules};
 use crate::configuration::source::{Generated, Source};
 use crate::configuration::syntax::shape::Shape;
 use minijinja::{Environment, Value, context};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The most steps on which one rule is tried, because each may search all text.
@@ -16,6 +17,8 @@ pub(crate) struct Setup {
     files: Option<Vec<(Arc<Source>, Shape)>>,
     /// The names of all files.
     names: String,
+    /// The variables to which an environment file gives a value.
+    pub(super) variables: BTreeSet<String>,
 }
 
 impl Setup {
@@ -23,7 +26,19 @@ impl Setup {
     pub fn of(tree: &crate::configuration::intake::Tree<'_>) -> Setup {
         const MAX_BYTES: usize = 4 << 20;
         let (mut files, mut names, mut size) = (Vec::new(), String::new(), 0);
+        let mut variables = BTreeSet::new();
         for (source, shape) in tree.sources() {
+            if matches!(shape, Shape::Lines | Shape::Template) {
+                let pairs = source
+                    .text
+                    .lines()
+                    .filter_map(|line| line.trim().split_once('='));
+                let set = pairs.filter(|(name, value)| {
+                    name.chars().all(|c| c.is_ascii_uppercase() || c == '_')
+                        && !value.trim_matches(['"', '\'']).is_empty()
+                });
+                variables.extend(set.map(|(name, _)| name.to_owned()));
+            }
             names.extend([source.name(), "\n"]);
             if matches!(
                 shape,
@@ -39,6 +54,7 @@ impl Setup {
         Setup {
             files: Some(files),
             names,
+            variables,
         }
     }
 

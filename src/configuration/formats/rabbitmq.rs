@@ -33,6 +33,7 @@ fn is(looks: &Looks<'_>) -> bool {
         "cluster_formation.classic_config.nodes.1",
         "cluster_partition_handling",
         "listeners.tcp.default",
+        "listeners.ssl.default",
         "loopback_users.guest",
         "default_queue_type",
     ];
@@ -44,6 +45,10 @@ fn is(looks: &Looks<'_>) -> bool {
                 "default_user",
                 "loopback_users",
                 "net_ticktime",
+                "management.tcp.port",
+                "mqtt.listeners.tcp.default",
+                "vm_memory_high_watermark.relative",
+                "disk_free_limit.absolute",
             ])
         || looks.name.ends_with(".config")
             && looks

@@ -51,6 +51,8 @@ fn guarded_and_complete_setups_are_not_reported() {
     for (code, line) in [
         ("Q0331", "      when: is_first_run"),
         ("Q1825", "repmgrd -d"),
+        ("Q0518", "SBD_DEVICE=/dev/sdb"),
+        ("Q0145", "echo 1 >/proc/sys/net/ipv4/conf/all/arp_ignore"),
         ("Q1008", "systemctl enable zookeeper"),
     ] {
         let example = &rules.get(code).expect("a rule").example;
@@ -265,6 +267,17 @@ fn severity(rules: &Rules, code: &str, format: &str, example: &str) -> Option<Se
 fn sound_or_doubtful_variants_of_examples_have_no_finding() {
     let rules = Rules::built_in().expect("rules");
     for (code, from, to) in [
+        ("Q1307", "ttl: 30", "postgresql: {use_pg_rewind: true}"),
+        ("Q1230", "redis:7", "redis:5"),
+        ("Q1230", "sentinel.conf:/conf/sentinel.conf", "conf:/conf"),
+        ("Q2267", "shop", "rs0"),
+        ("Q1325", "http://", ""),
+        (
+            "Q2011",
+            "{capacity",
+            "{accessModes: [ReadWriteOnce], capacity",
+        ),
+        ("Q2012", "etcd:", "controlPlaneEndpoint: api\netcd:"),
         ("Q1802", "local", "remote_apply"),
         ("Q1309", "off", "required"),
         ("Q0602", "false", "$FENCING"),
@@ -341,5 +354,36 @@ fn duplicate_ids_are_found_within_one_cluster() {
             expected,
             "{ids}"
         );
+    }
+}
+
+#[test]
+fn other_forms_of_a_mistake_are_found() {
+    let rules = Rules::built_in().expect("rules");
+    for (code, from, to) in [
+        ("Q1205", "postgres:16", "confluentinc/confluent-local"),
+        (
+            "Q1221",
+            "image:",
+            "entrypoint: [/usr/bin/mongod]\n    image:",
+        ),
+        ("Q1480", "bootstrap = true", "bootstrap_expect = 1"),
+    ] {
+        let rule = rules.get(code).expect("a rule");
+        assert!(rule.example.contains(from), "{code}");
+        let example = rule.example.replace(from, to);
+        assert!(
+            severity(&rules, code, &rule.format, &example).is_some(),
+            "{code}"
+        );
+    }
+}
+
+#[test]
+fn clusters_of_vagrant_and_docker_run_are_audited() {
+    for (name, code) in [("vagrant", "Q2450"), ("docker-run", "Q1201")] {
+        let case = Case::stored(name);
+        assert_eq!(case.running("rabbitmq"), ["mq1", "mq2", "mq3"], "{name}");
+        assert!(case.findings().contains(&code), "{name}");
     }
 }

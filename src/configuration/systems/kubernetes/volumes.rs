@@ -92,6 +92,9 @@ pub(super) fn claim(facts: &mut Item, spec: &Item, objects: &Objects<'_>) {
         {
             facts.set("same_path", true, &path.place);
         }
+        if volume.has("spec.capacity") && !volume.has("spec.accessModes") {
+            facts.set("no_access_modes", true, &volume.place);
+        }
         // `Delete` is left out, because it is the default of provisioned volumes.
         note_deletion(
             facts,

@@ -1,0 +1,1 @@
+cp /vagrant/rabbitmq.conf /etc/rabbitmq/rabbitmq.conf
