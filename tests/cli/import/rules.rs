@@ -365,7 +365,7 @@ fn other_forms_of_a_mistake_are_found() {
         (
             "Q1221",
             "image:",
-            "entrypoint: [/usr/bin/mongod]\n    image:",
+            "entrypoint: [/usr/bin/mongod, --replSet, rs]\n    image:",
         ),
         ("Q1480", "bootstrap = true", "bootstrap_expect = 1"),
     ] {
