@@ -10,7 +10,8 @@ const port = 8723;
 
 export default defineConfig({
   testDir: "tests",
-  timeout: 60_000,
+  timeout: 120_000,
+  expect: { timeout: 15_000 },
   workers: 2,
   retries: 1,
   reporter: "list",

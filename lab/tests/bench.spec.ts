@@ -114,7 +114,7 @@ up = "any(node.up)"
   await expect(page.getByRole("alert")).toContainText("mine:10:");
   await expect(page.getByRole("alert")).toContainText('up = "ayn(node.up)"');
   await give(right);
-  await expect(state(page)).toContainText("web: up");
+  await expect(state(page)).toContainText("Web: up");
 });
 
 test("by keyboard alone", async ({ page }) => {

@@ -135,3 +135,29 @@ pub(super) fn nines(said: &str) -> Option<f64> {
         None => number(without_unit(&said, &["nines", "nine", "나인"])),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_combination_of_fragments_panics_or_gives_a_negative_number() {
+        let fragments = [
+            "", "0", "100", "1e999", "nan", "-", ",", ".", " ", "%", "초", "h", "약", "İ",
+        ];
+        let size = fragments.len();
+        for index in 0..size.pow(4) {
+            let text: String = (0..4)
+                .map(|place| fragments[index / size.pow(place) % size])
+                .collect();
+            let mut numbers = seconds(&text).into_iter().flatten().chain(nines(&text));
+            assert!(numbers.all(|number| number >= 0.0), "{text}");
+            assert!(count(&text).is_none() || text.contains('0'), "{text}");
+            assert!(
+                !names(&text).is_some_and(|names| names.is_empty()),
+                "{text}"
+            );
+            assert_eq!(state(&text), None, "{text}");
+        }
+    }
+}
