@@ -41,6 +41,13 @@ export function Stage({
   const moments = story?.moments ?? [];
   const service = simulation.service ?? worstService(moments, clock.now);
   const past = outages(moments, service, clock.now);
+  // A service that stays as it is does not wait for the timers of other systems.
+  const willChange = moments.some(
+    ({ t, changed, faults }) => t > clock.now && faults.length === 0 && changed.includes(service),
+  );
+  const awaited = waits.find(
+    ({ part }) => willChange || part === moment?.services[service]?.why?.part,
+  );
   const isReady =
     bench && story && moment && situation && bench.nodes.length === moment.reach.length;
   return (
@@ -52,7 +59,7 @@ export function Stage({
           <Verdict
             bench={bench}
             moment={moment}
-            wait={waits[0]}
+            wait={awaited}
             outages={past}
             now={clock.now}
             isAtRest={clock.now >= (story.moments.at(-1)?.t ?? 0)}
