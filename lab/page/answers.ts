@@ -14,7 +14,7 @@ export type Subject =
 export type Question = { language: string } & (
   | CourseQuestion
   | DesignQuestion
-  | { ask: "menu"; student: string }
+  | { ask: "menu" }
   | { ask: "open"; subject: Subject }
   | { ask: "play"; subject: Subject; faults: string; until_s: number }
   | { ask: "study"; subject: Subject; set?: Record<string, string> }
@@ -32,8 +32,7 @@ export type Question = { language: string } & (
 export interface Menu {
   templates: { template: string; about: string; nodes: number; range: [number, number] }[];
   designs: { design: string; about: string }[];
-  /** With the variation whose numbers are one's own. */
-  exercises: { name: string; title: string; variations: number; own: number }[];
+  exercises: { name: string; title: string }[];
   /** With the names of their core exercises, and of the others. */
   chapters: { title: string; exercises: string[]; further: string[] }[];
 }

@@ -55,11 +55,7 @@ export function App() {
     document.documentElement.lang = language;
     kept.set("quorate-language", language);
   }, [language]);
-  const { student } = results;
-  useEffect(
-    () => latest(ask<Menu>({ ask: "menu", language, student }), setMenu, setProblem),
-    [language, student],
-  );
+  useEffect(() => latest(ask<Menu>({ ask: "menu", language }), setMenu, setProblem), [language]);
 
   return (
     <Language.Provider value={LANGUAGES[language]}>

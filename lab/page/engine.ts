@@ -4,7 +4,7 @@
 import type { Problem, Question } from "./answers";
 
 /** The engine has answered that something is wrong. */
-export class Refused extends Error {
+class Refused extends Error {
   constructor(readonly problem: Problem) {
     super(problem.message);
   }

@@ -86,16 +86,14 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
         Some(Action::Pack(arguments)) => return pack::pack(arguments),
         None => {}
     }
-    let shipped = exercise::shipped().map_err(Failure::Other)?;
     let language = &arguments.lang;
     let chosen = Language::from_code(language).unwrap_or_default();
     let is_json = arguments.format == AnswerFormat::Json;
     let Some(name) = &arguments.name else {
         return list(language, is_json);
     };
-    let known = shipped.into_iter().find(|(one, _)| one == name);
-    let exercise = match known {
-        Some((_, exercise)) => exercise,
+    let exercise = match exercise::shipped_text(name) {
+        Some(text) => Exercise::read(name, text)?,
         None if Path::new(name).exists() => {
             Exercise::read(name, &read_text(Path::new(name))?).map_err(Failure::Other)?
         }
@@ -189,8 +187,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
 /// Prints the shipped exercises by chapter.
 fn list(language: &str, is_json: bool) -> Outcome {
     let chosen = Language::from_code(language).unwrap_or_default();
-    let chapters =
-        course::outline(chosen).map_err(|failed| failed.told()["message"].to_string())?;
+    let chapters = course::outline(chosen)?;
     let mut text = report::list_heading(chosen);
     let mut all: Vec<Value> = Vec::new();
     for (number, chapter) in (1_usize..).zip(&chapters) {

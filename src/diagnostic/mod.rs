@@ -79,6 +79,13 @@ impl Language {
             _ => None,
         }
     }
+
+    pub(crate) fn code(self) -> &'static str {
+        match self {
+            Language::English => "en",
+            Language::Korean => "ko",
+        }
+    }
 }
 
 /// How diagnostics are put into words: the language, and the spelling of options.

@@ -1,7 +1,7 @@
 //! Finds the right answer to an exercise by simulation, and grades a student's answer.
 
 use super::exercise::{Ask, Task};
-use super::{opened, reply};
+use super::{opened, period, reply};
 use crate::api::{self, Design, DesignOptions, Estimate, Progress, RunOptions, Source};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Severity, message};
@@ -416,17 +416,8 @@ fn longest(run: &Timeline, wanted: &str, states: &[&str]) -> (f64, f64) {
         Event::Service(name, state, _) if name == wanted => Some((at, states.contains(state))),
         _ => None,
     });
-    let (mut since, mut longest) = (None::<f64>, (0.0, run.until_s()));
-    for (at, is_in) in changes.chain([(run.until_s(), false)]) {
-        if is_in {
-            since = since.or(Some(at));
-        } else if let Some(since) = since.take()
-            && at - since > longest.0
-        {
-            longest = (at - since, at);
-        }
-    }
-    longest
+    let end_s = run.until_s();
+    period::longest(changes, end_s).map_or((0.0, end_s), |(from, to)| (to - from, to))
 }
 
 /// Whether a guess is close enough to a range of nines, exact or as printed.

@@ -116,11 +116,9 @@ impl Key {
         progress: &dyn Progress,
         language: Language,
     ) -> Result<Key, TaskError> {
-        let code = match language {
-            Language::English => "en",
-            Language::Korean => "ko",
-        };
-        let task = exercise.task(variation, code).map_err(TaskError::Play)?;
+        let task = exercise
+            .task(variation, language.code())
+            .map_err(TaskError::Play)?;
         let design = answer::design(&task, files)?;
         let mut found = answer::simulate(&task, &design, progress, language)?;
         if let Some(flaw) = found.flaw {

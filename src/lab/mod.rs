@@ -16,6 +16,7 @@ mod gray;
 pub(crate) mod key;
 pub mod language;
 pub(crate) mod opened;
+mod period;
 mod quiz;
 mod reply;
 pub mod request;

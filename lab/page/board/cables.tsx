@@ -36,7 +36,7 @@ export function Cable({ bench, moment, route, chosen, act }: Props) {
       class={`cable ${state} ${a === USERS ? "of-users" : ""} ${a === chosen || b === chosen ? "near" : ""}`}
       onClick={() => (works ? act({ do: "cut", link }) : act(...restore(bench, moment, a, b)))}
     >
-      <title>{(works ? words.cut : words.mend)(named(a), named(b))}</title>
+      <title>{(works ? words.cut : words.reconnect)(named(a), named(b))}</title>
       <path class="wire" d={d} />
       <path class="reach" d={d} />
       {isDown ? (

@@ -167,7 +167,7 @@ export function Details({
             return null;
           }
           return isCut(moment, node, place)
-            ? button(words.mend_to(other), ...restore(bench, moment, node, place))
+            ? button(words.reconnect_to(other), ...restore(bench, moment, node, place))
             : button(words.cut_to(other), { do: "cut", link: [name, other] });
         })}
       </p>

@@ -12,28 +12,36 @@ export interface Part {
   users: boolean;
 }
 
+function connectedComponents<T>(ends: T[], areApart: (a: T, b: T) => boolean): T[][] {
+  const left = new Set(ends);
+  const groups: T[][] = [];
+  for (const first of left) {
+    const group = [first];
+    left.delete(first);
+    for (const end of group) {
+      for (const other of left) {
+        if (!areApart(end, other)) {
+          left.delete(other);
+          group.push(other);
+        }
+      }
+    }
+    groups.push(group);
+  }
+  return groups;
+}
+
 /** The parts into which the network has fallen, the one of the users first. */
 export function parts(bench: Bench, moment: Moment): Part[] {
   // The machines of a failed site are gone, not on a side of their own.
   const gone = bench.components.flatMap(({ kind, name, nodes }) =>
     kind === "site" && !isWorking(moment, name) ? nodes : [],
   );
-  const left = new Set([...bench.nodes.keys()].filter((node) => !gone.includes(node)));
-  const found: Part[] = [];
-  for (const first of left) {
-    const nodes = [first];
-    left.delete(first);
-    for (const node of nodes) {
-      for (const other of left) {
-        if (!isCut(moment, node, other)) {
-          left.delete(other);
-          nodes.push(other);
-        }
-      }
-    }
-    const users = nodes.some((node) => !isCut(moment, USERS, node));
-    found.push({ nodes: nodes.sort((a, b) => a - b), users });
-  }
+  const present = [...bench.nodes.keys()].filter((node) => !gone.includes(node));
+  const found = connectedComponents(present, (a, b) => isCut(moment, a, b)).map((nodes) => ({
+    nodes: nodes.sort((a, b) => a - b),
+    users: nodes.some((node) => !isCut(moment, USERS, node)),
+  }));
   return found.sort((a, b) => Number(b.users) - Number(a.users));
 }
 
@@ -53,21 +61,7 @@ export function sideOf(network: Part[], node: number): string | undefined {
 export function cut(bench: Bench, crossed: string[][]): Act["fields"][] {
   const isCrossed = (a: string, b: string) =>
     crossed.some((ends) => ends.includes(a) && ends.includes(b));
-  const left = new Set([USERS, ...bench.nodes]);
-  const groups: string[][] = [];
-  for (const first of left) {
-    const group = [first];
-    left.delete(first);
-    for (const name of group) {
-      for (const other of left) {
-        if (!isCrossed(name, other)) {
-          left.delete(other);
-          group.push(other);
-        }
-      }
-    }
-    groups.push(group);
-  }
+  const groups = connectedComponents([USERS, ...bench.nodes], isCrossed);
   const between = groups.flatMap((group, place) =>
     groups.slice(place + 1).map((other) => group.length * other.length),
   );

@@ -22,7 +22,6 @@ interface Props {
   /** For a student who came by a link: the name selects the variation. */
   asksName?: boolean;
   onAsked?(asked: Asked): void;
-  onAnswered?(correct: boolean): void;
   /** Further buttons. */
   children?: ComponentChildren;
 }
@@ -92,7 +91,6 @@ function Variation(props: Props & { vary(variation: number): void }) {
       const given = { exercise: task.name, variation: asked.variation, said, correct };
       shell.setResults({ ...shell.results, answers: [...shell.results.answers, given] });
       play(asked, graded.show);
-      props.onAnswered?.(correct);
     }
   }, [graded !== undefined]);
   useEffect(() => heading.current?.focus(), [asked !== undefined]);

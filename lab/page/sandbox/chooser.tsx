@@ -83,7 +83,7 @@ export function Chooser({ menu, open, close }: Props) {
   );
 }
 
-/** A file that somebody has written. */
+/** Reads a user's file. */
 export async function written(file: File): Promise<Subject> {
   return { text: await file.text(), name: file.name.replace(/\.toml$/, "") };
 }

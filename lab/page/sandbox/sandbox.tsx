@@ -10,7 +10,6 @@ import { TEXTS as EXERCISE_TEXTS } from "../exercises/words";
 import { Problem } from "../problem";
 import { Header, useShell } from "../shell";
 import type { Situation, Task } from "../situation";
-import { worstService } from "../stage/outages";
 import { useSimulation } from "../stage/simulation";
 import { Stage } from "../stage/stage";
 import { useTexts, useWords } from "../words";
@@ -29,7 +28,7 @@ export function Sandbox() {
   const exerciseTexts = useTexts(EXERCISE_TEXTS);
   const { navigate, route, menu } = useShell();
   const simulation = useSimulation();
-  const { situation, bench, moment, clock, show } = simulation;
+  const { situation, bench, moment, clock, service, show } = simulation;
   const [window_, setWindow] = useState<Window | undefined>(
     PACKED.length > 0 && !location.href.includes("#") ? "exercises" : undefined,
   );
@@ -83,7 +82,6 @@ export function Sandbox() {
   }, [open]);
 
   const subject = situation?.subject;
-  const service = simulation.service ?? worstService(simulation.story?.moments ?? [], clock.now);
   const isAsked = task !== undefined && isUnanswered(simulation);
   const next = task && asked && menu && !isAsked && following(task, menu);
   const template = subject && "template" in subject ? subject : undefined;

@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { Menu, Studied, Subject } from "../answers";
 import { Diagnostics } from "../diagnostics";
 import { Dialog } from "../dialog";
-import { ask, Refused } from "../engine";
+import { ask, problemOf } from "../engine";
 import { digits, duration, useTexts, useWords } from "../words";
 import { TEXTS } from "./words";
 
@@ -48,7 +48,7 @@ export function Studies({ menu, subject, title, countsAll, service, studies, kee
       keep([...others, { title, found }]);
       setState("idle");
     } catch (error) {
-      setState(error instanceof Refused ? error.problem.message : String(error));
+      setState(problemOf(error).message);
     }
   };
   useEffect(() => {

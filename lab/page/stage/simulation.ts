@@ -7,6 +7,7 @@ import { ask, latest } from "../engine";
 import { type Situation, script } from "../situation";
 import { type Moment, placeAt, type Story, story as told } from "../story";
 import { useWords } from "../words";
+import { worstService } from "./outages";
 import { type Clock, useClock } from "./play";
 
 /** How far the engine simulates past the last fault, in seconds. */
@@ -31,10 +32,11 @@ export interface Simulation {
   /** Faults are injected at one instant, with the clock paused. */
   isTogether: boolean;
   setTogether(isTogether: boolean): void;
-  /** The selected node and service. */
+  /** The selected node. */
   node: number | undefined;
   selectNode(node: number | undefined): void;
-  service: string | undefined;
+  /** The selected service, or else the one that is worst off. */
+  service: string;
   selectService(service: string | undefined): void;
   /** Another cluster also resets the selections. */
   show(situation: Situation, cue?: Cue): void;
@@ -151,7 +153,7 @@ export function useSimulation(): Simulation {
     setTogether,
     node,
     selectNode,
-    service,
+    service: service ?? worstService(story?.moments ?? [], clock.now),
     selectService,
     show,
     togglePlay,

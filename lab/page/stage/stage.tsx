@@ -10,7 +10,7 @@ import { useFocusReturn } from "../focus";
 import { Problem } from "../problem";
 import { useWords } from "../words";
 import { Log } from "./log";
-import { outages, worstService } from "./outages";
+import { outages } from "./outages";
 import type { Simulation } from "./simulation";
 import { Timeline } from "./timeline";
 import { Verdict } from "./verdict";
@@ -35,11 +35,11 @@ export function Stage({
   children,
 }: Props) {
   const words = useWords();
-  const { situation, bench, story, moment, problem, clock, isBusy, node, act } = simulation;
+  const { situation, bench, story, moment, problem, clock, isBusy, node, service, act } =
+    simulation;
   const runs = (wait: Wait) => wait.from_s <= clock.now && wait.until_s > clock.now;
   const waits = story?.waits.filter(runs) ?? [];
   const moments = story?.moments ?? [];
-  const service = simulation.service ?? worstService(moments, clock.now);
   const past = outages(moments, service, clock.now);
   // A service that stays as it is does not wait for the timers of other systems.
   const willChange = moments.some(

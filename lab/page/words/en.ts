@@ -55,9 +55,9 @@ export const en = {
   part: (name: string, members: string[]): string => `side ${name}: ${and(members)}`,
   draw: "Draw a line across the cables to partition the network.",
   cut: (a: string, b: string): string => `Disconnect ${a} from ${b}`,
-  mend: (a: string, b: string): string => `Reconnect ${a} to ${b}`,
+  reconnect: (a: string, b: string): string => `Reconnect ${a} to ${b}`,
   cut_to: (name: string): string => `disconnect → ${name}`,
-  mend_to: (name: string): string => `reconnect → ${name}`,
+  reconnect_to: (name: string): string => `reconnect → ${name}`,
   heal: "Restore all links",
   component: {
     power: (name: string): string => `power ${name}`,

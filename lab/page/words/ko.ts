@@ -49,9 +49,9 @@ export const ko: Words = {
   part: (name, members) => `${name} 쪽: ${members.join(", ")}`,
   draw: "케이블을 가로질러 선을 그으면 네트워크 파티션이 발생합니다.",
   cut: (a, b) => `${a}–${b} 링크 끊기`,
-  mend: (a, b) => `${a}–${b} 링크 복구`,
+  reconnect: (a, b) => `${a}–${b} 링크 복구`,
   cut_to: (name) => `끊기 → ${name}`,
-  mend_to: (name) => `복구 → ${name}`,
+  reconnect_to: (name) => `복구 → ${name}`,
   heal: "모든 링크 복구",
   component: {
     power: (name) => `전원 ${name}`,

@@ -78,8 +78,7 @@ struct Variation {
 /// Prints the answer sheet.
 pub(super) fn sheet(arguments: &SheetArguments) -> Outcome {
     let language = Language::from_code(&arguments.lang).unwrap_or_default();
-    let outline =
-        course::outline(language).map_err(|failed| failed.told()["message"].to_string())?;
+    let outline = course::outline(language)?;
     let (wanted, count) = (&arguments.chapter, outline.len());
     if let Some(number) = wanted.iter().find(|number| !(1..=count).contains(*number)) {
         return Err(format!("there is no chapter {number}; --chapter takes 1 to {count}").into());

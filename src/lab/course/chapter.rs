@@ -99,14 +99,7 @@ impl Chapter {
         })?;
         let mut value: Value =
             toml::from_str(text).map_err(|error| format!("course/{name}.toml: {error}"))?;
-        translate(
-            &mut value,
-            if language == Language::Korean {
-                "ko"
-            } else {
-                "en"
-            },
-        );
+        translate(&mut value, language.code());
         serde_json::from_value(value).map_err(|error| format!("course/{name}.toml: {error}"))
     }
 

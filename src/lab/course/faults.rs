@@ -6,6 +6,7 @@ use crate::diagnostic::{Diagnostic, message};
 use crate::lab::bench::Bench;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
+use crate::lab::period::{self, length};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
@@ -192,21 +193,7 @@ fn longest(
     let changes = frames
         .iter()
         .filter_map(|frame| Some((frame["t_s"].as_f64()?, holds(frame)?)));
-    let (mut since, mut best) = (None, None);
-    for (at, is_true) in changes.chain([(end_s, false)]) {
-        if is_true {
-            since = since.or(Some(at));
-        } else if let Some(from) = since.take()
-            && at - from > length(best)
-        {
-            best = Some((from, at));
-        }
-    }
-    best
-}
-
-fn length(span: Option<(f64, f64)>) -> f64 {
-    span.map_or(0.0, |(from, to)| to - from)
+    period::longest(changes, end_s)
 }
 
 /// The final count of the first vote meter, if it still shows a quorum.

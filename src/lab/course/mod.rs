@@ -27,7 +27,7 @@ pub(crate) struct Outline {
 }
 
 /// The chapters, in order.
-pub(crate) fn outline(language: diagnostic::Language) -> Result<Vec<Outline>, Failed> {
+pub(crate) fn outline(language: diagnostic::Language) -> Result<Vec<Outline>, String> {
     let mut outlines = Vec::new();
     for name in chapter::names() {
         let chapter = Chapter::read(name, language)?;

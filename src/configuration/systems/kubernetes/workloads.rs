@@ -114,8 +114,9 @@ pub(super) fn read<'a>(object: &'a Item, objects: &Objects<'_>) -> Option<Worklo
             .field("spec.selector")
             .is_some_and(|one| !one.items.is_empty() && selects(one, template))
     };
-    let is_served = objects.near("Service", object).iter().any(serves);
-    for service in objects.near("Service", object).into_iter().filter(serves) {
+    let services = Vec::from_iter(objects.near("Service", object).into_iter().filter(serves));
+    let is_served = !services.is_empty();
+    for service in services {
         risks::of_service(facts, service, pod);
     }
     let is_add_on = daemon.is_none()
