@@ -69,6 +69,7 @@ pub fn environment() -> Environment<'static> {
         nearest::slip(&word, known.iter().map(String::as_str)).is_some() && !known.contains(&word)
     });
     environment.add_filter("unfenced", unfenced);
+    super::patterns::add_filters(&mut environment);
     environment
 }
 

@@ -10,6 +10,7 @@ mod identity;
 pub(super) mod keywords;
 mod language;
 pub(crate) mod model_rules;
+mod patterns;
 mod rules;
 mod steps;
 #[cfg(feature = "files")]
