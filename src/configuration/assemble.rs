@@ -11,7 +11,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Decides whose each file is, and what had to be assumed for that.
-pub(crate) fn site(files: Vec<File>, tree: &Tree<'_>, hints: &Hints) -> (Site, Vec<Assumption>) {
+pub(crate) fn site(
+    files: Vec<File>,
+    tree: &Tree<'_>,
+    hints: &Hints,
+) -> (Site, Vec<Assumption>, ansible::Runs) {
     let mut intake = Intake {
         tree,
         hints,
@@ -40,7 +44,7 @@ pub(crate) fn site(files: Vec<File>, tree: &Tree<'_>, hints: &Hints) -> (Site, V
     includes::report_missing(&mut intake);
     unread::report(&mut intake, &deployment.names);
     let site = Site::by_host(intake.files, intake.left_out);
-    (site, intake.assumptions)
+    (site, intake.assumptions, deployment.runs)
 }
 
 impl Site {

@@ -2,12 +2,14 @@
 
 use minijinja::syntax::SyntaxConfig;
 use minijinja::value::{Rest, ValueKind, ValueOrKwargs};
-use minijinja::{Environment, Error, ErrorKind, State, UndefinedBehavior, Value};
+use minijinja::{Environment, Error, ErrorKind, State, UndefinedBehavior, Value, context};
+use regex::{Regex, RegexBuilder};
 use std::io::{self, Write};
 
 /// The fuel of one template, which bounds its time and memory, and the bytes that it may print.
 const MAX_FUEL: u64 = 50_000;
 const MAX_BYTES: usize = 256 << 10;
+const MAX_PAIRS: usize = 1000;
 const MAX_RECURSION: usize = 40;
 /// Is printed for a value that no file has. Readers take it for an unexpanded variable.
 pub const UNKNOWN: &str = "$UNKNOWN";
@@ -100,6 +102,21 @@ pub fn environment() -> Environment<'static> {
         others.retain(|one| !all.contains(one));
         [all, others].concat()
     });
+    jinja.add_filter("intersect", |mut all: Vec<Value>, others: Vec<Value>| {
+        all.retain(|one| others.contains(one));
+        all
+    });
+    jinja.add_filter("regex_search", |text: &str, pattern: &str| {
+        compiled(pattern).map(|regex| regex.find(text).map(|found| found.as_str().to_owned()))
+    });
+    jinja.add_test("search", |text: &str, pattern: &str| {
+        compiled(pattern).map(|regex| regex.is_match(text))
+    });
+    jinja.add_test("match", |text: &str, pattern: &str| {
+        compiled(&format!("^(?:{pattern})")).map(|regex| regex.is_match(text))
+    });
+    jinja.add_filter("product", product);
+    jinja.add_filter("dict2items", dict2items);
     jinja.add_filter("extract", extract);
     jinja.add_filter("replace", replace);
     jinja.add_filter("regex_replace", regex_replace);
@@ -122,16 +139,39 @@ fn replace(text: String, from: String, to: String) -> Result<String, Error> {
     }
 }
 
-/// Only the patterns that add a prefix or a suffix, as to each address of a list.
-fn regex_replace(text: String, pattern: String, to: String) -> Result<String, Error> {
-    match pattern.as_str() {
-        "^" => Ok(to + &text),
-        "$" => Ok(text + &to),
-        "^(.*)$" | "(.+)" | "^(.+)$" | "^(.*)" => {
-            replace(to.replace('\u{1}', "\\1"), "\\1".to_owned(), text)
-        }
-        _ => Err(unsupported()),
+fn compiled(pattern: &str) -> Result<Regex, Error> {
+    let regex = RegexBuilder::new(pattern).size_limit(MAX_BYTES).build();
+    regex.map_err(|_| unsupported())
+}
+
+fn regex_replace(text: String, pattern: &str, to: Option<String>) -> Result<String, Error> {
+    let mut to = to.unwrap_or_default().replace('$', "$$");
+    if text.is_empty() || text.len().saturating_mul(to.len() + text.len()) > MAX_BYTES {
+        return Err(unsupported());
     }
+    // In a string literal, `\1` has already become the character with that code.
+    for group in 1..=7u8 {
+        let reference = format!("${{{group}}}");
+        to = to
+            .replace(&format!("\\{group}"), &reference)
+            .replace(char::from(group), &reference);
+    }
+    Ok(compiled(pattern)?.replace_all(&text, to).into_owned())
+}
+
+fn product(first: Vec<Value>, second: Vec<Value>) -> Result<Value, Error> {
+    if first.len().saturating_mul(second.len()) > MAX_PAIRS {
+        return Err(unsupported());
+    }
+    let pairs = first
+        .iter()
+        .flat_map(|a| second.iter().map(|b| vec![a.clone(), b.clone()]));
+    Ok(pairs.collect())
+}
+
+fn dict2items(table: Value) -> Result<Value, Error> {
+    let item = |key: Value| Ok(context! { value => table.get_item(&key)?, key => key });
+    table.try_iter()?.map(item).collect()
 }
 
 fn method(

@@ -47,6 +47,7 @@ impl Host {
             .find_map(|key| self.variables.get(*key)?.as_str());
         given
             .filter(|address| !is_self(address) && !address.contains(['{', '<', '$']))
+            .filter(|address| !address.is_empty() && !address.to_lowercase().contains("x.x"))
             .unwrap_or(&self.name)
     }
 }
@@ -78,6 +79,36 @@ impl Inventory {
         }
         inventory.flatten();
         (!inventory.hosts.is_empty()).then_some(inventory)
+    }
+
+    /// The first inventory that a document shows in a code block.
+    pub fn in_document(text: &str) -> Option<Inventory> {
+        text.split("```").skip(1).step_by(2).find_map(|block| {
+            let mut inventory = Inventory::default();
+            inventory.ini(block.split_once('\n')?.1)?;
+            inventory.flatten();
+            (inventory.hosts.len() > 1).then_some(inventory)
+        })
+    }
+
+    /// The inventory that Vagrant generates from its machines and `ansible.groups`.
+    pub fn of_vagrant(hosts: &Value, groups: &Value) -> Option<Inventory> {
+        let mut inventory = Inventory::default();
+        for (host, variables) in data::entries(hosts) {
+            inventory.add("all", host, variables)?;
+        }
+        for (header, members) in data::entries(groups) {
+            let mut names = data::list(members).iter().map(data::text);
+            match header.split_once(':') {
+                Some((name, "vars")) => inventory.group(name).variables = data::variables(members),
+                Some((name, _)) => inventory.group(name).children.extend(names),
+                None => names.try_for_each(|host| inventory.add(header, &host, &Value::Null))?,
+            }
+        }
+        inventory.flatten();
+        // Vagrant leaves out the members of a group that are not among its machines.
+        let machines = data::entries(hosts).count();
+        (machines > 0 && inventory.hosts.len() == machines).then_some(inventory)
     }
 
     fn group(&mut self, name: &str) -> &mut Group {

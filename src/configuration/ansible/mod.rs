@@ -4,7 +4,11 @@ mod data;
 mod filters;
 mod inventory;
 mod plays;
+mod runs;
 mod scope;
+
+pub(crate) use filters::UNKNOWN;
+pub(crate) use runs::{Run, Runs};
 
 use super::file::File;
 use super::formats::{self, plain};
@@ -12,7 +16,7 @@ use super::intake::{Intake, folder, is_in_etc, joined, label};
 use super::item::Item;
 use super::source::Source;
 use super::syntax::shape::{Shape, is_among};
-use super::{scripts, systems};
+use super::{scripts, systems, vagrant};
 use crate::data::import;
 use inventory::Inventory;
 use plays::{Plays, variables_at};
@@ -34,6 +38,7 @@ pub(super) struct Deployment {
     pub paths: BTreeSet<String>,
     /// The names of its groups and roles.
     pub names: BTreeSet<String>,
+    pub runs: Runs,
 }
 
 /// Gives the hosts of the inventory, if there is one, their files.
@@ -65,6 +70,9 @@ pub(super) fn deploy(intake: &mut Intake<'_>) -> Deployment {
             .iter()
             .all(|(source, _)| source.path != file.path())
     });
+    if inventories.is_empty() && !playbooks.is_empty() {
+        inventories.extend(implied_inventory(intake));
+    }
     let Some((source, mut inventory)) = choose(intake, inventories) else {
         return Deployment::default();
     };
@@ -91,6 +99,7 @@ pub(super) fn deploy(intake: &mut Intake<'_>) -> Deployment {
         .iter()
         .filter(|(_, group)| !group.hosts.is_empty());
     let deployment = Deployment {
+        runs: std::mem::take(&mut plays.runs),
         paths: plays
             .files
             .values()
@@ -111,6 +120,20 @@ pub(super) fn deploy(intake: &mut Intake<'_>) -> Deployment {
         intake.assume_about("inventory-limit", label(&source.path));
     }
     deployment
+}
+
+/// The inventory of a project that keeps none: the one that Vagrant generates, or the README's example.
+fn implied_inventory(intake: &mut Intake<'_>) -> Option<(Arc<Source>, Inventory)> {
+    let mut example = None;
+    for (source, shape) in intake.tree.sources() {
+        if let Some((hosts, groups)) = vagrant::inventory(&source) {
+            return Some((source, Inventory::of_vagrant(&hosts, &groups)?));
+        }
+        if shape == Shape::Document && example.is_none() {
+            example = Inventory::in_document(&source.text).map(|inventory| (source, inventory));
+        }
+    }
+    example.inspect(|(source, _)| intake.assume_about("inventory-in-document", label(&source.path)))
 }
 
 /// Of several inventories, that of production or else the largest.
@@ -213,7 +236,7 @@ fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) {
             }
             files.extend(systems::from_script(&source));
             files.extend(scripts::written(&source));
-        } else if source.is_partial() && files.iter().any(is_of_daemon) {
+        } else if (source.is_partial() || deployed.lacks_values) && files.iter().any(is_of_daemon) {
             partial.insert(label(&source.path));
         }
         // A rendered template may differ from Ansible's in white space, so a syntax error is not certain.

@@ -2,7 +2,8 @@
 
 use super::data::{self, Variables};
 use super::filters::UNKNOWN;
-use super::scope::{Project, STEP, Scope};
+use super::runs::Runs;
+use super::scope::{Known, Project, STEP, Scope};
 use crate::configuration::intake::{Tree, folder, joined};
 use crate::configuration::machines::is_self;
 use crate::configuration::source::{Generated, Place, Source, file_name};
@@ -24,6 +25,7 @@ pub struct Deployed {
     /// The template, file or task that it comes from.
     pub origin: String,
     pub content: Generated,
+    pub lacks_values: bool,
 }
 
 pub struct Plays<'a> {
@@ -41,6 +43,7 @@ pub struct Plays<'a> {
     pub undecided: BTreeSet<(usize, String)>,
     /// The variables that were set under one.
     undecided_facts: BTreeSet<String>,
+    pub runs: Runs,
 }
 
 /// Where a task stands.
@@ -50,6 +53,8 @@ struct Position<'a> {
     playbook: &'a str,
     role: &'a str,
     depth: usize,
+    /// Whether the hosts take turns.
+    is_serial: bool,
 }
 
 /// The variables in `PATH`, `PATH.yml` or the files of the folder `PATH`.
@@ -117,6 +122,7 @@ impl<'a> Plays<'a> {
             failed: BTreeSet::new(),
             undecided: BTreeSet::new(),
             undecided_facts: BTreeSet::new(),
+            runs: Runs::default(),
         }
     }
 
@@ -127,6 +133,7 @@ impl<'a> Plays<'a> {
             playbook,
             role: playbook,
             depth: 0,
+            is_serial: play.get("serial").or(play.get("throttle")).is_some(),
         };
         let mut any = Scope::new(&self.project, 0, &Arc::from([]));
         any.overrides.push(Arc::new(
@@ -303,6 +310,9 @@ impl<'a> Plays<'a> {
         let scopes = self
             .iterations(task, scopes)
             .filter(|scopes| !scopes.is_empty())?;
+        let is_serial = at.is_serial || task.get("throttle").is_some();
+        let at = Position { is_serial, ..at };
+        self.runs.add(&at.source.path, task, &scopes, is_serial);
         let is_local = task["delegate_to"].as_str().is_some_and(is_self);
         for (module, given) in data::entries(task) {
             let arguments = &given
@@ -381,11 +391,17 @@ impl<'a> Plays<'a> {
                 line_of(&format!("{module}:"), at.source),
                 &mut content,
             )
-            .filter(|is_certain| *is_certain && !content.text().trim().is_empty())?;
+            .filter(|known| *known == Known::All && !content.text().trim().is_empty())?;
         self.note_condition(&scope, &target, &arguments.to_string());
         let origin = at.source.path.clone();
-        self.files
-            .insert((scope.host, target), Deployed { origin, content });
+        self.files.insert(
+            (scope.host, target),
+            Deployed {
+                origin,
+                content,
+                lacks_values: false,
+            },
+        );
         Some(())
     }
 
@@ -427,7 +443,7 @@ impl<'a> Plays<'a> {
             target.push_str(source.name().trim_end_matches(".j2"));
         }
         let mut content = Generated::new(&target, false);
-        let is_certain = match inline {
+        let known = match inline {
             Some(text) => scope.render_into(text, line_of(text, &source), &mut content),
             None if is_template => scope.render_into(&source.text, 1, &mut content),
             None => {
@@ -436,11 +452,11 @@ impl<'a> Plays<'a> {
                     .lines()
                     .zip(1..)
                     .for_each(|(line, number)| content.push(line, number));
-                Some(true)
+                Some(Known::All)
             }
         };
         let origin = source.path.clone();
-        let Some(is_certain) = is_certain else {
+        let Some(known) = known else {
             self.failed.insert(origin);
             return None;
         };
@@ -451,14 +467,21 @@ impl<'a> Plays<'a> {
                 .files
                 .get(&key)
                 .is_some_and(|old| old.content.text() != content.text());
-        content.is_partial = !is_certain || is_alternative;
-        self.files.insert(key, Deployed { origin, content });
+        content.is_partial = known == Known::Part || is_alternative;
+        self.files.insert(
+            key,
+            Deployed {
+                origin,
+                content,
+                lacks_values: known != Known::All,
+            },
+        );
         Some(())
     }
 
     /// Lines that are put into a file of a package stand for that file. An edit of a deployed file is not
     /// applied, and makes it uncertain.
-    fn edit(&mut self, arguments: &Value, scope: &Scope, at: Position<'_>) -> Option<bool> {
+    fn edit(&mut self, arguments: &Value, scope: &Scope, at: Position<'_>) -> Option<Known> {
         let key = (scope.host, destination(arguments, scope)?);
         if let Some(file) = self
             .files
@@ -485,7 +508,7 @@ impl<'a> Plays<'a> {
         text: &str,
         scope: &Scope,
         at: Position<'_>,
-    ) -> Option<bool> {
+    ) -> Option<Known> {
         self.project.spend(at.source.text.len() / STEP)?;
         self.note_condition(scope, target, text);
         let file = self
@@ -494,6 +517,7 @@ impl<'a> Plays<'a> {
             .or_insert_with(|| Deployed {
                 origin: at.source.path.clone(),
                 content: Generated::new(target, true),
+                lacks_values: false,
             });
         scope.render_into(text, line_of(text, at.source), &mut file.content)
     }

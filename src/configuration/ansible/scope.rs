@@ -6,7 +6,7 @@ use super::inventory::Inventory;
 use crate::configuration::secret::has_secret;
 use crate::configuration::source::Generated;
 use minijinja::value::{Enumerator, Object, Serde};
-use minijinja::{Environment, Value, context};
+use minijinja::{Environment, ErrorKind, Value, context};
 use serde_json::Value as Data;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -20,6 +20,18 @@ const MAX_WORK: usize = 32 << 20;
 pub const STEP: usize = 64;
 /// Surrounds the number of a line of a template in its output.
 const MARK: char = '\u{1e}';
+
+/// The lines of one template that may fail to evaluate.
+const MAX_FAILED_LINES: usize = 20;
+
+/// How much of a template's output follows from the files, apart from secrets.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Known {
+    All,
+    /// Which settings it has, but not all their values.
+    Settings,
+    Part,
+}
 
 /// What all plays share.
 pub struct Project {
@@ -138,6 +150,10 @@ impl Scope {
             .as_ref()
             .or_else(|| layers.find_map(|layer| layer.get(name)))
         {
+            // An address that is left to be filled in would be the same on all hosts.
+            Some(Data::String(text)) if name == "ansible_host" && !text.contains('{') => {
+                self.built_in(name)
+            }
             Some(data) => self.expand(data),
             None => self.built_in(name),
         }
@@ -198,14 +214,15 @@ impl Scope {
                     Some(expression) => self.evaluate(expression.trim_matches('-')),
                     None => self
                         .render(text)
-                        .filter(|(_, is_certain)| *is_certain)
+                        .filter(|(_, known)| *known == Known::All)
                         .map(|(text, _)| text.into()),
                 }
             }
             Data::Array(all) => Some(all.iter().map(or_unknown).collect()),
-            Data::Object(all) => Some(Value::from_pairs(
-                all.iter().map(|(key, one)| (key, or_unknown(one))),
-            )),
+            Data::Object(all) => {
+                self.project.spend(data.to_string().len())?;
+                Some(Value::from_object(Mapping(self.clone(), all.clone())))
+            }
             _ => Some(Value::from(Serde(data))),
         }
     }
@@ -253,16 +270,30 @@ impl Scope {
         (!value.is_undefined() && !scope.is_open(expression, "")).then_some(value)
     }
 
-    /// The output of a template, and whether the files have all that it uses, apart from secrets.
-    fn render(&self, template: &str) -> Option<(String, bool)> {
+    /// The output of a template. Expressions that fail, as arithmetic on unknown facts does, are unknown.
+    fn output(&self, template: &str) -> Option<String> {
+        let mut text = with_else(template);
+        for _ in 0..MAX_FAILED_LINES {
+            let mut output = Bounded::default();
+            let compiled = self.project.jinja.template_from_str(&text).ok()?;
+            let variables = Value::from_object(self.clone());
+            let error = compiled.render_captured_to(variables, &mut output).err();
+            self.project.spend(output.0.len())?;
+            let Some(error) = error else {
+                return String::from_utf8(output.0).ok();
+            };
+            if matches!(error.kind(), ErrorKind::OutOfFuel | ErrorKind::WriteFailure) {
+                return None;
+            }
+            self.project.spend(text.len())?;
+            text = without_expressions(&text, error.line()?)?;
+        }
+        None
+    }
+
+    fn render(&self, template: &str) -> Option<(String, Known)> {
         let scope = self.nested(template)?;
-        let (text, mut output) = (with_else(template), Bounded::default());
-        let compiled = self.project.jinja.template_from_str(&text).ok()?;
-        let is_done = compiled
-            .render_captured_to(Value::from_object(scope.clone()), &mut output)
-            .is_ok();
-        self.project.spend(output.0.len())?;
-        let output = String::from_utf8(output.0).ok().filter(|_| is_done)?;
+        let output = scope.output(template)?;
         let matters = |line: &&str| {
             let line = line.splitn(3, MARK).last().unwrap_or_default();
             !line.starts_with(['#', '!', ';']) && !has_secret(line)
@@ -271,20 +302,27 @@ impl Scope {
             line.split_once('{')
                 .is_some_and(|(_, code)| scope.is_open(code, template))
         };
-        let is_open = template
-            .lines()
-            .filter(|line| is_open(line))
-            .any(|line| matters(&line))
-            || output
-                .lines()
-                .filter(|line| line.contains(UNKNOWN))
-                .any(|line| matters(&line));
-        Some((output, !is_open))
+        let open = template.lines().filter(|line| is_open(line));
+        let unknown = output.lines().filter(|line| line.contains(UNKNOWN));
+        let doubtful = Vec::from_iter(open.chain(unknown).filter(matters));
+        let decides_settings = |line: &&str| {
+            let text = line.splitn(3, MARK).last().unwrap_or_default();
+            text.trim_start().starts_with(['$', '{'])
+                || ["{%", " if ", "ternary", "join"]
+                    .iter()
+                    .any(|mark| text.contains(mark))
+        };
+        let known = match doubtful.iter().any(decides_settings) {
+            true => Known::Part,
+            false if doubtful.is_empty() => Known::All,
+            false => Known::Settings,
+        };
+        Some((output, known))
     }
 
-    /// Renders a template that begins in line `first` of its file, and says whether the output is certain.
-    pub fn render_into(&self, template: &str, first: usize, file: &mut Generated) -> Option<bool> {
-        let (output, is_certain) = self.render(&numbered(template, first))?;
+    /// Renders a template that begins in line `first` of its file.
+    pub fn render_into(&self, template: &str, first: usize, file: &mut Generated) -> Option<Known> {
+        let (output, known) = self.render(&numbered(template, first))?;
         let mut number = first;
         for line in output.lines() {
             number = line
@@ -294,8 +332,17 @@ impl Scope {
                 .unwrap_or(number);
             file.push(&String::from_iter(line.split(MARK).step_by(2)), number);
         }
-        Some(is_certain)
+        Some(known)
     }
+}
+
+/// A template in which the expressions of one line are unknown; none if that line has a statement.
+fn without_expressions(template: &str, number: usize) -> Option<String> {
+    let mut lines = Vec::from_iter(template.split('\n').map(str::to_owned));
+    let line = lines.get_mut(number.checked_sub(1)?)?;
+    let (before, rest) = line.split_once("{{").filter(|_| !line.contains("{%"))?;
+    *line = format!("{before}{UNKNOWN}{}", rest.rsplit_once("}}")?.1);
+    Some(lines.join("\n"))
 }
 
 /// A template whose lines of text print their numbers.
@@ -348,6 +395,21 @@ impl Object for Scope {
             self.missing.lock().ok()?.insert(name.to_owned());
         }
         value
+    }
+}
+
+/// A mapping whose values are evaluated on use, because they may refer to the mapping itself.
+#[derive(Debug)]
+struct Mapping(Scope, Variables);
+
+impl Object for Mapping {
+    fn get_value(self: &Arc<Self>, key: &Value) -> Option<Value> {
+        let value = self.0.expand(self.1.get(&key.to_string())?);
+        Some(value.unwrap_or_else(|| UNKNOWN.into()))
+    }
+
+    fn enumerate(self: &Arc<Self>) -> Enumerator {
+        Enumerator::Values(self.1.keys().map(Value::from).collect())
     }
 }
 

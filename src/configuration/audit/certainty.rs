@@ -2,7 +2,9 @@
 //! before use, or that was read only in part.
 
 use super::rules::BROKEN;
-use super::{Finding, Severity};
+use super::{Finding, Severity, context};
+use crate::configuration::ansible::UNKNOWN;
+use crate::configuration::secret::has_secret;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Whether a text has a variable, a template expression or a blank to fill in.
@@ -17,6 +19,17 @@ pub(super) fn is_placeholder(text: &str) -> bool {
     let marks = ["$", "{{", "{%", "<%", "__", "...", "x.x", "X.X"];
     let pairs = [("<", ">"), ("{", "}"), ("%", "%"), ("@", "@")];
     marks.iter().any(|mark| text.contains(mark)) || pairs.into_iter().any(encloses)
+}
+
+/// Whether a condition names a setting whose value a rendered template left unknown.
+pub(super) fn lacks_value(text: &str, condition: &str) -> bool {
+    let unknown = text
+        .lines()
+        .filter(|line| line.contains(UNKNOWN) && !has_secret(line));
+    let mut keys = unknown.filter_map(|line| line.trim().split([' ', '\t', '=', ':']).next());
+    text.contains(UNKNOWN)
+        && keys
+            .any(|key| !key.starts_with(['#', '!', ';']) && condition.contains(&context::key(key)))
 }
 
 fn is_template(text: &str) -> bool {

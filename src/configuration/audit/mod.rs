@@ -311,6 +311,7 @@ impl<'a> Look<'a> {
         // What seems absent may be in the part of a file that is not known.
         let is_partial = |file: &&File| {
             file.root.place.source.is_partial()
+                || certainty::lacks_value(&file.root.place.source.text, &rule.when)
                 || rule.at.is_empty() && super::includes::lacks_part(file)
         };
         let tests_absence = || {

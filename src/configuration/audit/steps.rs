@@ -1,6 +1,7 @@
 //! Rules about the scripts and playbooks that set a cluster up. Their text is searched, not run.
 
 use super::{Finding, Rule, Rules};
+use crate::configuration::ansible::{Run, Runs};
 use crate::configuration::source::{Generated, Source};
 use crate::configuration::syntax::shape::Shape;
 use minijinja::{Environment, Value, context};
@@ -17,13 +18,14 @@ pub(crate) struct Setup {
     files: Option<Vec<(Arc<Source>, Shape)>>,
     /// The names of all files.
     names: String,
+    runs: Runs,
     /// The variables to which an environment file gives a value.
     pub(super) variables: BTreeSet<String>,
 }
 
 impl Setup {
     #[cfg(feature = "files")]
-    pub fn of(tree: &crate::configuration::intake::Tree<'_>) -> Setup {
+    pub fn of(tree: &crate::configuration::intake::Tree<'_>, runs: Runs) -> Setup {
         const MAX_BYTES: usize = 4 << 20;
         let (mut files, mut names, mut size) = (Vec::new(), String::new(), 0);
         let mut variables = BTreeSet::new();
@@ -39,6 +41,12 @@ impl Setup {
                 });
                 variables.extend(set.map(|(name, _)| name.to_owned()));
             }
+            let is_script = source.name().contains(".sh.") || source.text.starts_with("#!/bin/");
+            let shape = if shape == Shape::Template && is_script {
+                Shape::Script
+            } else {
+                shape
+            };
             names.extend([source.name(), "\n"]);
             if matches!(
                 shape,
@@ -54,6 +62,7 @@ impl Setup {
         Setup {
             files: Some(files),
             names,
+            runs,
             variables,
         }
     }
@@ -85,6 +94,7 @@ impl Setup {
                     script => Vec::from_iter(steps.iter().map(|(_, step)| step.as_str())).join("\n"),
                     playbook => *shape == Shape::Playbook,
                     name => source.name().to_lowercase(),
+                    raw => source.text.as_str(),
                     cluster => cluster.clone(),
                 };
                 files.push((source, steps, around));
@@ -101,7 +111,16 @@ impl Setup {
                     .filter(|(_, step)| rule.at.iter().any(|part| step.contains(part.as_str())));
                 let first = candidates.take(room).find(|(_, step)| {
                     room -= 1;
-                    let context = context! { it => step.as_str(), always => is_unconditional(source, step), ..around.clone() };
+                    let name = step.strip_prefix("- name:").and_then(|rest| rest.lines().next());
+                    let run = name.and_then(|name| self.runs.get(&source.path, name));
+                    let arguments = run.iter().flat_map(|run| &run.arguments);
+                    let context = context! {
+                        it => step.as_str(),
+                        filled => arguments.fold(step.clone(), |text, one| text + "\n" + &normalised(one)),
+                        parallel => run.map_or(0, |run| run.parallel),
+                        always => is_unconditional(source, step, run),
+                        ..around.clone()
+                    };
                     when.eval(&context).is_ok_and(|value| value.is_true())
                 });
                 found.extend(first.map(|(line, _)| finding(rule, source, *line)));
@@ -111,13 +130,17 @@ impl Setup {
     }
 }
 
-/// The lines of a script or the named tasks of a playbook, by line number: in lower case, with single
-/// spaces, and without quotes and comment lines.
+/// In lower case, with single spaces, and without quotes.
+fn normalised(line: &str) -> String {
+    let line = Vec::from_iter(line.split_whitespace()).join(" ");
+    line.to_lowercase().replace(['"', '\''], "")
+}
+
+/// The lines of a script or the named tasks of a playbook, by line number, without comment lines.
 fn steps(source: &Source, shape: Shape) -> Vec<(usize, String)> {
     let mut found: Vec<(usize, String)> = Vec::new();
     for (index, line) in source.text.lines().enumerate() {
-        let line = Vec::from_iter(line.split_whitespace()).join(" ");
-        let line = line.to_lowercase().replace(['"', '\''], "");
+        let line = normalised(line);
         // In a document, `#` is also the prompt before a command.
         if line.is_empty() || line.starts_with('#') && shape != Shape::Document {
             continue;
@@ -132,25 +155,30 @@ fn steps(source: &Source, shape: Shape) -> Vec<(usize, String)> {
 }
 
 /// Whether a task runs whatever the state of the cluster, in a playbook that is not meant for repairs.
-fn is_unconditional(source: &Source, task: &str) -> bool {
+fn is_unconditional(source: &Source, task: &str, run: Option<&Run>) -> bool {
     let has = |text: &str, parts: &str| parts.split(' ').any(|part| text.contains(part));
     let selects_hosts = |(_, rest): (&str, &str)| {
         let condition = rest.lines().next().unwrap_or_default();
         has(condition, "hostname group_names role") && !condition.contains(" and ")
     };
-    // Another list of tasks may be included under a condition.
-    (source.text.contains("hosts:")
-        || source.name().starts_with("main.") && !source.path.contains("handlers"))
-        && !has(
-            source.name(),
-            "boot clean destroy reset recover remove restore rejoin reinit uninstall purge fail",
-        )
-        && !has(
-            &source.text,
-            "block:\n block:\r fail: assert: end_play end_host never prompt",
-        )
+    let is_reached = match run {
+        Some(run) => run.is_unconditional,
+        // Another list of tasks may be included under a condition.
+        None => {
+            (source.text.contains("hosts:")
+                || source.name().starts_with("main.") && !source.path.contains("handlers"))
+                && !has(&source.text, "block:\n block:\r")
+        }
+    };
+    let repairs =
+        "boot clean destroy reset recover remove restore rejoin reinit uninstall purge fail";
+    is_reached
+        && !has(source.name(), repairs)
+        && !has(&source.text, "fail: assert: end_play end_host never prompt")
         && !has(task, "creates removes || then")
-        && task.split_once("when:").is_none_or(selects_hosts)
+        && task.split_once("when:").is_none_or(|split| {
+            selects_hosts(split) || run.is_some() && !has(split.1, "default defined")
+        })
 }
 
 /// Its place has a line number but no text, because any word of a command may be a secret.

@@ -15,6 +15,7 @@ use super::syntax::shape::Shape;
 use super::systems;
 use crate::data::import::placement;
 use project::Project;
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The key of a Vagrant machine among the entries of a hosts file.
@@ -70,6 +71,27 @@ pub(super) fn assign(intake: &mut Intake<'_>) -> Option<(Declared, File)> {
     Some((
         declared,
         File::derived(&plain::HOSTS, &source.whole(), entries),
+    ))
+}
+
+/// The hosts with their variables, and the groups, that a Vagrantfile passes to its Ansible provisioner.
+pub(super) fn inventory(source: &Source) -> Option<(Value, Value)> {
+    if source.name() != "Vagrantfile" || !source.text.contains(".playbook") {
+        return None;
+    }
+    let mut project =
+        Project::read(&source.text).filter(|one| !one.ansible.values().any(Value::is_null))?;
+    let given = project.ansible.remove("host_vars").unwrap_or_default();
+    let hosts = project.guests.iter().map(|(name, guest)| {
+        let mut variables = given[name].as_object().cloned().unwrap_or_default();
+        if let Some(address) = guest.addresses.first() {
+            variables.insert("ansible_host".to_owned(), address.as_str().into());
+        }
+        (name, variables)
+    });
+    Some((
+        hosts.collect(),
+        project.ansible.remove("groups").unwrap_or_default(),
     ))
 }
 

@@ -20,6 +20,8 @@ pub struct Project {
     pub shared: Guest,
     /// Whether a provisioner depends on a condition or a loop that could not be evaluated.
     pub has_open_provisioner: bool,
+    /// The `groups` and `host_vars` of the Ansible provisioner; null where they could not be evaluated.
+    pub ansible: BTreeMap<String, Value>,
     scope: Scope,
 }
 
@@ -207,6 +209,9 @@ impl Project {
             guest.hostname = scope
                 .text(expression)
                 .filter(|name| is_certain && is_host_name(name));
+        } else if is_among(property, "groups host_vars") {
+            let value = scope.value(expression).unwrap_or_default();
+            self.ansible.insert(property.to_owned(), value);
         } else if code.contains(".vm.provision") || is_among(property, "path inline args source") {
             self.has_open_provisioner |= !is_certain || code.contains("never");
             guest.provisioners +=
