@@ -58,7 +58,12 @@ fn templates_that_lack_values_or_exceed_limits_are_guesses() {
         ("unset", "{{ unset }}", "template-incomplete"),
         ("branch", "{{ 1 if unset else 2 }}", "template-incomplete"),
         ("circle", "{{ circle }}", "template-incomplete"),
-        ("filter", "{{ 1 | own_filter }}", "unread-template"),
+        ("filter", "{{ 1 | own_filter }}", "template-incomplete"),
+        (
+            "statement",
+            "{% if 1 | own_filter %}1{% endif %}",
+            "unread-template",
+        ),
         ("doubling", doubling, "unread-template"),
     ] {
         let case = with_template(&format!("ansible-{name}"), &router(priority));
@@ -121,4 +126,98 @@ fn a_condition_may_quote_a_template() {
         ],
     );
     assert_eq!(case.running("haproxy"), ["lb2"]);
+}
+
+#[test]
+fn a_value_that_cannot_be_computed_hides_no_other_setting() {
+    let case = with_template("ansible-fact", &router("{{ ansible_memtotal_mb // 1024 }}"));
+    assert_eq!(case.running("keepalived"), ["lb1", "lb2"]);
+    assert!(case.guesses().contains(&"template-incomplete"));
+    assert!(case.findings().contains(&"Q0103"));
+}
+
+#[test]
+fn filters_compute_what_ansible_does() {
+    for (name, expression) in [
+        (
+            "replace",
+            r"'lb7' | regex_replace('^[a-z]+([0-9])$', '1\\1')",
+        ),
+        ("search", "'node17' | regex_search('[0-9]+')"),
+        ("match", "['217', '17'] | select('match', '1') | first"),
+        ("product", "[1] | product([7]) | map('join') | first"),
+        ("items", "({'a': 17} | dict2items)[0].value"),
+        ("intersect", "[3, 17] | intersect([17, 4]) | first"),
+    ] {
+        let template = router(&format!("{{{{ {expression} }}}}"));
+        let case = with_template(&format!("ansible-{name}"), &template);
+        assert_eq!(settings(&case, "priority")[0], "vip.j2:4=17", "{name}");
+    }
+}
+
+const PLAY: &str = "- hosts: lb
+  vars:
+    vrrp: {base: 100, own: '{{ vrrp.base + rank }}'}
+  tasks:
+    - template: src=vip.j2 dest=/etc/keepalived/keepalived.conf
+      notify: Restart
+  handlers:
+    - name: Restart
+      service: name=keepalived state=restarted
+";
+const RANKED: &str = "[lb]\nlb1 rank=1\nlb2 rank=2\n";
+
+fn with_hosts(name: &str, hosts: (&str, &str), play: &str) -> Case {
+    Case::of(
+        name,
+        &[
+            hosts,
+            ("site.yml", play),
+            ("vip.j2", &router("{{ vrrp.own }}")),
+        ],
+    )
+}
+
+#[test]
+fn a_vagrantfile_or_a_readme_stands_in_for_the_inventory() {
+    let vagrantfile = "Vagrant.configure('2') do |config|
+  config.vm.define 'lb1'
+  config.vm.define 'lb2'
+  config.vm.provision 'ansible' do |ansible|
+    ansible.playbook = 'site.yml'
+    ansible.groups = { 'lb' => ['lb[1:2]'] }
+    ansible.host_vars = { 'lb1' => { rank: 1 }, 'lb2' => { rank: 2 } }
+  end
+end
+";
+    let readme = format!("For example:\n```ini\n{RANKED}```\n");
+    for (hosts, is_guess) in [
+        (("Vagrantfile", vagrantfile), false),
+        (("README.md", &readme), true),
+    ] {
+        let case = with_hosts(&format!("ansible-implied-{is_guess}"), hosts, PLAY);
+        assert_eq!(case.running("keepalived"), ["lb1", "lb2"]);
+        assert_eq!(
+            settings(&case, "priority"),
+            ["vip.j2:4=101", "vip.j2:4=102"]
+        );
+        assert_eq!(case.guesses().contains(&"inventory-in-document"), is_guess);
+    }
+}
+
+#[test]
+fn a_restart_is_reported_only_if_several_hosts_run_it_at_once() {
+    for (name, hosts, is_reported) in [
+        ("all", "lb", true),
+        ("one", "lb1", false),
+        ("serial", "lb\n  serial: 1", false),
+    ] {
+        let play = PLAY.replacen("lb", hosts, 1);
+        let case = with_hosts(
+            &format!("ansible-restart-{name}"),
+            ("inventory", RANKED),
+            &play,
+        );
+        assert_eq!(case.findings().contains(&"Q3701"), is_reported, "{name}");
+    }
 }
