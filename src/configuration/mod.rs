@@ -27,6 +27,7 @@ pub mod listing;
 pub mod machines;
 mod partners;
 mod placement;
+mod script_index;
 mod scripts;
 pub mod secret;
 pub mod site;

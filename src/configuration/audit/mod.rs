@@ -102,6 +102,7 @@ pub(crate) fn findings_with(
     environment.add_global("stated", Value::from(Serde(BTreeMap::from_iter(stated))));
     environment.add_global("setup", setup.text());
     environment.add_global("variables", Value::from_iter(setup.variables.clone()));
+    setup.add_filter(&mut environment);
     let around = Around::of(site, rules);
     found.extend(setup.findings(rules, &environment, &around.cluster)?);
     for (place, host) in site.hosts.iter().enumerate() {
@@ -116,6 +117,7 @@ pub(crate) fn findings_with(
             }
         }
     }
+    found.extend(of_unmodelled(site, setup, rules, &around, &environment)?);
     found.extend(agree::findings(site, rules));
     found.sort_by(|a, b| {
         let key = |one: &Finding| {
@@ -146,6 +148,32 @@ pub(crate) fn findings_with(
             && a.place.source.path == b.place.source.path
     });
     certainty::demote_uncertain(&mut found);
+    Ok(found)
+}
+
+/// The findings in files that belong to no host. Their secrets are not known, so no line is quoted.
+fn of_unmodelled(
+    site: &Site,
+    setup: &Setup,
+    rules: &Rules,
+    around: &Around,
+    environment: &Environment<'static>,
+) -> Result<Vec<Finding>, String> {
+    let mut found = Vec::new();
+    for file in setup
+        .unmodelled
+        .iter()
+        .filter(|file| file.problems.is_empty() && !site.hosts.is_empty())
+    {
+        let files = [file];
+        let look = Look::new(site, &files, vec![&file.root], around, 0);
+        for rule in rules.all().filter(|rule| rule.format == file.format.name) {
+            look.at(rule, environment, &mut found)?;
+        }
+    }
+    for one in &mut found {
+        one.place = steps::unquoted(&one.place.source, one.place.line());
+    }
     Ok(found)
 }
 
@@ -275,6 +303,7 @@ impl<'a> Look<'a> {
             file => Value::from(Serde(&whole)),
             hosts => site.with(format).count() + unread,
             path => files[0].path(),
+            raw => files[0].root.place.source.text.as_str(),
             copies => site.hosts.len(),
             left_out => site.left_out.iter().map(|file| file.path().to_owned()).collect::<Vec<_>>(),
             beside => site.hosts[host].of(format).count(),
@@ -432,10 +461,16 @@ fn place(sections: &[&Item], wanted: &[String]) -> Place {
 
 /// Where a setting stands in a section: the nearest one, and of several the last, which counts.
 fn setting(section: &Item, wanted: &str) -> Option<Place> {
+    let (wanted, part) = wanted.split_once('~').unwrap_or((wanted, ""));
     let mut found: Option<(usize, &Place)> = None;
     section.walk(&mut |path, item| {
         let path = context::key(path);
-        let above = path.strip_suffix(wanted);
+        // `server` also means `server NAME`.
+        let unnamed = path.strip_suffix(&format!("_{}", context::key(&item.name)));
+        let above = unnamed
+            .and_then(|path| path.strip_suffix(wanted))
+            .or(path.strip_suffix(wanted));
+        let above = above.filter(|_| context::key(&item.value).contains(part));
         let depth = above.filter(|above| above.is_empty() || above.ends_with('_'));
         let depth = depth.map(|above| above.matches('_').count());
         if let Some(depth) = depth.filter(|depth| found.is_none_or(|(old, _)| *depth <= old)) {

@@ -2,7 +2,9 @@
 
 use super::{Finding, Rule, Rules};
 use crate::configuration::ansible::{Run, Runs};
-use crate::configuration::source::{Generated, Source};
+use crate::configuration::file::File;
+use crate::configuration::script_index::ScriptIndex;
+use crate::configuration::source::{Generated, Place, Source};
 use crate::configuration::syntax::shape::Shape;
 use minijinja::{Environment, Value, context};
 use std::collections::BTreeSet;
@@ -19,6 +21,8 @@ pub(crate) struct Setup {
     /// The names of all files.
     names: String,
     runs: Runs,
+    /// The files of daemons that have rules but no model.
+    pub(super) unmodelled: Vec<File>,
     /// The variables to which an environment file gives a value.
     pub(super) variables: BTreeSet<String>,
 }
@@ -29,7 +33,10 @@ impl Setup {
         const MAX_BYTES: usize = 4 << 20;
         let (mut files, mut names, mut size) = (Vec::new(), String::new(), 0);
         let mut variables = BTreeSet::new();
+        let mut unmodelled = Vec::new();
         for (source, shape) in tree.sources() {
+            let format = crate::configuration::formats::proxies::recognise(&source, shape);
+            unmodelled.extend(format.map(|format| File::read_as(format, &source)));
             if matches!(shape, Shape::Lines | Shape::Template) {
                 let pairs = source
                     .text
@@ -63,6 +70,7 @@ impl Setup {
             files: Some(files),
             names,
             runs,
+            unmodelled,
             variables,
         }
     }
@@ -77,6 +85,22 @@ impl Setup {
                 text + &step + "\n"
             }))
         })
+    }
+
+    /// Adds `script_text`: the text of the script that a command runs, or nothing if it is not known.
+    pub(super) fn add_filter(&self, environment: &mut Environment<'static>) {
+        let files = self
+            .files
+            .iter()
+            .flatten()
+            .filter(|(_, shape)| *shape == Shape::Script);
+        let files = Vec::from_iter(files.cloned());
+        let index = std::sync::LazyLock::new(move || ScriptIndex::new(files.into_iter()));
+        environment.add_filter("script_text", move |command: Value, path: &str| {
+            let script = index.find(&command.to_string(), path);
+            let lines = script.into_iter().flat_map(|one| steps(one, Shape::Script));
+            Vec::from_iter(lines.map(|(_, line)| line)).join("\n")
+        });
     }
 
     /// Applies the rules `in = "step"`, each at most once to a file.
@@ -181,14 +205,18 @@ fn is_unconditional(source: &Source, task: &str, run: Option<&Run>) -> bool {
         })
 }
 
-/// Its place has a line number but no text, because any word of a command may be a secret.
-fn finding(rule: &Rule, source: &Source, line: usize) -> Finding {
+/// A place with a line number but no text, for lines in which any word may be a secret.
+pub(super) fn unquoted(source: &Source, line: usize) -> Place {
     let mut blank = Generated::new(&source.path, false);
     blank.push("", line);
+    blank.into_source(&source.host, &source.path).whole()
+}
+
+fn finding(rule: &Rule, source: &Source, line: usize) -> Finding {
     Finding {
         code: rule.code.clone(),
         severity: rule.severity,
-        place: blank.into_source(&source.host, &source.path).whole(),
+        place: unquoted(source, line),
         message: rule.text.clone(),
         write: rule.write.clone(),
         mended_by: None,

@@ -25,6 +25,8 @@ pub(super) mod patroni;
 pub(super) mod plain;
 pub(super) mod postgresql;
 pub(super) mod prometheus;
+#[cfg(feature = "files")]
+pub(super) mod proxies;
 pub(super) mod proxmox;
 pub(super) mod proxysql;
 pub(super) mod rabbitmq;

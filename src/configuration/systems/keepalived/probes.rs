@@ -1,13 +1,15 @@
 //! What the health check scripts among the files test. Their names often mislead.
 
-use crate::configuration::intake::{Intake, folder};
+use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{is_loopback, port_of};
+use crate::configuration::script_index::ScriptIndex;
 use crate::configuration::site::File;
 use crate::configuration::source::{Source, file_name};
 use crate::configuration::syntax::shape::is_among;
 use crate::configuration::syntax::shell;
 use crate::configuration::systems::processes;
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -18,16 +20,10 @@ pub const STOPS: &str = "script_stops_keepalived";
 /// A flag of a `vrrp_script` that is defined below a section that tracks it, and so is ignored there.
 pub const LATE: &str = "defined_after_use";
 
-/// Adds [`TESTED`] and flags from the script of that name in the same folder, or else the only one. Takes no files.
+/// Adds [`TESTED`] and flags from the script that each check runs. Takes no files.
 pub fn attach(intake: &mut Intake<'_>) -> Vec<File> {
     let tree = intake.tree;
-    let mut by_name: BTreeMap<&str, BTreeMap<&str, &str>> = BTreeMap::new();
-    for path in tree.hosts.keys() {
-        by_name
-            .entry(file_name(path))
-            .or_default()
-            .insert(folder(path), path);
-    }
+    let scripts = LazyCell::new(|| ScriptIndex::new(tree.sources()));
     let mut cache = BTreeMap::new();
     let files = intake
         .files
@@ -40,21 +36,14 @@ pub fn attach(intake: &mut Intake<'_>) -> Vec<File> {
         let Some(command) = section.get("script") else {
             continue;
         };
-        let path = command.value.split([' ', '"', '\'']).find_map(|word| {
-            let all = by_name
-                .get(file_name(word))
-                .filter(|_| word.contains('/'))?;
-            let only = all.values().next().filter(|_| all.len() == 1);
-            all.get(folder(&command.place.source.path))
-                .or(only)
-                .copied()
-        });
-        let found = path.and_then(|path| {
-            cache
-                .entry(path)
-                .or_insert_with(|| tree.read("", path).map(|script| facts(&script)))
-                .clone()
-        });
+        let found = scripts
+            .find(&command.value, &command.place.source.path)
+            .map(|script| {
+                cache
+                    .entry(Arc::as_ptr(script))
+                    .or_insert_with(|| facts(script))
+                    .clone()
+            });
         let items = found
             .into_iter()
             .flatten()
@@ -92,10 +81,6 @@ fn facts(script: &Arc<Source>) -> Vec<(&'static str, String)> {
     };
     let flags = [
         (STOPS, lines.iter().any(stops)),
-        (
-            "script_finds_itself",
-            lines.iter().any(|line| finds_itself(line, script.name())),
-        ),
         ("script_lacks_variable", lacks_variable(&lines)),
     ];
     let flags = flags.into_iter().filter(|(_, is_set)| *is_set);
@@ -103,22 +88,6 @@ fn facts(script: &Arc<Source>) -> Vec<(&'static str, String)> {
         .map(|(key, _)| (key, "true".to_owned()))
         .chain(tested(script).map(|value| (TESTED, value)))
         .collect()
-}
-
-/// Whether a line searches all command lines for a part of the script's own name.
-fn finds_itself(line: &str, name: &str) -> bool {
-    let stages = Vec::from_iter(line.split('|').map(str::trim));
-    let [list, search, rest @ ..] = &stages[..] else {
-        return false;
-    };
-    let pattern = search
-        .strip_prefix("grep ")
-        .map(|word| word.trim_matches(['"', '\'']));
-    (list.ends_with("ps -ef") || list.ends_with("ps aux"))
-        && pattern.is_some_and(|word| name.contains(word))
-        && rest
-            .iter()
-            .all(|stage| *stage == "grep -v grep" || stage.starts_with("wc "))
 }
 
 /// Whether the URL of a request has a `${VARIABLE}` that the script neither sets nor can have loaded.

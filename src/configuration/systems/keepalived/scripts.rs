@@ -69,15 +69,20 @@ pub fn write(
             .or_else(|| passes(draft, tested?, machines));
         ok.map(|ok| (command.place.to_string(), ok))
     };
-    let mut found = None;
+    let (mut found, mut others) = (None, Vec::new());
     for (tracked, script) in &scripts {
         match looks_at(draft, script) {
             Some(looks) if found.is_none() => found = Some((*tracked, *script, looks)),
-            _ => {
-                let name = &script.name;
-                draft.assume_about("keepalived-script", name);
-            }
+            _ => others.push(&script.name),
         }
+    }
+    // Without any known check, the model keeps the address on a host whose service is down.
+    let key = match found {
+        Some(_) => "keepalived-script",
+        None => "keepalived-check-unknown",
+    };
+    for name in others {
+        draft.assume_about(key, name);
     }
     let Some((tracked, script, (place, ok))) = found else {
         return;
