@@ -191,10 +191,19 @@ impl<'a> Plays<'a> {
                 .next()
                 .is_some()
         });
-        let mut names = [name.rsplit('/').next(), name.rsplit('.').next()]
-            .into_iter()
-            .flatten();
-        near.or_else(|| names.find_map(|name| Some((*self.roles.get(name)?).to_owned())))
+        let short = file_name(name).rsplit('.').next()?;
+        // A role from Galaxy is often kept under the name of its repository.
+        let names = [
+            file_name(name),
+            short,
+            &format!("ansible-role-{short}"),
+            &format!("ansible-{short}"),
+        ];
+        near.or_else(|| {
+            names
+                .iter()
+                .find_map(|name| Some((*self.roles.get(name)?).to_owned()))
+        })
     }
 
     fn role_variables(&self, role: &str, kind: &str) -> Option<Variables> {
@@ -250,8 +259,18 @@ impl<'a> Plays<'a> {
     /// Looks for a file where Ansible does; `kind` is its usual folder.
     fn find(&self, at: Position<'_>, kind: &str, name: &str) -> Option<Arc<Source>> {
         self.project.spend(STEP)?;
-        let bases = [at.role, folder(&at.source.path), at.playbook].into_iter();
-        let paths = bases.flat_map(|base| [joined(&joined(base, kind), name), joined(base, name)]);
+        let mut bases = vec![at.role, folder(&at.source.path), at.playbook];
+        // An absolute path is that of the author's copy of the project.
+        let name = match name.starts_with(['/', '~']) {
+            true => {
+                bases.push(folder(at.playbook));
+                file_name(name)
+            }
+            false => name,
+        };
+        let paths = bases
+            .into_iter()
+            .flat_map(|base| [joined(&joined(base, kind), name), joined(base, name)]);
         let mut paths =
             paths.flat_map(|path| ["", ".yml", ".yaml"].map(|suffix| format!("{path}{suffix}")));
         let source = paths.find_map(|path| self.tree.read("", &path))?;
@@ -346,7 +365,12 @@ impl<'a> Plays<'a> {
                         }
                     }
                 }
-                module @ ("template" | "copy") if !is_local => {
+                module @ ("template" | "copy")
+                    if !is_local
+                        && arguments
+                            .get("remote_src")
+                            .is_none_or(|value| value == false || value == "no") =>
+                {
                     scopes.iter().for_each(|scope| {
                         _ = self.install(module == "template", arguments, scope, at)
                     });

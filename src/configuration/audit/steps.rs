@@ -7,11 +7,13 @@ use crate::configuration::script_index::ScriptIndex;
 use crate::configuration::source::{Generated, Place, Source};
 use crate::configuration::syntax::shape::Shape;
 use minijinja::{Environment, Value, context};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The most steps on which one rule is tried, because each may search all text.
 const MAX_TRIED: usize = 100;
+/// The longest value of a variable that is filled in.
+const MAX_CONSTANT: usize = 100;
 
 /// The scripts, playbooks, programs and documents among the input.
 #[derive(Default)]
@@ -121,7 +123,7 @@ impl Setup {
                     raw => source.text.as_str(),
                     cluster => cluster.clone(),
                 };
-                files.push((source, steps, around));
+                files.push((source, constants(&steps), steps, around));
             }
         }
         let mut found = Vec::new();
@@ -129,7 +131,7 @@ impl Setup {
             let when = environment.compile_expression(&rule.when);
             let when = when.map_err(|error| format!("rule {}: {error:#}", rule.code))?;
             let mut room = MAX_TRIED;
-            for (source, steps, around) in &files {
+            for (source, constants, steps, around) in &files {
                 let candidates = steps
                     .iter()
                     .filter(|(_, step)| rule.at.iter().any(|part| step.contains(part.as_str())));
@@ -140,7 +142,7 @@ impl Setup {
                     let arguments = run.iter().flat_map(|run| &run.arguments);
                     let context = context! {
                         it => step.as_str(),
-                        filled => arguments.fold(step.clone(), |text, one| text + "\n" + &normalised(one)),
+                        filled => arguments.fold(with_constants(step, constants), |text, one| text + "\n" + &normalised(one)),
                         parallel => run.map_or(0, |run| run.parallel),
                         always => is_unconditional(source, step, run),
                         ..around.clone()
@@ -176,6 +178,36 @@ fn steps(source: &Source, shape: Shape) -> Vec<(usize, String)> {
         }
     }
     found
+}
+
+/// The variables of a script. One has a value only if it is assigned once, with a plain word.
+type Constants = BTreeMap<String, Option<String>>;
+
+fn constants(steps: &[(usize, String)]) -> Constants {
+    let mut all = Constants::new();
+    for (_, step) in steps {
+        if let Some((name, value)) = step.trim_start_matches("export ").split_once('=') {
+            let is_constant = value.len() <= MAX_CONSTANT
+                && !value.contains(['$', '`', ' '])
+                && !all.contains_key(name);
+            all.insert(name.to_owned(), is_constant.then(|| value.to_owned()));
+        }
+    }
+    all
+}
+
+fn with_constants(step: &str, constants: &Constants) -> String {
+    let mut parts = step.split('$');
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |text, part| {
+        let end = part.find(|c: char| !c.is_alphanumeric() && c != '_');
+        let braced = part.strip_prefix('{').and_then(|rest| rest.split_once('}'));
+        let (name, rest) = braced.unwrap_or(part.split_at(end.unwrap_or(part.len())));
+        match constants.get(name) {
+            Some(Some(value)) => text + value + rest,
+            _ => text + "$" + part,
+        }
+    })
 }
 
 /// Whether a task runs whatever the state of the cluster, in a playbook that is not meant for repairs.

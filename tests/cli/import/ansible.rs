@@ -221,3 +221,18 @@ fn a_restart_is_reported_only_if_several_hosts_run_it_at_once() {
         assert_eq!(case.findings().contains(&"Q3701"), is_reported, "{name}");
     }
 }
+
+#[test]
+fn roles_and_templates_are_found_under_the_names_that_repositories_give_them() {
+    let task = "- template: src=/srv/project/vip.j2 dest=/etc/keepalived/keepalived.conf\n  name: Install\n";
+    let case = Case::of(
+        "ansible-moved",
+        &[
+            ("inventory", RANKED),
+            ("site.yml", "- hosts: lb\n  roles: [example.vip]\n"),
+            ("roles/ansible-role-vip/tasks/main.yml", task),
+            ("templates/vip.j2", &router("{{ rank }}")),
+        ],
+    );
+    assert_eq!(settings(&case, "priority"), ["vip.j2:4=1", "vip.j2:4=2"]);
+}
