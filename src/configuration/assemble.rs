@@ -2,6 +2,7 @@
 
 use super::assumption::Assumption;
 use super::compose;
+use super::declared::Declared;
 use super::hints::Hints;
 use super::intake::{Intake, Tree};
 use super::placement;
@@ -15,13 +16,14 @@ pub(crate) fn site(
     files: Vec<File>,
     tree: &Tree<'_>,
     hints: &Hints,
-) -> (Site, Vec<Assumption>, ansible::Runs) {
+) -> (Site, Vec<Assumption>, ansible::Runs, Declared) {
     let mut intake = Intake {
         tree,
         hints,
         files,
         left_out: Vec::new(),
         assumptions: Vec::new(),
+        declared: Declared::default(),
     };
     let deployment = ansible::deploy(&mut intake);
     includes::follow(&mut intake);
@@ -44,7 +46,7 @@ pub(crate) fn site(
     includes::report_missing(&mut intake);
     unread::report(&mut intake, &deployment.names);
     let site = Site::by_host(intake.files, intake.left_out);
-    (site, intake.assumptions, deployment.runs)
+    (site, intake.assumptions, deployment.runs, intake.declared)
 }
 
 impl Site {

@@ -194,7 +194,7 @@ pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hin
     for path in paths.iter().chain(hosts.iter().map(|(_, path)| path)) {
         add_referenced(&path.to_string_lossy(), hints, &mut tree, &mut files);
     }
-    let (mut site, assumptions, runs) = assemble::site(files, &tree, hints);
+    let (mut site, assumptions, runs, declared) = assemble::site(files, &tree, hints);
     site.unread = unread;
     // A container may mount any name, and a file may include it.
     for file in site.files() {
@@ -206,7 +206,7 @@ pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hin
         why: Diagnostic::note("skip-left-over"),
     }));
     Gathered {
-        setup: Setup::of(&tree, runs),
+        setup: Setup::of(&tree, runs).with_manifests(declared),
         site,
         assumptions,
         skipped,

@@ -1,6 +1,7 @@
 //! The files of a cluster between discovery and the site, while each is assigned to its host.
 
 use super::assumption::Assumption;
+use super::declared::Declared;
 use super::file::File;
 use super::hints::Hints;
 use super::source::{Source, file_name};
@@ -53,6 +54,7 @@ pub(crate) struct Intake<'a> {
     /// Files that no container is given, although one runs their daemon.
     pub left_out: Vec<File>,
     pub assumptions: Vec<Assumption>,
+    pub declared: Declared,
 }
 
 impl Intake<'_> {

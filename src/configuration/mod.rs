@@ -12,6 +12,7 @@ pub(crate) mod assumption;
 pub mod audit;
 mod compose;
 mod container;
+mod declared;
 pub(crate) mod disclosure;
 #[cfg(feature = "files")]
 pub(crate) mod discovery;

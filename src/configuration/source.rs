@@ -99,6 +99,13 @@ impl Source {
         Place::new(self, 0..self.text.len())
     }
 
+    /// The place of a line without its text, which a finding therefore does not quote.
+    pub(crate) fn unquoted(&self, line: usize) -> Place {
+        let mut blank = Generated::new(&self.path, false);
+        blank.push("", line);
+        blank.into_source(&self.host, &self.path).whole()
+    }
+
     /// The name under which its daemon finds it.
     pub fn name(&self) -> &str {
         file_name(self.installed_path())

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The files that a data folder may have. Any other would be ignored without notice.
-const DATA_FILES: [&str; 10] = [
+const DATA_FILES: [&str; 11] = [
     "advice.toml",
     "audit.toml",
     "circumstances.toml",
@@ -17,6 +17,7 @@ const DATA_FILES: [&str; 10] = [
     "keywords.toml",
     "operations.toml",
     "parameters.toml",
+    "schema.toml",
     "template.jinja",
     "words.toml",
 ];

@@ -9,6 +9,7 @@ mod context;
 mod identity;
 pub(super) mod keywords;
 mod language;
+mod manifests;
 pub(crate) mod model_rules;
 mod patterns;
 mod rules;
@@ -119,10 +120,12 @@ pub(crate) fn findings_with(
     }
     found.extend(of_unmodelled(site, setup, rules, &around, &environment)?);
     found.extend(agree::findings(site, rules));
+    manifests::add(&mut found, rules, setup, &environment)?;
     found.sort_by(|a, b| {
         let key = |one: &Finding| {
             (
                 one.place.source.path.clone(),
+                one.place.line(),
                 one.place.span.start,
                 one.code.clone(),
             )
@@ -145,6 +148,7 @@ pub(crate) fn findings_with(
     found.dedup_by(|a, b| {
         a.code == b.code
             && a.place.span == b.place.span
+            && a.place.line() == b.place.line()
             && a.place.source.path == b.place.source.path
     });
     certainty::demote_uncertain(&mut found);

@@ -147,6 +147,10 @@ struct Daemon {
     merges: Vec<String>,
     /// Parts of the messages of the syntax errors that stop it.
     refuses: Vec<String>,
+    /// The rules of other formats that hold for the settings in its pods.
+    borrows: String,
+    /// Those that hold only if all settings of the pods are known.
+    borrows_if_complete: String,
     /// The rule that reports its only instance as a single point of failure.
     #[cfg_attr(not(feature = "files"), allow(dead_code))]
     single_instance: Option<String>,
@@ -218,6 +222,14 @@ impl Rules {
             .collect::<Result<Vec<File>, _>>()?;
         files.sort_by_key(|file| file.order.unwrap_or(u32::MAX));
         Ok(Rules::of_files(files))
+    }
+
+    /// Whether a daemon's rule is valid for its settings in pods.
+    pub(super) fn holds_in_pods(&self, code: &str, is_partial: bool) -> bool {
+        let has = |list: &str| list.split_whitespace().any(|one| one == code);
+        self.daemons
+            .values()
+            .any(|one| has(&one.borrows) || !is_partial && has(&one.borrows_if_complete))
     }
 
     /// Reads rules.

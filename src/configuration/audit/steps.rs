@@ -2,9 +2,10 @@
 
 use super::{Finding, Rule, Rules};
 use crate::configuration::ansible::{Run, Runs};
+use crate::configuration::declared::Declared;
 use crate::configuration::file::File;
 use crate::configuration::script_index::ScriptIndex;
-use crate::configuration::source::{Generated, Place, Source};
+use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::shape::Shape;
 use minijinja::{Environment, Value, context};
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,6 +24,7 @@ pub(crate) struct Setup {
     /// The names of all files.
     names: String,
     runs: Runs,
+    pub(super) declared: Declared,
     /// The files of daemons that have rules but no model.
     pub(super) unmodelled: Vec<File>,
     /// The variables to which an environment file gives a value.
@@ -72,8 +74,27 @@ impl Setup {
             files: Some(files),
             names,
             runs,
+            declared: Declared::default(),
             unmodelled,
             variables,
+        }
+    }
+
+    #[cfg(feature = "files")]
+    pub fn with_manifests(self, declared: Declared) -> Setup {
+        Setup { declared, ..self }
+    }
+
+    /// Its files and the scripts of some pods.
+    pub(super) fn with_scripts(&self, scripts: impl Iterator<Item = Arc<Source>>) -> Setup {
+        let scripts = scripts.map(|one| (one, Shape::Script));
+        Setup {
+            files: self
+                .files
+                .as_ref()
+                .map(|own| own.iter().cloned().chain(scripts).collect()),
+            names: self.names.clone(),
+            ..Setup::default()
         }
     }
 
@@ -239,9 +260,7 @@ fn is_unconditional(source: &Source, task: &str, run: Option<&Run>) -> bool {
 
 /// A place with a line number but no text, for lines in which any word may be a secret.
 pub(super) fn unquoted(source: &Source, line: usize) -> Place {
-    let mut blank = Generated::new(&source.path, false);
-    blank.push("", line);
-    blank.into_source(&source.host, &source.path).whole()
+    source.unquoted(line)
 }
 
 fn finding(rule: &Rule, source: &Source, line: usize) -> Finding {

@@ -6,6 +6,8 @@ mod project;
 mod run;
 mod service;
 
+pub(super) use service::daemon_files;
+
 use super::container::words_of;
 use super::file::File;
 use super::formats::compose::{self, SERVICE};

@@ -6,10 +6,11 @@ use crate::configuration::container::{Container, embedded, programs_in, split, w
 use crate::configuration::file::File;
 use crate::configuration::formats::compose::{self, AUXILIARY, BASE_IMAGE, SERVICE};
 use crate::configuration::item::Item;
-use crate::configuration::source::file_name;
+use crate::configuration::source::{Source, file_name};
 use crate::configuration::{scripts, systems};
 use crate::data::import::{self, Containers};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// The containers of one service.
 pub const MAX_REPLICAS: usize = 64;
@@ -82,10 +83,7 @@ pub fn members(
         fill_slot(&mut item, &slot.to_string());
         let mut container = container(&item);
         mounts.fill(&mut container, project, &item, &image);
-        let mut derived = systems::from_container(&container);
-        if add_written(&mut container, &derived) {
-            derived = systems::from_container(&container);
-        }
+        let mut derived = derive(&mut container);
         if is_job || is_auxiliary(&container, &item) {
             item.items.push(Item::at(AUXILIARY, "true", &item.place));
             // What it does to the cluster counts, but not what its image would otherwise run.
@@ -106,6 +104,38 @@ pub fn members(
         found.push(Member { item, files });
     }
     found
+}
+
+/// The files of the daemons of a service that mounts these files, and its scripts.
+pub fn daemon_files(service: &Item, mounted: &[Arc<Source>]) -> (Vec<File>, Vec<Arc<Source>>) {
+    let mut container = container(service);
+    for source in mounted {
+        match File::read(source) {
+            Some(file) => container.files.push(file),
+            None => {
+                // Readers of scripts count lines from the start of the text.
+                let padding = "\n".repeat(source.whole().line().saturating_sub(1));
+                container
+                    .scripts
+                    .push(Source::new("", &source.path, padding + &source.text));
+            }
+        }
+    }
+    if !is_auxiliary(&container, service) {
+        for file in derive(&mut container) {
+            add_derived(&mut container.files, file);
+        }
+    }
+    (container.files, container.scripts)
+}
+
+/// The files that would say the same as the variables, command and scripts of a container.
+fn derive(container: &mut Container) -> Vec<File> {
+    let derived = systems::from_container(container);
+    match add_written(container, &derived) {
+        true => systems::from_container(container),
+        false => derived,
+    }
 }
 
 /// Adds the files that its scripts write with its own variables, unless a system has read them there.

@@ -27,7 +27,7 @@ pub fn is_kustomization(name: &str) -> bool {
     ["kustomization.yaml", "kustomization.yml", "Kustomization"].contains(&name)
 }
 
-/// A document that cannot be parsed becomes an item `unread`. It is not reported as a syntax error,
+/// A document that cannot be parsed becomes an item `unread`. It is a finding only for wrong indentation,
 /// because kubectl's parser is more lenient and many manifests pass through `envsubst` first.
 fn read(source: &Arc<Source>) -> Reading {
     let (mut found, mut size) = (Vec::new(), 0);
@@ -48,11 +48,24 @@ fn read(source: &Arc<Source>) -> Reading {
         size += relocate(&mut items, &|inner| {
             Place::new(source, span.start + inner.start..span.start + inner.end)
         });
-        if problems
+        if let Some(problem) = problems
             .iter()
-            .any(|one| !one.message.starts_with("duplicate"))
+            .find(|one| !one.message.starts_with("duplicate"))
         {
-            found.push(unread);
+            let is_certain = [
+                "mapping values are not allowed",
+                "did not find expected key",
+                "did not find expected '-'",
+            ]
+            .iter()
+            .any(|part| problem.message.contains(part))
+                && !["{{", "{%", "${", "<%", "..."]
+                    .iter()
+                    .any(|mark| text.contains(mark));
+            let place = source.unquoted(unread.place.line() + problem.place.line() - 1);
+            found.push(unread.with(Vec::from_iter(
+                is_certain.then(|| Item::at("invalid_yaml", "", &place)),
+            )));
             continue;
         }
         let objects = match items.iter().any(|item| item.key == "items") {

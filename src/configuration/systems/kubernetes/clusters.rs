@@ -12,7 +12,7 @@ use crate::data::import::{self, Containers};
 use std::collections::BTreeMap;
 
 /// Words that tell the workloads of one cluster apart.
-const ROLES: &str = "master primary leader source slave slaves replica replicas secondary follower standby \
+const ROLES: &str = "master primary leader source slave slaves replica replicas secondary follower standby worker \
     read arbiter arb garb garbd sentinels controller controllers broker brokers node server seed \
     deployment deploy statefulset sts rc";
 /// Images that can promote a replica, and whose settings are not read.

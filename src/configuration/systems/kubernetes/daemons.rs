@@ -80,7 +80,12 @@ static DAEMONS: [Daemon; 9] = [
         name: "mysql",
         words: "mysql mysqld mariadb percona galera xtradb pxc",
         ports: "3306",
-        joins: &["master_host", "source_host", "replication_mode"],
+        joins: &[
+            "master_host",
+            "source_host",
+            "replication_mode",
+            "mysql_replication_user",
+        ],
     },
 ];
 

@@ -1,20 +1,25 @@
 //! Kubernetes. [`summary`] reduces all manifests to items about nodes, workloads and the replicated
-//! systems that run in pods. [`scenario`] and the audit rules read only these, so the rest of a
+//! systems that run in pods. [`scenario`] reads only these, and no finding quotes what [`inspection`]
+//! gives to the audit, so the rest of a
 //! manifest, with its secrets, never reaches an output.
 
 mod balancers;
 mod clusters;
 mod control_plane;
 mod daemons;
+mod inspection;
 mod kustomize;
 mod nodes;
 mod objects;
 mod operators;
 mod parameters;
+mod pods;
 mod protocols;
+mod references;
 mod risks;
 mod scenario;
 mod scheduling;
+mod schema;
 mod settings;
 mod static_pods;
 mod summary;

@@ -105,7 +105,7 @@ pub(super) fn share_namespace(a: &Item, b: &Item) -> bool {
     a == b
         || [a, b]
             .iter()
-            .any(|name| name.is_empty() || name.contains(['$', '{', '<']))
+            .any(|name| name.is_empty() || is_unfilled(name))
 }
 
 pub(super) fn label<'a>(object: &'a Item, key: &str) -> Option<&'a str> {
@@ -162,5 +162,42 @@ impl Doubts {
             let named = Vec::from_iter(names.into_iter().take(MAX_NAMED).chain(more));
             (key, named.join(", "))
         })
+    }
+}
+
+/// Whether a tool or a person is meant to fill a text in.
+pub(super) fn is_unfilled(text: &str) -> bool {
+    text.contains(['$', '{', '<', '%']) || text.contains("__")
+}
+
+/// A quantity such as `512Mi` or `100m` as a number.
+pub(super) fn bytes(quantity: &str) -> Option<f64> {
+    let number = quantity.trim_end_matches(char::is_alphabetic);
+    let unit = &quantity[number.len()..];
+    let power = |units: [&str; 6], base: f64| {
+        let power = units.iter().position(|one| *one == unit)?;
+        Some(std::iter::repeat_n(base, power).product::<f64>())
+    };
+    let factor = power(["", "k", "M", "G", "T", "P"], 1000.0)
+        .or_else(|| power(["", "Ki", "Mi", "Gi", "Ti", "Pi"], 1024.0))
+        .or((unit == "m").then_some(0.001))?;
+    Some(number.parse::<f64>().ok()? * factor)
+}
+
+/// The place of a line of the value at `place`. Only a literal block or a whole file has lines of its own.
+pub(super) fn line_at(place: &Place, index: usize) -> Place {
+    let Place { source, span } = place;
+    let after = source.text[span.end..]
+        .strip_prefix(':')
+        .map(str::trim_start);
+    let before = source.text[..span.start]
+        .trim_end()
+        .trim_end_matches(['-', '+']);
+    if after.is_some_and(|rest| rest.starts_with('|')) {
+        source.unquoted(place.line() + 1 + index)
+    } else if before.ends_with('|') || span.len() == source.text.len() {
+        source.unquoted(place.line() + index)
+    } else {
+        place.clone()
     }
 }

@@ -276,6 +276,7 @@ impl<'a> Resource<'a, '_> {
         for path in [
             "postgresql.synchronous",
             "postgresql.parameters.fsync",
+            "postgresql.parameters.synchronous_commit",
             "failoverDelay",
             "smartShutdownTimeout",
         ] {
@@ -314,6 +315,7 @@ impl<'a> Resource<'a, '_> {
         );
         settings.add_all(option("enable_patroni_failsafe_mode"));
         settings.add_all(spec.get("patroni"));
+        settings.add_all(spec.field("postgresql.parameters"));
         if spec.word("enableConnectionPooler") == "true" && !spec.has("connectionPooler") {
             let defaults = Item::at("connectionPooler", "", &spec.place);
             self.add_proxy(&defaults, "numberOfInstances", 2);

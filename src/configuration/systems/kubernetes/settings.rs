@@ -1,7 +1,7 @@
 //! What a pod tells its daemon. Pods usually assemble their configuration in a start script, so
 //! variables, arguments, ConfigMaps and scripts are all searched alike, as lines of words.
 
-use super::objects::{Fields, Objects};
+use super::objects::{Fields, Objects, line_at};
 use crate::configuration::item::Item;
 use crate::configuration::source::Place;
 
@@ -96,7 +96,7 @@ impl Settings {
                 };
                 plain.push(' ');
             }
-            self.lines.push((plain, place.clone()));
+            self.lines.push((plain, line_at(place, index)));
         }
     }
 

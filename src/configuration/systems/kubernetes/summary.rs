@@ -3,13 +3,18 @@
 use super::daemons::has_word;
 use super::objects::{Doubts, Fields, Objects, is_production, short};
 use super::workloads::{self, Workload};
-use super::{balancers, clusters, kustomize, nodes, operators, scheduling, static_pods};
+use super::{
+    balancers, clusters, inspection, kustomize, nodes, operators, pods, scheduling, static_pods,
+};
+use crate::configuration::declared::Field;
 use crate::configuration::formats::kubernetes::FORMAT;
 use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
+use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::is_among;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// Objects are matched against each other, so their number is limited.
 const MAX_OBJECTS: usize = 5000;
@@ -26,13 +31,14 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
             .files
             .extract_if(.., |file| file.format.name == FORMAT.name),
     );
-    let mut all = Vec::new();
+    let (mut all, mut invalid) = (Vec::new(), Vec::new());
     for object in files
         .iter_mut()
         .flat_map(|file| std::mem::take(&mut file.root.items))
     {
         if object.key == "unread" {
             doubts.assume_about("kubernetes-unread", &object.place);
+            invalid.extend(object.items);
         } else if let Some(file) = static_pods::read(&object) {
             intake.files.push(file);
         } else if all.len() == MAX_OBJECTS {
@@ -41,11 +47,13 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
             all.push(object);
         }
     }
-    let all = distinct(kustomize::build(all, intake.tree, &mut doubts), &mut doubts);
+    let mut all = kustomize::build(all, intake.tree, &mut doubts);
+    pods::add_created_maps(&mut all, intake.tree);
+    let all = distinct(all, &mut invalid, &mut doubts);
     let objects = Objects::new(&all);
     let mut facts = machines(&objects, &mut doubts);
     let mut found = read_workloads(&all, &objects, &mut doubts);
-    adopt_files(intake, &mut files, &mut found, &mut doubts);
+    let adopted = adopt_files(intake, &mut files, &mut found, &mut doubts);
     for workload in &mut found {
         workloads::classify(workload, &objects);
         workloads::locate(workload, &objects);
@@ -58,6 +66,11 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
     }
     clusters::report_proxies(&found, &objects, &mut doubts);
     facts.extend(clusters::gather(found, &objects, &mut doubts));
+    intake.declared = inspection::declare(&all, &objects, &facts, &adopted);
+    let invalid = invalid
+        .into_iter()
+        .map(|one| (Field::of(one), minijinja::context! {}));
+    intake.declared.objects.extend(invalid);
     balancers::read_init(intake);
     nodes::survey(intake, &mut facts);
     for (key, names) in doubts.joined() {
@@ -110,8 +123,9 @@ fn is_same(a: &Item, b: &Item) -> bool {
         && a.items.iter().zip(&b.items).all(|(a, b)| is_same(a, b))
 }
 
-/// Keeps one of the objects that have the same kind, namespace and name.
-fn distinct(mut all: Vec<Item>, doubts: &mut Doubts) -> Vec<Item> {
+/// Keeps one of the objects that have the same kind, namespace and name. Notes in `invalid` where one
+/// file has two of them.
+fn distinct(mut all: Vec<Item>, invalid: &mut Vec<Item>, doubts: &mut Doubts) -> Vec<Item> {
     // A patch has no image, and must not displace the object that it is for.
     all.sort_by_cached_key(|one| {
         (
@@ -136,6 +150,18 @@ fn distinct(mut all: Vec<Item>, doubts: &mut Doubts) -> Vec<Item> {
         };
         let key = [class, namespace.unwrap_or_default(), object.id()].map(str::to_owned);
         let at = *index.entry(key).or_insert(kept.len());
+        if kept.get(at).is_some_and(|first| {
+            first.place.source.path == object.place.source.path
+                && first.word("kind") == kind
+                && !first.id().is_empty()
+                && !is_same(first, &object)
+        }) {
+            invalid.push(Item::at(
+                "repeated_object",
+                &short(object.id()),
+                &object.place,
+            ));
+        }
         match kept.get(at) {
             None => kept.push(object),
             Some(first)
@@ -244,22 +270,24 @@ fn read_workloads<'a>(
 }
 
 /// A daemon's file beside manifests that run this daemon is built into its image or a ConfigMap, and
-/// describes no further machine.
+/// describes no further machine. Returns these files, each with the name of its workload.
 fn adopt_files(
     intake: &mut Intake<'_>,
     adopted: &mut Vec<File>,
     workloads: &mut [Workload<'_>],
     doubts: &mut Doubts,
-) {
+) -> Vec<(String, Arc<Source>)> {
+    let mut sources = Vec::new();
     if workloads.iter().all(|one| one.facts.has("add_on")) {
-        return;
+        return sources;
     }
     if let Some(file) = intake
         .files
         .iter()
         .find(|file| file.format.name == "compose")
     {
-        return doubts.assume_about("kubernetes-and-compose", file.root.place.source.name());
+        doubts.assume_about("kubernetes-and-compose", file.root.place.source.name());
+        return sources;
     }
     intake.files.retain(|file| {
         let (source, format) = (&file.root.place.source, file.format.name);
@@ -276,6 +304,7 @@ fn adopt_files(
             if has_word(format, one.daemon.map_or(one.system, |daemon| daemon.words)) {
                 is_adopted = true;
                 if one.daemon.is_some() {
+                    sources.push((one.object.id().to_owned(), Arc::clone(source)));
                     for text in [&source.text].into_iter().chain(included.values().copied()) {
                         one.settings.add("", text, &one.object.place);
                     }
@@ -288,4 +317,5 @@ fn adopt_files(
         }
         !is_adopted
     });
+    sources
 }
