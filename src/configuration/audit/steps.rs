@@ -21,6 +21,8 @@ const MAX_CONSTANT: usize = 100;
 pub(crate) struct Setup {
     /// None if they are not all known, so that nothing follows from what they omit.
     files: Option<Vec<(Arc<Source>, Shape)>>,
+    /// The files from which an application may take the addresses of its servers.
+    settings: Vec<(Arc<Source>, Shape)>,
     /// The names of all files.
     names: String,
     runs: Runs,
@@ -38,7 +40,16 @@ impl Setup {
         let (mut files, mut names, mut size) = (Vec::new(), String::new(), 0);
         let mut variables = BTreeSet::new();
         let mut unmodelled = Vec::new();
+        let (mut settings, mut room) = (Vec::new(), MAX_BYTES);
         for (source, shape) in tree.sources() {
+            if matches!(
+                shape,
+                Shape::Lines | Shape::Yaml | Shape::Compose | Shape::Manifest
+            ) && source.text.len() <= room
+            {
+                room -= source.text.len();
+                settings.push((source.clone(), shape));
+            }
             let format = crate::configuration::formats::proxies::recognise(&source, shape);
             unmodelled.extend(format.map(|format| File::read_as(format, &source)));
             if matches!(shape, Shape::Lines | Shape::Template) {
@@ -72,6 +83,7 @@ impl Setup {
         }
         Setup {
             files: Some(files),
+            settings,
             names,
             runs,
             declared: Declared::default(),
@@ -126,7 +138,7 @@ impl Setup {
         });
     }
 
-    /// Applies the rules `in = "step"`, each at most once to a file.
+    /// Applies the rules `in = "step"` and `in = "line"`, each at most once to a file.
     pub(super) fn findings(
         &self,
         rules: &Rules,
@@ -134,8 +146,8 @@ impl Setup {
         cluster: &Value,
     ) -> Result<Vec<Finding>, String> {
         let mut files = Vec::new();
-        for (source, shape) in self.files.iter().flatten() {
-            if matches!(shape, Shape::Script | Shape::Playbook) {
+        for (source, shape) in self.files.iter().flatten().chain(&self.settings) {
+            if *shape != Shape::Document {
                 let steps = steps(source, *shape);
                 let around = context! {
                     script => Vec::from_iter(steps.iter().map(|(_, step)| step.as_str())).join("\n"),
@@ -144,15 +156,22 @@ impl Setup {
                     raw => source.text.as_str(),
                     cluster => cluster.clone(),
                 };
-                files.push((source, constants(&steps), steps, around));
+                let has_steps = matches!(shape, Shape::Script | Shape::Playbook);
+                files.push((source, constants(&steps), steps, around, has_steps));
             }
         }
         let mut found = Vec::new();
-        for rule in rules.all().filter(|rule| rule.format == "step") {
+        for rule in rules
+            .all()
+            .filter(|rule| ["step", "line"].contains(&rule.format.as_str()))
+        {
             let when = environment.compile_expression(&rule.when);
             let when = when.map_err(|error| format!("rule {}: {error:#}", rule.code))?;
             let mut room = MAX_TRIED;
-            for (source, constants, steps, around) in &files {
+            let searched = files
+                .iter()
+                .filter(|(.., has_steps)| *has_steps || rule.format == "line");
+            for (source, constants, steps, around, _) in searched {
                 let candidates = steps
                     .iter()
                     .filter(|(_, step)| rule.at.iter().any(|part| step.contains(part.as_str())));

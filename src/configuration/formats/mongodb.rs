@@ -52,7 +52,11 @@ pub const REPLICA_SET: Format = Format {
 };
 
 /// Section, key and option.
-const OPTIONS: [(&str, &str, &str); 8] = [
+const OPTIONS: [(&str, &str, &str); 12] = [
+    ("replication", "oplogSizeMB", "oplogSize"),
+    ("security", "keyFile", "keyFile"),
+    ("security", "authorization", "auth"),
+    ("storage", "engine", "storageEngine"),
     ("replication", "replSetName", "replSet"),
     ("replication", "replSet", "replSet"),
     ("net", "port", "port"),

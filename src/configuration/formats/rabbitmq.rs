@@ -36,6 +36,8 @@ fn is(looks: &Looks<'_>) -> bool {
         "listeners.ssl.default",
         "loopback_users.guest",
         "default_queue_type",
+        "management.load_definitions",
+        "load_definitions",
     ];
     looks.directive(&keys)
         || ["rabbitmq.conf", "rabbitmq-env.conf"].contains(&looks.name)
@@ -90,6 +92,7 @@ pub fn terms(text: &str, whole: &Place) -> Vec<Item> {
         "cluster_nodes",
         "cluster_partition_handling",
         "net_ticktime",
+        "vm_memory_high_watermark",
         "peer_discovery_backend",
     ] {
         let Some(start) = text.find(key) else {
@@ -108,7 +111,7 @@ pub fn terms(text: &str, whole: &Place) -> Vec<Item> {
     items
 }
 
-/// Reads only the types of queues: the rest of the file has credentials.
+/// Reads only the types and durability of queues: the rest of the file has credentials.
 fn definitions(source: &Arc<Source>) -> Reading {
     let all = literals::document(&source.text, &source.whole());
     let types = all.iter().filter_map(|item| {
@@ -132,5 +135,13 @@ fn definitions(source: &Arc<Source>) -> Reading {
         };
         Some(Item::at("queue_type", kind, &origin.place))
     });
-    (types.collect(), Vec::new())
+    let mut items: Vec<Item> = types.collect();
+    let queues = all.iter().filter(|item| item.is("queues"));
+    let flags = queues.filter_map(|queue| queue.get("durable"));
+    items.extend(
+        flags
+            .filter(|flag| flag.value == "false")
+            .map(|flag| Item::at("transient", "true", &flag.place)),
+    );
+    (items, Vec::new())
 }

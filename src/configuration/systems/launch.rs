@@ -145,12 +145,16 @@ pub fn setup_file(format: &'static Format, items: Vec<Item>) -> Vec<File> {
     Vec::from_iter(place.map(|place| File::derived(format, &place, items)))
 }
 
-/// Fills in the variables that a shell script assigns, in items that were read from its text.
+/// Fills in the variables that a shell script or JavaScript assigns, in items that were read from its text.
 pub fn fill_assigned(items: &mut [Item], script: &str) {
-    let lines = script
-        .lines()
-        .map(|line| line.trim().trim_start_matches("export "));
-    let values: HashMap<&str, &str> = lines.filter_map(|line| line.split_once('=')).collect();
+    let assignments = script.lines().filter_map(|line| {
+        let (name, value) = line.trim().split_once('=')?;
+        Some(match name.split_once(' ') {
+            Some(("export" | "var" | "let" | "const", name)) => (name.trim(), value.trim()),
+            _ => (name, value),
+        })
+    });
+    let values: HashMap<&str, &str> = assignments.collect();
     let lookup = |name: &str| {
         let value = values
             .get(name)

@@ -40,7 +40,7 @@ pub const SYSTEM: System = System {
     ..System::named(NAME)
 };
 
-const OPTIONS: [&str; 9] = [
+const OPTIONS: [&str; 19] = [
     "replSet",
     "port",
     "bind_ip",
@@ -50,6 +50,16 @@ const OPTIONS: [&str; 9] = [
     "configsvr",
     "shardsvr",
     "nojournal",
+    "journal",
+    "oplogSize",
+    "auth",
+    "keyFile",
+    "storageEngine",
+    "fork",
+    "smallfiles",
+    "noprealloc",
+    "rest",
+    "httpinterface",
 ];
 /// Bitnami's images, whose members join by themselves.
 const VARIABLES: [(&str, &str); 5] = [
@@ -125,7 +135,14 @@ fn from_container(container: &Container) -> Vec<File> {
         .iter()
         .map(|word| word.value.as_str())
         .collect();
-    let mut sets = set_up(&words.join(" "), &container.place);
+    let call = container
+        .command
+        .iter()
+        .find(|word| word.value.contains("rs."));
+    let mut sets = set_up(
+        &words.join(" "),
+        call.map_or(&container.place, |word| &word.place),
+    );
     sets.extend(
         container
             .scripts

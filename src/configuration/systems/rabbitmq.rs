@@ -37,11 +37,15 @@ pub const SYSTEM: System = System {
 };
 
 /// Of the official image, Bitnami's, and the many that join `CLUSTER_WITH`.
-const VARIABLES: [(&str, &str); 5] = [
+const VARIABLES: [(&str, &str); 6] = [
     ("RABBITMQ_NODENAME", "nodename"),
     ("RABBITMQ_NODE_NAME", "nodename"),
     ("RABBITMQ_CLUSTER_NODE_NAME", JOIN),
     ("CLUSTER_WITH", JOIN),
+    (
+        "RABBITMQ_VM_MEMORY_HIGH_WATERMARK",
+        "vm_memory_high_watermark",
+    ),
     ("RABBITMQ_CLUSTER_PARTITION_HANDLING", HANDLING),
 ];
 

@@ -96,7 +96,7 @@ fn every_rule_speaks_of_its_example() {
         assert!(!rule.example.is_empty(), "{} has no example", rule.code);
         // Scripts are in no format, so only a folder can hold them.
         if rule.format == "keepalived" && rule.example.contains("#!")
-            || ["step", "manifest", "nginx", "envoy"].contains(&rule.format.as_str())
+            || ["step", "line", "manifest", "nginx", "envoy"].contains(&rule.format.as_str())
             || rule.when.contains(" in setup")
         {
             let case = case_of(&rule.code, &rule.example);

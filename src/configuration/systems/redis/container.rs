@@ -10,7 +10,10 @@ use crate::configuration::source::file_name;
 use crate::configuration::syntax::tokens::{self, Token};
 
 /// The settings that the model or an audit rule needs, besides those that begin with `PREFIXES`.
-const SETTINGS: [&str; 13] = [
+const SETTINGS: [&str; 16] = [
+    "daemonize",
+    "dbfilename",
+    "masteruser",
     "port",
     "tls-port",
     "bind",
