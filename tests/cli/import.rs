@@ -13,6 +13,7 @@ mod includes;
 mod kubernetes;
 mod library;
 mod machines;
+mod managers;
 mod mysql;
 mod omissions;
 mod options;

@@ -12,6 +12,7 @@ mod language;
 mod manifests;
 pub(crate) mod model_rules;
 mod patterns;
+mod resources;
 mod rules;
 mod steps;
 #[cfg(feature = "files")]
@@ -92,6 +93,7 @@ pub(crate) fn findings_with(
     found.extend(keywords::findings(site));
     found.extend(addresses::findings(site));
     let mut environment = environment();
+    resources::add_filters(&mut environment);
     identity::add_filters(&mut environment, site, hints);
     let stated = hints
         .members

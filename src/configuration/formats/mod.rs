@@ -32,6 +32,7 @@ pub(super) mod proxysql;
 pub(super) mod rabbitmq;
 pub(super) mod redis;
 pub(super) mod redis_nodes;
+pub(super) mod sbd;
 pub(super) mod slurm;
 pub(super) mod systemd;
 pub(super) mod zookeeper;
@@ -64,7 +65,7 @@ pub struct Format {
 }
 
 /// The first that fits is the one, so those that are sure come first.
-pub const FORMATS: [&Format; 46] = [
+pub const FORMATS: [&Format; 47] = [
     &kubeadm::FORMAT,
     &kubernetes::FORMAT,
     &pacemaker::CIB,
@@ -83,6 +84,7 @@ pub const FORMATS: [&Format; 46] = [
     &rabbitmq::DEFINITIONS,
     &consul::FORMAT,
     &corosync::FORMAT,
+    &sbd::FORMAT,
     &heartbeat::FORMAT,
     &drbd::FORMAT,
     &proxysql::FORMAT,

@@ -143,6 +143,12 @@ fn mentioned<'a>(draft: &Draft<'a>) -> Vec<&'a str> {
         .map(|on| on.name.as_str())
         .collect();
     if found.is_empty() {
+        // Corosync 1 lists unicast members in each ring.
+        let ring = said(draft).find_map(|item| item.all("interface").next());
+        let members = ring.into_iter().flat_map(|ring| ring.all("member"));
+        found = members.filter_map(|one| one.text("memberaddr")).collect();
+    }
+    if found.is_empty() {
         let places = hosts()
             .flat_map(|host| host.items("pacemaker"))
             .filter(|item| item.key == "location");
@@ -193,7 +199,13 @@ pub fn write(draft: &mut Draft<'_>, machines: &[usize]) -> String {
     let two_node = quorum.and_then(|quorum| quorum.get("two_node"));
     // With more nodes Corosync passes over it, which `audit` tells.
     protocol.flag("quorum.two_node", two_node.filter(|_| machines.len() == 2));
-    if quorum.is_none() && machines.len() == 2 {
+    let is_decided = |quorum: &Item| {
+        ["provider", "two_node", "device"]
+            .iter()
+            .any(|key| quorum.get(key).is_some())
+            || quorum.get("auto_tie_breaker").is_some_and(Item::is_on)
+    };
+    if !quorum.is_some_and(is_decided) && machines.len() == 2 {
         // Corosync 1 left quorum to Pacemaker, and pcs sets two_node for two nodes.
         protocol.put(
             "quorum.two_node",

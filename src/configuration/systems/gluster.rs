@@ -188,7 +188,9 @@ fn created(name: &str, words: &[&str], place: &Place) -> Option<Item> {
             .map(brick),
     );
     let bricks = items.len();
-    if let Some(copies) = count("replica") {
+    if words.contains(&"replica") {
+        // A count that the script computes is usually that of its bricks.
+        let copies = count("replica").unwrap_or(bricks);
         // `replica 2 arbiter 1` and `replica 3 arbiter 1` mean the same.
         let copies = if has_arbiter { 3 } else { copies };
         items.push(Item::at("replica", &copies.to_string(), place));

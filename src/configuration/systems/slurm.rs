@@ -4,7 +4,7 @@ use super::descriptor::{Aliases, Program, System};
 use crate::configuration::draft::{Draft, Part, Table, quoted};
 use crate::configuration::formats::hosts_of_slurm;
 use crate::configuration::item::Item;
-use crate::configuration::machines::alias;
+use crate::configuration::machines::{alias, bare, is_self};
 use crate::configuration::site::Host;
 use std::collections::BTreeSet;
 
@@ -96,21 +96,7 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     if machines.is_empty() {
         return;
     }
-    // With a single compute node, that node decides whether jobs run.
-    let nodes =
-        all().filter(|item| item.is("NodeName") && !item.name.eq_ignore_ascii_case("DEFAULT"));
-    let lists = BTreeSet::from_iter(nodes.map(|item| item.name.as_str()));
-    let nodes = Vec::from_iter(
-        lists
-            .into_iter()
-            .take(2)
-            .filter_map(hosts_of_slurm)
-            .flatten(),
-    );
-    if matches!(&nodes[..], [only] if !names.contains(&only.as_str())) {
-        draft.assume_that("slurm-one-compute-node");
-    }
-    draft.assume_that("slurm-controllers-only");
+    report_omitted(draft, items, &names);
     let name = draft.name("slurm");
     draft.process("slurmctld", &machines);
     let mut protocol = draft.protocol(&name, "slurm", &machines);
@@ -139,6 +125,32 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     draft
         .services
         .push(("jobs".to_owned(), format!("any({name}.controller)")));
+}
+
+/// Records a guess for the machines of a cluster that are not its controllers.
+fn report_omitted(draft: &mut Draft<'_>, items: &[&Item], controllers: &[&str]) {
+    let all = |key: &'static str| items.iter().filter(move |item| item.is(key));
+    let is_other =
+        |name: &str| !is_self(name) && controllers.iter().all(|one| bare(one) != bare(name));
+    let lists = all("NodeName").map(|item| item.name.as_str());
+    let lists = BTreeSet::from_iter(lists.filter(|list| !list.eq_ignore_ascii_case("DEFAULT")));
+    // An include or a dynamic registration can supply the nodes of a partition.
+    let is_unlisted = lists.is_empty() && all("PartitionName").next().is_some();
+    let has_other = |list: &&str| {
+        hosts_of_slurm(list).is_none_or(|names| names.iter().any(|name| is_other(name)))
+    };
+    if is_unlisted || lists.iter().any(has_other) {
+        let is_single = lists.len() == 1 && lists.iter().all(|list| !list.contains(['[', ',']));
+        draft.assume_that(if is_single {
+            "slurm-one-compute-node"
+        } else {
+            "slurm-compute-nodes"
+        });
+    }
+    if all("AccountingStorageHost").any(|item| !item.value.is_empty() && is_other(&item.value)) {
+        draft.assume_that("slurm-accounting-host");
+    }
+    draft.assume_that("slurm-controllers-only");
 }
 
 fn aliases(host: &Host) -> Vec<BTreeSet<String>> {

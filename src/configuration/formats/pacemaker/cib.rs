@@ -139,7 +139,9 @@ impl Reader<'_> {
         };
         match node.tag_name().name() {
             "node" if !attribute("uname").is_empty() => {
-                found.push(self.item(node, "node", attribute("id"), attribute("uname")));
+                let attributes = children().flat_map(|set| self.pairs(set, "attributes"));
+                let item = self.item(node, "node", attribute("id"), attribute("uname"));
+                found.push(item.with(attributes.collect()));
             }
             "cluster_property_set" => found.extend(self.pairs(node, "property")),
             "rsc_defaults" | "op_defaults" => {

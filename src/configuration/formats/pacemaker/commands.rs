@@ -1,70 +1,176 @@
 //! Shell scripts that set a cluster up with pcs or crm.
 
 use super::super::Reading;
-use super::{crm, definition, pair};
+use super::{amend, crm, definition, pair};
 use crate::configuration::item::Item;
-use crate::configuration::source::Source;
+use crate::configuration::source::{Source, file_name};
+use crate::configuration::syntax::shape::is_among;
 use crate::configuration::syntax::shell;
 use crate::configuration::syntax::statements::{Word, statements};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
 pub fn read(source: &Arc<Source>) -> Reading {
     let (found, problems) = statements(source, &shell::DIALECT);
     let mut items = Vec::new();
-    // `crm configure <<EOF`, and the lines up to that word.
+    // The word that ends `crm configure <<EOF`.
     let mut end: Option<String> = None;
-    for words in shell::commands(&found) {
-        if let Some(last) = &end {
-            if words.first().is_some_and(|word| word.text == *last) {
-                end = None;
-            } else {
-                items.extend(crm::command(&words, source).into_iter().flatten());
-            }
-            continue;
-        }
-        let mark = words.iter().position(|word| word.text.starts_with("<<"));
-        if let Some(at) = mark.filter(|_| source.text.contains("crm ")) {
-            let own = words[at].text.trim_start_matches(['<', '-']);
-            let next = words.get(at + 1).map_or("", |word| word.text.as_str());
-            let name = if own.is_empty() { next } else { own };
-            end = Some(name.trim_matches(['"', '\'']).to_owned());
-            continue;
-        }
-        let start = words
-            .iter()
-            .position(|word| ["pcs", "crm"].contains(&word.text.as_str()));
-        let Some(start) = start else {
+    for line in shell::commands(&found) {
+        let Some(first) = line.first() else {
             continue;
         };
-        let mut words = &words[start..];
-        if words[0].text == "crm" {
-            let inner = words
-                .iter()
-                .skip(1)
-                .position(|word| crm::is_configure(&word.text));
-            let inner = inner.and_then(|at| crm::command(&words[at + 2..], source));
-            items.extend(inner.into_iter().flatten());
+        if end.take_if(|end| *end == first.text).is_some() {
             continue;
         }
-        words = &words[1..];
-        while words.first().is_some_and(|word| word.text.starts_with('-')) {
-            // `pcs -f FILE resource ...`
-            let both = usize::from(words[0].text == "-f") + 1;
-            words = words.get(both..).unwrap_or_default();
-        }
-        for item in (Command { words, source }).items() {
-            // `--group G` for one resource after the other.
-            let known = items.iter_mut().find(|one: &&mut Item| {
-                one.key == "group" && item.key == "group" && one.name == item.name
-            });
-            match known {
-                Some(group) => group.value = format!("{} {}", group.value, item.value),
-                None => items.push(item),
+        let bare = crm::strip(&line);
+        let has_mark = line.iter().any(|word| word.text.starts_with("<<"));
+        if end.is_some() || !has_mark && crm::is_unmistakable(bare, &items) {
+            crm::apply(arguments(bare), source, &mut items);
+        } else if has_mark && line.iter().any(|word| program(word) == "crm") {
+            end = end_mark(&line);
+        } else if !is_message(&first.text) {
+            let line = Vec::from_iter(line.iter().flat_map(unquoted));
+            for words in line.split(|word| is_among(&word.text, "&& || ; |")) {
+                run(arguments(words), source, &mut items);
             }
         }
     }
     (items, problems)
+}
+
+fn program(word: &Word) -> &str {
+    file_name(&word.text)
+}
+
+fn is_message(command: &str) -> bool {
+    let parts = [
+        "echo", "print", "log", "info", "warn", "err", "die", "msg", "grep",
+    ];
+    parts.iter().any(|part| command.starts_with(part))
+}
+
+fn end_mark(line: &[Word]) -> Option<String> {
+    let rest = line.iter().skip_while(|word| !word.text.starts_with("<<"));
+    let mut marks = rest.map(|word| word.text.trim_matches(['<', '-', '"', '\'']));
+    marks.find(|mark| !mark.is_empty()).map(str::to_owned)
+}
+
+/// The words of a quoted command, as in `ssh node "pcs ..."`. Any other word stays whole.
+fn unquoted(word: &Word) -> Vec<Word> {
+    if !word.text.contains("pcs ") && !word.text.contains("crm ") {
+        return vec![word.clone()];
+    }
+    let text = word
+        .text
+        .replace("\\\n", " ")
+        .replace("; ", "\n")
+        .replace(";\n", "\n");
+    let lines = text
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.starts_with('#') && !is_message(line));
+    let parts = lines.flat_map(|line| {
+        shlex::split(line)
+            .into_iter()
+            .flatten()
+            .chain([";".to_owned()])
+    });
+    parts
+        .map(|text| Word {
+            text,
+            span: word.span.clone(),
+        })
+        .collect()
+}
+
+/// A command without its redirections.
+fn arguments(words: &[Word]) -> &[Word] {
+    let is_argument = |word: &&Word| {
+        !word
+            .text
+            .trim_start_matches(['1', '2', '&'])
+            .starts_with('>')
+    };
+    &words[..words.iter().take_while(is_argument).count()]
+}
+
+fn run(words: &[Word], source: &Arc<Source>, items: &mut Vec<Item>) -> Option<()> {
+    let start = words
+        .iter()
+        .position(|word| is_among(program(word), "pcs crm crm_attribute"))?;
+    let rest = &words[start + 1..];
+    match program(&words[start]) {
+        "crm" => {
+            let at = rest.iter().position(|word| crm::is_configure(&word.text))?;
+            crm::apply(&rest[at + 1..], source, items);
+        }
+        "crm_attribute" => items.push(attribute(rest, source)?),
+        _ => {
+            let words = &without_options(rest);
+            Command { words, source }.apply(items);
+        }
+    }
+    Some(())
+}
+
+/// Drops the options that any command of pcs takes, wherever they stand.
+fn without_options(words: &[Word]) -> Vec<Word> {
+    let switches =
+        "--force --start --enable --wait --no-keys-sync --local --debug --all --yes --overwrite";
+    let (mut kept, mut words) = (Vec::new(), words.iter());
+    while let Some(word) = words.next() {
+        match word.text.split_once('=').unwrap_or((&word.text, "")) {
+            ("-f" | "-u" | "-p", _) => _ = words.next(),
+            (option, _) if is_among(option, switches) => {}
+            (option @ ("--group" | "--name"), value) if !value.is_empty() => {
+                kept.extend([option, value].map(|text| Word {
+                    text: text.to_owned(),
+                    span: word.span.clone(),
+                }));
+            }
+            _ => kept.push(word.clone()),
+        }
+    }
+    kept
+}
+
+/// `crm_attribute --name stonith-enabled --update false`, unless it is about a node.
+fn attribute(words: &[Word], source: &Arc<Source>) -> Option<Item> {
+    let parts = Vec::from_iter(words.iter().flat_map(|word| word.text.splitn(2, '=')));
+    let option = |names: &[&str]| {
+        parts
+            .windows(2)
+            .find(|pair| names.contains(&pair[0]))
+            .map(|pair| pair[1])
+    };
+    let key = match option(&["-t", "--type"]) {
+        _ if option(&["-N", "--node", "-l", "--lifetime"]).is_some() => return None,
+        None | Some("crm_config") => "property",
+        Some(key @ ("rsc_defaults" | "op_defaults")) => key,
+        Some(_) => return None,
+    };
+    let (name, value) = (
+        option(&["-n", "--name", "--attr-name"])?,
+        option(&["-v", "--update", "--attr-value"])?,
+    );
+    Some(Item::new(key, value, source, words.first()?.span.clone()).named(name))
+}
+
+/// Groups and quorum options grow over several commands.
+fn add(item: Item, items: &mut Vec<Item>) {
+    if is_among(&item.key, "group quorum")
+        && let Some(known) = items
+            .iter_mut()
+            .find(|one| one.key == item.key && one.name == item.name)
+    {
+        let added = BTreeSet::from_iter(item.words());
+        let kept = known.words().filter(|id| !added.contains(id));
+        known.value = Vec::from_iter(kept.chain(item.words())).join(" ");
+        known.items.extend(item.items);
+    } else {
+        items.push(item);
+    }
 }
 
 /// What stands behind `pcs`.
@@ -107,9 +213,32 @@ impl Command<'_> {
         found
     }
 
+    /// Adds what the command creates, or changes what an earlier one has created.
+    fn apply(&self, items: &mut Vec<Item>) {
+        let settings = |from| definition(self.rest(from), self.source).0;
+        match [self.word(0), self.word(1), self.word(2)] {
+            ["resource" | "stonith", "update", id] => amend(items, id, settings(3)),
+            ["resource" | "stonith", "meta", id] => amend(items, id, self.pairs(3, "meta")),
+            ["resource" | "stonith", "op", "add"] => {
+                let operation = self.item("op", "", self.word(4)).with(self.pairs(5, ""));
+                amend(items, self.word(3), vec![operation]);
+            }
+            ["resource" | "stonith", "enable", id] => {
+                amend(items, id, vec![self.item("meta", "Started", "target-role")]);
+            }
+            _ => self.items().into_iter().for_each(|item| add(item, items)),
+        }
+    }
+
     fn items(&self) -> Vec<Item> {
         match [self.word(0), self.word(1), self.word(2)] {
             ["cluster", "setup", _] => self.nodes(),
+            ["quorum", "update", _] => vec![self.item("quorum", "", "").with(self.pairs(2, ""))],
+            ["quorum", "device", "add"] => {
+                let net = self.item("net", "", "").with(self.pairs(3, ""));
+                let device = self.item("device", "", "").with(vec![net]);
+                vec![self.item("quorum", "", "").with(vec![device])]
+            }
             ["property", "set", _] => self.pairs(2, "property"),
             ["property", first, _] if first.contains('=') => self.pairs(1, "property"),
             ["resource", "defaults", "op"] => self.pairs(3, "op_defaults"),
@@ -117,7 +246,11 @@ impl Command<'_> {
             ["resource" | "stonith", "op", "defaults"] => self.pairs(3, "op_defaults"),
             ["resource" | "stonith", "create", name] => self.create(name),
             ["resource", "group", "add"] => {
-                let members = self.texts(4).join(" ");
+                let members = self
+                    .texts(4)
+                    .into_iter()
+                    .take_while(|id| !id.starts_with("--"));
+                let members = Vec::from_iter(members).join(" ");
                 vec![self.item("group", &members, self.word(3))]
             }
             ["resource", "master", first] => {
@@ -138,7 +271,26 @@ impl Command<'_> {
                 } else {
                     "ms"
                 };
-                vec![self.item(key, of, &format!("{of}-clone")).with(meta)]
+                let id = match self.word(3) {
+                    id if id.is_empty() || id == "meta" || id.contains('=') => {
+                        format!("{of}-clone")
+                    }
+                    id => id.to_owned(),
+                };
+                vec![self.item(key, of, &id).with(meta)]
+            }
+            [
+                "constraint",
+                _,
+                "" | "show" | "config" | "list" | "remove" | "delete" | "--full",
+            ] => Vec::new(),
+            ["constraint", "colocation", "set"] => vec![self.colocation_set()],
+            ["constraint", "location", "add"] => {
+                let parts = [("rsc", 4), ("node", 5), ("score", 6)];
+                let parts = parts.map(|(key, at)| {
+                    self.item(key, self.word(at).trim_start_matches("score="), "")
+                });
+                vec![self.item("location", "", self.word(3)).with(parts.into())]
             }
             ["constraint", "order", _] => vec![self.order()],
             ["constraint", "colocation", "add"] => vec![self.colocation()],
@@ -150,13 +302,15 @@ impl Command<'_> {
     /// `pcs cluster setup --name NAME a b`, or `pcs cluster setup NAME a addr=... b transport knet
     /// totem token=5000`: nodes, and what corosync.conf will say.
     fn nodes(&self) -> Vec<Item> {
-        let switches = ["--force", "--start", "--enable", "--wait", "--no-keys-sync"];
-        let words = self.rest(2).iter();
-        let mut words = words
-            .filter(|word| !switches.contains(&word.text.as_str()))
-            .peekable();
-        let named = words.next_if(|word| word.text == "--name").is_some() || words.peek().is_some();
-        let name = words.next().filter(|_| named);
+        let mut words = Vec::from_iter(self.rest(2));
+        if let Some(at) = words.iter().position(|word| word.text == "--name") {
+            words.remove(at);
+            if let Some(up_to_name) = words.get_mut(..=at) {
+                up_to_name.rotate_right(1);
+            }
+        }
+        let mut words = words.into_iter().peekable();
+        let name = words.next();
         let new = |key: &str, value: &str, word: &Word| {
             Item::new(key, value, self.source, word.span.clone())
         };
@@ -195,8 +349,12 @@ impl Command<'_> {
                 }
                 ("transport", None) => totem.push(new("transport", &word.text, word)),
                 ("nodes", None) => {
-                    found.push(new("node", "", word).named(&word.text));
-                    nodes.push(new("node", "", word).with(vec![new("name", &word.text, word)]));
+                    // pcs 0.9 takes the address on the second ring after a comma.
+                    let (name, second) = word.text.split_once(',').unwrap_or((&word.text, ""));
+                    let mut inside = vec![new("name", name, word)];
+                    inside.extend((!second.is_empty()).then(|| new("ring1_addr", second, word)));
+                    found.push(new("node", "", word).named(name));
+                    nodes.push(new("node", "", word).with(inside));
                 }
                 ("nodes", Some(("addr", address))) => {
                     if let Some(node) = nodes.last_mut() {
@@ -275,7 +433,7 @@ impl Command<'_> {
         let mut action: Option<&Word> = None;
         for word in self.rest(2) {
             match word.text.as_str() {
-                "then" | "set" => {}
+                "then" | "set" | "setoptions" => {}
                 "start" | "promote" | "demote" | "stop" => action = Some(word),
                 text if text.contains('=') => pair(word, &mut inside, "", self.source),
                 text => {
@@ -299,7 +457,7 @@ impl Command<'_> {
             match word.text.as_str() {
                 "with" => {}
                 text @ ("master" | "Master" | "promoted" | "Promoted") => role = Some(text),
-                "slave" | "started" | "unpromoted" => {}
+                text if is_among(text, "slave started unpromoted") => {}
                 text if text.contains('=') => pair(word, &mut inside, "", self.source),
                 text if inside.iter().filter(|item| item.key == "member").count() == 2 => {
                     inside.push(Item::new("score", text, self.source, word.span.clone()));
@@ -317,6 +475,30 @@ impl Command<'_> {
         let with = inside.iter_mut().filter(|item| item.key == "member").nth(1);
         if let Some(with) = with.filter(|with| promoted && !with.value.contains(':')) {
             with.value.push_str(":Promoted");
+        }
+        self.item("colocation", &self.texts(3).join(" "), "")
+            .with(inside)
+    }
+
+    /// `pcs constraint colocation set A B setoptions score=INFINITY`
+    fn colocation_set(&self) -> Item {
+        let mut inside: Vec<Item> = Vec::new();
+        for word in self.rest(3) {
+            match word.text.split_once('=') {
+                Some(("role", role)) if is_among(role, "master promoted") => {
+                    if let Some(member) = inside.iter_mut().rfind(|one| one.is("member")) {
+                        member.value.push_str(":Promoted");
+                    }
+                }
+                Some(_) => pair(word, &mut inside, "", self.source),
+                None if is_among(&word.text, "set setoptions") => {}
+                None => inside.push(self.item("member", &word.text, "")),
+            }
+        }
+        // In a set the second follows the first, and in a pair the first follows the second.
+        let is_one_set = !self.texts(3).contains(&"set");
+        if is_one_set && inside.iter().filter(|one| one.is("member")).count() == 2 {
+            inside.reverse();
         }
         self.item("colocation", &self.texts(3).join(" "), "")
             .with(inside)

@@ -1,7 +1,7 @@
 //! The language of crm: `primitive ip IPaddr2 params ip=10.0.0.1 op monitor interval=10s`.
 
 use super::super::Reading;
-use super::{definition, pair};
+use super::{amend, definition, pair};
 use crate::configuration::item::Item;
 use crate::configuration::source::{Place, Problem, Source};
 use crate::configuration::syntax::statements::{Dialect, Statement, Word, statements};
@@ -41,8 +41,8 @@ pub fn read(source: &Arc<Source>) -> Reading {
     let is_script = source.text.starts_with("#!") || source.text.contains("<<");
     for statement in &found {
         let words = strip(&statement.words);
-        match command(words, source) {
-            Some(found) => items.extend(found),
+        match apply(words, source, &mut items) {
+            Some(()) => {}
             None if words
                 .first()
                 .is_none_or(|word| SILENT.contains(&word.text.as_str())) => {}
@@ -54,9 +54,12 @@ pub fn read(source: &Arc<Source>) -> Reading {
 }
 
 /// `crm configure primitive ...` from a shell.
-fn strip(words: &[Word]) -> &[Word] {
-    let is_shell =
-        |word: &&Word| ["crm", "sudo"].contains(&word.text.as_str()) || is_configure(&word.text);
+pub fn strip(words: &[Word]) -> &[Word] {
+    let is_shell = |word: &&Word| {
+        ["crm", "sudo"].contains(&word.text.as_str())
+            || word.text.starts_with("crm(")
+            || is_configure(&word.text)
+    };
     &words[words.iter().take_while(is_shell).count()..]
 }
 
@@ -84,8 +87,48 @@ fn lost(
     last.items.extend(more);
 }
 
+/// Whether a line of a script can only be input for crm, given the resources defined before it.
+pub fn is_unmistakable(words: &[Word], known: &[Item]) -> bool {
+    let text = |at: usize| words.get(at).map_or("", |word| word.text.as_str());
+    match text(0) {
+        "primitive" => text(2).contains(':') || is_part(text(3)),
+        "property" | "rsc_defaults" | "op_defaults" => {
+            text(1).contains('=') || text(2).contains('=')
+        }
+        "order" | "colocation" | "location" => words.iter().any(|word| word.text.ends_with(':')),
+        "group" | "clone" | "ms" => {
+            words.len() > 2 && known.iter().any(|item| item.name == text(2))
+        }
+        _ => false,
+    }
+}
+
+/// Carries out one command of `crm configure`; none if it is unknown.
+pub fn apply(words: &[Word], source: &Arc<Source>, items: &mut Vec<Item>) -> Option<()> {
+    match words {
+        // `monitor ID[:ROLE] INTERVAL[:TIMEOUT]`
+        [verb, resource, times] if verb.text == "monitor" => {
+            let mut parts = resource.text.split(':');
+            let id = parts.next()?;
+            let new =
+                |(key, value): (&str, &str)| Item::new(key, value, source, times.span.clone());
+            let settings = ["interval", "timeout"]
+                .into_iter()
+                .zip(times.text.split(':'));
+            let settings = settings.chain(parts.map(|role| ("role", role))).map(new);
+            amend(
+                items,
+                id,
+                vec![new(("op", "")).named("monitor").with(settings.collect())],
+            );
+        }
+        _ => items.extend(command(words, source)?),
+    }
+    Some(())
+}
+
 /// What one command of `crm configure` defines; none if it is none.
-pub fn command(words: &[Word], source: &Arc<Source>) -> Option<Vec<Item>> {
+fn command(words: &[Word], source: &Arc<Source>) -> Option<Vec<Item>> {
     let key = words.first()?.text.as_str();
     if ["property", "rsc_defaults", "op_defaults"].contains(&key) {
         let mut found = Vec::new();
@@ -112,7 +155,13 @@ fn definition_of(words: &[Word], key: &str, source: &Arc<Source>) -> Option<Item
             let id = name.strip_suffix(':').or(name.strip_prefix("$id="));
             let id = id.filter(|_| words.len() > 2);
             let name = if id.is_some() { &words[2].text } else { name };
-            item(key, id.unwrap_or_default().trim_matches('"')).named(name.trim_end_matches(':'))
+            let mut attributes = Vec::new();
+            for word in rest(2).iter().filter(|word| word.text.contains('=')) {
+                pair(word, &mut attributes, "attributes", source);
+            }
+            item(key, id.unwrap_or_default().trim_matches('"'))
+                .named(name.trim_end_matches(':'))
+                .with(attributes)
         }
         "primitive" | "rsc_template" => {
             let agent = words.get(2).map_or("", |word| word.text.as_str());

@@ -3,7 +3,7 @@
 //!
 //! | key | name | value | inside |
 //! | --- | --- | --- | --- |
-//! | `node` | its name | its id, if stated | |
+//! | `node` | its name | its id, if stated | `attributes` with their names |
 //! | `property`, `rsc_defaults`, `op_defaults` | which | its value | |
 //! | `primitive` | its id | the agent | `params` and `meta` with their names; `op` with the name of the operation, and its settings inside |
 //! | `group` | its id | the members | `meta` |
@@ -21,8 +21,9 @@ use super::{Format, Looks};
 use crate::configuration::amount::Unit;
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::Shape;
+use crate::configuration::syntax::shape::{Shape, is_among};
 use crate::configuration::syntax::statements::Word;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 const TIMES: &[(&str, Unit)] = &[
@@ -88,14 +89,24 @@ pub const PCS_COMMANDS: Format = Format {
             "pcs cluster setup",
             "pcs constraint",
             "pcs stonith",
-            "crm configure",
+            "crm conf",
+            "crm -F conf",
+            "crm -w conf",
+            "crm --force conf",
+            "crm(live)",
+            "pcs quorum device add",
+            "pcs --force ",
             "pcs -f ",
         ];
         let mut lines = looks
             .commands
             .lines()
             .filter(|line| !line.trim_start().starts_with('#'));
-        lines.any(|line| commands.iter().any(|command| line.contains(command)))
+        lines.any(|line| {
+            commands.iter().any(|command| line.contains(command))
+                || line.contains(" resource create ") && line.contains(" ocf:")
+                || line.contains("crm_attribute ") && line.contains("stonith-enabled")
+        })
     },
     read: commands::read,
     apart: false,
@@ -120,6 +131,28 @@ pub const CRM: Format = Format {
     apart: false,
     times: TIMES,
 };
+
+/// Sets parameters, meta attributes or operations of a resource that exists.
+fn amend(items: &mut [Item], id: &str, settings: Vec<Item>) {
+    let is_it =
+        |item: &&mut Item| item.name == id && is_among(&item.key, "primitive group clone ms");
+    let Some(resource) = items.iter_mut().rfind(is_it) else {
+        return;
+    };
+    let identity = |item: &Item| {
+        [
+            item.key.as_str(),
+            &item.name,
+            item.text("role").unwrap_or_default(),
+        ]
+        .join(" ")
+    };
+    let replaced = BTreeSet::from_iter(settings.iter().map(identity));
+    resource
+        .items
+        .retain(|old| !replaced.contains(&identity(old)));
+    resource.items.extend(settings);
+}
 
 /// `timeout=60s`, or a word that continues the value before it.
 fn pair(word: &Word, into: &mut Vec<Item>, key: &str, source: &Arc<Source>) {

@@ -3,7 +3,9 @@
 use super::{Writer, agent, is_fence_device};
 use crate::configuration::amount::{self, Unit};
 use crate::configuration::draft::{Draft, Part, Protocol, quoted};
+use crate::configuration::intake::label;
 use crate::configuration::machines::free_name;
+use crate::configuration::site::File;
 use std::collections::BTreeSet;
 
 /// Parts of the names of agents that ask a controller inside the machine.
@@ -11,7 +13,35 @@ const ON_BOARD: [&str; 8] = [
     "ipmi", "ilo", "drac", "imm", "redfish", "rsa", "ribcl", "amt",
 ];
 
+fn sbd_file<'a>(draft: &Draft<'a>) -> Option<&'a File> {
+    draft.site.files().find(|file| file.format.name == "sbd")
+}
+
+pub(super) fn report_unused_sbd(draft: &mut Draft<'_>) {
+    if let Some(file) = sbd_file(draft).filter(|file| file.root.used_as().is_none()) {
+        draft.assume_about("sbd-unused", label(file.path()));
+    }
+}
+
 impl Writer<'_, '_> {
+    /// The timeouts of SBD, if the cluster fences with it.
+    pub(super) fn write_watchdog(&self, draft: &Draft<'_>, protocol: &mut Protocol) {
+        let sbd = sbd_file(draft).map(|file| &file.root);
+        let reset = sbd.and_then(|sbd| sbd.get("SBD_WATCHDOG_TIMEOUT"));
+        let wait = self
+            .configuration
+            .setting("property", &["stonith-watchdog-timeout"]);
+        let wait = wait.filter(|item| item.seconds().is_some_and(|time| time > 0.0));
+        let mut devices = self.configuration.of("primitive");
+        if wait.is_some() || devices.any(|one| agent(one).contains("sbd")) {
+            protocol.time("stonith_watchdog_timeout", wait);
+            protocol.time("sbd_watchdog_timeout", reset);
+            if let Some(sbd) = sbd {
+                sbd.used(format!("protocol.{}", self.name));
+            }
+        }
+    }
+
     /// What the nodes are called, where the configuration lists them.
     fn nodes(&self) -> Vec<&str> {
         let nodes = self.configuration.of("node");
@@ -67,7 +97,7 @@ impl Writer<'_, '_> {
                 }
             }
             table.time("pcmk_delay_max", parameter("pcmk_delay_max"));
-            if let Some(item) = parameter("pcmk_delay_base") {
+            if let Some(item) = parameter("pcmk_delay_base").or(parameter("delay")) {
                 // `node1:5s;node2:0s`: the longest, because one of two has to be later.
                 let parts = item
                     .value

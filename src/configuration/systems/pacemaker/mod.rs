@@ -14,7 +14,10 @@ use crate::configuration::site::Host;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub const SYSTEM: System = System {
-    write,
+    write: |draft| {
+        write(draft);
+        fencing::report_unused_sbd(draft);
+    },
     programs: &[Program {
         units: &["pacemaker"],
         restart: "on-failure",
@@ -97,6 +100,7 @@ fn write(draft: &mut Draft<'_>) {
     let mut protocol = draft.protocol(&name, "pacemaker", &machines);
     protocol.table.put("cluster", quoted(&membership), "");
     writer.write_properties(&mut protocol);
+    writer.write_watchdog(draft, &mut protocol);
     writer.write_constraints(draft, &mut protocol);
     draft.add(Part::Protocols, protocol.table);
     writer.write_resources(draft);

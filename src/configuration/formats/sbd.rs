@@ -1,0 +1,20 @@
+//! /etc/sysconfig/sbd or /etc/default/sbd: fencing by a watchdog, with or without a shared disk.
+
+use super::{Format, plain};
+use crate::configuration::amount::Unit;
+
+pub const FORMAT: Format = Format {
+    name: "sbd",
+    says: "SBD settings",
+    is: |looks| {
+        looks.directive(&[
+            "SBD_DEVICE",
+            "SBD_WATCHDOG_DEV",
+            "SBD_WATCHDOG_TIMEOUT",
+            "SBD_PACEMAKER",
+        ])
+    },
+    read: plain::environment,
+    apart: false,
+    times: &[("SBD_WATCHDOG_TIMEOUT", Unit::Seconds)],
+};

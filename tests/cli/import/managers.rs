@@ -1,0 +1,106 @@
+//! Pacemaker's commands in the forms that scripts use, SBD, and what a Slurm scenario leaves out.
+
+use super::case::Case;
+
+fn script(name: &str, commands: &str) -> Case {
+    let text = format!(
+        "#!/bin/sh\npcs cluster setup a,a2 b,b2 --name web --wait=60 >/dev/null 2>&1\n\
+        pcs resource create ip IPaddr2 ip=10.0.0.9\n{commands}\n"
+    );
+    Case::of(&format!("managers-{name}"), &[("setup.sh", text)])
+}
+
+#[test]
+fn commands_count_however_they_are_called() {
+    for (name, command, counts) in [
+        (
+            "path",
+            "/usr/sbin/pcs property set stonith-enabled=false",
+            true,
+        ),
+        (
+            "quoted",
+            "ssh a \"pcs status; pcs property set stonith-enabled=false\"",
+            true,
+        ),
+        (
+            "remote",
+            "ssh a <<E\ncrm configure property stonith-enabled=false\nE",
+            true,
+        ),
+        (
+            "attribute",
+            "crm_attribute --name=stonith-enabled -v false",
+            true,
+        ),
+        (
+            "message",
+            "echo \"pcs property set stonith-enabled=false\"",
+            false,
+        ),
+        ("other", "crm status\ncat <<E\nnode c\nE", false),
+    ] {
+        let case = script(name, command);
+        assert_eq!(case.machines(), ["a", "b"], "{name}");
+        assert_eq!(case.findings().contains(&"Q0602"), counts, "{name}");
+    }
+}
+
+#[test]
+fn later_commands_change_the_cluster() {
+    let case = script(
+        "later",
+        "pcs resource op add ip monitor interval=7s\npcs resource meta ip migration-threshold=4\n\
+        crm configure primitive web lsb:web\ncrm configure monitor web 9s:20s\n\
+        pcs constraint colocation set ip web\npcs quorum device add model net host=judge",
+    );
+    let protocols = &case.scenario()["protocol"];
+    let resources = &protocols["pacemaker"]["resource"];
+    assert_eq!(resources["ip"]["monitor"], "7s");
+    assert_eq!(resources["ip"]["migration_threshold"], 4);
+    assert_eq!(resources["web"]["monitor"], "9s");
+    assert_eq!(
+        protocols["pacemaker"]["colocation"][0],
+        "web with ip INFINITY"
+    );
+    assert_eq!(protocols["corosync"]["qdevice"]["host"], "judge");
+}
+
+#[test]
+fn sbd_is_simulated_or_reported() {
+    for (wait, is_used) in [(0, false), (14, true)] {
+        let cib = format!(
+            "node a\nnode b\nnode c\nprimitive web lsb:web\nproperty stonith-watchdog-timeout={wait}\n"
+        );
+        let case = Case::of(
+            &format!("managers-sbd-{wait}"),
+            &[
+                ("c.crm", cib.as_str()),
+                ("default/sbd", "SBD_WATCHDOG_TIMEOUT=7\n"),
+            ],
+        );
+        assert_eq!(case.machines(), ["a", "b", "c"]);
+        assert_eq!(case.guesses().contains(&"sbd-unused"), !is_used);
+        assert_eq!(
+            case.scenario()["protocol"]["pacemaker"]["sbd_watchdog_timeout"] == "7s",
+            is_used
+        );
+    }
+}
+
+#[test]
+fn slurm_machines_that_are_left_out_are_guesses() {
+    for (name, line, guesses) in [
+        ("range", "NodeName=n[1-9000]", &["slurm-compute-nodes"][..]),
+        (
+            "accounts",
+            "AccountingStorageHost=db",
+            &["slurm-accounting-host"],
+        ),
+        ("alone", "NodeName=head", &[]),
+    ] {
+        let text = format!("SlurmctldHost=head\n{line}\n");
+        let case = Case::of(&format!("managers-{name}"), &[("slurm.conf", text)]);
+        assert_eq!(case.guesses(), guesses);
+    }
+}
