@@ -107,16 +107,31 @@ pub(crate) fn findings_with(
     environment.add_global("variables", Value::from_iter(setup.variables.clone()));
     setup.add_filter(&mut environment);
     let around = Around::of(site, rules);
+    environment.add_global("instances", around.instances.clone());
+    let commands = rules.commands(site);
     found.extend(setup.findings(rules, &environment, &around.cluster)?);
     for (place, host) in site.hosts.iter().enumerate() {
         for format in formats_of(host) {
             let files: Vec<&File> = host.of(format).collect();
             for together in by_instance(&files) {
-                let roots = roots(together, rules);
-                let look = Look::new(site, together, roots, &around, place);
+                let added = commands.get(format).map_or(&[][..], Vec::as_slice);
+                let together = [together, added].concat();
+                let roots = roots(&together, rules);
+                let mut look = Look::new(site, &together, roots, &around, place);
+                // Commands override a file, but findings point at the file first.
+                let count = added.len().min(look.roots.len());
+                look.roots.rotate_left(count);
                 for rule in rules.all().filter(|rule| rule.format == format) {
                     look.at(rule, &environment, &mut found)?;
                 }
+            }
+        }
+    }
+    for (format, files) in &commands {
+        if !files.is_empty() && site.with(format).next().is_none() {
+            let look = Look::new(site, files, roots(files, rules), &around, 0);
+            for rule in rules.all().filter(|rule| rule.format == *format) {
+                look.at(rule, &environment, &mut found)?;
             }
         }
     }
@@ -395,7 +410,11 @@ impl<'a> Look<'a> {
                 true => &self.roots[..],
                 false => std::slice::from_ref(&section),
             };
-            let place = place(within, &rule.place);
+            let wanted = rule
+                .place
+                .iter()
+                .filter_map(|key| environment.render_str(key, &context).ok());
+            let place = place(within, &Vec::from_iter(wanted));
             let protocol = within.iter().copied().find_map(protocol_of);
             let context = context! { protocol => protocol.clone(), ..context };
             let render = |template: &str| {

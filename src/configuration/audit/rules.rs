@@ -2,6 +2,7 @@
 
 use super::keywords::{MISSPELT, UNFIT};
 use super::{Mended, model_rules, traps};
+use crate::configuration::site::{self, Site};
 use crate::data;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -143,6 +144,8 @@ struct File {
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct Daemon {
+    /// The keys of its settings that setup commands can also give, by the format of those commands.
+    commands: BTreeMap<String, Vec<String>>,
     /// Sections that it reads as one.
     merges: Vec<String>,
     /// Parts of the messages of the syntax errors that stop it.
@@ -245,7 +248,7 @@ impl Rules {
             format: written.format,
             at: written.at,
             when: expand(&written.when, definitions, 0),
-            place: written.place,
+            place: Vec::from_iter(written.place.iter().map(|key| expand(key, definitions, 0))),
             text: expand(&written.text, definitions, 0),
             write: expand(&written.write, definitions, 0),
             source: written.source,
@@ -294,6 +297,20 @@ impl Rules {
             true => Severity::Error,
             false => Severity::Warning,
         }
+    }
+
+    /// The setup commands that configure a daemon at run time, by the format of its files.
+    pub(super) fn commands<'a>(&self, site: &'a Site) -> BTreeMap<&str, Vec<&'a site::File>> {
+        // Each instance of the daemon is checked with all of them.
+        const MAX_SCRIPTS: usize = 32;
+        let all = self.daemons.iter().map(|(format, daemon)| {
+            let files = site.files().filter(|file| {
+                let mut keys = daemon.commands.get(file.format.name).into_iter().flatten();
+                keys.any(|key| file.root.get(key).is_some())
+            });
+            (format.as_str(), files.take(MAX_SCRIPTS).collect())
+        });
+        all.collect()
     }
 
     /// All rules about settings.

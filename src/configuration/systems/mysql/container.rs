@@ -9,7 +9,9 @@ use crate::configuration::source::file_name;
 use crate::configuration::syntax::tokens;
 
 /// Options, and the variables that set them in the images of Bitnami, Percona, Codership and others.
-const VARIABLES: [(&str, &[&str]); 8] = [
+const VARIABLES: [(&str, &[&str]); 10] = [
+    ("replication_mode", &["REPLICATION_MODE"]),
+    ("master_host", SOURCE_HOST),
     ("server_id", &["SERVER_ID"]),
     ("port", &["PORT_NUMBER", "TCP_PORT"]),
     ("group_replication_group_name", &["GROUP_NAME"]),
@@ -37,6 +39,7 @@ const VARIABLES: [(&str, &[&str]); 8] = [
         &["GALERA_SST_METHOD", "WSREP_SST_METHOD"],
     ),
 ];
+const SOURCE_HOST: &[&str] = &["MASTER_HOST", "MASTER_SERVICE_NAME", "SOURCE_HOST"];
 const SERVERS: [&str; 4] = ["mysqld", "mariadbd", "mysqld_safe", "mariadbd-safe"];
 const GALERA_IMAGES: [&str; 3] = ["galera", "xtradb", "pxc"];
 /// Words in the names of images that accompany a server.
@@ -98,12 +101,7 @@ pub fn read(container: &Container) -> Vec<File> {
     if is_server {
         let is_primary =
             variable(container, &["REPLICATION_MODE"]).is_some_and(|mode| mode.value == "master");
-        if let Some(item) = variable(
-            container,
-            &["MASTER_HOST", "MASTER_SERVICE_NAME", "SOURCE_HOST"],
-        )
-        .filter(|_| !is_primary)
-        {
+        if let Some(item) = variable(container, SOURCE_HOST).filter(|_| !is_primary) {
             let on = Item::at("on", &container.name, &item.place);
             facts.push(Item::at("source", &item.value, &item.place).with(vec![on]));
         }

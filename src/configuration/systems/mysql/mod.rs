@@ -7,6 +7,7 @@ pub(super) mod members;
 pub(super) mod options;
 pub(super) mod routed;
 mod script;
+mod tables;
 pub(super) mod topology;
 pub(super) mod unmanaged;
 

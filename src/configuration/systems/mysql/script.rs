@@ -1,5 +1,6 @@
 //! What SQL and MySQL Shell commands say about a cluster that is set up at run time.
 
+use super::tables;
 use crate::configuration::formats::mysql::SETUP;
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
@@ -10,14 +11,6 @@ use std::sync::Arc;
 
 /// The limit on the commands that are read from one script.
 const MAX_FACTS: usize = 1000;
-
-/// ProxySQL's tables, with their first columns for an `INSERT` that names none.
-const TABLES: [(&str, &[&str]); 4] = [
-    ("mysql_servers", &["hostgroup_id", "hostname", "port"]),
-    ("mysql_replication_hostgroups", &["writer_hostgroup"]),
-    ("mysql_galera_hostgroups", &["writer_hostgroup"]),
-    ("mysql_group_replication_hostgroups", &["writer_hostgroup"]),
-];
 
 pub fn read(source: &Arc<Source>) -> Vec<File> {
     let items = facts(source, &|_| None, None);
@@ -36,6 +29,9 @@ pub fn facts(source: &Arc<Source>, variables: Lookup<'_>, server: Option<&str>) 
         "dba",
         "mysql_servers",
         "_hostgroups",
+        "mysql_users",
+        "mysql_query_rules",
+        "mysql-monitor_",
     ]
     .iter()
     .any(|word| text.contains(word))
@@ -61,7 +57,7 @@ pub fn facts(source: &Arc<Source>, variables: Lookup<'_>, server: Option<&str>) 
             index += 1;
         }
     }
-    items
+    tables::merge_variables(items)
 }
 
 /// The facts of the command that begins with the first token, if any does.
@@ -81,7 +77,8 @@ fn command(tokens: &[Token], on: Option<&str>) -> Option<Vec<Item>> {
                 .item("source")
                 .with(Vec::from_iter(on.map(|on| fact("on", on))))
         }
-        "into" => return rows(second, rest),
+        "into" => return tables::rows(second, rest),
+        "set" => tables::variables(&tokens[1..])?,
         "start" if second.is(&["group_replication"]) => fact("group", ""),
         "createcluster" if first.text.contains("dba.") || word.contains('-') => {
             let options = until(rest, &[")", ";"]);
@@ -136,36 +133,4 @@ fn instance(tokens: &[Token]) -> &str {
         _ => None,
     };
     host.unwrap_or_default()
-}
-
-/// The rows of `INSERT INTO table (columns) VALUES (...), (...)`.
-fn rows(table: &Token, rest: &[Token]) -> Option<Vec<Item>> {
-    let (name, known) = TABLES.iter().find(|(name, _)| table.is(&[name]))?;
-    let rest = until(rest, &[";", "into"]);
-    let (head, values) = rest.split_at(rest.iter().position(|token| token.is(&["values"]))?);
-    let mut columns: Vec<&str> = head
-        .iter()
-        .filter(|token| !token.is_mark())
-        .map(|token| token.text.as_str())
-        .collect();
-    if columns.is_empty() {
-        columns = known.to_vec();
-    }
-    let tuples = values[1..]
-        .split(|token| token.is(&[")"]))
-        .map_while(|tuple| {
-            let start = tuple.iter().position(|token| !token.is(&[",", "\n"]))?;
-            tuple[start].is(&["("]).then_some(&tuple[start..])
-        });
-    let rows = tuples.map(|tuple| {
-        let cells = tuple
-            .split(|token| token.is(&[","]))
-            .zip(&columns)
-            .filter(|(_, column)| known.contains(column));
-        let cells = cells.filter_map(|(cell, column)| {
-            Some(cell.iter().find(|token| !token.is_mark())?.item(column))
-        });
-        Item::at(name, "", &tuple[0].place).with(cells.collect())
-    });
-    Some(rows.collect())
 }
