@@ -184,7 +184,8 @@ pub(crate) fn embedded(item: &Item) -> Arc<Source> {
     let Place { source, span } = &item.place;
     let is_block = source.text[span.end..]
         .trim_start_matches([':', ' '])
-        .starts_with(['|', '>']);
+        .starts_with(['|', '>'])
+        || item.place.text().starts_with(['|', '>']);
     let padding = "\n".repeat(item.place.line() - usize::from(!is_block));
     Source::new(&source.host, &source.path, padding + &item.value + "\n")
 }

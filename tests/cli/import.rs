@@ -14,6 +14,7 @@ mod kubernetes;
 mod library;
 mod machines;
 mod managers;
+mod manifests;
 mod mysql;
 mod omissions;
 mod options;

@@ -121,7 +121,12 @@ pub fn daemon_files(service: &Item, mounted: &[Arc<Source>]) -> (Vec<File>, Vec<
             }
         }
     }
-    if !is_auxiliary(&container, service) {
+    if is_auxiliary(&container, service) {
+        container.files = container
+            .expanded_scripts()
+            .flat_map(|one| systems::from_script(&one))
+            .collect();
+    } else {
         for file in derive(&mut container) {
             add_derived(&mut container.files, file);
         }

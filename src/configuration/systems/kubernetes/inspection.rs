@@ -2,7 +2,9 @@
 //! `models/kubernetes/audit.toml` describes the fields and variables that are added here.
 
 use super::daemons::is_official;
-use super::objects::{Fields, Objects, bytes, line_at, selects, share_namespace, short};
+use super::objects::{
+    Fields, Objects, as_written, bytes, line_at, selects, share_namespace, short,
+};
 use super::pods::{self, Pod};
 use super::{references, schema};
 use crate::configuration::declared::{Declared, Field, Group};
@@ -18,6 +20,8 @@ const MAX_TEXT: usize = 2 << 20;
 const MAX_COPIED: usize = 32 << 20;
 /// The most pods of one workload whose settings are compared.
 const MAX_PODS: usize = 6;
+/// The most workloads that are linked to one Service or budget.
+const MAX_SELECTED: usize = 64;
 /// Publishers whose images take their settings as the daemons' readers expect.
 const PUBLISHERS: [&str; 7] = [
     "bitnami",
@@ -56,8 +60,9 @@ pub(super) fn declare(
     facts: &[Item],
     adopted: &[(String, Arc<Source>)],
 ) -> Declared {
-    let (mut fields, mut views, mut groups) = (Vec::new(), Vec::new(), BTreeMap::new());
+    let (mut fields, mut views, mut groups) = (Vec::new(), Vec::new(), BTreeMap::<_, Group>::new());
     let (mut text_room, mut copy_room) = (MAX_TEXT, MAX_COPIED);
+    let mut jobs = Vec::new();
     for object in all {
         let (mut root, summary) = (annotated(object, objects), summary(object, facts));
         let spec = template(object).and_then(|one| one.get("spec"));
@@ -78,7 +83,7 @@ pub(super) fn declare(
                     object.word("metadata.namespace"),
                     &cluster.unwrap_or(workload).name,
                 );
-                let group: &mut Group = groups.entry(key).or_default();
+                let group = groups.entry(key).or_default();
                 group.is_partial |= cluster.is_some_and(|one| one.has("partial"))
                     || may_change_settings(&pod, &root);
                 group.is_partial |=
@@ -87,6 +92,18 @@ pub(super) fn declare(
         }
         let text =
             Vec::from_iter(root.each("text.whole").iter().map(|one| one.value.as_str())).join("\n");
+        if root.key == "Job" {
+            jobs.extend(spec.map(|spec| {
+                (
+                    Pod {
+                        spec,
+                        owner: object,
+                        objects,
+                    },
+                    text.clone(),
+                )
+            }));
+        }
         let field = Field::of(root);
         let value = |item: Option<&Item>| {
             item.map(|one| Field::of(one.clone()).value)
@@ -102,6 +119,21 @@ pub(super) fn declare(
             group => value(summary.and_then(|(_, cluster)| cluster)),
         });
         fields.push(field);
+    }
+    // A Job that names the first pod of a system may set it up.
+    for (job, text) in jobs {
+        if let Some((_, group)) = groups
+            .iter_mut()
+            .find(|((.., name), _)| text.contains(&format!("{name}-0")))
+        {
+            add_pods(
+                group,
+                &job,
+                &Item::at("", "", &job.owner.place).named("setup"),
+                &[],
+                &mut copy_room,
+            );
+        }
     }
     Declared {
         objects: related(all, fields, &views),
@@ -133,7 +165,7 @@ fn related(all: &[Item], fields: Vec<Field>, views: &[Value]) -> Vec<(Field, Val
             let selected = templates.iter().filter(|(other, template)| {
                 selects(selector, template) && share_namespace(&all[*other], object)
             });
-            for (other, _) in selected.take(64) {
+            for (other, _) in selected.take(MAX_SELECTED) {
                 linked[at].push(views[*other].clone());
                 linked[*other].push(views[at].clone());
             }
@@ -226,7 +258,7 @@ fn texts(pod: &Pod<'_>, adopted: &[Arc<Source>], room: &mut usize) -> Vec<Item> 
 fn text(origin: &str, container: &Item, parts: &[&Item], objects: &Objects<'_>) -> Item {
     let (mut text, mut whole) = (Item::at("text", "", &parts[0].place), Vec::new());
     for part in parts {
-        let lines = part.value.lines().map(str::trim).enumerate();
+        let lines = as_written(part).lines().map(str::trim).enumerate();
         for (index, line) in lines.filter(|(_, line)| !line.is_empty() && !line.starts_with('#')) {
             let place = line_at(&part.place, index);
             text.items.push(Item::at("line", line, &place));

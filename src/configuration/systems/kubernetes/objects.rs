@@ -184,18 +184,33 @@ pub(super) fn bytes(quantity: &str) -> Option<f64> {
     Some(number.parse::<f64>().ok()? * factor)
 }
 
-/// The place of a line of the value at `place`. Only a literal block or a whole file has lines of its own.
+/// Whether a member of a list is a quoted text that goes on over several lines.
+fn is_continued(place: &Place) -> bool {
+    let text = place.text();
+    text.starts_with(['"', '\'']) && text.contains('\n') && !text.contains("\\n")
+}
+
+/// A value with the line breaks that [`line_at`] counts.
+pub(super) fn as_written(item: &Item) -> &str {
+    match is_continued(&item.place) {
+        true => item.place.text(),
+        false => &item.value,
+    }
+}
+
+/// The place of a line of the value at `place`, if its lines are those of the file.
 pub(super) fn line_at(place: &Place, index: usize) -> Place {
     let Place { source, span } = place;
-    let after = source.text[span.end..]
-        .strip_prefix(':')
-        .map(str::trim_start);
-    let before = source.text[..span.start]
-        .trim_end()
-        .trim_end_matches(['-', '+']);
-    if after.is_some_and(|rest| rest.starts_with('|')) {
+    let after_key = source.text[span.end..]
+        .trim_start_matches(' ')
+        .strip_prefix(':');
+    if after_key
+        .unwrap_or(place.text())
+        .trim_start()
+        .starts_with('|')
+    {
         source.unquoted(place.line() + 1 + index)
-    } else if before.ends_with('|') || span.len() == source.text.len() {
+    } else if is_continued(place) || span.len() == source.text.len() {
         source.unquoted(place.line() + index)
     } else {
         place.clone()

@@ -54,6 +54,7 @@ pub(super) fn flaws(object: &Item) -> Vec<Item> {
         .kinds
         .get(&format!("{group}/{}", object.word("kind")))
         .or(SCHEMA.kinds.get(&exact))
+        && object.has("apiVersion")
     {
         check(object, kind, &mut found);
     }
@@ -121,7 +122,11 @@ fn after_key(item: &Item) -> Option<&str> {
 
 fn is_list_member(item: &Item) -> bool {
     let before = item.place.source.text[..item.place.span.start].trim_end_matches(' ');
-    after_key(item).is_none() && before.ends_with(['-', '['])
+    // All fields of an inline patch have the place of its key or its text.
+    let is_key = item.place.source.text[item.place.span.end..]
+        .trim_start_matches(' ')
+        .starts_with(':');
+    !is_key && !item.place.text().starts_with('|') && before.ends_with(['-', '['])
 }
 
 fn is_unquoted_literal(item: &Item) -> bool {

@@ -1,7 +1,7 @@
 //! What a pod tells its daemon. Pods usually assemble their configuration in a start script, so
 //! variables, arguments, ConfigMaps and scripts are all searched alike, as lines of words.
 
-use super::objects::{Fields, Objects, line_at};
+use super::objects::{Fields, Objects, as_written, line_at};
 use crate::configuration::item::Item;
 use crate::configuration::source::Place;
 
@@ -49,8 +49,10 @@ impl Settings {
             let command = ["command", "args", "lifecycle.postStart.exec.command"]
                 .map(|path| container.each(path))
                 .concat();
-            for option in command.chunk_by(|_, next| !next.value.starts_with('-')) {
-                let words = Vec::from_iter(option.iter().map(|word| word.value.as_str()));
+            let is_operand =
+                |word: &Item| !word.value.starts_with('-') && !as_written(word).contains('\n');
+            for option in command.chunk_by(|_, next| is_operand(next)) {
+                let words = Vec::from_iter(option.iter().map(|word| as_written(word)));
                 self.add("", &words.join(" "), &option[0].place);
             }
         }

@@ -10,6 +10,9 @@ use crate::configuration::syntax::shape::is_among;
 /// The most pods that the model takes for one workload.
 const MAX_REPLICAS: usize = 10_000;
 const KINDS: &str = "Deployment StatefulSet PetSet DaemonSet ReplicaSet ReplicationController DeploymentConfig Rollout Pod";
+/// What follows the name of a workload in the names of its Services and budgets.
+const SUFFIXES: &str =
+    "-pdb -budget -svc -service -headless -hs -cs -client -lb -nodeport -external";
 const ADD_ON_NAMESPACES: &str = "kube-system kube-flannel kubernetes-dashboard cert-manager metallb-system \
     calico-system local-path-storage flux-system cnpg-system longhorn-system";
 
@@ -283,20 +286,19 @@ pub(super) fn link(workloads: &mut [Workload<'_>], objects: &Objects<'_>) -> Vec
                     .is_some_and(|template| selects(selector, template))
         };
         if !workloads.iter().any(covers) {
-            // Controllers add labels at run time, so only another value of a stated label is certain.
+            // Controllers add labels at run time, so only a stated label or a name is certain.
             let wanted = selector.get("matchLabels").unwrap_or(selector);
             let is_meant = |one: &Workload<'_>| {
                 let labels = one
                     .template
                     .and_then(|template| template.field("metadata.labels"));
                 let suffix = object.id().strip_prefix(one.object.id());
-                suffix
-                    .is_some_and(|rest| ["", "-pdb", "-budget", "-svc", "-service"].contains(&rest))
+                (suffix.is_some_and(|rest| rest.is_empty() || is_among(rest, SUFFIXES))
+                    || one.object.word("spec.serviceName") == object.id())
                     && labels.is_some_and(|labels| {
-                        wanted
-                            .items
-                            .iter()
-                            .all(|one| labels.get(&one.key).is_some())
+                        wanted.items.iter().all(|one| {
+                            labels.get(&one.key).is_some() || is_among(&one.key, "app name run")
+                        })
                     })
             };
             if workloads.iter().any(is_meant) {
