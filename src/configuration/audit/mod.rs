@@ -493,6 +493,7 @@ fn setting(section: &Item, wanted: &str) -> Option<Place> {
         // `server` also means `server NAME`.
         let unnamed = path.strip_suffix(&format!("_{}", context::key(&item.name)));
         let above = unnamed
+            .filter(|_| !item.key.is_empty())
             .and_then(|path| path.strip_suffix(wanted))
             .or(path.strip_suffix(wanted));
         let above = above.filter(|_| context::key(&item.value).contains(part));

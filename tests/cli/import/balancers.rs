@@ -2,6 +2,7 @@
 
 use super::case::Case;
 use crate::support::program::{folder, run, succeeds};
+use quorate::configuration::audit::Rules;
 
 const PROXY: &str =
     "listen web\n bind :80\n server a 192.0.2.1:81 check\n server b 192.0.2.2:81 check\n";
@@ -109,5 +110,128 @@ fn too_many_hosts_are_refused() {
         run(&["audit", &root.to_string_lossy()])
             .stderr
             .contains("at most 300")
+    );
+}
+
+/// A rule, and the replacement that corrects its example.
+const CORRECTIONS: &[(&str, &str, &str)] = &[
+    ("Q3501", "connect 5", "connect 5s"),
+    ("Q3503", "listen app", "listen app\n option tcp-check"),
+    ("Q3509", ":2.8", ":2.2"),
+    ("Q3510", "bind :80", "bind :80\n"),
+    ("Q3513", "web:8081", "web:80"),
+    ("Q3515", " check", " check port 9200"),
+    ("Q3516", " check", " check check-ssl"),
+    (
+        "Q3517",
+        "option redis-check",
+        "option tcp-check\n tcp-check send AUTH\\ example\n tcp-check expect string +PONG",
+    ),
+    (
+        "Q3519",
+        "=== haproxy.cfg",
+        "=== init.sql\nCREATE USER probe;\n=== haproxy.cfg",
+    ),
+    ("Q3527", "0.5:80", "0.9:80"),
+    ("Q3530", ":81", ":80"),
+    (
+        "Q0222",
+        "vm.swappiness = 10",
+        "net.ipv4.ip_nonlocal_bind = 1",
+    ),
+    ("Q0135", "| wc", "| grep -v check | wc"),
+    ("Q3541", "-s ", "-sf "),
+    ("Q3543", "interval 2", "interval 5"),
+    ("Q3546", "advert_int 2", "advert_int 1"),
+    (
+        "Q3551",
+        "    volumes",
+        "    cap_add: [NET_ADMIN]\n    volumes",
+    ),
+    ("Q3556", "DR", "NAT"),
+    ("Q3564", "[ $n > 0 ]", "[[ $n > 0 ]]"),
+    ("Q3567", "=http", "=http --add-protocol=vrrp"),
+    (
+        "Q3588",
+        "proxy_pass",
+        "proxy_connect_timeout 2s;\nproxy_pass",
+    ),
+    (
+        "Q3595",
+        "      hosts",
+        "      outlier_detection: {interval: 5s}\n      hosts",
+    ),
+];
+
+#[test]
+fn corrected_examples_are_not_reported() {
+    let rules = Rules::built_in().expect("rules");
+    for (code, wrong, right) in CORRECTIONS {
+        let rule = rules.get(code).expect("a rule");
+        let mut text = rule.example.replace(wrong, right).replace("=== /", "=== ");
+        if !text.starts_with("=== ") {
+            text = format!("=== {}.conf\n{text}", rule.format);
+        }
+        let files = text.split("=== ").filter_map(|part| part.split_once('\n'));
+        let case = Case::of(&format!("corrected-{code}"), &Vec::from_iter(files));
+        assert!(!case.findings().contains(code), "{code}");
+    }
+}
+
+#[test]
+fn check_scripts_are_found_in_templates_and_here_documents() {
+    let text = format!(
+        "vrrp_script c {{\n script /opt/c.sh\n}}\n{}",
+        router("track_script { c }")
+    );
+    for (name, script, is_known) in [
+        (
+            "c.sh.j2",
+            "#!/bin/sh\nPORT={{ port }}\npidof nginx\nexit 0\n",
+            true,
+        ),
+        (
+            "setup.sh",
+            "cat >/opt/c.sh <<EOF\n#!/bin/sh\npg_isready\nexit 0\nEOF\n",
+            true,
+        ),
+        ("other.sh", "#!/bin/sh\npidof nginx\nexit 0\n", false),
+    ] {
+        let case = Case::of(
+            &format!("check-in-{name}"),
+            &[("keepalived.conf", text.as_str()), (name, script)],
+        );
+        assert_eq!(case.findings().contains(&"Q0138"), is_known, "{name}");
+        assert_eq!(
+            case.guesses().contains(&"keepalived-check-unknown"),
+            !is_known,
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn findings_point_at_the_server_and_quote_no_line_of_nginx() {
+    let case = Case::of(
+        "proxy-lines",
+        &[
+            (
+                "haproxy.cfg",
+                "listen web\n server a 192.0.2.1:80\n timeout server 1m\n",
+            ),
+            (
+                "nginx.conf",
+                "upstream app { server a; server b max_fails=0; } # hunter2\n",
+            ),
+        ],
+    );
+    let text = succeeds(&["audit", &case.path, "--no-cost", "--details"]);
+    assert!(
+        text.contains("Q3586") && !text.contains("hunter2"),
+        "{text}"
+    );
+    assert!(
+        text.contains("Q0204") && !text.contains("haproxy.cfg:3"),
+        "{text}"
     );
 }

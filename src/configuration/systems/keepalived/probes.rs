@@ -20,6 +20,13 @@ pub const STOPS: &str = "script_stops_keepalived";
 /// A flag of a `vrrp_script` that is defined below a section that tracks it, and so is ignored there.
 pub const LATE: &str = "defined_after_use";
 
+/// Client programs, and the daemon that they test.
+const CLIENTS: [(&str, &str); 3] = [
+    ("psql pg_isready", "postgresql"),
+    ("mysqladmin", "mysqld"),
+    ("redis-cli", "redis"),
+];
+
 /// Adds [`TESTED`] and flags from the script that each check runs. Takes no files.
 pub fn attach(intake: &mut Intake<'_>) -> Vec<File> {
     let tree = intake.tree;
@@ -116,6 +123,14 @@ fn tested(script: &Arc<Source>) -> Option<String> {
             .iter()
             .flat_map(|word| word.text.split([' ', '`', '(', ')']));
         let mut words = words.filter(|word| !word.is_empty());
+        let mut names = words
+            .clone()
+            .map(|word| file_name(word.trim_start_matches('|')));
+        if let Some((_, daemon)) =
+            names.find_map(|name| CLIENTS.iter().find(|(clients, _)| is_among(name, clients)))
+        {
+            return Some((*daemon).to_owned());
+        }
         let command = words.by_ref().map(file_name).find(|word| {
             is_among(
                 word,
