@@ -144,9 +144,15 @@ fn token(input: &mut Input<'_>, dialect: &Dialect, begins_line: bool) -> winnow:
             .chars()
             .next()
             .filter(|c| dialect.long_quotes && dialect.quotes.contains(c));
-        let inside = quote
-            .and_then(|quote| text[1..].split_once(quote))
-            .map(|(inside, _)| inside);
+        let inside = quote.and_then(|quote| {
+            let mut is_escaped = false;
+            let end = text[1..].find(|c: char| {
+                let is_end = c == quote && !is_escaped;
+                is_escaped = quote == '"' && c == '\\' && !is_escaped;
+                is_end
+            })?;
+            Some(&text[1..=end])
+        });
         // An apostrophe in a text would otherwise swallow commands up to the next one.
         match inside.filter(|inside| inside.contains('\n') && !inside.contains("pcs ")) {
             Some(inside) => take(inside.chars().count() + 2)

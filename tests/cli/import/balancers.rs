@@ -235,3 +235,16 @@ fn findings_point_at_the_server_and_quote_no_line_of_nginx() {
         "{text}"
     );
 }
+
+#[test]
+fn a_file_that_echo_writes_may_have_escaped_quotes() {
+    let script = format!(
+        "echo \"{}\" >/etc/keepalived/keepalived.conf\n",
+        router("notify \\\"/opt/n.sh a\\\"\nadvert_int 9")
+    );
+    assert!(
+        Case::of("escaped-quotes", &[("setup.sh", script)])
+            .findings()
+            .contains(&"Q0105")
+    );
+}
