@@ -26,6 +26,7 @@ mod rules;
 mod sarif;
 mod serving;
 mod single_points;
+mod stores;
 mod vagrant;
 
 use crate::support::program::{folder, run, succeeds};

@@ -38,7 +38,7 @@ fn file_of(format: &str) -> &str {
     }
 }
 
-fn case_of(name: &str, example: &str) -> Case {
+pub(super) fn case_of(name: &str, example: &str) -> Case {
     let files = example
         .split("=== ")
         .filter_map(|part| part.split_once('\n'));

@@ -1,0 +1,77 @@
+//! The audit of Redis, MongoDB and RabbitMQ.
+
+use super::case::Case;
+use super::mysql::compose;
+use super::rules::case_of;
+use quorate::configuration::audit::Rules;
+
+#[test]
+fn corrected_examples_have_no_finding() {
+    let rules = Rules::built_in().expect("rules");
+    for (code, wrong, right) in [
+        ("Q3201", "image: redis", "image: redis, network_mode: host"),
+        ("Q3205", "a 6380", "a 6379"),
+        ("Q3231", "a 6380", "a 6379"),
+        ("Q3237", "'echo", "'test -f /s.conf || echo"),
+        ("Q3242", "mymaster", "main"),
+        ("Q2270", "image: mongo", "image: 'mongo:4.0'"),
+        ("Q2271", "image: mongo", "image: 'mongo:5'"),
+        ("Q2281", "a:27017", "a:27017,b:27017"),
+        ("Q2282", "=other", "=rs"),
+        ("Q2466", "\"all\"", "\"all\",\"ha-sync-mode\":\"automatic\""),
+    ] {
+        let example = &rules.get(code).expect("a rule").example;
+        let example = example.replace(wrong, right).replace("=== /", "=== ");
+        let case = case_of(&format!("stores-{code}"), &example);
+        assert!(!case.findings().contains(&code), "{code}");
+    }
+}
+
+#[test]
+fn yaml_settings_of_mongod_are_audited_like_its_options() {
+    let text =
+        "replication:\n  replSetName: rs\n  oplogSizeMB: 10\nsecurity:\n  authorization: enabled\n";
+    let case = Case::of("mongod-no-key", &[("mongod.conf", text)]);
+    assert_eq!(case.findings(), ["Q2268", "Q2269"]);
+    let case = Case::of(
+        "mongod-key",
+        &[("mongod.conf", format!("{text}  keyFile: /key\n"))],
+    );
+    assert_eq!(case.findings(), ["Q2268"]);
+}
+
+#[test]
+fn constants_of_javascript_name_members() {
+    let script = "const first = 'east';\nvar second = \"west\";\nrs.initiate({ _id: 'rs', members: [\n\
+        { _id: 0, host: `${first}:27017` }, { _id: 1, host: `${second}:27017` }] });\n";
+    let case = Case::of("mongod-constants", &[("init.js", script)]);
+    assert_eq!(case.running("mongod"), ["east", "west"]);
+}
+
+#[test]
+fn a_connection_string_in_a_program_is_reported_but_not_quoted() {
+    let case = compose(
+        "mongod-client",
+        &[
+            "a: image: mongo, command: --replSet rs",
+            "b: image: mongo, command: --replSet rs",
+        ],
+        &[(
+            "app.py",
+            "client = MongoClient('mongodb://shop:hunter22@a:27017/shop')\n",
+        )],
+    );
+    assert!(case.findings().contains(&"Q2281"));
+    assert!(!case.json.to_string().contains("hunter22"));
+}
+
+#[test]
+fn a_playbook_module_mirrors_queues() {
+    let case = case_of(
+        "rabbitmq-policy",
+        "=== inventory\n[brokers]\na\nb\n=== site.yml\n- hosts: brokers\n  tasks:\n  \
+         - command: rabbitmqctl join_cluster rabbit@a\n  \
+         - rabbitmq_policy: { name: ha, pattern: '.*', tags: { ha-mode: all } }\n",
+    );
+    assert!(case.findings().contains(&"Q2455"));
+}
