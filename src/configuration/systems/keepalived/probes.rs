@@ -20,9 +20,9 @@ pub const STOPS: &str = "script_stops_keepalived";
 /// A flag of a `vrrp_script` that is defined below a section that tracks it, and so is ignored there.
 pub const LATE: &str = "defined_after_use";
 
-/// Client programs, and the daemon that they test.
+/// Client programs, and the daemon or default port that they test.
 const CLIENTS: [(&str, &str); 3] = [
-    ("psql pg_isready", "postgresql"),
+    ("psql pg_isready", "5432"),
     ("mysqladmin", "mysqld"),
     ("redis-cli", "redis"),
 ];
