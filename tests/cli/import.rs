@@ -16,6 +16,7 @@ mod machines;
 mod managers;
 mod manifests;
 mod mysql;
+mod mysql_rules;
 mod omissions;
 mod options;
 mod postgresql;

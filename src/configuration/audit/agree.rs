@@ -65,6 +65,18 @@ fn conflict<'a>(all: &'a [Said<'a>], must_agree: bool) -> Option<(&'a Said<'a>, 
     if must_agree {
         return (by_value.len() > 1).then_some((common[0], single?[0]));
     }
+    // One script may compute another value on each host, in branches that are not followed.
+    let path = &common[0].item.place.source.path;
+    if path.ends_with(".sh")
+        && common.iter().all(|one| {
+            let place = &one.item.place;
+            place.source.path == *path
+                && place.source.installed_path() != path
+                && place.line() == common[0].item.place.line()
+        })
+    {
+        return None;
+    }
     let is_one_cluster = by_value.len() == 1 || single.is_some();
     (is_one_cluster && !common[0].item.value.is_empty()).then_some((common[0], *common.get(1)?))
 }

@@ -47,7 +47,10 @@ pub const ROUTER: Format = Format {
 };
 
 /// What commands in scripts say about the whole cluster.
-pub const SETUP: Format = Format::derived("mysql-setup", "MySQL setup commands");
+pub const SETUP: Format = Format {
+    times: super::proxysql::FORMAT.times,
+    ..Format::derived("mysql-setup", "MySQL setup commands")
+};
 /// Marks a container that `runs` a server, with or without options.
 pub const CONTAINER: Format = Format::derived("mysql-container", "MariaDB or MySQL container");
 

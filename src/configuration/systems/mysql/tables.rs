@@ -1,6 +1,5 @@
 //! The SQL of ProxySQL's admin interface, as the equivalent items of proxysql.cnf.
 
-use crate::configuration::formats::proxysql::FORMAT;
 use crate::configuration::item::Item;
 use crate::configuration::syntax::shape::is_among;
 use crate::configuration::syntax::tokens::{Token, after, until};
@@ -85,8 +84,7 @@ pub fn variables(tokens: &[Token]) -> Option<Item> {
         .filter(|token| token.text != value.text)
         .filter_map(|token| token.text.strip_prefix("mysql-"));
     let names = names.filter(|name| name.starts_with("monitor_") || name.starts_with("shun_"));
-    let mut items = Vec::from_iter(names.map(|name| value.item(name)));
-    FORMAT.mark_times(&mut items);
+    let items = Vec::from_iter(names.map(|name| value.item(name)));
     (!items.is_empty()).then(|| Item::at(VARIABLES, "", &first.place).with(items))
 }
 

@@ -1,0 +1,84 @@
+//! The audit of what SQL sets up in MySQL and ProxySQL.
+
+use super::case::Case;
+use super::mysql::compose;
+use crate::support::program::succeeds;
+use quorate::configuration::audit::Rules;
+
+#[test]
+fn corrected_examples_are_not_reported() {
+    let rules = Rules::built_in().expect("rules");
+    for (code, wrong, right) in [
+        ("Q0340", "--master-", "--loose-master-"),
+        ("Q0340", "8.4", "8.0"),
+        ("Q0353", "id=2", "id=2 --relay-log=relay"),
+        ("Q0353", "replica:", "replica-demo-primary:"),
+        ("Q1514", "'copy'", "'monitor'"),
+        ("Q1519", "LOAD", "SAVE MYSQL SERVERS TO DISK; LOAD"),
+        ("Q1918", "CLIENT", "CLIENT, SUPER"),
+        ("Q3103", "two", "one"),
+        ("Q3104", "CHANGE", "GRANT ALL ON *.* TO copy;\nCHANGE"),
+        ("Q3106", "GLOBAL", "PERSIST"),
+        ("Q3107", "TO ", "TO MASTER_SSL=1, "),
+    ] {
+        let example = rules
+            .get(code)
+            .expect("a rule")
+            .example
+            .replace(wrong, right);
+        let files = example
+            .split("=== ")
+            .filter_map(|part| part.split_once('\n'));
+        let case = Case::of(&format!("corrected-sql-{code}"), &Vec::from_iter(files));
+        assert!(!case.findings().contains(&code), "{code}");
+    }
+}
+
+#[test]
+fn proxysql_is_audited_with_its_sql() {
+    for (group, interval, is_wrong) in [(2, 2000, false), (3, 90000, true)] {
+        let sql = format!(
+            "INSERT INTO mysql_servers VALUES (1, 'a', 3306), -- the writer\n(2, 'b', 3306);\n\
+             INSERT INTO mysql_users (username, password, default_hostgroup) VALUES ('u', 'hidden', {group}), ('v', 'x,hidden', 1);\n\
+             SET mysql-monitor_password='hidden'; SET mysql-monitor_ping_interval={interval};\n"
+        );
+        let services = [
+            "a: image: mysql",
+            "b: image: mysql",
+            "p: image: proxysql/proxysql",
+        ];
+        let case = compose("proxysql-admin-sql", &services, &[("admin.sql", &sql)]);
+        for code in ["Q1507", "Q1509"] {
+            assert_eq!(case.findings().contains(&code), is_wrong, "{code}");
+        }
+        let details = succeeds(&["audit", &case.path, "--no-cost", "--details"]);
+        assert!(!format!("{details}{}", case.json).contains("hidden"));
+    }
+}
+
+#[test]
+fn a_replica_given_only_by_variables_has_no_failover() {
+    let services = [
+        "a: image: bitnami/mysql, environment: [MYSQL_REPLICATION_MODE=master]",
+        "b: image: bitnami/mysql, environment: [MYSQL_REPLICATION_MODE=slave, MYSQL_MASTER_HOST=a]",
+    ];
+    assert!(
+        compose("replica-by-variables", &services, &[])
+            .findings()
+            .contains(&"Q0312")
+    );
+}
+
+#[test]
+fn an_id_that_a_script_computes_is_no_duplicate() {
+    let script = "if [ -z \"$FROM\" ]; then\nexport ID=1\nelse\nexport ID=`date +%s`\nfi\n\
+                  cat >/etc/mysql/conf.d/id.cnf <<EOF\n[mysqld]\nserver-id=$ID\nEOF\nexec mysqld\n";
+    let image = "FROM mysql\nCOPY start.sh /\nENTRYPOINT [\"/start.sh\"]\n";
+    let files = [("start.sh", script), ("Dockerfile", image)];
+    let case = compose(
+        "computed-server-id",
+        &["a: build: .", "b: build: ., environment: [FROM=a]"],
+        &files,
+    );
+    assert!(!case.findings().contains(&"Q0393"));
+}
