@@ -543,7 +543,18 @@ impl<'a> Plays<'a> {
                 content: Generated::new(target, true),
                 lacks_values: false,
             });
-        scope.render_into(text, line_of(text, at.source), &mut file.content)
+        // A command that is only the loop variable stands in the list of items.
+        let item = (text == "{{ item }}")
+            .then(|| scope.data(&text.into()))
+            .flatten();
+        let line = item
+            .map(|item| line_of(&data::text(&item), at.source))
+            .filter(|line| *line > 1);
+        scope.render_into(
+            text,
+            line.unwrap_or_else(|| line_of(text, at.source)),
+            &mut file.content,
+        )
     }
 }
 

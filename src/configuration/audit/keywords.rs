@@ -109,7 +109,8 @@ impl Look<'_> {
         if is_known || !word.chars().all(is_word) {
             return None;
         }
-        nearest::slip(word, self.words.iter().copied())
+        let nearest = |word: &str| nearest::slip(word, self.words.iter().copied());
+        nearest(word).or_else(|| nearest(&word.to_lowercase()))
     }
 
     /// What the daemon takes in place of this value.

@@ -51,7 +51,7 @@ fn neighbours(ids: &[String]) -> impl Iterator<Item = (String, String)> {
 /// Each resource with the group or clone around it.
 fn containment(files: &[Value]) -> Vec<(String, String)> {
     let mut pairs = Vec::new();
-    for outer in ["group_all", "clone_all", "ms_all"]
+    for outer in ["group_all", "clone_all", "ms_all", "bundle_all"]
         .iter()
         .flat_map(|key| sections(files, key))
     {

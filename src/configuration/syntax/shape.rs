@@ -148,6 +148,16 @@ fn content(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
+/// Whether a text file is an article, which may quote settings but is not a daemon's file.
+pub(crate) fn is_article(path: &str, text: &str) -> bool {
+    let is_sentence = |line: &&str| {
+        line.starts_with(char::is_uppercase)
+            && line.trim_end().ends_with(['.', ':'])
+            && line.split_whitespace().count() > 10
+    };
+    extension(path) == "txt" && content(text).filter(is_sentence).count() > 4
+}
+
 fn has_placeholder(text: &str) -> bool {
     content(text).any(|line| ["{{", "{%", "<%"].iter().any(|mark| line.contains(mark)))
 }
@@ -184,7 +194,7 @@ fn yaml_keys(text: &str, is_declared: bool) -> Option<HashSet<&str>> {
             .map(|(key, _)| key.trim_end().trim_matches(['"', '\'']))
             .filter(|key| !key.contains([' ', '\t', '=']));
         keys.extend(key);
-        match key.is_some() || line.starts_with("- ") {
+        match key.is_some() || line == "-" || line.starts_with("- ") {
             true => valid += 1,
             false => invalid += 1,
         }

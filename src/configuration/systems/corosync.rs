@@ -109,7 +109,13 @@ fn complete(draft: &mut Draft<'_>, found: &mut Vec<usize>) {
 /// Records a guess if files of one kind list different nodes.
 fn note_other_clusters(draft: &mut Draft<'_>, found: &[usize]) {
     let differ = |format: &str| {
-        let files = draft.site.files().filter(|file| file.format.name == format);
+        // A script that no container runs may set up another cluster.
+        let scripts = draft.site.left_out.iter().filter(|_| format == "pacemaker");
+        let files = draft
+            .site
+            .files()
+            .chain(scripts)
+            .filter(|file| file.format.name == format);
         let lists = files.map(|file| {
             let nodes = file.root.all("node").map(|node| node.name.as_str());
             BTreeSet::from_iter(
@@ -152,7 +158,10 @@ fn mentioned<'a>(draft: &Draft<'a>) -> Vec<&'a str> {
         let places = hosts()
             .flat_map(|host| host.items("pacemaker"))
             .filter(|item| item.key == "location");
-        found = places.filter_map(|item| item.text("node")).collect();
+        found = places
+            .flat_map(|item| item.all("node"))
+            .map(|node| node.value.as_str())
+            .collect();
     }
     found.sort_unstable();
     found.dedup();

@@ -3,7 +3,7 @@
 use super::descriptor::{Aliases, Program, Role, System};
 use crate::configuration::machines::{alias, is_self};
 use crate::configuration::site::Host;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub const SYSTEM: System = System {
     aliases: Aliases {
@@ -44,8 +44,19 @@ pub const SYSTEM: System = System {
 };
 
 fn aliases(host: &Host) -> Vec<BTreeSet<String>> {
-    let lines = host.items("hosts").filter(|line| !is_self(&line.name));
-    lines
-        .filter_map(|line| alias(line.words().chain([line.name.as_str()])))
+    let lines = || host.items("hosts").filter(|line| !is_self(&line.name));
+    // An alias of several hosts, such as the name of their image, identifies none of them.
+    let mut owners: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    for line in lines() {
+        for name in line.words().skip(1) {
+            owners
+                .entry(name)
+                .or_default()
+                .extend(line.value.split(['.', ' ', '\t']).next());
+        }
+    }
+    let is_own = |name: &&str| owners.get(name).is_none_or(|all| all.len() == 1);
+    lines()
+        .filter_map(|line| alias(line.words().filter(is_own).chain([line.name.as_str()])))
         .collect()
 }

@@ -104,3 +104,80 @@ fn slurm_machines_that_are_left_out_are_guesses() {
         assert_eq!(case.guesses(), guesses);
     }
 }
+
+#[test]
+fn constraints_relate_resources_through_groups_and_chains() {
+    let resources =
+        "node a\nnode b\nprimitive ip IPaddr2\nprimitive fs Filesystem\nprimitive db lsb:mysql\n";
+    for (name, constraints, expected) in [
+        ("group", "group g fs ip db", &[][..]),
+        (
+            "chain",
+            "group g fs ip\ncolocation c inf: db g\norder o inf: g db",
+            &[],
+        ),
+        (
+            "stop",
+            "group g ip db\ncolocation c inf: g fs\norder o inf: g:stop fs:stop",
+            &[],
+        ),
+        (
+            "unordered",
+            "group g ip db\ncolocation c inf: g fs",
+            &["Q0633"],
+        ),
+        (
+            "apart",
+            "group g fs db\ncolocation c -inf: ip g",
+            &["Q0623"],
+        ),
+    ] {
+        let case = Case::of(
+            &format!("managers-{name}"),
+            &[("c.crm", format!("{resources}{constraints}\n"))],
+        );
+        let mut found = case.findings();
+        found.retain(|code| ["Q0623", "Q0633", "Q3603"].contains(code));
+        assert_eq!(found, expected, "{name}");
+    }
+}
+
+#[test]
+fn a_gluster_module_is_read_and_an_article_is_not() {
+    let play = "-\n  hosts: all\n  tasks:\n    - gluster_volume: state=present name=v brick=/b replicas=2 cluster=a,b\n";
+    let article = "The next step of this guide is to write the following file:\n".repeat(5)
+        + "resource r0 {\n  on x { node-id 0; }\n}\n";
+    let case = Case::of(
+        "managers-gluster",
+        &[
+            ("inventory", "[files]\na\nb\n"),
+            ("site.yml", play),
+            ("guide.txt", &article),
+        ],
+    );
+    assert_eq!(case.machines(), ["a", "b"]);
+    assert_eq!(case.findings(), ["Q0802", "Q0803"]);
+}
+
+#[test]
+fn a_shared_alias_does_not_merge_nodes() {
+    let case = Case::of(
+        "managers-alias",
+        &[
+            ("hosts", "10.0.0.1 a box\n10.0.0.2 b box\n"),
+            ("c.crm", "node a\nnode b\nprimitive web lsb:web\n"),
+        ],
+    );
+    assert_eq!(case.machines(), ["a", "b"]);
+}
+
+#[test]
+fn slurm_keywords_are_checked_in_any_case() {
+    for (key, is_wrong) in [("SlurmdTimout", true), ("SLURMDTimeOut", false)] {
+        let case = Case::of(
+            &format!("managers-{key}"),
+            &[("slurm.conf", format!("SlurmctldHost=a\n{key}=60\n"))],
+        );
+        assert_eq!(case.findings().contains(&"Q0002"), is_wrong);
+    }
+}

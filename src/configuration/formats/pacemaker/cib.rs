@@ -154,6 +154,7 @@ impl Reader<'_> {
                 let item = self.item(node, "primitive", &parts.join(":"), id);
                 found.push(item.with(self.inside(node)));
             }
+            tag @ ("bundle" | "tag") => found.push(self.item(node, tag, &resources(), id)),
             "group" => found.push(
                 self.item(node, "group", &resources(), id)
                     .with(self.inside(node)),

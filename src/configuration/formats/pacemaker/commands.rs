@@ -12,7 +12,9 @@ use std::ops::Range;
 use std::sync::Arc;
 
 pub fn read(source: &Arc<Source>) -> Reading {
-    let (found, problems) = statements(source, &shell::DIALECT);
+    let (found, mut problems) = statements(source, &shell::DIALECT);
+    // Notes mix commands with prose, and no shell reads them.
+    problems.retain(|_| !source.path.ends_with(".txt"));
     let mut items = Vec::new();
     // The word that ends `crm configure <<EOF`.
     let mut end: Option<String> = None;
@@ -219,9 +221,12 @@ impl Command<'_> {
         match [self.word(0), self.word(1), self.word(2)] {
             ["resource" | "stonith", "update", id] => amend(items, id, settings(3)),
             ["resource" | "stonith", "meta", id] => amend(items, id, self.pairs(3, "meta")),
-            ["resource" | "stonith", "op", "add"] => {
-                let operation = self.item("op", "", self.word(4)).with(self.pairs(5, ""));
-                amend(items, self.word(3), vec![operation]);
+            ["resource" | "stonith", "op", "add"] | ["resource", "add_operation", _] => {
+                let id = if self.word(1) == "op" { 3 } else { 2 };
+                let operation = self
+                    .item("op", "", self.word(id + 1))
+                    .with(self.pairs(id + 2, ""));
+                amend(items, self.word(id), vec![operation]);
             }
             ["resource" | "stonith", "enable", id] => {
                 amend(items, id, vec![self.item("meta", "Started", "target-role")]);
