@@ -19,6 +19,7 @@ pub(crate) struct ImportData {
     containers: Containers,
     placement: Placement,
     sample: Vec<Sample>,
+    store: Vec<Store>,
     format: BTreeMap<String, Format>,
     assumption: BTreeMap<String, AssumptionText>,
     milliseconds: BTreeMap<String, Vec<String>>,
@@ -64,7 +65,26 @@ pub(crate) struct Containers {
     pub proxies: String,
     pub web_proxies: String,
     pub companions: String,
+    pub stateless: String,
+    pub qualifiers: String,
+    pub not_data: String,
     systems: Vec<(String, String)>,
+}
+
+/// Where a daemon in a container keeps its data; `models/compose/import.toml` explains the fields.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Store {
+    pub name: String,
+    pub words: String,
+    pub settings: String,
+    pub options: String,
+    pub relative: String,
+    pub images: Vec<[String; 3]>,
+}
+
+pub(crate) fn stores() -> impl Iterator<Item = &'static Store> {
+    all().flat_map(|data| &data.store)
 }
 
 /// Whether one of the lists about containers has this word.

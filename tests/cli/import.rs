@@ -29,6 +29,7 @@ mod serving;
 mod single_points;
 mod stores;
 mod vagrant;
+mod volumes;
 
 use crate::support::program::{folder, run, succeeds};
 use serde_json::Value;

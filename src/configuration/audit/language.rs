@@ -3,8 +3,6 @@
 use super::certainty::is_placeholder;
 use crate::configuration::amount;
 use crate::configuration::machines::bare;
-use crate::configuration::source::file_name;
-use crate::configuration::syntax::shape::is_among;
 use crate::scenario::nearest;
 use crate::scenario::standby_names::StandbyNames;
 use minijinja::value::{Rest, ValueKind};
@@ -171,38 +169,14 @@ fn unfenced(nodes: Vec<Value>, primitives: Vec<Value>) -> Vec<String> {
     names.collect::<BTreeSet<String>>().into_iter().collect()
 }
 
-/// Containers of these programs that keep nothing: all that they mount are files and configuration.
-fn forgetful(services: Vec<Value>, programs: Vec<String>) -> Vec<Value> {
-    let text = |value: &Value, key: &str| {
-        let value = value.get_attr(key).unwrap_or_default();
-        value.as_str().map(str::to_owned)
-    };
-    let is_one = |service: &Value| {
-        let image = text(service, "x_base_image")
-            .or_else(|| text(service, "image"))
-            .unwrap_or_default();
-        let program = file_name(&image);
-        let program = program.split(':').next().unwrap_or_default();
-        let roles =
-            "cluster ha node server master slave primary replica standby replication galera";
-        let mut suffixes = programs
-            .iter()
-            .filter_map(|one| program.strip_prefix(one.as_str()));
-        suffixes.any(|suffix| {
-            suffix
-                .split(['-', '_'])
-                .all(|word| word.is_empty() || is_among(word, roles))
-        })
-    };
-    let forgets = |service: &Value| {
-        let folders = data_folders(service);
-        let keeps = |target: &String| {
-            let holds = |folder: &String| folder.starts_with(target.trim_end_matches('/'));
-            !is_configuration(target) || folders.iter().any(holds)
-        };
-        is_one(service) && lasting_mounts(service).is_some_and(|all| !all.iter().any(keeps))
-    };
-    services.into_iter().filter(forgets).collect()
+/// Containers of these daemons whose data is on no lasting volume, unless a setting is the cause.
+fn forgetful(mut services: Vec<Value>, daemons: Vec<String>) -> Vec<Value> {
+    services.retain(|service| {
+        let text = |key| service.get_attr(key).unwrap_or_default().to_string();
+        daemons.contains(&text("x_store"))
+            && !["", "setting"].contains(&text("x_volatile").as_str())
+    });
+    services
 }
 
 /// The targets of the named volumes and bind mounts of a container, if all are known.
@@ -243,69 +217,4 @@ fn is_unmounted(folder: Value, service: Value) -> bool {
             && !Path::new(target).starts_with(folder)
     };
     service.is_true() && lasting_mounts(&service).is_some_and(|all| all.iter().all(is_apart))
-}
-
-/// The paths that follow an option or variable such as `--data-dir`.
-fn data_folders(service: &Value) -> Vec<String> {
-    let settings = ["command_all", "entrypoint_all", "environment"]
-        .map(|key| service.get_attr(key).unwrap_or_default().to_string());
-    let words = settings
-        .iter()
-        .flat_map(|text| text.split(|c: char| !c.is_alphanumeric() && !"/._-".contains(c)));
-    let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
-    let is_option = |word: &str| {
-        ["data", "dir", "dirs", "dbpath"]
-            .iter()
-            .any(|end| word.to_lowercase().ends_with(end))
-    };
-    let pairs = words.windows(2).filter(|pair| is_option(pair[0]));
-    pairs
-        .map(|pair| format!("/{}", pair[1].trim_start_matches('/')))
-        .collect()
-}
-
-/// Is this a file, or a folder in which programs look for their settings?
-fn is_configuration(target: &str) -> bool {
-    let folders = ["/etc", "/usr", "/run", "/tmp", "/var/log"];
-    let is_in = |folder: &str| {
-        let rest = target.strip_prefix(folder);
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-    };
-    let name = file_name(target);
-    folders.iter().any(|folder| is_in(folder))
-        || target.starts_with("/docker-entrypoint")
-        || name.contains('.')
-        || ["conf", "config", "scripts", "certs", "secrets"].contains(&name)
-            && !target.contains("data")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn containers_that_mount_only_settings_keep_nothing() {
-        for (volumes, is_forgetful) in [
-            ("[]", true),
-            ("['./my.cnf:/etc/mysql/my.cnf']", true),
-            ("['./init:/docker-entrypoint-initdb.d:ro']", true),
-            ("['data:/var/lib/mysql']", false),
-            ("['/var/lib/mysql']", true),
-            ("['data:/etcd-data']", false),
-            ("[{'type': 'volume', 'target': '/var/lib/mysql'}]", false),
-        ] {
-            let service =
-                format!("{{'image': 'docker.io/library/mysql:8', 'volumes_all': {volumes}}}");
-            let text = format!("[{service}] | forgetful(['mysql']) | length == 1");
-            let environment = environment();
-            let found = environment
-                .compile_expression(&text)
-                .and_then(|one| one.eval(()));
-            assert_eq!(
-                found.map(|value| value.is_true()).ok(),
-                Some(is_forgetful),
-                "{volumes}"
-            );
-        }
-    }
 }

@@ -21,6 +21,10 @@ pub struct Image {
     pub variables: Vec<Item>,
     /// `entrypoint` and `command`, as a Compose file would have them.
     pub start: Vec<Item>,
+    /// The paths of `VOLUME`.
+    pub volumes: Vec<String>,
+    /// The last `WORKDIR`.
+    pub directory: Option<String>,
 }
 
 /// The image of a service, if it or another service builds it, or a folder with its name has a Dockerfile.
@@ -113,7 +117,7 @@ fn read(source: &Arc<Source>, context: &str, build: Option<&Item>) -> Image {
         .collect();
     let target = build.and_then(|build| build.text("target"));
     let mut stages: BTreeMap<String, Image> = BTreeMap::new();
-    let (mut image, mut stage, mut directory) = (Image::default(), String::new(), "/".to_owned());
+    let (mut image, mut stage) = (Image::default(), String::new());
     let mut substitution = Substitution::new();
     for line in instructions(source) {
         if ["CMD", "ENTRYPOINT"].contains(&line.key.as_str()) {
@@ -155,10 +159,12 @@ fn read(source: &Arc<Source>, context: &str, build: Option<&Item>) -> Image {
                     image.variables.push(item);
                 }
             }
-            ("WORKDIR", [path]) => directory.clone_from(path),
+            ("WORKDIR", [path]) => image.directory = Some(path.clone()),
+            ("VOLUME", paths) => image.volumes.extend_from_slice(paths),
             ("COPY" | "ADD", [sources @ .., to]) if !text.contains("--from") => {
                 let slash = if to.ends_with(['/', '.']) { "/" } else { "" };
-                let to = joined(if to.starts_with('/') { "/" } else { &directory }, to) + slash;
+                let directory = image.directory.as_deref().filter(|_| !to.starts_with('/'));
+                let to = joined(directory.unwrap_or("/"), to) + slash;
                 image.copies.extend(
                     sources
                         .iter()

@@ -5,6 +5,7 @@ mod mounts;
 mod project;
 mod run;
 mod service;
+mod storage;
 
 pub(super) use service::daemon_files;
 

@@ -302,7 +302,7 @@ impl<'a> Mounts<'a> {
 }
 
 /// The source and target of a mount. A Windows path loses its drive and gets forward slashes.
-fn ends(volume: &Item) -> Option<(String, &str)> {
+pub fn ends(volume: &Item) -> Option<(String, &str)> {
     let text = volume.text("source").unwrap_or(&volume.value);
     let target = volume.text("target");
     let has_drive = matches!(text.as_bytes(), [letter, b':', b'/' | b'\\', ..] if letter.is_ascii_alphabetic())

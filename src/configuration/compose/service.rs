@@ -94,11 +94,13 @@ pub fn members(
         if container.files.is_empty() && derived.is_empty() && compose::proxy(&item).is_some() {
             item.items.extend(upstreams(&container, &project.services));
         }
-        let mut files = container.files;
+        let mut files = std::mem::take(&mut container.files);
         for mut file in derived {
             mark_as_variables(&mut file.root);
             add_derived(&mut files, file);
         }
+        let storage = super::storage::describe(&container, &item, &image, &files);
+        item.items.extend(storage);
         // Each file gets its own copy of the text that it points into.
         files.retain(|file| mounts.fits(size(&file.root) + project.source.text.len()));
         found.push(Member { item, files });

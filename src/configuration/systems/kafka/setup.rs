@@ -15,7 +15,10 @@ const SETTINGS: &str = "node.id broker.id process.roles controller.quorum.voters
     advertised.host.name inter.broker.listener.name log.dirs num.partitions default.replication.factor \
     offsets.topic.replication.factor transaction.state.log.replication.factor \
     transaction.state.log.min.isr min.insync.replicas unclean.leader.election.enable \
-    auto.create.topics.enable auto.leader.rebalance.enable controlled.shutdown.enable";
+    auto.create.topics.enable auto.leader.rebalance.enable controlled.shutdown.enable \
+    controller.listener.names listener.security.protocol.map security.inter.broker.protocol \
+    advertised.port log.dir log.retention.hours log.retention.minutes log.retention.ms \
+    log.retention.bytes log.cleaner.enable";
 const TOOL: [&str; 1] = ["kafka-topics"];
 
 pub fn from_container(container: &Container) -> Vec<File> {

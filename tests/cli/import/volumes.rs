@@ -1,0 +1,46 @@
+//! Data of containers that does not last is reported once, whatever the image is called.
+
+use super::case::Case;
+
+const CODES: &str = "Q1205 Q1211 Q1216 Q1219 Q1221 Q1222 Q1224 Q1413 Q2266 Q2378";
+
+#[test]
+fn the_effective_data_directory_must_be_on_a_volume() {
+    let cases = [
+        ("image: acme/store, command: mongod --replSet r", "Q1205"),
+        ("image: mongo, command: mongos --configdb r/b", ""),
+        ("image: mongo, volumes: ['v:/data']", "Q1222"),
+        (
+            "image: mysql, volumes: [/var/lib/mysql, './i:/init']",
+            "Q1205",
+        ),
+        (
+            "image: mysql, volumes: [{source: v, target: /var/lib/mysql}]",
+            "",
+        ),
+        ("image: mysql, volumes_from: [b]", ""),
+        (
+            "image: postgres, environment: [PGDATA=/pg], volumes: ['v:/var/lib/postgresql']",
+            "Q1221",
+        ),
+        (
+            "image: apache/kafka, volumes: ['v:/var/lib/kafka/data']",
+            "Q1221",
+        ),
+        (
+            "image: apache/kafka, environment: [KAFKA_LOG_DIRS=/tmp/k], volumes: ['v:/tmp/k']",
+            "",
+        ),
+        ("build: ., volumes: ['v:/srv']", "Q1222"),
+        ("build: ., volumes: ['v:/srv/db']", ""),
+    ];
+    let dockerfile = "FROM debian\nVOLUME /srv/db\nWORKDIR /srv\nCMD mongod --dbpath db\n";
+    for (index, (service, expected)) in cases.into_iter().enumerate() {
+        let text = format!("services:\n  a: {{{service}}}\n");
+        let files = [("compose.yml", text.as_str()), ("Dockerfile", dockerfile)];
+        let case = Case::of(&format!("volumes-{index}"), &files);
+        let mut found = case.findings();
+        found.retain(|code| CODES.contains(code));
+        assert_eq!(found.join(" "), expected, "{service}");
+    }
+}
