@@ -1,4 +1,4 @@
-//! Mistyped IPv4 addresses, in any format.
+//! IPv4 addresses that are mistyped, in any format, or outside a network.
 
 use super::keywords::UNFIT;
 use super::{Finding, Severity};
@@ -35,6 +35,21 @@ pub(super) fn findings(site: &Site) -> Vec<Finding> {
         });
     }
     found
+}
+
+/// The IPv4 addresses that are in none of the networks. Empty if a network is not `ADDRESS/BITS`.
+pub(super) fn outside(mut addresses: Vec<String>, networks: Vec<String>) -> Vec<String> {
+    let number = |text: &str| text.parse::<Ipv4Addr>().ok().map(u32::from);
+    let excludes = |network: &str, address: &str| {
+        let (base, bits) = network.split_once('/')?;
+        Some((number(base)? ^ number(address)?).leading_zeros() < bits.parse::<u32>().ok()?)
+    };
+    addresses.retain(|one| {
+        networks
+            .iter()
+            .all(|network| excludes(network, one) == Some(true))
+    });
+    addresses
 }
 
 /// Only private ranges count: other numbers may be versions, or addresses that were disguised.

@@ -105,6 +105,8 @@ pub(crate) fn findings_with(
     environment.add_global("stated", Value::from(Serde(BTreeMap::from_iter(stated))));
     environment.add_global("setup", setup.text());
     environment.add_global("variables", Value::from_iter(setup.variables.clone()));
+    environment.add_global("all_text", setup.all_text());
+    environment.add_filter("outside", addresses::outside);
     setup.add_filter(&mut environment);
     let around = Around::of(site, rules);
     environment.add_global("instances", around.instances.clone());

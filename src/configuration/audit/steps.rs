@@ -44,7 +44,7 @@ impl Setup {
         for (source, shape) in tree.sources() {
             if matches!(
                 shape,
-                Shape::Lines | Shape::Yaml | Shape::Compose | Shape::Manifest
+                Shape::Lines | Shape::Yaml | Shape::Compose | Shape::Manifest | Shape::Template
             ) && source.text.len() <= room
             {
                 room -= source.text.len();
@@ -119,6 +119,16 @@ impl Setup {
             Value::from(all.fold(self.names.to_lowercase(), |text, (_, step)| {
                 text + &step + "\n"
             }))
+        })
+    }
+
+    /// The text of all files but documents, which may describe what was never done.
+    pub(super) fn all_text(&self) -> Value {
+        self.files.as_ref().map_or(Value::UNDEFINED, |files| {
+            let all = files.iter().chain(&self.settings);
+            let all = all.filter(|(_, shape)| *shape != Shape::Document);
+            let lines = all.flat_map(|(source, shape)| steps(source, *shape));
+            Value::from(lines.fold(String::new(), |text, (_, line)| text + &line + "\n"))
         })
     }
 

@@ -47,6 +47,9 @@ pub const REPMGR: Format = Format {
     ],
 };
 
+/// Marks a host on which a playbook registers a witness.
+pub(crate) const WITNESS: Format = Format::derived("repmgr-witness", "repmgr setup commands");
+
 pub const PGPOOL: Format = Format {
     name: "pgpool",
     says: "Pgpool-II configuration",

@@ -44,3 +44,18 @@ fn pgpool_promotes_with_its_failover_command() {
     assert_eq!(protocols["postgresql"]["managers"], "proc.pgpool");
     assert_eq!(protocols["pgpool"]["servers"], "{a, b}");
 }
+
+#[test]
+fn a_task_registers_the_witness() {
+    let play = "- hosts: all\n  tasks:\n    - template: src=repmgr.conf.j2 dest=/etc/repmgr.conf\n    - command: repmgr {{ role }} register\n";
+    let template = "node_id={{ id }}\nnode_name={{ inventory_hostname }}\nconninfo='host={{ inventory_hostname }}'\nfailover=automatic\n";
+    let hosts = "[db]\na id=1 role=primary\nb id=2 role=standby\nc id=3 role=witness\n";
+    let files = [
+        ("site.yml", play),
+        ("templates/repmgr.conf.j2", template),
+        ("inventory", hosts),
+    ];
+    let case = Case::of("repmgr-witness-task", &files);
+    assert_eq!(case.running("postgres"), ["a", "b"]);
+    assert_eq!(case.running("repmgrd"), ["a", "b", "c"]);
+}

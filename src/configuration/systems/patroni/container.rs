@@ -51,6 +51,11 @@ pub fn files(container: &Container) -> Vec<File> {
                 name.to_owned()
             }
             None if is_spilo && name == "scope" => name.to_owned(),
+            Some((user @ ("replication" | "superuser"), key @ ("username" | "password")))
+                if own.is_some() =>
+            {
+                format!("postgresql.authentication.{user}.{key}")
+            }
             Some((section, key))
                 if STORES.contains(&section) && (own.is_some() || is_spilo)
                     || SECTIONS.contains(&section) && own.is_some() =>

@@ -2,6 +2,7 @@
 
 use super::pgpool;
 use crate::configuration::draft::Draft;
+use crate::configuration::formats::postgresql::WITNESS;
 use crate::configuration::item::Item;
 use crate::configuration::partners::connect;
 use crate::configuration::site::Host;
@@ -85,7 +86,7 @@ fn is_witness(host: &Host) -> bool {
         host.setting("repmgr", &[key])
             .is_some_and(|item| item.value.contains("witness"))
     };
-    says("type") || says("node_name")
+    says("type") || says("node_name") || host.of(WITNESS.name).next().is_some()
 }
 
 fn has_standby_name(host: &Host) -> bool {

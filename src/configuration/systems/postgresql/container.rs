@@ -17,7 +17,11 @@ const UPSTREAM: [&str; 7] = [
     "POSTGRESQL_MASTER_SERVICE_NAME",
 ];
 /// Settings that are taken from scripts, which append them to a file or use `ALTER SYSTEM`.
-const SCRIPTED: [&str; 8] = [
+const SCRIPTED: [&str; 12] = [
+    "full_page_writes",
+    "max_wal_senders",
+    "max_replication_slots",
+    "recovery_min_apply_delay",
     "primary_conninfo",
     "primary_slot_name",
     "synchronous_standby_names",

@@ -20,6 +20,7 @@ pub const SYSTEM: System = System {
     own_names,
     instance,
     from_container: container::files,
+    from_script: repmgr::witness,
     programs: &[
         Program {
             port: Some(5432),

@@ -1,7 +1,32 @@
 //! The settings of repmgrd.
 
 use crate::configuration::draft::{Draft, Protocol, quoted};
+use crate::configuration::formats::postgresql::WITNESS;
 use crate::configuration::item::Item;
+use crate::configuration::site::File;
+use crate::configuration::source::Source;
+use crate::configuration::syntax::shape::{extension, is_among};
+use crate::configuration::systems::launch;
+use std::sync::Arc;
+
+/// `repmgr witness register` among the tasks of a host. A shell script does not tell where it runs.
+pub(super) fn witness(script: &Arc<Source>) -> Vec<File> {
+    if script.host.is_empty() || !is_among(extension(&script.path), "yml yaml") {
+        return Vec::new();
+    }
+    let commands = launch::script_commands(script, &["repmgr"]);
+    let roles = commands.iter().filter_map(|command| {
+        let words = Vec::from_iter(command.iter().flat_map(Item::words));
+        let pair = words.windows(2).find(|pair| pair[1] == "register")?;
+        Some(Item::at("type", pair[0], &command[0].place))
+    });
+    let roles = Vec::from_iter(roles);
+    // With several roles, the conditions of the tasks were not decided.
+    match roles.iter().all(|role| role.value == "witness") {
+        true => launch::setup_file(&WITNESS, roles),
+        false => Vec::new(),
+    }
+}
 
 /// Writes what the repmgr.conf of the database `hosts` and of the witnesses say.
 pub(super) fn settings(
