@@ -63,6 +63,13 @@ pub fn has_secret(text: &str) -> bool {
         .peekable();
     let mut clients = import::all().flat_map(|data| &data.secrets.password_clients);
     let asks_with_password = clients.any(|client| text.contains(client));
+    // `pcs host auth -u USER -p WORD`
+    if ["-u", "-p"]
+        .iter()
+        .all(|option| words.clone().any(|word| word == *option))
+    {
+        return true;
+    }
     while let Some(word) = words.next() {
         // `redis-cli -a WORD`, `curl -u USER:WORD`, `https://host/path?key=WORD`
         let next = words.peek().copied().unwrap_or_default();

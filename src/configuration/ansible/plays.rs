@@ -591,6 +591,9 @@ fn destination(arguments: &Value, scope: &Scope) -> Option<String> {
 /// The line of a file of tasks in which a text begins.
 fn line_of(text: &str, source: &Arc<Source>) -> usize {
     let start: String = text.chars().take_while(|c| *c != '\n').take(32).collect();
-    let at = source.text.find(&start).unwrap_or_default();
+    let whole = text.lines().next().and_then(|line| source.text.find(line));
+    let at = whole
+        .or_else(|| source.text.find(&start))
+        .unwrap_or_default();
     Place::new(source, at..at).line()
 }

@@ -479,7 +479,13 @@ fn set_aside(intake: &mut Intake<'_>, stacks: &[Stack], visible: &BTreeSet<Strin
             // A file that names an instance may be that of a member outside the containers.
             let mut own = stacks.iter().flat_map(Stack::files);
             let has_own = own.any(|one| one.format.name == daemon && !one.root.is_from_variable);
-            let list = if has_own && !file.format.apart && systems::instance(&file).is_none() {
+            // A script that no container runs may set up another cluster.
+            let is_script = source.name().ends_with(".sh");
+            let list = if has_own
+                && !is_script
+                && !file.format.apart
+                && systems::instance(&file).is_none()
+            {
                 &mut spare
             } else {
                 &mut unused

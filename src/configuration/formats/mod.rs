@@ -148,7 +148,6 @@ impl<'a> Looks<'a> {
             Shape::Script | Shape::Code | Shape::Document | Shape::Template | Shape::Playbook => {
                 ("", "")
             }
-            _ if shape::is_article(path, text) => ("", ""),
             _ => (path, text),
         };
         let ends = |c: char| c.is_whitespace() || "=:{(".contains(c);

@@ -122,7 +122,10 @@ fn declared(path: &str, text: &str) -> Option<Shape> {
         });
     if is_among(extension, TEMPLATES) && has_placeholder(text) {
         Some(Shape::Template)
-    } else if is_among(extension, DOCUMENTS) || name.starts_with("readme") || name.contains(".log.")
+    } else if is_among(extension, DOCUMENTS)
+        || name.starts_with("readme")
+        || name.contains(".log.")
+        || is_article(path, text)
     {
         Some(Shape::Document)
     } else if is_among(extension, CODE) {
@@ -149,7 +152,7 @@ fn content(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Whether a text file is an article, which may quote settings but is not a daemon's file.
-pub(crate) fn is_article(path: &str, text: &str) -> bool {
+fn is_article(path: &str, text: &str) -> bool {
     let is_sentence = |line: &&str| {
         line.starts_with(char::is_uppercase)
             && line.trim_end().ends_with(['.', ':'])

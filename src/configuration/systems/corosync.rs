@@ -109,13 +109,7 @@ fn complete(draft: &mut Draft<'_>, found: &mut Vec<usize>) {
 /// Records a guess if files of one kind list different nodes.
 fn note_other_clusters(draft: &mut Draft<'_>, found: &[usize]) {
     let differ = |format: &str| {
-        // A script that no container runs may set up another cluster.
-        let scripts = draft.site.left_out.iter().filter(|_| format == "pacemaker");
-        let files = draft
-            .site
-            .files()
-            .chain(scripts)
-            .filter(|file| file.format.name == format);
+        let files = draft.site.files().filter(|file| file.format.name == format);
         let lists = files.map(|file| {
             let nodes = file.root.all("node").map(|node| node.name.as_str());
             BTreeSet::from_iter(

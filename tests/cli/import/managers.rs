@@ -1,6 +1,7 @@
 //! Pacemaker's commands in the forms that scripts use, SBD, and what a Slurm scenario leaves out.
 
 use super::case::Case;
+use crate::support::program::succeeds;
 
 fn script(name: &str, commands: &str) -> Case {
     let text = format!(
@@ -180,4 +181,14 @@ fn slurm_keywords_are_checked_in_any_case() {
         );
         assert_eq!(case.findings().contains(&"Q0002"), is_wrong);
     }
+}
+
+#[test]
+fn the_password_of_pcs_is_not_quoted() {
+    let case = script(
+        "login",
+        "pcs host auth a b -u admin -p hunter22 && pcs property set stonith-enabled=false",
+    );
+    let report = succeeds(&["audit", &case.path, "--no-cost", "--details"]);
+    assert!(report.contains("Q0602") && !report.contains("hunter22"));
 }
