@@ -120,6 +120,37 @@ impl Container {
         scripted.chain(own.map(<[Item]>::to_vec)).collect()
     }
 
+    /// Gives each word of a script in a literal block the place of its own line.
+    pub fn locate_words(&mut self) {
+        let mut command = std::mem::take(&mut self.command);
+        for words in command.chunk_by_mut(|a, b| a.place.span == b.place.span) {
+            let block = words[0].place.clone();
+            let Some((_, body)) = block
+                .text()
+                .strip_prefix('|')
+                .and_then(|text| text.split_once('\n'))
+            else {
+                continue;
+            };
+            let script = Source::new("", "", self.expand(body));
+            let (lines, _) = statements(&script, &DIALECT);
+            let written = lines
+                .into_iter()
+                .flat_map(|line| line.words)
+                .filter(|word| word.text != ";");
+            for (word, origin) in words
+                .iter_mut()
+                .filter(|word| word.value != ";")
+                .zip(written)
+            {
+                word.place = block
+                    .source
+                    .unquoted(block.line() + Place::new(&script, origin.span).line());
+            }
+        }
+        self.command = command;
+    }
+
     /// The value of a variable, for substitution.
     pub fn value(&self, name: &str) -> Option<String> {
         self.variable(name).map(|item| item.value.clone())

@@ -111,6 +111,7 @@ pub fn members(
 /// The files of the daemons of a service that mounts these files, and its scripts.
 pub fn daemon_files(service: &Item, mounted: &[Arc<Source>]) -> (Vec<File>, Vec<Arc<Source>>) {
     let mut container = container(service);
+    container.locate_words();
     for source in mounted {
         match File::read(source) {
             Some(file) => container.files.push(file),

@@ -143,7 +143,7 @@ pub(super) fn find<'a>(
                 name,
                 "client testclient cli mongos exporter connect producer consumer operator",
             );
-        if has_word(image, TOOLS) || is_client {
+        if has_word(image, TOOLS) && !image.ends_with("-db") || is_client {
             continue;
         }
         for daemon in &DAEMONS {

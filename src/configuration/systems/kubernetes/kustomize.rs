@@ -82,6 +82,13 @@ pub(super) fn build(objects: Vec<Item>, tree: &Tree<'_>, doubts: &mut Doubts) ->
             files.remove(&patch_file(layer, patch));
         }
     }
+    for (path, objects) in &mut files {
+        if layers.contains_key(folder(path)) {
+            objects
+                .iter_mut()
+                .for_each(|one| one.note("unlisted", true));
+        }
+    }
     found.extend(files.into_values().flatten());
     found
 }
