@@ -124,7 +124,7 @@ pub(crate) fn findings_with(
                 let count = added.len().min(look.roots.len());
                 look.roots.rotate_left(count);
                 for rule in rules.all().filter(|rule| rule.format == format) {
-                    look.at(rule, &environment, &mut found)?;
+                    look.at(rule, rules, &environment, &mut found)?;
                 }
             }
         }
@@ -133,7 +133,7 @@ pub(crate) fn findings_with(
         if !files.is_empty() && site.with(format).next().is_none() {
             let look = Look::new(site, files, roots(files, rules), &around, 0);
             for rule in rules.all().filter(|rule| rule.format == *format) {
-                look.at(rule, &environment, &mut found)?;
+                look.at(rule, rules, &environment, &mut found)?;
             }
         }
     }
@@ -191,7 +191,7 @@ fn of_unmodelled(
         let files = [file];
         let look = Look::new(site, &files, vec![&file.root], around, 0);
         for rule in rules.all().filter(|rule| rule.format == file.format.name) {
-            look.at(rule, environment, &mut found)?;
+            look.at(rule, rules, environment, &mut found)?;
         }
     }
     for one in &mut found {
@@ -355,6 +355,7 @@ impl<'a> Look<'a> {
     fn at(
         &self,
         rule: &Rule,
+        rules: &Rules,
         environment: &Environment<'static>,
         found: &mut Vec<Finding>,
     ) -> Result<(), String> {
@@ -377,7 +378,8 @@ impl<'a> Look<'a> {
                 .any(|one| one.message.starts_with(yaml::INVALID))
         };
         let is_unread = rule.at.is_empty() && self.files.iter().all(is_invalid);
-        if (is_unread || self.files.iter().any(is_partial)) && tests_absence() {
+        let has_gaps = !rules.holds_despite_gaps(rule) && self.files.iter().any(is_partial);
+        if (is_unread || has_gaps) && tests_absence() {
             return Ok(());
         }
         for (section, tables) in self.sections(rule) {

@@ -154,6 +154,8 @@ struct Daemon {
     borrows: String,
     /// Those that hold only if all settings of the pods are known.
     borrows_if_complete: String,
+    /// The rules that hold even if a file is known only in part.
+    despite_gaps: Vec<String>,
     /// The rule that reports its only instance as a single point of failure.
     #[cfg_attr(not(feature = "files"), allow(dead_code))]
     single_instance: Option<String>,
@@ -271,6 +273,12 @@ impl Rules {
             all.stories.extend(file.story);
         }
         all
+    }
+
+    /// Whether a rule is tried on files that are known only in part.
+    pub(super) fn holds_despite_gaps(&self, rule: &Rule) -> bool {
+        let daemon = self.daemons.get(&rule.format);
+        daemon.is_some_and(|daemon| daemon.despite_gaps.contains(&rule.code))
     }
 
     /// Whether a section is one of those that the daemon reads as one.

@@ -1,6 +1,7 @@
 //! Patroni and its store, repmgr and Pgpool.
 
 use super::case::Case;
+use quorate::configuration::audit::Rules;
 
 #[test]
 fn patroni_is_read_from_variables_and_from_an_inline_document() {
@@ -58,4 +59,58 @@ fn a_task_registers_the_witness() {
     let case = Case::of("repmgr-witness-task", &files);
     assert_eq!(case.running("postgres"), ["a", "b"]);
     assert_eq!(case.running("repmgrd"), ["a", "b", "c"]);
+}
+
+#[test]
+fn corrected_examples_have_no_finding() {
+    let rules = Rules::built_in().expect("rules");
+    for (code, from, to) in [
+        ("Q3011", "postgres:15", "postgres:12"),
+        ("Q3012", "user=copy", "application_name=x"),
+        ("Q3018", "= on", "= on\narchive_command = 'push %p'"),
+        ("Q3019", "host all", "host replication"),
+        ("Q3020", "other", "copy"),
+        ("Q3033", "stop", "stop || true"),
+        ("Q3044", "/tmp/go", "/tmp/trigger"),
+        ("Q3046", "5432/shop", "5000/shop"),
+        ("Q3047", "/shop", "/shop?targetServerType=primary"),
+        ("Q3050", "/31", "/30"),
+        ("Q3050", "10.0.0.0/31", "samenet"),
+    ] {
+        let example = rules.get(code).expect("a rule").example.replace(from, to);
+        let files = example
+            .split("=== ")
+            .filter_map(|part| part.split_once('\n'));
+        let case = Case::of(&format!("corrected-{code}"), &Vec::from_iter(files));
+        assert!(!case.findings().contains(&code), "{code}");
+    }
+}
+
+#[test]
+fn a_missing_include_does_not_hide_the_lack_of_failover() {
+    let files = [
+        ("a/postgresql.conf", "wal_level = replica\n"),
+        (
+            "b/postgresql.conf",
+            "primary_conninfo = 'host=a'\ninclude 'tuning.conf'\n",
+        ),
+    ];
+    assert!(
+        Case::of("postgresql-gap", &files)
+            .findings()
+            .contains(&"Q1808")
+    );
+}
+
+#[test]
+fn replication_credentials_are_read_from_variables() {
+    let service = |name| {
+        format!(
+            "  {name}:\n    image: patroni\n    environment:\n      PATRONI_SCOPE: db\n      PATRONI_NAME: {name}\n      PATRONI_REPLICATION_USERNAME: copy\n      PATRONI_REPLICATION_PASSWORD: hidden{name}\n"
+        )
+    };
+    let text = format!("services:\n{}{}", service("a"), service("b"));
+    let case = Case::of("patroni-credentials", &[("compose.yml", text)]);
+    assert!(case.findings().contains(&"Q1321"));
+    assert!(!case.text().contains("hidden"));
 }
