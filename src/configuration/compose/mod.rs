@@ -394,6 +394,16 @@ fn spans_hosts(members: &[Member]) -> bool {
         })
 }
 
+/// Whether a file lists two members at one address, with different ports.
+fn repeats_address(file: &File) -> bool {
+    let address = |item: &Item| item.value.split_once(':')?.0.parse::<Ipv4Addr>().ok();
+    file.root.items.windows(2).any(|pair| {
+        pair[0].key == pair[1].key
+            && pair[0].value != pair[1].value
+            && address(&pair[0]).is_some_and(|one| address(&pair[1]) == Some(one))
+    })
+}
+
 /// The projects that run together.
 fn select(intake: &mut Intake<'_>, mut stacks: Vec<Stack>) -> Vec<Stack> {
     stacks.sort_by_key(|one| {
@@ -595,7 +605,7 @@ fn place(intake: &mut Intake<'_>, stacks: Vec<Stack>) {
         stacks[..at].iter().any(is_remote)
     });
     let is_doubtful =
-        |one: &Stack| !one.daemons.is_empty() && !is_named(one) && one.has_external_network();
+        |one: &Stack| !one.daemons.is_empty() && !is_named(one) && (one.has_external_network() || one.files().any(repeats_address));
     let is_shown = stacks.iter().any(|one| one.spans_hosts || is_named(one));
     if is_per_host && (!is_shown || stacks.iter().any(is_doubtful)) {
         intake.assume_about("compose-hosts", stacks.len());

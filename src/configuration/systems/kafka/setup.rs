@@ -17,7 +17,7 @@ const SETTINGS: &str = "node.id broker.id process.roles controller.quorum.voters
     transaction.state.log.min.isr min.insync.replicas unclean.leader.election.enable \
     auto.create.topics.enable auto.leader.rebalance.enable controlled.shutdown.enable \
     controller.listener.names listener.security.protocol.map security.inter.broker.protocol \
-    advertised.port log.dir log.retention.hours log.retention.minutes log.retention.ms \
+    advertised.port log.retention.hours log.retention.minutes log.retention.ms \
     log.retention.bytes log.cleaner.enable";
 const TOOL: [&str; 1] = ["kafka-topics"];
 
