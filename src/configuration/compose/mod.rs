@@ -604,8 +604,11 @@ fn place(intake: &mut Intake<'_>, stacks: Vec<Stack>) {
         };
         stacks[..at].iter().any(is_remote)
     });
-    let is_doubtful =
-        |one: &Stack| !one.daemons.is_empty() && !is_named(one) && (one.has_external_network() || one.files().any(repeats_address));
+    let is_doubtful = |one: &Stack| {
+        !one.daemons.is_empty()
+            && !is_named(one)
+            && (one.has_external_network() || one.files().any(repeats_address))
+    };
     let is_shown = stacks.iter().any(|one| one.spans_hosts || is_named(one));
     if is_per_host && (!is_shown || stacks.iter().any(is_doubtful)) {
         intake.assume_about("compose-hosts", stacks.len());

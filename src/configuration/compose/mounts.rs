@@ -247,7 +247,15 @@ impl<'a> Mounts<'a> {
                 (rank, _) => NAMED + rank,
             };
             let is_script = SCRIPTS.iter().any(|end| entry.path.ends_with(end));
-            let is_wanted = entry.is_single || rank > 1 || entry.target.contains("initdb.d/");
+            // A build renders the templates that it copies, unless the result is there too.
+            let is_rendered = entry.is_built_in
+                && !entry.is_incidental
+                && [".template", ".tmpl", ".tpl"]
+                    .iter()
+                    .filter_map(|end| entry.path.strip_suffix(end))
+                    .any(|path| !self.recognised.contains_key(path));
+            let is_wanted =
+                entry.is_single || is_rendered || rank > 1 || entry.target.contains("initdb.d/");
             if is_script && !is_wanted {
                 continue;
             }

@@ -55,7 +55,11 @@ fn path(service: &Item) -> &str {
 /// Its script if each host has one, else its folder. Folders with one container each belong together.
 fn group_of<'a>(service: &'a Item, all: &[Item]) -> &'a str {
     let own = path(service);
-    let pattern = |path: &str| file_name(path).replace(char::is_numeric, "");
+    // Scripts are told apart by a number or a letter.
+    let pattern = |path: &str| -> String {
+        let words = file_name(path).split(|c: char| !c.is_alphabetic());
+        words.filter(|word| word.len() > 1).collect()
+    };
     let is_twin = |one: &Item| {
         (one.name == service.name || service.text("network_mode") == Some("host"))
             && path(one) != own

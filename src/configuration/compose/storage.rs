@@ -58,8 +58,14 @@ pub fn describe(container: &Container, service: &Item, image: &Image, files: &[F
 fn store_of(container: &Container, service: &Item, files: &[File]) -> Option<&'static Store> {
     let name = container.name.to_lowercase();
     let command = container.command.iter().map(|word| file_name(&word.value));
+    let by_file = import::stores().any(|one| files.iter().any(|file| file.format.name == one.name));
+    let modes = container
+        .environment
+        .iter()
+        .filter(|item| item.key.ends_with("_MODE"));
     let mut words = (name.split(|c: char| !c.is_alphabetic()))
-        .chain(words_of(container.image_name()))
+        .chain(words_of(container.image_name()).filter(|_| !by_file))
+        .chain(modes.map(|item| item.value.as_str()))
         .chain(container.programs())
         .chain(command.take(3));
     if service.get(compose::AUXILIARY).is_some()

@@ -94,3 +94,18 @@ fn projects_with_addresses_in_an_external_network_share_a_host() {
     assert_eq!(case.running("mariadb"), ["db1", "db2", "db3"]);
     assert_eq!(case.guesses(), ["containers-share-host"]);
 }
+
+#[test]
+fn hosts_whose_members_share_an_address_are_a_guess() {
+    for (second, is_guess) in [("10.0.0.1", true), ("10.0.0.2", false)] {
+        let list = format!("server.1=10.0.0.1:2888:3888 server.2={second}:2889:3889");
+        let script = |id: u8| {
+            format!(
+                "docker run -d --name zk --net host -e ZOO_MY_ID={id} -e 'ZOO_SERVERS={list}' zookeeper\n"
+            )
+        };
+        let files = [("zk-a.sh", script(1)), ("zk-b.sh", script(2))];
+        let case = Case::of(&format!("docker-address-{is_guess}"), &files);
+        assert_eq!(case.guesses().contains(&"compose-hosts"), is_guess);
+    }
+}

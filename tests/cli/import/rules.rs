@@ -41,7 +41,7 @@ fn file_of(format: &str) -> &str {
 pub(super) fn case_of(name: &str, example: &str) -> Case {
     let files = example
         .split("=== ")
-        .filter_map(|part| part.split_once('\n'));
+        .filter_map(|part| part.trim_start_matches('/').split_once('\n'));
     Case::of(name, &Vec::from_iter(files))
 }
 

@@ -44,3 +44,23 @@ fn the_effective_data_directory_must_be_on_a_volume() {
         assert_eq!(found.join(" "), expected, "{service}");
     }
 }
+
+#[test]
+fn templates_in_a_copied_folder_show_the_daemon() {
+    let files = [
+        (
+            "compose.yml",
+            "services:\n  a: {build: ., command: consul agent}\n",
+        ),
+        ("Dockerfile", "FROM alpine\nADD files /etc/consul.d/\n"),
+        (
+            "files/a.json.tpl",
+            r#"{"server": true, "bootstrap_expect": 1}"#,
+        ),
+    ];
+    assert!(
+        Case::of("volumes-template", &files)
+            .findings()
+            .contains(&"Q1485")
+    );
+}
