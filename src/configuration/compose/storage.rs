@@ -144,9 +144,11 @@ fn passed<'a>(store: &Store, container: &'a Container) -> Option<&'a str> {
 /// Whether a script or an unrecognised file may move the data to a mount.
 fn is_scripted(container: &Container, mount: &Mount<'_>) -> bool {
     let is_use = |line: &&str| {
-        !["mkdir", "chown", "chmod", "VOLUME", "#"]
-            .iter()
-            .any(|word| line.contains(word))
+        let line = line.to_lowercase();
+        let has = |parts: &str| parts.split(',').any(|part| line.contains(part));
+        has("dir,data,path,=,ln ,cd ,sed , -d")
+            && !has("mkdir,chown,chmod,volume ")
+            && !line.starts_with('#')
     };
     let lines = container.scripts.iter().flat_map(|one| one.text.lines());
     lines.filter(is_use).any(|line| line.contains(mount.target))

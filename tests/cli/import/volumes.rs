@@ -31,6 +31,14 @@ fn the_effective_data_directory_must_be_on_a_volume() {
             "image: apache/kafka, environment: [KAFKA_LOG_DIRS=/tmp/k], volumes: ['v:/tmp/k']",
             "",
         ),
+        (
+            "image: mongo, command: sh -c '/app/run & mongod', volumes: ['v:/app']",
+            "Q1221",
+        ),
+        (
+            "image: mongo, command: sh -c 'ln -s /app /data/db; mongod', volumes: ['v:/app']",
+            "",
+        ),
         ("build: ., volumes: ['v:/srv']", "Q1222"),
         ("build: ., volumes: ['v:/srv/db']", ""),
     ];
