@@ -144,6 +144,9 @@ fn write_balancers(draft: &mut Draft<'_>, hosts: &[usize]) {
     for pool in pools(draft.host(hosts[0])) {
         let servers = servers(draft, &pool, hosts[0]);
         let work = behind(draft, &pool.name, pool.service_port(), &servers.all);
+        if pool.mixes_roles(&servers, &work) {
+            draft.assume_about("haproxy-any-role", &pool.name);
+        }
         // The same servers, looked at in the same way, fail and return together.
         let mut tried = draft.protocol("tried", "haproxy", &machines);
         tried.marks = false;
@@ -339,10 +342,29 @@ impl<'a> Pool<'a> {
             ])
     }
 
+    /// Does the check use an endpoint of Patroni that answers in every role?
+    fn asks_any_member(&self, work: &Backend) -> bool {
+        work.process == "patroni" && self.asks(&["/health", "/liveness", "/readiness", "/patroni"])
+    }
+
+    /// Can a connection that is meant for PostgreSQL's primary reach a replica?
+    fn mixes_roles(&self, servers: &Servers, work: &Backend) -> bool {
+        let name = self.name.to_lowercase();
+        let words = ["read", "replica", "slave", "standby"];
+        let is_for_reads = words.iter().any(|word| name.contains(word)) && !name.contains("write");
+        let finds_primary =
+            self.check().is_some() && self.asks_for_role() && !self.asks_any_member(work);
+        work.name == "postgresql"
+            && work.reads.is_some()
+            && servers.all.len() > 1
+            && !(is_for_reads || finds_primary || self.asks_for_copies())
+    }
+
     fn asks_for_copies(&self) -> bool {
         self.asks(&[
             "/replica",
             "/sync",
+            "/async",
             "/standby",
             "/slave",
             "/read-only",
@@ -481,10 +503,10 @@ fn write_check(protocol: &mut Protocol, pool: &Pool<'_>, work: &Backend) {
                 false => format!("{process} - {}", work.healthy),
             };
             let ok = match () {
+                () if pool.asks_any_member(work) && pool.asks(&["/liveness"]) => &process,
+                () if pool.asks_any_member(work) => work.reads.as_ref().unwrap_or(&process),
                 () if asks_work => &work.healthy,
-                () if pool.asks_for_copies() && pool.asks(&["/replica", "/standby", "/sync"]) => {
-                    &copies
-                }
+                () if pool.asks(&["/replica", "/standby", "/sync", "/async"]) => &copies,
                 () => &process,
             };
             protocol.put("check.ok", quoted(ok), &item.place.to_string());

@@ -114,3 +114,41 @@ fn replication_credentials_are_read_from_variables() {
     assert!(case.findings().contains(&"Q1321"));
     assert!(!case.text().contains("hidden"));
 }
+
+/// Three members with etcd, behind one HAProxy.
+fn behind_haproxy(endpoint: &str, use_proxies: bool) -> Case {
+    let mut proxy = format!("listen db\n  bind :5000\n  option httpchk GET /{endpoint}\n");
+    let mut files = Vec::new();
+    for name in ["a", "b", "c"] {
+        proxy += &format!("  server {name} {name}:5432 check port 8008\n");
+        files.push((format!("{name}/etc/patroni.yml"), format!("scope: s\nname: {name}\nrestapi: {{listen: ':8008'}}\netcd3: {{hosts: 'a:2379', use_proxies: {use_proxies}}}\n")));
+        files.push((format!("{name}/etc/default/etcd"), format!("ETCD_NAME={name}\nETCD_INITIAL_CLUSTER=a=http://a:2380,b=http://b:2380,c=http://c:2380\n")));
+    }
+    files.push(("lb/etc/haproxy.cfg".to_owned(), proxy));
+    Case::of(&format!("patroni-{endpoint}-{use_proxies}"), &files)
+}
+
+#[test]
+fn the_endpoint_decides_who_passes_the_check() {
+    for (endpoint, passing, is_guess) in [
+        ("primary", "postgresql.leader", false),
+        ("health", "postgresql.readable", true),
+        ("liveness", "proc.patroni", true),
+        ("async", "proc.patroni - postgresql.leader", false),
+    ] {
+        let case = behind_haproxy(endpoint, false);
+        assert_eq!(
+            case.scenario()["protocol"]["haproxy"]["check"]["ok"],
+            passing
+        );
+        assert_eq!(case.guesses().contains(&"haproxy-any-role"), is_guess);
+    }
+}
+
+#[test]
+fn without_discovery_patroni_needs_the_listed_members() {
+    for (use_proxies, store) in [(false, "dcs.writable"), (true, "dcs.writable & {a}")] {
+        let scenario = behind_haproxy("leader", use_proxies).scenario();
+        assert_eq!(scenario["protocol"]["postgresql"]["store"], store);
+    }
+}

@@ -293,12 +293,26 @@ fn write_store(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> String 
             > exact
                 .or(known.clone().next())
                 .map_or(0, |one| one.machines.len());
+    // Only the client of etcd discovers other members, and `use_proxies` turns that off.
+    let keeps_to_list = |at: &usize| {
+        let proxies = site.hosts[*at].setting("patroni", &[section, "use_proxies"]);
+        ["consul", "zookeeper"].contains(&program) || proxies.is_some_and(Item::is_on)
+    };
+    // A lone file may stand for members that each ask their local server.
+    let is_limited = hosts.iter().all(keeps_to_list)
+        && exact.is_some_and(|one| {
+            asked.len() < one.machines.len().min(hosts.len())
+                && asked.iter().all(|it| one.machines.contains(it))
+        });
     if let Some(store) = exact
         .or(known.next().filter(|_| is_described))
         .map(|one| one.writes.clone())
     {
         if is_doubtful && draft.stated_members(program, &[]).is_none() {
             draft.assume_that("etcd-members");
+        }
+        if is_limited {
+            return format!("{store} & {}", draft.set(&asked));
         }
         return store;
     }
