@@ -220,6 +220,9 @@ fn load(source: Source, mut with: DesignOptions, options: &AuditOptions) -> Resu
     Design::load(source, &with)
 }
 
+/// The note about containers on one host. The model's finding replaces it, as it names the services that stop.
+const SHARED_HOST_NOTE: &str = "Q1202";
+
 fn check_files(
     files: &ConfigurationFiles,
     options: &AuditOptions,
@@ -233,7 +236,7 @@ fn check_files(
         mut diagnostics,
         ..
     } = Cluster::read(files, options.profile.as_deref(), None, progress)?;
-    let findings = findings_with(&gathered.site, &rules, &hints, &gathered.setup)?;
+    let mut findings = findings_with(&gathered.site, &rules, &hints, &gathered.setup)?;
     let (mut costs, mut assumed) = (Costs::default(), Assumed::default());
     let mut of_model = Vec::new();
     let without_model = |reason: serde_json::Value| match options.no_cost {
@@ -251,6 +254,9 @@ fn check_files(
                 let code = rules.single_instance(process);
                 findings.iter().any(|one| Some(&one.code) == code)
             });
+            if model.has_shared_host() {
+                findings.retain(|one| one.code != SHARED_HOST_NOTE);
+            }
             if !options.no_cost {
                 assumed = Assumed::of(design.scenario(), Basis::Central);
                 let mut fixes = costs::fixes(&design, &findings)?;

@@ -58,6 +58,11 @@ impl<'a> ModelAudit<'a> {
         self.groups.retain(|group| !matches!(group[0].processes[..], [only] if group.len() == 1 && matches!(group[0].loss, Loss::Machine(_)) && is_reported(&processes[only].name)));
     }
 
+    /// Whether the loss of a host with several instances stops a service.
+    pub fn has_shared_host(&self) -> bool {
+        (self.groups.iter()).any(|group| matches!(group[0].loss, Loss::Host(_)))
+    }
+
     /// For each group of machines, the design in which they never fail.
     pub fn fixes(&self) -> impl Iterator<Item = Candidate> {
         self.groups.iter().filter_map(|group| {
@@ -185,7 +190,17 @@ impl<'a> ModelAudit<'a> {
         let scenario = self.scenario;
         let (nodes, processes) = match point.loss {
             Loss::Nothing => (Vec::new(), Vec::new()),
-            Loss::Host(host) => (scenario.components[host].nodes.clone(), Vec::new()),
+            Loss::Host(host) => {
+                // A member of a cluster is a better place to show than one of its clients.
+                let mut nodes = scenario.components[host].nodes.clone();
+                nodes.sort_by_key(|node| {
+                    !scenario
+                        .protocols
+                        .iter()
+                        .any(|one| one.nodes.contains(node))
+                });
+                (nodes, Vec::new())
+            }
             Loss::Machine(node) | Loss::Path(node, _) => (vec![node], point.processes.clone()),
             Loss::Process { process, node } => (vec![node], vec![process]),
         };

@@ -80,3 +80,17 @@ service.poor.up = "any(node.up & {bad})"
         assert!((ratio - 1.0).abs() < 0.1, "{finding}");
     }
 }
+
+#[test]
+fn a_shared_host_is_reported_once_at_a_member() {
+    let compose = "services:
+  a: { image: consul, command: agent -retry-join b }
+  b: { image: consul, command: agent -server -bootstrap-expect 3 -retry-join c }
+  c: { image: consul, command: agent -server -bootstrap-expect 3 -retry-join b }
+  d: { image: consul, command: agent -server -bootstrap-expect 3 -retry-join b }
+";
+    let case = Case::of("shared-host-once", &[("compose.yml", compose)]);
+    let found = audit(&case.path, "--no-cost");
+    assert_eq!(with_code(&found, "Q9001")[0]["line"], 3);
+    assert!(with_code(&found, "Q1202").is_empty());
+}
