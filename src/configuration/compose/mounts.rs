@@ -289,6 +289,12 @@ impl<'a> Mounts<'a> {
             });
             candidates.extend(files.into_iter().map(|file| (rank, entry, file)));
         }
+        let sole = (candidates.iter())
+            .find(|(rank, entry, file)| *rank > NAMED && is_read_alone(container, entry, file))
+            .map(|(_, entry, file)| (entry.path, file.format.name));
+        if let Some((path, format)) = sole {
+            candidates.retain(|(_, entry, file)| entry.path == path || file.format.name != format);
+        }
         container.files = choose(candidates);
         for (definition, to) in configs(project, service) {
             if let Some(source) = definition.get("content").map(embedded)
@@ -338,6 +344,23 @@ fn paths_in(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|c: char| !c.is_alphanumeric() && !"/._-".contains(c));
     let paths = words.filter(|word| word.contains(['.', '/']));
     paths.flat_map(|path| [path.to_owned(), file_name(path).to_owned()])
+}
+
+/// Whether the command restricts the daemon to this file, which includes no other.
+fn is_read_alone(container: &Container, entry: &Entry<'_>, file: &File) -> bool {
+    let Some(rule) = import::include(file.format.name) else {
+        return false;
+    };
+    let mut named =
+        (container.command.iter()).filter_map(|word| word.value.strip_prefix("--defaults-file="));
+    let includes = |line: &str| {
+        let mut directives = rule.files.iter().chain(rule.folders.keys());
+        directives.any(|key| line.trim_start().starts_with(key.as_str()))
+    };
+    // Among several programs, the flag may be that of a client.
+    named.any(|path| path == entry.target)
+        && container.programs().count() < 2
+        && !file.root.place.source.text.lines().any(includes)
 }
 
 /// Of the files that configure one instance each, those that the container names most directly.

@@ -129,7 +129,10 @@ fn value_of(value: &str, dialect: &Dialect) -> String {
         }
         return text;
     }
-    let value = match value.find('#') {
+    // `#{name}` is a blank that a Vagrantfile fills in.
+    let mut marks = value.match_indices('#').map(|(at, _)| at);
+    let comment = marks.find(|at| !value[*at..].starts_with("#{") || value[..*at].ends_with(' '));
+    let value = match comment {
         Some(at) if dialect.inline_comments => value[..at].trim_end(),
         _ => value,
     };

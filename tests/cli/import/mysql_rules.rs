@@ -82,3 +82,31 @@ fn an_id_that_a_script_computes_is_no_duplicate() {
     );
     assert!(!case.findings().contains(&"Q0393"));
 }
+
+#[test]
+fn a_defaults_file_hides_the_files_that_it_does_not_include() {
+    let services = [
+        "a: image: mysql, command: --server-id=1",
+        "b: image: mysql, command: --defaults-file=/etc/my.cnf, \
+         volumes: ['./my.cnf:/etc/my.cnf', './extra.cnf:/etc/mysql/conf.d/extra.cnf']",
+    ];
+    for (mark, is_read) in [("", true), ("#", false)] {
+        let main =
+            format!("[mysqld]\nserver_id=2\nread_only=1\n{mark}!includedir /etc/mysql/conf.d\n");
+        let files = [
+            ("my.cnf", main.as_str()),
+            ("extra.cnf", "[mysqld]\nskip_slave_start=1\n"),
+        ];
+        let case = compose("defaults-file", &services, &files);
+        assert_eq!(case.findings().contains(&"Q0333"), is_read);
+    }
+}
+
+#[test]
+fn a_list_of_blanks_gives_the_number_of_members() {
+    let text =
+        "[mysqld]\nwsrep_cluster_address=gcomm://10.0.#{N}.1,10.0.#{N}.2,10.0.#{N}.3 # a,b\n";
+    let case = Case::of("galera-ruby-blanks", &[("my.cnf", text)]);
+    assert_eq!(case.running("mariadb").len(), 3);
+    assert!(case.guesses().contains(&"mysql-members"));
+}

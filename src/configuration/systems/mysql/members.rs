@@ -94,6 +94,13 @@ impl<'a> Cluster<'a> {
             }
         }
         let has_placeholder = !is_complete && self.peers.iter().any(|who| !is_host(who));
+        // A template with a blank for each member still tells their number. A loop does not.
+        let is_entry = |who: &&str| !who.contains([' ', '(', '\'', '"', '%']);
+        if has_placeholder && !are_containers && self.peers.iter().all(is_entry) {
+            for index in machines.len()..BTreeSet::from_iter(&self.peers).len() {
+                machines.insert(draft.machines.invent(&format!("member{}", index + 1)));
+            }
+        }
         let is_doubtful = has_placeholder || machines.len() < self.peers.len().max(2);
         (machines.into_iter().collect(), is_doubtful)
     }
