@@ -50,12 +50,24 @@ fn in_files(site: &Site, tables: &[String]) -> Option<Place> {
         let file = || site.files().find(|file| file.format.name == daemon);
         (setting.map(|(_, item)| *item)).or_else(|| file()?.root.items.first())
     };
+    // A line that places just this service is more specific than those of a protocol.
+    let of_service = |table: &String| {
+        let end = format!(".{}.on", table.strip_prefix("service.")?);
+        let is_own = |path: &str| {
+            path.strip_suffix(&end)
+                .is_some_and(|above| above == "service" || above.contains('.'))
+        };
+        used.iter()
+            .find(|(path, _)| is_own(path))
+            .map(|(_, item)| *item)
+    };
     let container = |table: &String| {
         let name = table.strip_prefix("node.")?;
         let mut services = site.started().map(|(_, one)| one);
         services.find(|one| one.name.replace('-', "_") == name)
     };
     let item = (tables.iter().find_map(container))
+        .or_else(|| tables.iter().find_map(of_service))
         .or_else(|| tables.iter().find_map(of_table))
         .or_else(|| used.first().map(|(_, item)| *item))
         .or_else(|| site.files().next().map(|file| &file.root));

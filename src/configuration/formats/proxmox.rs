@@ -3,10 +3,11 @@
 use super::{Format, Looks, Reading};
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
+use crate::configuration::syntax::options;
 use crate::configuration::syntax::statements::{Dialect, statements};
 use std::sync::Arc;
 
-/// Has the sections `resource`, `group`, `node-affinity`, `storage`, `replication` and `guest`.
+/// Has the sections `resource`, `group`, `node-affinity`, `storage`, `replication`, `guest` and `ceph`.
 pub const FORMAT: Format = Format {
     name: "proxmox",
     says: "Proxmox VE configuration",
@@ -22,7 +23,16 @@ const DIALECT: Dialect = Dialect {
 };
 /// Storage types that each node has for itself, unless they are marked as shared.
 const LOCAL: [&str; 5] = ["dir", "lvm", "lvmthin", "zfspool", "btrfs"];
-const DISKS: [&str; 6] = ["scsi", "virtio", "sata", "ide", "rootfs", "mp"];
+const DISKS: [&str; 8] = [
+    "scsi", "virtio", "sata", "ide", "efidisk", "tpmstate", "rootfs", "mp",
+];
+const CEPH: options::Dialect = options::Dialect {
+    comments: &['#', ';'],
+    inline_comments: true,
+    separators: &['='],
+    quotes: true,
+    joins: true,
+};
 
 fn is(looks: &Looks<'_>) -> bool {
     match looks.name {
@@ -32,6 +42,8 @@ fn is(looks: &Looks<'_>) -> bool {
         "storage.cfg" => looks.any(&["content"]),
         "replication.cfg" => looks.all(&["local", "target"]),
         "datacenter.cfg" => looks.any(&["ha", "keyboard", "migration", "crs"]),
+        // Elsewhere it is no sign of Proxmox VE.
+        "ceph.conf" => looks.path.rsplit('/').nth(1) == Some("pve"),
         name => guest_id(name).is_some() && looks.any(&["ostype", "smbios1", "rootfs", "scsihw"]),
     }
 }
@@ -42,6 +54,9 @@ fn guest_id(name: &str) -> Option<&str> {
 }
 
 fn read(source: &Arc<Source>) -> Reading {
+    if source.name() == "ceph.conf" {
+        return ceph(source);
+    }
     let mut items: Vec<Item> = Vec::new();
     let lines = statements(source, &DIALECT).0;
     // What follows a `[header]` is a snapshot.
@@ -88,16 +103,57 @@ fn read(source: &Arc<Source>) -> Reading {
     (items, Vec::new())
 }
 
-/// A guest with its `node`, and the storage of each `disk`.
+/// The settings that the monitors read, as one section.
+fn ceph(source: &Arc<Source>) -> Reading {
+    let (sections, problems) = options::read(source, &CEPH);
+    let mut ceph = Item::new("ceph", "", source, 0..0);
+    for name in ["global", "mon"] {
+        for item in sections
+            .iter()
+            .filter(|one| one.is(name))
+            .flat_map(|one| &one.items)
+        {
+            ceph.items.push(Item::at(
+                &item.key.replace(' ', "_"),
+                &item.value,
+                &item.place,
+            ));
+        }
+    }
+    (vec![ceph], problems)
+}
+
+/// What a setting needs on a node: the storage of a `disk` or `cdrom`, or a `device` of the host.
+fn requirement(setting: &Item) -> Option<Item> {
+    let kind = setting.key.trim_end_matches(char::is_numeric);
+    let has = |text: &str| setting.value.contains(text);
+    let volume = setting.value.split(',').next()?.rsplit('=').next()?;
+    let (key, value) = match kind {
+        "hostpci" | "usb" if !has("mapping=") && !has("spice") => ("device", kind),
+        _ if !DISKS.contains(&kind) || has("shared=1") || has("cloudinit") => return None,
+        _ if volume.starts_with('/') => ("device", kind),
+        _ if has("media=cdrom") => ("cdrom", volume.split_once(':')?.0),
+        _ => ("disk", volume.split_once(':')?.0),
+    };
+    Some(Item::at(key, value, &setting.place))
+}
+
+/// A guest with its `node`, its requirements, and the options `cache` and `replicate` of its disks.
 fn guest(id: &str, settings: &[Item]) -> Option<Item> {
     let place = &settings.first()?.place;
-    let disks = settings.iter().filter(|item| {
-        DISKS.contains(&item.key.trim_end_matches(char::is_numeric))
-            && !item.value.contains("media=cdrom")
-    });
-    let mut items: Vec<Item> = disks
-        .filter_map(|disk| Some(Item::at("disk", disk.value.split_once(':')?.0, &disk.place)))
-        .collect();
+    let mut items = Vec::new();
+    for setting in settings {
+        let Some(needed) = requirement(setting) else {
+            continue;
+        };
+        items.push(needed);
+        let options = setting
+            .value
+            .split(',')
+            .filter_map(|one| one.split_once('='));
+        let options = options.filter(|(key, _)| ["cache", "replicate"].contains(key));
+        items.extend(options.map(|(key, value)| Item::at(key, value, &setting.place)));
+    }
     if let [_, _, node, "nodes", ..] = place.source.path.rsplit('/').collect::<Vec<_>>()[..] {
         items.push(Item::at("node", node, place));
     }

@@ -7,6 +7,7 @@ use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::shell;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub const SYSTEM: System = System {
@@ -27,59 +28,82 @@ fn write(draft: &mut Draft<'_>) {
     // Every host tells the same of a volume.
     let mut known: Vec<(&str, Option<&str>)> = Vec::new();
     for (place, host) in site.with("gluster") {
-        for volume in host.items("gluster").filter(|item| item.key == "volume") {
+        let volumes = || host.items("gluster").filter(|item| item.key == "volume");
+        // Server quorum counts all peers, also those without a brick of the volume.
+        let servers = volumes()
+            .flat_map(bricks)
+            .map(|brick| server(draft, brick, place));
+        let pool = distinct(&Vec::from_iter(servers));
+        for volume in volumes() {
             let name = (volume.name.as_str(), volume.text("brick"));
             if !known.contains(&name) {
                 known.push(name);
-                write_volume(draft, volume, place);
+                write_volume(draft, volume, &pool, place);
             }
         }
     }
 }
 
-fn write_volume(draft: &mut Draft<'_>, volume: &Item, host: usize) {
-    let bricks: Vec<&Item> = volume
-        .items
-        .iter()
-        .filter(|item| ["brick", "arbiter"].contains(&item.key.as_str()))
-        .collect();
-    if let Some(needed) = volume
-        .get("disperse")
-        .and_then(|item| item.value.split('+').next()?.trim().parse::<usize>().ok())
-    {
-        return write_dispersed(draft, volume, &bricks, needed, host);
-    }
-    let copies = volume
-        .get("replica")
-        .and_then(Item::number)
-        .map_or(1, |number| number as usize);
-    let sets: Vec<&[&Item]> = bricks.chunks(copies.max(1)).collect();
-    let mut up = Vec::new();
-    for (place, set) in sets.iter().enumerate() {
-        let mut machines: Vec<usize> = Vec::new();
-        for brick in *set {
-            let server = brick.value.split(":/").next().unwrap_or(&brick.value);
-            let machine = draft.machines.meet(server, host);
-            draft.role(machine, "glusterfsd", &brick.key);
-            brick.used(format!("protocol.{}.on", volume.name));
-            if !machines.contains(&machine) {
-                machines.push(machine);
-            }
+fn bricks(volume: &Item) -> impl Iterator<Item = &Item> {
+    (volume.items.iter()).filter(|item| ["brick", "arbiter"].contains(&item.key.as_str()))
+}
+
+fn server(draft: &mut Draft<'_>, brick: &Item, host: usize) -> usize {
+    let name = brick.value.split(":/").next().unwrap_or(&brick.value);
+    draft.machines.meet(name, host)
+}
+
+fn distinct(machines: &[usize]) -> Vec<usize> {
+    let mut seen = BTreeSet::new();
+    Vec::from_iter(machines.iter().copied().filter(|one| seen.insert(*one)))
+}
+
+fn write_volume(draft: &mut Draft<'_>, volume: &Item, pool: &[usize], host: usize) {
+    let bricks = Vec::from_iter(bricks(volume));
+    let dispersed = volume.text("disperse").and_then(|text| {
+        let (data, spare) = text.split_once('+')?;
+        let number = |text: &str| text.trim().parse::<u8>().ok().map(usize::from);
+        number(data).zip(number(spare))
+    });
+    let copies = volume.get("replica").and_then(Item::number).unwrap_or(1.0) as usize;
+    let size = dispersed
+        .map_or(copies, |(data, spare)| data + spare)
+        .max(1);
+    let server_quorum = volume
+        .get("cluster.server-quorum-type")
+        .filter(|item| item.value == "server");
+    let ratio = volume
+        .text("cluster.server-quorum-ratio")
+        .and_then(|text| text.trim_end_matches('%').parse::<usize>().ok())
+        .map(|ratio| ratio.clamp(1, 100));
+    let (mut up, mut simulates_pool) = (Vec::new(), false);
+    for (place, set) in bricks.chunks(size).enumerate() {
+        let servers = Vec::from_iter(set.iter().map(|brick| server(draft, brick, host)));
+        let machines = distinct(&servers);
+        for (brick, machine) in set.iter().zip(&servers) {
+            draft.role(*machine, "glusterfsd", &brick.key);
         }
         draft.process("glusterfsd", &machines);
-        if machines.len() < 2 {
-            let names = draft.nodes(&machines);
-            up.push(format!(
-                "any(proc.glusterfsd & {{{}}} & net.clients)",
-                names.join(", ")
+        // The protocol simulates replicas, one on each server.
+        if dispersed.is_some() || machines.len() < servers.len().max(2) {
+            for brick in set {
+                brick.used(format!("service.files_{}.on", volume.name));
+            }
+            up.push(enough_bricks(
+                draft,
+                volume,
+                &servers,
+                dispersed.map(|(data, _)| data),
             ));
             continue;
         }
-        let wanted = match sets.len() {
-            1 => volume.name.clone(),
-            _ => format!("{}_{}", volume.name, place + 1),
-        };
-        let name = draft.name(&wanted);
+        let name = draft.name(&match bricks.len() > size {
+            true => format!("{}_{}", volume.name, place + 1),
+            false => volume.name.clone(),
+        });
+        for brick in set {
+            brick.used(format!("protocol.{name}.on"));
+        }
         let mut protocol = draft.protocol(&name, "gluster", &machines);
         if set.iter().any(|brick| brick.key == "arbiter") {
             protocol.put(
@@ -94,42 +118,71 @@ fn write_volume(draft: &mut Draft<'_>, volume: &Item, host: usize) {
             protocol.from("cluster.quorum_type", quoted(&item.value), item);
         }
         protocol.number("cluster.quorum_count", volume.get("cluster.quorum-count"));
-        if let Some(item) = volume.get("cluster.server-quorum-type") {
+        if let Some(item) = server_quorum.filter(|_| machines.len() == pool.len()) {
+            simulates_pool = true;
             protocol.from("cluster.server_quorum_type", quoted(&item.value), item);
+            if let Some((ratio, item)) = ratio.zip(volume.get("cluster.server-quorum-ratio")) {
+                protocol.from("cluster.server_quorum_ratio", ratio.to_string(), item);
+            }
         }
         draft.add(Part::Protocols, protocol.table);
         up.push(format!("any({name}.writable & net.clients)"));
     }
-    let name = draft.name(&format!("files_{}", volume.name));
-    if !up.is_empty() {
-        draft.services.push((name, up.join(" and ")));
+    if up.is_empty() {
+        return;
     }
+    if server_quorum.is_some() && !simulates_pool {
+        let needed = ratio.map_or(pool.len() / 2 + 1, |ratio| {
+            (pool.len() * ratio).div_ceil(100)
+        });
+        let peers = draft.set(pool);
+        up.push(format!(
+            "count(node.running & {peers} & net.clients) >= {needed}"
+        ));
+    }
+    if server_quorum.is_some() && pool.len() == 2 {
+        draft.assume_that("gluster-pool-of-two");
+    }
+    let name = draft.name(&format!("files_{}", volume.name));
+    draft.services.push((name, up.join(" and ")));
 }
 
-/// Files in pieces, of which so many are needed.
-fn write_dispersed(
+/// The condition that a set accepts writes. `servers` has the server of each brick, and `data` is
+/// the number of fragments that a dispersed volume needs.
+fn enough_bricks(
     draft: &mut Draft<'_>,
     volume: &Item,
-    bricks: &[&Item],
-    needed: usize,
-    host: usize,
-) {
-    let mut machines: Vec<usize> = Vec::new();
-    for brick in bricks {
-        let server = brick.value.split(":/").next().unwrap_or(&brick.value);
-        let machine = draft.machines.meet(server, host);
-        brick.used(format!("service.files_{}", volume.name));
-        if !machines.contains(&machine) {
-            machines.push(machine);
-        }
+    servers: &[usize],
+    data: Option<usize>,
+) -> String {
+    let serving = |one: &usize| {
+        format!(
+            "proc.glusterfsd & {{{}}} & net.clients",
+            draft.nodes(&[*one]).join(", ")
+        )
+    };
+    let each = Vec::from_iter(servers.iter().map(serving));
+    if distinct(servers).len() == 1 {
+        return format!("any({})", each[0]);
     }
-    draft.process("glusterfsd", &machines);
-    let needed = needed.min(machines.len());
     draft.assume_that("gluster-no-hang");
-    let set = draft.set(&machines);
-    let name = draft.name(&format!("files_{}", volume.name));
-    let up = format!("count(proc.glusterfsd & {set} & net.clients) >= {needed}");
-    draft.services.push((name, up));
+    let mut votes = Vec::from_iter(each.iter().map(|one| format!("count({one})")));
+    let needed = match (data, volume.text("cluster.quorum-type")) {
+        (Some(data), _) => data,
+        (_, Some("none")) => 1,
+        (_, Some("fixed")) => volume
+            .get("cluster.quorum-count")
+            .and_then(Item::number)
+            .unwrap_or(1.0) as usize,
+        _ => {
+            // The first brick breaks a tie.
+            if votes.len().is_multiple_of(2) {
+                votes.push(votes[0].clone());
+            }
+            votes.len() / 2 + 1
+        }
+    };
+    format!("{} >= {}", votes.join(" + "), needed.min(votes.len()))
 }
 
 /// The volumes that `gluster volume create` and `gluster volume set` define.

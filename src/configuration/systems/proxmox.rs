@@ -104,6 +104,9 @@ impl<'a> Cluster<'a> {
 
     fn write(&self, draft: &mut Draft<'a>) {
         let membership = corosync::write(draft, &self.machines);
+        if self.get("ceph", "").is_some() {
+            draft.assume_that("proxmox-ceph");
+        }
         for (process, before) in [(CRM, "corosync"), (LRM, CRM)] {
             draft
                 .process(process, &self.machines)
@@ -151,7 +154,7 @@ impl<'a> Cluster<'a> {
                 &format!("protocol.{name}.guest.{guest}"),
                 "guest",
             );
-            resource.used(format!("protocol.{name}.on"));
+            resource.used(format!("protocol.{name}.guest.{guest}.on"));
             self.write_guest(draft, &mut protocol, resource);
             if !seen.insert(protocol.table.said(&[])) {
                 continue;
@@ -197,6 +200,9 @@ impl<'a> Cluster<'a> {
             None => protocol.flag("failback", resource.get("failback")),
         };
         let guest = self.get("guest", &resource.name);
+        if guest.is_some_and(|guest| guest.get("device").is_some()) {
+            draft.assume_that("proxmox-devices");
+        }
         let home = self
             .nodes(draft, guest.and_then(|guest| guest.text("node")))
             .into_keys()

@@ -34,7 +34,10 @@ fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
     // Files without a name belong to the one cluster that there is.
     let mut clusters: Vec<(String, usize, Vec<&Item>)> = Vec::new();
-    for (place, host) in site.with("slurm") {
+    // Where the copies differ, that of a controller counts.
+    let mut hosts = Vec::from_iter(site.with("slurm"));
+    hosts.sort_by_cached_key(|(_, host)| !is_controller(host));
+    for (place, host) in hosts {
         for file in host.of("slurm") {
             let name = file.root.text("ClusterName").unwrap_or_default().to_owned();
             let items = file.root.items.iter();
@@ -62,6 +65,12 @@ fn write(draft: &mut Draft<'_>) {
     for (_, place, items) in &clusters {
         write_cluster(draft, *place, items);
     }
+}
+
+fn is_controller(host: &Host) -> bool {
+    host.items("slurm")
+        .filter(|item| item.is("SlurmctldHost") || item.is("ControlMachine"))
+        .any(|item| bare(item.value.split('(').next().unwrap_or_default()) == bare(&host.name))
 }
 
 fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {

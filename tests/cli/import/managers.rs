@@ -192,3 +192,87 @@ fn the_password_of_pcs_is_not_quoted() {
     let report = succeeds(&["audit", &case.path, "--no-cost", "--details"]);
     assert!(report.contains("Q0602") && !report.contains("hunter22"));
 }
+
+/// The single points of failure, each with its message and line.
+fn single_points(case: &Case) -> Vec<String> {
+    let report = succeeds(&["audit", &case.path, "--no-cost", "--details"]);
+    let findings = report.split("\n\n").filter(|one| one.contains("[Q9001]"));
+    findings.map(str::to_owned).collect()
+}
+
+#[test]
+fn gluster_counts_bricks_and_the_peers_of_the_pool() {
+    for (name, bricks, needs_a) in [
+        ("doubled", "replica 3 a:/1 b:/1 a:/2", true),
+        ("pair", "replica 2 a:/1 b:/1", false),
+        (
+            "even",
+            "disperse 6 redundancy 2 a:/1 b:/1 c:/1 a:/2 b:/2 c:/2",
+            false,
+        ),
+        ("sets", "disperse 3 a:/1 b:/1 c:/1 a:/2 a:/3 b:/2", true),
+    ] {
+        let text = format!(
+            "gluster volume create v {bricks}\n\
+            gluster volume set v cluster.server-quorum-type server\n\
+            gluster volume create w replica 3 a:/w b:/w c:/w\n"
+        );
+        let points = single_points(&Case::of(
+            &format!("managers-bricks-{name}"),
+            &[("setup.sh", text)],
+        ));
+        assert_eq!(points.len(), usize::from(needs_a), "{name}: {points:?}");
+        assert!(
+            points
+                .iter()
+                .all(|one| one.contains("loss of a stops") && one.contains("setup.sh:1"))
+        );
+    }
+}
+
+#[test]
+fn the_slurm_conf_of_a_controller_counts() {
+    let stale = "ClusterName=x\nSlurmctldHost=head1\n";
+    let current = format!("{stale}SlurmctldHost=head2\n");
+    let case = Case::of(
+        "managers-stale",
+        &[
+            ("cn1/etc/slurm/slurm.conf", stale),
+            ("head1/etc/slurm/slurm.conf", &current),
+        ],
+    );
+    assert_eq!(case.running("slurmctld"), ["head1", "head2"]);
+}
+
+#[test]
+fn proxmox_guests_need_their_efi_disks_and_devices() {
+    let files = [
+        ("ha/groups.cfg", "group: g\n nodes a,b,c\n"),
+        ("ha/resources.cfg", "vm: 100\n\nvm: 101\n"),
+        (
+            "storage.cfg",
+            "lvmthin: thin\n content images\n\nrbd: pool\n content images\n",
+        ),
+        ("ceph.conf", "[global]\nosd pool default min size = 1\n"),
+        (
+            "nodes/a/qemu-server/100.conf",
+            "ostype: l26\nscsi0: pool:d\nhostpci0: 01:00\n",
+        ),
+        (
+            "nodes/b/qemu-server/101.conf",
+            "ostype: l26\nefidisk0: thin:e\nscsi0: pool:f\n",
+        ),
+    ];
+    let case = Case::of(
+        "managers-guests",
+        &files.map(|(path, text)| (format!("a/etc/pve/{path}"), text)),
+    );
+    for guess in ["proxmox-ceph", "proxmox-devices"] {
+        assert!(case.guesses().contains(&guess), "{guess}");
+    }
+    let points = single_points(&case);
+    assert!(
+        points.len() == 1 && points[0].contains("resources.cfg:3"),
+        "{points:?}"
+    );
+}
