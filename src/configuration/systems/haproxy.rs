@@ -360,16 +360,24 @@ impl<'a> Pool<'a> {
             && !(is_for_reads || finds_primary || self.asks_for_copies())
     }
 
+    /// Does the check pass where Patroni denies being the leader?
+    fn expects_refusal(&self) -> bool {
+        self.service_port() == 5432
+            && self.asks(&["expect status 503"])
+            && !self.asks(&["/replica"])
+    }
+
     fn asks_for_copies(&self) -> bool {
-        self.asks(&[
-            "/replica",
-            "/sync",
-            "/async",
-            "/standby",
-            "/slave",
-            "/read-only",
-            "role:slave",
-        ])
+        self.expects_refusal()
+            || self.asks(&[
+                "/replica",
+                "/sync",
+                "/async",
+                "/standby",
+                "/slave",
+                "/read-only",
+                "role:slave",
+            ])
     }
 }
 
@@ -505,6 +513,7 @@ fn write_check(protocol: &mut Protocol, pool: &Pool<'_>, work: &Backend) {
             let ok = match () {
                 () if pool.asks_any_member(work) && pool.asks(&["/liveness"]) => &process,
                 () if pool.asks_any_member(work) => work.reads.as_ref().unwrap_or(&process),
+                () if pool.expects_refusal() => &copies,
                 () if asks_work => &work.healthy,
                 () if pool.asks(&["/replica", "/standby", "/sync", "/async"]) => &copies,
                 () => &process,

@@ -76,6 +76,12 @@ fn corrected_examples_have_no_finding() {
         ("Q3047", "/shop", "/shop?targetServerType=primary"),
         ("Q3050", "/31", "/30"),
         ("Q3050", "10.0.0.0/31", "samenet"),
+        ("Q3046", "URL=", "EXPORTER_URL="),
+        ("Q3009", "-R", "-r 10M"),
+        ("Q3092", "= off", "= always"),
+        ("Q3093", "node_id=1", "node_id=1\npriority=0"),
+        ("Q3094", "host=a", "host=a port=5433"),
+        ("Q3096", "pgsql-15", "lib/postgresql/16"),
     ] {
         let example = rules.get(code).expect("a rule").example.replace(from, to);
         let files = example
@@ -125,7 +131,8 @@ fn behind_haproxy(endpoint: &str, use_proxies: bool) -> Case {
         files.push((format!("{name}/etc/default/etcd"), format!("ETCD_NAME={name}\nETCD_INITIAL_CLUSTER=a=http://a:2380,b=http://b:2380,c=http://c:2380\n")));
     }
     files.push(("lb/etc/haproxy.cfg".to_owned(), proxy));
-    Case::of(&format!("patroni-{endpoint}-{use_proxies}"), &files)
+    let name = endpoint.replace(char::is_whitespace, "");
+    Case::of(&format!("patroni-{name}-{use_proxies}"), &files)
 }
 
 #[test]
@@ -134,6 +141,11 @@ fn the_endpoint_decides_who_passes_the_check() {
         ("primary", "postgresql.leader", false),
         ("health", "postgresql.readable", true),
         ("liveness", "proc.patroni", true),
+        (
+            "\n  http-check expect status 503",
+            "proc.patroni - postgresql.leader",
+            false,
+        ),
         ("async", "proc.patroni - postgresql.leader", false),
     ] {
         let case = behind_haproxy(endpoint, false);
@@ -150,5 +162,26 @@ fn without_discovery_patroni_needs_the_listed_members() {
     for (use_proxies, store) in [(false, "dcs.writable"), (true, "dcs.writable & {a}")] {
         let scenario = behind_haproxy("leader", use_proxies).scenario();
         assert_eq!(scenario["protocol"]["postgresql"]["store"], store);
+    }
+}
+
+#[test]
+fn each_member_must_preload_repmgr() {
+    for (library, is_found) in [("repmgr", false), ("auto_explain", true)] {
+        let mut files = Vec::new();
+        for (id, name, library) in [(1, "a", "repmgr"), (2, "b", library)] {
+            files.push((
+                format!("{name}/repmgr.conf"),
+                format!(
+                    "node_id={id}\nnode_name={name}\nconninfo='host={name}'\nfailover=automatic\n"
+                ),
+            ));
+            files.push((
+                format!("{name}/postgresql.conf"),
+                format!("wal_level = replica\nshared_preload_libraries = '{library}'\n"),
+            ));
+        }
+        let case = Case::of(&format!("preload-{library}"), &files);
+        assert_eq!(case.findings().contains(&"Q3022"), is_found);
     }
 }
