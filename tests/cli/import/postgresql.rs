@@ -185,3 +185,15 @@ fn each_member_must_preload_repmgr() {
         assert_eq!(case.findings().contains(&"Q3022"), is_found);
     }
 }
+
+#[test]
+fn variables_do_not_put_patroni_into_the_official_image() {
+    for (origin, is_missing) in [("restart: always", true), ("build: .", false)] {
+        let text = format!(
+            "services:\n  a:\n    image: postgres:16\n    {origin}\n    environment: [PATRONI_SCOPE=db, PATRONI_NAME=a]\n"
+        );
+        let case = Case::of(&format!("official-{is_missing}"), &[("compose.yml", text)]);
+        assert_eq!(case.guesses().contains(&"patroni-not-in-image"), is_missing);
+        assert_eq!(case.findings().contains(&"Q1326"), is_missing);
+    }
+}

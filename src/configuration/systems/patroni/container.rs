@@ -69,6 +69,15 @@ pub fn files(container: &Container) -> Vec<File> {
     vec![container.file(&FORMAT, root.items)]
 }
 
+/// Whether a service starts the official image of PostgreSQL unchanged, which has no Patroni.
+pub(super) fn is_plain_postgres(service: &Item) -> bool {
+    let image = service.text("image").unwrap_or_default();
+    image.split(':').next() == Some("postgres")
+        && ["build", "command", "entrypoint"]
+            .iter()
+            .all(|key| service.get(key).is_none())
+}
+
 fn set(root: &mut Item, path: &str, from: &Item) {
     let mut keys = path.splitn(4, '.').collect::<Vec<_>>().into_iter().rev();
     let value = from.value.replace(['\'', '"'], "");

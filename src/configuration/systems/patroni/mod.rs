@@ -142,6 +142,18 @@ fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> 
     if is_only && let Some(stated) = draft.stated_members("patroni", &machines) {
         return stated;
     }
+    for at in hosts {
+        let name = &site.hosts[*at].name;
+        if site
+            .started()
+            .any(|(_, one)| one.name == *name && container::is_plain_postgres(one))
+        {
+            draft.assume_about("patroni-not-in-image", name);
+            for machine in draft.running(*at, "patroni") {
+                draft.mark_guessed(machine, "patroni");
+            }
+        }
+    }
     if !named.is_empty() {
         draft.assume_that("patroni-other-servers");
     } else if hosts.is_empty() {
