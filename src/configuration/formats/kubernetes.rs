@@ -55,6 +55,7 @@ fn read(source: &Arc<Source>) -> Reading {
             let is_certain = [
                 "mapping values are not allowed",
                 "did not find expected key",
+                "simple key expect",
                 "did not find expected '-'",
             ]
             .iter()

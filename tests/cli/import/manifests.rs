@@ -130,3 +130,67 @@ fn corrected_examples_are_not_reported() {
         assert!(!case.findings().contains(&code), "{code}");
     }
 }
+
+fn static_pod(name: &str, flag: &str) -> (String, String) {
+    let text = format!(
+        "apiVersion: v1\nkind: Pod\nmetadata: {{name: {name}, namespace: kube-system}}\nspec:\n  containers:\n  - name: {name}\n    image: {name}\n    args: [{flag}]\n    volumeMounts: [{{name: a, mountPath: /data}}]\n  volumes: [{{name: a, hostPath: {{path: /srv/etcd}}}}]\n"
+    );
+    (format!("manifests/{name}.yaml"), text)
+}
+
+#[test]
+fn the_static_pods_of_one_folder_share_a_node() {
+    let files = [
+        static_pod("kube-apiserver", "--advertise-address=10.0.0.1"),
+        static_pod("kube-scheduler", "--leader-elect"),
+        static_pod("etcd", "--data-dir=/data"),
+    ];
+    let case = Case::of("static-folder", &files);
+    assert_eq!(
+        case.guesses(),
+        ["kubernetes-control-plane", "kubernetes-workers"]
+    );
+}
+
+#[test]
+fn the_data_of_etcd_is_followed_to_the_hosts_file_system() {
+    for (name, directory, in_memory, expected) in [
+        ("static-disk", "/data/a", "/srv/et", vec![]),
+        ("static-tmpfs", "/data/a", "/srv/etcd", vec![10]),
+        ("static-unmounted", "/data2", "/tmp", vec![8]),
+    ] {
+        let pod = static_pod("etcd", &format!("--data-dir={directory}")).1;
+        let files = [
+            ("a/etc/kubernetes/manifests/etcd.yaml", pod),
+            (
+                "a/etc/fstab",
+                format!("tmpfs {in_memory} tmpfs defaults 0 0\n"),
+            ),
+        ];
+        assert_eq!(lines(&Case::of(name, &files), "Q3490"), expected, "{name}");
+    }
+}
+
+#[test]
+fn only_a_hard_spread_constraint_settles_the_placement() {
+    for (action, is_guess) in [("DoNotSchedule", false), ("ScheduleAnyway", true)] {
+        let text = SENTINELS
+            .replace("sentinel", "db")
+            .replace("redis:7", "etcd")
+            + &format!(
+                "      topologySpreadConstraints: [{{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: {action}, labelSelector: {{matchLabels: {{app: a}}}}}}]\n"
+            );
+        let case = Case::of(&format!("spread-{action}"), &[("a.yaml", text)]);
+        assert_eq!(case.guesses().contains(&"kubernetes-placement"), is_guess);
+    }
+}
+
+#[test]
+fn findings_about_resources_point_at_the_cause() {
+    let cluster = "apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata: {name: a}\nspec:\n  instances: 3\n  affinity:\n    enablePodAntiAffinity: false\n";
+    let case = Case::of("affinity-off", &[("a.yaml", cluster)]);
+    assert_eq!(lines(&case, "Q2035"), [7]);
+    let pasted = format!("{cluster}---\n{cluster}  kubectl get pods\n");
+    let case = Case::of("pasted-command", &[("a.yaml", pasted)]);
+    assert!(case.findings().contains(&"Q3405"));
+}

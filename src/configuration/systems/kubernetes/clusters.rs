@@ -424,8 +424,9 @@ fn topics(cluster: &Item, kafka: &Item, objects: &Objects<'_>, doubts: &mut Doub
             settings.add("default_replication_factor", &item.value, &item.place);
         }
         topic.note("brokers", cluster.integer("members").unwrap_or(1));
+        let replicas = object.field("spec.replicas").unwrap_or(object);
         for default in cluster.all("parameters").flat_map(|all| &all.items) {
-            topic.note(&default.key, &default.value);
+            topic.set(&default.key, &default.value, &replicas.place);
         }
         for own in parameters::read("kafka", &[&settings], doubts) {
             topic.set(&own.key, &own.value, &own.place);

@@ -253,9 +253,10 @@ impl<'a> Resource<'a, '_> {
         let Workload {
             facts, settings, ..
         } = instances;
-        if spec.word("affinity.enablePodAntiAffinity") != "false"
-            && facts.word("anti_affinity") != "required"
-        {
+        let switch = spec.field("affinity.enablePodAntiAffinity");
+        if let Some(item) = switch.filter(|item| item.value == "false") {
+            facts.set("affinity_off", true, &item.place);
+        } else if facts.word("anti_affinity") != "required" {
             keep_apart(
                 facts,
                 spec.word("affinity.podAntiAffinityType") == "required",

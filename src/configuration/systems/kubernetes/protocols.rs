@@ -24,6 +24,13 @@ pub(super) fn is_beside(workload: &Item) -> bool {
     !workload.lists("role", "data") && !workload.lists("role", "arbiter")
 }
 
+/// Whether the scheduler has to spread the pods of a workload evenly.
+fn must_spread(workload: &Item) -> bool {
+    workload.word("anti_affinity") == "required"
+        || workload.word("topology_spread.max_skew") == "1"
+            && !workload.has("topology_spread.when_unsatisfiable")
+}
+
 /// The node of each pod of a cluster with its workload, and whether that is a guess.
 fn place<'c>(
     draft: &mut Draft<'_>,
@@ -83,8 +90,7 @@ fn place<'c>(
             .or(stated.iter().cycle().nth(number))
             .copied()
             .or(nodes.listed(workload, "placed.node").get(index).copied());
-        is_guess |=
-            known.is_none() && eligible.len() > 1 && workload.word("anti_affinity") != "required";
+        is_guess |= known.is_none() && eligible.len() > 1 && !must_spread(workload);
         let Some(node) = known.or(eligible.into_iter().min_by_key(load)) else {
             continue;
         };

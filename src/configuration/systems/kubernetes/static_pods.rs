@@ -8,11 +8,15 @@ use crate::configuration::site::File;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::flags;
 use crate::configuration::syntax::shape::is_among;
+use std::path::Path;
 
 /// The flags that matter besides those that are times.
 const FLAGS: &str = "initial-cluster pre-vote strict-reconfig-check node-eviction-rate \
     secondary-node-eviction-rate unhealthy-zone-threshold large-cluster-size-threshold \
-    disable-force-detach-on-timeout";
+    disable-force-detach-on-timeout leader-elect force-new-cluster unsafe-no-fsync \
+    quota-backend-bytes listen-peer-urls listen-client-urls bind-address secure-port \
+    service-cluster-ip-range cluster-cidr encryption-provider-config etcd-prefix \
+    etcd-compaction-interval";
 
 fn nested(path: &str, items: Vec<Item>, object: &Item) -> Vec<Item> {
     path.rsplit('.').fold(items, |items, key| {
@@ -35,6 +39,30 @@ pub(super) fn read(object: &Item) -> Option<File> {
     Some(File::derived(&kubeadm::FORMAT, &object.place, items))
 }
 
+/// The `hostPath` of the directory that `flag` names, or `ephemeral` if it is lost with the pod.
+fn storage(object: &Item, container: &Item, directory: &str, flag: &Item) -> Option<Item> {
+    let mounts = container.all("volumeMounts").filter_map(|mount| {
+        let rest = Path::new(directory)
+            .strip_prefix(mount.text("mountPath")?)
+            .ok()?;
+        Some((mount, rest.to_str()?))
+    });
+    let Some((mount, rest)) = mounts.min_by_key(|(_, rest)| rest.len()) else {
+        return directory
+            .starts_with('/')
+            .then(|| Item::at("ephemeral", "true", &flag.place));
+    };
+    let mut volumes = object.each("spec.volumes").into_iter();
+    let volume = volumes.find(|one| one.word("name") == mount.word("name"))?;
+    Some(match volume.field("hostPath.path") {
+        Some(path) => {
+            let whole = format!("{}/{rest}", path.value.trim_end_matches('/'));
+            Item::at("hostPath", &whole, &path.place)
+        }
+        None => Item::at("ephemeral", "true", &volume.get("emptyDir")?.place),
+    })
+}
+
 fn pod(object: &Item) -> Option<Vec<Item>> {
     let is_static = object.word("metadata.namespace") == "kube-system"
         || object.place.source.path.contains("etc/kubernetes/");
@@ -47,6 +75,7 @@ fn pod(object: &Item) -> Option<Vec<Item>> {
         "etcd" => "etcd.local.extraArgs",
         "kube-apiserver" => "apiServer.extraArgs",
         "kube-controller-manager" => "controllerManager.extraArgs",
+        "kube-scheduler" => "scheduler.extraArgs",
         _ => return None,
     };
     let (mut items, mut arguments) = (Vec::new(), Vec::new());
@@ -59,6 +88,9 @@ fn pod(object: &Item) -> Option<Vec<Item>> {
                 "advertise-address" | "initial-advertise-peer-urls" => {
                     pod.set("address", flag.value, &word.place)
                 }
+                "data-dir" if component == "etcd" => pod
+                    .items
+                    .extend(storage(object, container, flag.value, word)),
                 "etcd-servers" if !flag.value.split(',').all(is_self) => {
                     let endpoints = flag
                         .value
@@ -90,8 +122,7 @@ fn pod(object: &Item) -> Option<Vec<Item>> {
         pod.set("image", &image.value, &image.place);
     }
     items.push(pod);
-    if !arguments.is_empty() {
-        items.extend(nested(section, arguments, object));
-    }
+    // Even if empty: without it, the pods of one node look like copies of one file for several nodes.
+    items.extend(nested(section, arguments, object));
     Some(items)
 }

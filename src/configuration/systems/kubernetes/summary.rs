@@ -31,7 +31,7 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
             .files
             .extract_if(.., |file| file.format.name == FORMAT.name),
     );
-    let (mut all, mut invalid) = (Vec::new(), Vec::new());
+    let (mut all, mut invalid, mut control) = (Vec::new(), Vec::new(), Vec::new());
     for object in files
         .iter_mut()
         .flat_map(|file| std::mem::take(&mut file.root.items))
@@ -41,6 +41,7 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
             invalid.extend(object.items);
         } else if let Some(file) = static_pods::read(&object) {
             intake.files.push(file);
+            control.push(object);
         } else if all.len() == MAX_OBJECTS {
             doubts.assume_about("kubernetes-unread", object.place.source.name());
         } else {
@@ -49,10 +50,13 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
     }
     let mut all = kustomize::build(all, intake.tree, &mut doubts);
     pods::add_created_maps(&mut all, intake.tree);
-    let all = distinct(all, &mut invalid, &mut doubts);
-    let objects = Objects::new(&all);
+    let mut all = distinct(all, &mut invalid, &mut doubts);
+    // The fields of static pods are checked too, but they are no workloads.
+    let applied = ..all.len();
+    all.extend(control.into_iter().take(MAX_WORKLOADS));
+    let objects = Objects::new(&all[applied]);
     let mut facts = machines(&objects, &mut doubts);
-    let mut found = read_workloads(&all, &objects, &mut doubts);
+    let mut found = read_workloads(&all[applied], &objects, &mut doubts);
     let adopted = adopt_files(intake, &mut files, &mut found, &mut doubts);
     for workload in &mut found {
         workloads::classify(workload, &objects);
