@@ -11,11 +11,12 @@ use crate::data::import;
 use std::sync::Arc;
 
 /// Words of a command line after which the name of a program follows.
-const WRAPPERS: [&str; 19] = [
+const WRAPPERS: [&str; 20] = [
     ";",
     "&&",
     "||",
     "|",
+    "(",
     "&",
     "sh",
     "bash",

@@ -282,7 +282,20 @@ fn is_auxiliary(container: &Container, service: &Item) -> bool {
     if has(container.image_name(), |lists| &lists.tools) && container.files.is_empty() {
         return true;
     }
-    let own: BTreeSet<&str> = container.programs().collect();
+    // A script may be mounted under another name.
+    let original = |program: &str| {
+        let mut volumes = service.all("volumes");
+        volumes.find_map(|volume| {
+            let mut names = volume.value.split(':').map(file_name);
+            let name = names.next().filter(|_| names.next() == Some(program))?;
+            container
+                .scripts
+                .iter()
+                .map(|one| one.name())
+                .find(|one| *one == name)
+        })
+    };
+    let own = BTreeSet::from_iter(container.programs().map(|one| original(one).unwrap_or(one)));
     let scripts: Vec<_> = (container.scripts.iter())
         .filter(|one| own.contains(one.name()))
         .collect();

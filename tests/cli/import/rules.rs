@@ -62,6 +62,32 @@ fn guarded_and_complete_setups_are_not_reported() {
 }
 
 #[test]
+fn a_client_script_mounted_under_another_name_is_no_server() {
+    let files = "=== compose.yml
+services:
+  db: { image: 'mysql:8', restart: always, volumes: ['db:/var/lib/mysql'] }
+  other: { image: 'mysql:8', entrypoint: /bin/entrypoint, volumes: ['./a.sh:/bin/entrypoint'] }
+=== a.sh
+";
+    for (program, is_server) in [("mysqlsh", false), ("mysqld", true)] {
+        let files = format!("{files}until ( {program} )\ndo sleep 1\ndone\n");
+        let case = case_of(&format!("renamed-{program}"), &files);
+        assert_eq!(case.findings().contains(&"Q1201"), is_server);
+    }
+}
+
+#[test]
+fn vault_with_json_settings_is_not_dropped_silently() {
+    let files = "=== consul.hcl\nserver = true\nbootstrap_expect = 3\n\
+        === vault.hcl\n{ \"disable_mlock\": true, \"backend\": { \"consul\": {} } }\n";
+    assert!(
+        case_of("vault-json", files)
+            .guesses()
+            .contains(&"unread-no-reader")
+    );
+}
+
+#[test]
 fn mistyped_addresses_are_reported() {
     let rules = Rules::built_in().expect("rules");
     for (address, is_wrong) in [
@@ -301,6 +327,15 @@ fn sound_or_doubtful_variants_of_examples_have_no_finding() {
         ("Q3312", "/k,", ","),
         ("Q3331", ":3.8", ":3.4"),
         ("Q3333", "ID=2", "ID=1"),
+        ("Q2353", "factor=2", "factor=3"),
+        ("Q3325", "/other", "/k"),
+        ("Q3326", "localhost", "0.0.0.0"),
+        ("Q3327", "1000", "30000"),
+        ("Q3339", "3889", "3888"),
+        ("Q3362", "db1", "wiki"),
+        ("Q3368", "Xmx2g", "Xmx512m"),
+        ("Q3369", "[10.0.0.2]", "[10.0.0.2, 10.0.0.3]"),
+        ("Q3371", "2182", "2181"),
         ("Q2005", "http", "80"),
         ("Q2097", "/health", "/livez"),
         ("Q0230", "8009", "8008"),

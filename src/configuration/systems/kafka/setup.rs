@@ -18,7 +18,8 @@ const SETTINGS: &str = "node.id broker.id process.roles controller.quorum.voters
     auto.create.topics.enable auto.leader.rebalance.enable controlled.shutdown.enable \
     controller.listener.names listener.security.protocol.map security.inter.broker.protocol \
     advertised.port log.retention.hours log.retention.minutes log.retention.ms \
-    log.retention.bytes log.cleaner.enable";
+    log.retention.bytes log.cleaner.enable log.cleanup.policy message.max.bytes \
+    offsets.retention.minutes broker.rack";
 const TOOL: [&str; 1] = ["kafka-topics"];
 
 pub fn from_container(container: &Container) -> Vec<File> {
