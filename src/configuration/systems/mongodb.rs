@@ -425,6 +425,11 @@ impl<'a> Set<'a> {
             );
         } else if !arbiters.is_empty() {
             protocol.put("arbiters", quoted(&draft.set(&arbiters)), "");
+            // With no data member to spare, the clients' write concern decides what a failure stops.
+            let voters = votes.iter().filter(|(_, vote)| *vote != Some(0.0)).count();
+            if voters.saturating_sub(arbiters.len()) <= voters / 2 + 1 {
+                draft.assume_that("mongodb-write-concern");
+            }
         }
         ensemble::by_node(draft, &mut protocol, "votes", 1.0, &votes);
         ensemble::by_node(draft, &mut protocol, "priority", 1.0, &priorities);

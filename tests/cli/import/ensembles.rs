@@ -78,6 +78,7 @@ fn a_replica_set_has_its_arbiter_and_priorities() {
         (&json!("{c}"), &json!(2), &json!("5s"))
     );
     assert_eq!(case.findings(), ["Q2251"]);
+    assert!(case.guesses().contains(&"mongodb-write-concern"));
 }
 
 #[test]
@@ -89,8 +90,11 @@ fn a_script_settles_the_members_of_a_replica_set() {
             .contains(&"ensemble-unlisted")
     );
     let script = "LAST=m3\nmongosh -p hunter2 --eval \"rs.initiate(); rs.add(\\\"m2\\\"); rs.addArb('$LAST:27017')\"\n# rs.add('m4')\n";
-    let case = Case::of("mongodb-script", &[file, ("init.sh", script.to_owned())])
-        .with(&["--containers=machines", "--strict"]);
+    let case = Case::of("mongodb-script", &[file, ("init.sh", script.to_owned())]).with(&[
+        "--containers=machines",
+        "--accept=mongodb-write-concern",
+        "--strict",
+    ]);
     assert_eq!(case.running("mongod"), ["m1", "m2", "m3"]);
     assert_eq!(case.scenario()["protocol"]["rs"]["arbiters"], "{m3}");
     let audit = crate::support::program::succeeds(&["audit", &case.path, "--no-cost", "--details"]);
