@@ -29,6 +29,8 @@ pub(crate) struct Generated {
     origins: Vec<usize>,
     /// Whether the real file may have other settings too.
     pub is_partial: bool,
+    /// Whether the text only stands for its origin, as a command does for a playbook module.
+    pub is_paraphrase: bool,
 }
 
 impl Generated {
@@ -38,6 +40,7 @@ impl Generated {
             text: String::new(),
             origins: Vec::new(),
             is_partial,
+            is_paraphrase: false,
         }
     }
 
@@ -139,6 +142,14 @@ pub struct Place {
 }
 
 impl Place {
+    /// The same line, without its text if that is in no file.
+    pub(crate) fn as_written(&self) -> Place {
+        match &self.source.generated {
+            Some(one) if one.is_paraphrase => self.source.unquoted(self.line()),
+            _ => self.clone(),
+        }
+    }
+
     /// These bytes of a file.
     pub fn new(source: &Arc<Source>, span: Range<usize>) -> Place {
         let source = Arc::clone(source);

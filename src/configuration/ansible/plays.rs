@@ -409,6 +409,7 @@ impl<'a> Plays<'a> {
             .push(Arc::new(data::variables(&json!({ "given": arguments }))));
         let target = format!("{}.{module}.sh", at.source.path);
         let mut content = Generated::new(&target, true);
+        content.is_paraphrase = true;
         scope
             .render_into(
                 command,

@@ -418,7 +418,7 @@ impl<'a> Look<'a> {
                 .place
                 .iter()
                 .filter_map(|key| environment.render_str(key, &context).ok());
-            let place = place(within, &Vec::from_iter(wanted));
+            let place = place(within, &Vec::from_iter(wanted)).as_written();
             let protocol = within.iter().copied().find_map(protocol_of);
             let context = context! { protocol => protocol.clone(), ..context };
             let render = |template: &str| {

@@ -74,4 +74,6 @@ fn a_playbook_module_mirrors_queues() {
          - rabbitmq_policy: { name: ha, pattern: '.*', tags: { ha-mode: all } }\n",
     );
     assert!(case.findings().contains(&"Q2455"));
+    let audit = crate::support::program::succeeds(&["audit", &case.path, "--no-cost", "--details"]);
+    assert!(!audit.contains("set_policy"), "{audit}");
 }
