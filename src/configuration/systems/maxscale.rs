@@ -262,6 +262,10 @@ fn write(draft: &mut Draft<'_>) {
     let Some((first, host)) = site.with("maxscale").next() else {
         return;
     };
+    let mut sections = site.hosts.iter().flat_map(|host| host.items("maxscale"));
+    if sections.any(|one| one.name.contains(' ') && !one.name.contains(['{', '<'])) {
+        draft.assume_that("maxscale-names");
+    }
     let mut monitors: Vec<Option<&Item>> = routed::sections(host, "monitor")
         .take(MAX_MONITORS)
         .map(Some)

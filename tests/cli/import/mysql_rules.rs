@@ -121,3 +121,15 @@ fn a_list_of_blanks_gives_the_number_of_members() {
     assert_eq!(case.running("mariadb").len(), 3);
     assert!(case.guesses().contains(&"mysql-members"));
 }
+
+#[test]
+fn a_space_in_a_maxscale_name_is_a_guess() {
+    for (name, is_guess) in [("the watch", true), ("the-watch", false)] {
+        let text = format!(
+            "[a]\ntype=server\naddress=a\n[b]\ntype=server\naddress=b\n\
+             [{name}]\ntype=monitor\nmodule=galeramon\nservers=a,b\n"
+        );
+        let case = Case::of("maxscale-names", &[("maxscale.cnf", text)]);
+        assert_eq!(case.guesses().contains(&"maxscale-names"), is_guess);
+    }
+}
