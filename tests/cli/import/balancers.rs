@@ -248,3 +248,20 @@ fn a_file_that_echo_writes_may_have_escaped_quotes() {
             .contains(&"Q0105")
     );
 }
+
+#[test]
+fn one_virtual_ip_with_two_router_ids_is_one_address() {
+    for (last, is_shared) in [("2.9", true), ("2.8", false)] {
+        let odd = router("priority 80").replace("id 7", "id 1");
+        let case = Case::of(
+            &format!("router-ids-{is_shared}"),
+            &[
+                ("lb1/keepalived.conf", router("priority 100")),
+                ("lb2/keepalived.conf", router("priority 90")),
+                ("lb3/keepalived.conf", odd.replace("2.9", last)),
+            ],
+        );
+        assert_eq!(case.text().contains("protocol.keepalived2"), !is_shared);
+        assert_eq!(case.guesses().contains(&"keepalived-ids-differ"), is_shared);
+    }
+}

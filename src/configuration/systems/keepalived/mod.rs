@@ -16,6 +16,7 @@ use crate::configuration::machines::bare;
 use crate::configuration::partners::together;
 use crate::configuration::site::{File, Host, Site};
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 
 pub const SYSTEM: System = System {
     prepare: peers::exchange_addresses,
@@ -147,6 +148,8 @@ fn write(draft: &mut Draft<'_>) {
 fn members<'a>(draft: &mut Draft<'a>) -> BTreeMap<String, Vec<Member<'a>>> {
     let site = draft.site;
     let mut routers: BTreeMap<String, Vec<Member<'_>>> = BTreeMap::new();
+    // By virtual IP: the first number given to it, and the last host that had it.
+    let mut numbers: BTreeMap<IpAddr, (String, usize)> = BTreeMap::new();
     let count = site.with("keepalived").count();
     for (place, host) in site.with("keepalived") {
         let machine = draft.running(place, "keepalived")[0];
@@ -166,7 +169,15 @@ fn members<'a>(draft: &mut Draft<'a>) -> BTreeMap<String, Vec<Member<'a>>> {
             let is_named = ids.contains(&label.as_str()) || count > 1 || ids.len() < 2;
             let router = section.get("virtual_router_id");
             let router = router.map(|item| item.used("protocol.keepalived").value.clone());
-            let router = router.unwrap_or(section.name.clone());
+            let mut router = router.unwrap_or(section.name.clone());
+            if let Some(address) = first_address(section) {
+                let (number, last) = numbers.entry(address).or_insert((router.clone(), place));
+                if *last != place && *number != router {
+                    draft.assume_that("keepalived-ids-differ");
+                    router.clone_from(number);
+                }
+                *last = place;
+            }
             let members = routers.entry(router).or_default();
             let mut add = |machine: usize, id: &str| {
                 members.push(Member {
@@ -185,6 +196,11 @@ fn members<'a>(draft: &mut Draft<'a>) -> BTreeMap<String, Vec<Member<'a>>> {
         }
     }
     routers
+}
+
+fn first_address(section: &Item) -> Option<IpAddr> {
+    let line = section.get("virtual_ipaddress")?.items.first()?;
+    line.words().next()?.split('/').next()?.parse().ok()
 }
 
 /// Finds out who can have an address.
