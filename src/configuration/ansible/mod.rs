@@ -189,9 +189,15 @@ fn follow<'a>(
             is_among(stem, "site main playbook deploy"),
         )
     });
+    let find = |who: &str| {
+        let mut hosts = project.inventory.hosts.iter();
+        hosts.position(|host| host.name == who || host.address() == who)
+    };
+    let limits = vagrant::limits(intake.tree, find).unwrap_or_default();
     for (source, all) in &playbooks {
+        let limit = limits.get(&source.path).and_then(Option::as_ref);
         for play in data::list(all) {
-            plays.play(source, play);
+            plays.play(source, play, limit);
         }
     }
     plays

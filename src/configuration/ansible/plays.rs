@@ -126,14 +126,20 @@ impl<'a> Plays<'a> {
         }
     }
 
-    pub fn play(&mut self, source: &Arc<Source>, play: &Value) -> Option<()> {
+    /// `limit`: the only hosts that run it, in turn, each with its extra variables.
+    pub fn play(
+        &mut self,
+        source: &Arc<Source>,
+        play: &Value,
+        limit: Option<&BTreeMap<usize, Value>>,
+    ) -> Option<()> {
         let playbook = folder(&source.path);
         let at = Position {
             source,
             playbook,
             role: playbook,
             depth: 0,
-            is_serial: play.get("serial").or(play.get("throttle")).is_some(),
+            is_serial: limit.is_some() || play.get("serial").or(play.get("throttle")).is_some(),
         };
         let mut any = Scope::new(&self.project, 0, &Arc::from([]));
         any.overrides.push(Arc::new(
@@ -171,6 +177,16 @@ impl<'a> Plays<'a> {
                 .spend(STEP * (1 + any.defaults.len() + any.overrides.len()))?;
             let mut scope = Scope::new(&self.project, *host, &hosts);
             (scope.defaults, scope.overrides) = (any.defaults.clone(), any.overrides.clone());
+            if let Some(limit) = limit {
+                let Some(extra) = limit.get(host) else {
+                    continue;
+                };
+                self.project.spend(extra.to_string().len())?;
+                let known = data::variables(extra)
+                    .into_iter()
+                    .filter(|(_, value)| !value.is_null());
+                scope.overrides.push(Arc::new(known.collect()));
+            }
             scopes.push(scope);
         }
         self.tasks(&play["pre_tasks"], &scopes, at);

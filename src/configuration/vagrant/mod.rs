@@ -95,6 +95,35 @@ pub(super) fn inventory(source: &Source) -> Option<(Value, Value)> {
     ))
 }
 
+/// By playbook, the hosts that Vagrant limits it to, each with its `extra_vars`; None if it may run on any.
+pub(super) type Limits = BTreeMap<String, Option<BTreeMap<usize, Value>>>;
+
+/// The limits that the only Vagrantfile sets. `find` gives the host with a name or address.
+pub(super) fn limits(tree: &Tree<'_>, find: impl Fn(&str) -> Option<usize>) -> Option<Limits> {
+    let mut paths = tree
+        .hosts
+        .keys()
+        .filter(|path| file_name(path) == "Vagrantfile");
+    let path = paths.next().filter(|_| paths.next().is_none())?;
+    let project = Project::read(&tree.read("", path)?.text)?;
+    let hosts = BTreeMap::from_iter(project.guests.iter().filter_map(|(name, guest)| {
+        let mut names = [name].into_iter().chain(&guest.addresses);
+        Some((name, names.find_map(|one| find(one))?))
+    }));
+    let mut limits = Limits::new();
+    for playbook in project.playbooks {
+        let host = playbook.guest.and_then(|name| hosts.get(&name).copied());
+        let limit = limits
+            .entry(joined(folder(path), &playbook.path?))
+            .or_insert(Some(BTreeMap::new()));
+        match limit.as_mut().zip(host) {
+            Some((all, host)) => _ = all.insert(host, playbook.variables),
+            None => *limit = None,
+        }
+    }
+    Some(limits)
+}
+
 /// Whether it is a daemon's file, and nothing has decided its host yet.
 fn is_open(intake: &Intake<'_>, file: &File) -> bool {
     let host = &file.root.place.source.host;

@@ -13,6 +13,15 @@ pub struct Guest {
     pub provisioners: String,
 }
 
+/// One Ansible provisioner.
+#[derive(Default)]
+pub struct Playbook {
+    pub path: Option<String>,
+    /// The only machine that it runs on, if that is certain.
+    pub guest: Option<String>,
+    pub variables: Value,
+}
+
 #[derive(Default)]
 pub struct Project {
     pub guests: BTreeMap<String, Guest>,
@@ -22,6 +31,7 @@ pub struct Project {
     pub has_open_provisioner: bool,
     /// The `groups` and `host_vars` of the Ansible provisioner; null where they could not be evaluated.
     pub ansible: BTreeMap<String, Value>,
+    pub playbooks: Vec<Playbook>,
     scope: Scope,
 }
 
@@ -162,6 +172,12 @@ impl Project {
                 }
             } else {
                 self.bind(parameters, None);
+                if code.contains(".vm.provision") && code.contains("ansible") {
+                    self.playbooks.push(Playbook {
+                        guest: guest.filter(|_| is_certain).map(str::to_owned),
+                        ..Playbook::default()
+                    });
+                }
                 let runs_once = code.contains(".vm.") || keyword(code) == "Vagrant";
                 self.run(&one.block, guest, is_certain && runs_once)?;
             }
@@ -212,6 +228,16 @@ impl Project {
         } else if is_among(property, "groups host_vars") {
             let value = scope.value(expression).unwrap_or_default();
             self.ansible.insert(property.to_owned(), value);
+        } else if is_among(property, "playbook extra_vars limit raw_arguments")
+            && let Some(playbook) = self.playbooks.last_mut()
+        {
+            match property {
+                "playbook" if is_certain => playbook.path = scope.text(expression),
+                "extra_vars" if is_certain => {
+                    playbook.variables = scope.value(expression).unwrap_or_default()
+                }
+                _ => playbook.guest = None,
+            }
         } else if code.contains(".vm.provision") || is_among(property, "path inline args source") {
             self.has_open_provisioner |= !is_certain || code.contains("never");
             guest.provisioners +=

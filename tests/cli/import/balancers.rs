@@ -133,6 +133,11 @@ const CORRECTIONS: &[(&str, &str, &str)] = &[
         "=== init.sql\nCREATE USER probe;\n=== haproxy.cfg",
     ),
     ("Q3527", "0.5:80", "0.9:80"),
+    ("Q3535", "8081", "8080"),
+    ("Q3536", ":81", ":80"),
+    ("Q3537", "20000", "2000"),
+    ("Q3573", "/srv/db tmpfs", "/srv/db/mysql/tmp tmpfs"),
+    ("Q3575", "0.22", "0.2"),
     ("Q3530", ":81", ":80"),
     (
         "Q0222",
@@ -263,5 +268,47 @@ fn one_virtual_ip_with_two_router_ids_is_one_address() {
         );
         assert_eq!(case.text().contains("protocol.keepalived2"), !is_shared);
         assert_eq!(case.guesses().contains(&"keepalived-ids-differ"), is_shared);
+    }
+}
+
+#[test]
+fn vagrant_runs_a_playbook_on_its_own_machine_unless_the_limit_is_lifted() {
+    for (limit, count) in [("", 2), ("a.limit = 'all'", 3)] {
+        let vagrantfile = format!(
+            "Vagrant.configure('2') do |c|\nc.vm.define 'web'\n(1..2).each do |i|\n\
+             c.vm.define \"lb#{{i}}\" do |m|\nm.vm.provision 'ansible' do |a|\n\
+             a.playbook = 'lb.yml'\na.extra_vars = {{ rank: 70 + i }}\n{limit}\nend\nend\nend\nend\n"
+        );
+        let play = "- hosts: all\n  tasks:\n  - template: src=keepalived.conf.j2 dest=/etc/keepalived/keepalived.conf\n";
+        let case = Case::of(
+            &format!("vagrant-limit-{count}"),
+            &[
+                ("Vagrantfile", vagrantfile),
+                ("lb.yml", play.to_owned()),
+                ("keepalived.conf.j2", router("priority {{ rank }}")),
+            ],
+        );
+        assert_eq!(case.running("keepalived").len(), count);
+        assert_eq!(case.text().contains("lb2 = 72"), count == 2);
+    }
+}
+
+#[test]
+fn each_host_of_a_virtual_ip_needs_its_own_settings() {
+    let proxy = PROXY.replace(":80", "192.0.2.9:80");
+    let files = [
+        (
+            "lb1/etc/sysctl.conf",
+            "net.ipv4.ip_nonlocal_bind = 1\n".to_owned(),
+        ),
+        ("lb1/etc/keepalived/keepalived.conf", router("priority 100")),
+        ("lb2/etc/keepalived/keepalived.conf", router("priority 90")),
+        ("lb1/etc/haproxy/haproxy.cfg", proxy.clone()),
+        ("lb2/etc/haproxy/haproxy.cfg", proxy),
+    ];
+    for count in [4, 5] {
+        let case = Case::of(&format!("peer-files-{count}"), &files[..count]);
+        assert_eq!(case.guesses().contains(&"haproxy-not-on-peer"), count == 4);
+        assert_eq!(case.findings().contains(&"Q0222"), count == 5);
     }
 }
