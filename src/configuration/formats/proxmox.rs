@@ -83,10 +83,10 @@ fn read(source: &Arc<Source>) -> Reading {
             "resources.cfg" => section("resource"),
             "replication.cfg" => section("replication")
                 .with(vec![item("id", name.split('-').next().unwrap_or(name))]),
-            "storage.cfg" => section("storage").with(vec![item(
-                "shared",
-                if LOCAL.contains(&kind) { "0" } else { "1" },
-            )]),
+            "storage.cfg" => section("storage").with(vec![
+                item("type", kind),
+                item("shared", if LOCAL.contains(&kind) { "0" } else { "1" }),
+            ]),
             "groups.cfg" | "rules.cfg" => section(kind),
             _ => match name
                 .split(',')

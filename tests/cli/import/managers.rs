@@ -242,6 +242,7 @@ fn the_slurm_conf_of_a_controller_counts() {
         ],
     );
     assert_eq!(case.running("slurmctld"), ["head1", "head2"]);
+    assert!(case.findings().contains(&"Q0991") && !case.findings().contains(&"Q0901"));
 }
 
 #[test]
@@ -275,4 +276,35 @@ fn proxmox_guests_need_their_efi_disks_and_devices() {
         points.len() == 1 && points[0].contains("resources.cfg:3"),
         "{points:?}"
     );
+}
+
+#[test]
+fn a_replication_job_protects_only_the_disks_that_it_copies() {
+    for (name, disk, job, is_lost) in [
+        ("copied", "tank:d", "", false),
+        ("disabled", "tank:d", " disable\n", true),
+        ("skipped", "tank:d,replicate=0", "", true),
+        ("lvm", "thin:d", "", true),
+    ] {
+        let files = [
+            ("ha/resources.cfg", "vm: 100\n"),
+            (
+                "storage.cfg",
+                "lvmthin: thin\n content images\n\nzfspool: tank\n content images\n",
+            ),
+            (
+                "replication.cfg",
+                &format!("local: 100-0\n target b\n{job}"),
+            ),
+            (
+                "nodes/a/qemu-server/100.conf",
+                &format!("ostype: l26\nscsi0: {disk}\n"),
+            ),
+        ];
+        let case = Case::of(
+            &format!("managers-job-{name}"),
+            &files.map(|(path, text)| (format!("a/etc/pve/{path}"), text)),
+        );
+        assert_eq!(case.findings().contains(&"Q2853"), is_lost, "{name}");
+    }
 }
