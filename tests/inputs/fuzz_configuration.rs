@@ -3,8 +3,8 @@
 //! mangled by a seeded generator; a failure prints the seed and the input.
 //!
 //! The long run, 60 s for each format: `cargo test --release --test inputs fuzz_configuration:: -- --ignored`.
-//! `QUORATE_FUZZ_SECONDS` sets that time. `QUORATE_FUZZ_READER` selects formats by name and whole clusters
-//! as `folder/NAME`; it is a list of prefixes with commas between them.
+//! `QUORATE_FUZZ_SECONDS` sets that time. `QUORATE_FUZZ_READER` selects formats by name, whole clusters as
+//! `folder/NAME`, and other inputs of rules as `examples/NAME`; it is a list of prefixes with commas between them.
 
 use crate::support::program::folder;
 use quorate::api::{self, ConfigurationFiles, ImportOptions, NoProgress};
@@ -285,6 +285,29 @@ fn mangled_clusters_are_imported_for_long() {
         let root = folder(&format!("fuzz-long-{name}"));
         !survives(&format!("folder/{name}"), |dice| {
             one_folder(&root, files, dice)
+        })
+    });
+    assert!(failed.is_empty(), "{:?}", failed.keys());
+}
+
+/// Scripts, the fields of manifests and the files of proxies are read only as part of a folder.
+#[test]
+#[ignore = "60 s for each kind of input"]
+fn mangled_examples_are_imported_for_long() {
+    let mut failed: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for rule in RULES.all().filter(|rule| rule.example.starts_with("=== ")) {
+        if FORMATS.iter().all(|format| format.name != rule.format) {
+            failed.entry(&rule.format).or_default().push(&rule.example);
+        }
+    }
+    failed.retain(|name, examples| {
+        !survives(&format!("examples/{name}"), |dice| {
+            let index = dice.below(examples.len());
+            let files = examples[index]
+                .split("=== ")
+                .filter_map(|part| part.split_once('\n'));
+            let root = folder(&format!("fuzz-example-{name}-{index}"));
+            one_folder(&root, &Vec::from_iter(files), dice);
         })
     });
     assert!(failed.is_empty(), "{:?}", failed.keys());

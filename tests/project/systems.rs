@@ -286,7 +286,7 @@ fn data_files_name_formats_that_exist_and_define_nothing_twice() {
         let rules = list(&audit, "rule").iter().chain(list(&audit, "agreement"));
         let mut formats: Vec<&str> = rules
             .map(|rule| rule["in"].as_str().expect("a text"))
-            .filter(|format| !["step", "line"].contains(format))
+            .filter(|format| !["step", "line", "manifest"].contains(format))
             .collect();
         formats.extend(keys(import.get("milliseconds")));
         for format in keys(import.get("format")) {

@@ -168,7 +168,7 @@ fn choose(
 
 /// Follows the playbooks. Without any, each role is applied to the group with its name.
 fn follow<'a>(
-    intake: &Intake<'a>,
+    intake: &mut Intake<'a>,
     project: &Arc<Project>,
     inventory: &Arc<Source>,
     mut playbooks: Vec<(Arc<Source>, Value)>,
@@ -194,6 +194,18 @@ fn follow<'a>(
         hosts.position(|host| host.name == who || host.address() == who)
     };
     let limits = vagrant::limits(intake.tree, find).unwrap_or_default();
+    let is_for_all = |(source, plays): &(Arc<Source>, Value)| {
+        !limits.contains_key(&source.path)
+            && data::list(plays).iter().all(|play| play["hosts"] == "all")
+    };
+    let (hosts, groups) = (&project.inventory.hosts, &project.inventory.groups);
+    let has_tiers = groups
+        .values()
+        .any(|group| (1..hosts.len()).contains(&group.hosts.len()));
+    if has_tiers && playbooks.len() > 1 && playbooks.iter().all(is_for_all) {
+        let names = playbooks.iter().map(|(source, _)| label(&source.path));
+        intake.assume_about_all("playbooks-for-all", names.collect());
+    }
     for (source, all) in &playbooks {
         let limit = limits.get(&source.path).and_then(Option::as_ref);
         for play in data::list(all) {

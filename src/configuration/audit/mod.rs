@@ -195,7 +195,7 @@ fn of_unmodelled(
         }
     }
     for one in &mut found {
-        one.place = steps::unquoted(&one.place.source, one.place.line());
+        one.place = one.place.source.unquoted(one.place.line());
     }
     Ok(found)
 }

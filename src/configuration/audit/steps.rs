@@ -5,7 +5,7 @@ use crate::configuration::ansible::{Run, Runs};
 use crate::configuration::declared::Declared;
 use crate::configuration::file::File;
 use crate::configuration::script_index::ScriptIndex;
-use crate::configuration::source::{Place, Source};
+use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::Shape;
 use minijinja::{Environment, Value, context};
 use std::collections::{BTreeMap, BTreeSet};
@@ -175,16 +175,20 @@ impl Setup {
             .all()
             .filter(|rule| ["step", "line"].contains(&rule.format.as_str()))
         {
+            let is_candidate = |(_, step): &&(usize, String)| {
+                rule.at.iter().any(|part| step.contains(part.as_str()))
+            };
+            let searched = Vec::from_iter(files.iter().filter(|(_, _, steps, _, has_steps)| {
+                (*has_steps || rule.format == "line") && steps.iter().any(|one| is_candidate(&one))
+            }));
+            if searched.is_empty() {
+                continue;
+            }
             let when = environment.compile_expression(&rule.when);
             let when = when.map_err(|error| format!("rule {}: {error:#}", rule.code))?;
             let mut room = MAX_TRIED;
-            let searched = files
-                .iter()
-                .filter(|(.., has_steps)| *has_steps || rule.format == "line");
             for (source, constants, steps, around, _) in searched {
-                let candidates = steps
-                    .iter()
-                    .filter(|(_, step)| rule.at.iter().any(|part| step.contains(part.as_str())));
+                let candidates = steps.iter().filter(is_candidate);
                 let first = candidates.take(room).find(|(_, step)| {
                     room -= 1;
                     let name = step.strip_prefix("- name:").and_then(|rest| rest.lines().next());
@@ -287,16 +291,12 @@ fn is_unconditional(source: &Source, task: &str, run: Option<&Run>) -> bool {
         })
 }
 
-/// A place with a line number but no text, for lines in which any word may be a secret.
-pub(super) fn unquoted(source: &Source, line: usize) -> Place {
-    source.unquoted(line)
-}
-
+/// Its line is not quoted, because any word of a command may be a secret.
 fn finding(rule: &Rule, source: &Source, line: usize) -> Finding {
     Finding {
         code: rule.code.clone(),
         severity: rule.severity,
-        place: unquoted(source, line),
+        place: source.unquoted(line),
         message: rule.text.clone(),
         write: rule.write.clone(),
         mended_by: None,

@@ -236,3 +236,31 @@ fn roles_and_templates_are_found_under_the_names_that_repositories_give_them() {
     );
     assert_eq!(settings(&case, "priority"), ["vip.j2:4=1", "vip.j2:4=2"]);
 }
+
+#[test]
+fn a_playbook_for_all_hosts_runs_where_vagrant_provisions_it() {
+    let machine = |(name, playbook, rank)| {
+        format!(
+            "config.vm.define '{name}' do |m|\nm.vm.provision 'ansible' do |a|\na.playbook = '{playbook}.yml'\na.extra_vars = {{ rank: {rank} }}\nend\nend\n"
+        )
+    };
+    let machines = [("lb1", "lb", 5), ("lb2", "lb", 6), ("web", "web", 0)]
+        .map(machine)
+        .concat();
+    let files = [
+        (
+            "Vagrantfile",
+            format!("Vagrant.configure('2') do |config|\n{machines}end\n"),
+        ),
+        ("inventory", format!("{RANKED}[app]\nweb rank=0\n")),
+        ("lb.yml", PLAY.replacen("lb", "all", 1)),
+        ("web.yml", "- hosts: all\n  tasks: []\n".to_owned()),
+        ("vip.j2", router("{{ rank }}")),
+    ];
+    let case = Case::of("ansible-per-machine", &files);
+    assert_eq!(case.running("keepalived"), ["lb1", "lb2"]);
+    assert_eq!(settings(&case, "priority"), ["vip.j2:4=5", "vip.j2:4=6"]);
+    assert!(!case.guesses().contains(&"playbooks-for-all"));
+    let case = Case::of("ansible-unlimited", &files[1..]);
+    assert!(case.guesses().contains(&"playbooks-for-all"));
+}

@@ -20,6 +20,7 @@ impl Case {
         let root = folder(&format!("case-{name}"));
         for (path, text) in files {
             let path = root.join(path.as_ref());
+            assert!(path.starts_with(&root), "{path:?} is not relative");
             std::fs::create_dir_all(path.parent().expect("a folder")).expect("created");
             std::fs::write(path, text.as_ref()).expect("written");
         }
