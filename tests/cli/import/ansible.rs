@@ -264,3 +264,12 @@ fn a_playbook_for_all_hosts_runs_where_vagrant_provisions_it() {
     let case = Case::of("ansible-unlimited", &files[1..]);
     assert!(case.guesses().contains(&"playbooks-for-all"));
 }
+
+#[test]
+fn variables_come_from_the_groups_and_provisioners_of_vagrant() {
+    let case = Case::stored("vagrant-ansible");
+    assert_eq!(
+        settings(&case, "priority"),
+        ["vip.j2:5=110", "vip.j2:5=120"]
+    );
+}
