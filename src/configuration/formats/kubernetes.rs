@@ -60,6 +60,8 @@ fn read(source: &Arc<Source>) -> Reading {
             ]
             .iter()
             .any(|part| problem.message.contains(part))
+                // These end a line in YAML 1.1, which kubectl reads.
+                && !text.contains(['\u{85}', '\u{2028}', '\u{2029}'])
                 && !["{{", "{%", "${", "<%", "..."]
                     .iter()
                     .any(|mark| text.contains(mark));

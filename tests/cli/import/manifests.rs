@@ -193,4 +193,7 @@ fn findings_about_resources_point_at_the_cause() {
     let pasted = format!("{cluster}---\n{cluster}  kubectl get pods\n");
     let case = Case::of("pasted-command", &[("a.yaml", pasted)]);
     assert!(case.findings().contains(&"Q3405"));
+    let separated = format!("{cluster}---\n{cluster}  storage:\u{2028}\n    size: 1Gi\n");
+    let case = Case::of("line-separator", &[("a.yaml", separated)]);
+    assert!(!case.findings().contains(&"Q3405"));
 }
