@@ -9,11 +9,11 @@ use quorate::configuration::audit::Rules;
 fn corrected_examples_are_not_reported() {
     let rules = Rules::built_in().expect("rules");
     for (code, wrong, right) in [
-        ("Q0340", "--master-", "--loose-master-"),
-        ("Q0340", "8.4", "8.0"),
+        ("Q3150", "--master-", "--loose-master-"),
+        ("Q3150", "8.4", "8.0"),
         ("Q0353", "id=2", "id=2 --relay-log=relay"),
         ("Q0353", "replica:", "replica-demo-primary:"),
-        ("Q0350", "= ON", "= OFF"),
+        ("Q3154", "= ON", "= OFF"),
         ("Q0359", "--wsrep-new-cluster", "$_WSREP_NEW_CLUSTER"),
         ("Q0363", "weight=2", "weight=1"),
         ("Q1514", "'copy'", "'monitor'"),
