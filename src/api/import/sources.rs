@@ -3,7 +3,7 @@
 
 use super::hints::{self, ClusterFacts};
 use crate::api::{Design, Diagnostic, Error, Progress, Settings, Source, settings};
-use crate::configuration::audit::{Rules, conflict};
+use crate::configuration::audit::{Rules, doubts};
 use crate::configuration::discovery::{Gathered, Skipped, gather};
 use crate::configuration::draft::guesses::Guesses;
 use crate::configuration::draft::overview::ImportedMachine;
@@ -173,8 +173,8 @@ impl Cluster {
         }
         check_size(&gathered.site)?;
         let rules = Rules::built_in()?;
-        let conflict = conflict(&gathered.site, &rules);
-        gathered.assumptions.extend(conflict);
+        let doubts = doubts(&gathered.site, &rules, &hints, &gathered.setup)?;
+        gathered.assumptions.extend(doubts);
         let title = name.map_or_else(|| files.title(&gathered.site), str::to_owned);
         let (imported, guesses, machines) = import_with(
             &gathered.site,

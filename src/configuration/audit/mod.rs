@@ -200,16 +200,26 @@ fn of_unmodelled(
     Ok(found)
 }
 
-/// A guess if the files of two hosts contradict each other, since a protocol has one set of settings.
+/// The guesses that the cluster works as intended, although its files contradict each other or have a
+/// fatal mistake. A model has one set of settings, and no ports or passwords.
 #[cfg(feature = "files")]
-pub(crate) fn conflict(site: &Site, rules: &Rules) -> Option<super::assumption::Assumption> {
-    let findings = agree::findings(site, rules).into_iter();
-    let serious = findings.filter(|one| one.severity > Severity::Note);
-    let codes = BTreeSet::from_iter(serious.map(|one| one.code));
-    (!codes.is_empty()).then(|| super::assumption::Assumption {
-        key: "hosts-conflict",
-        about: Vec::from_iter(codes).join(", "),
-    })
+pub(crate) fn doubts(
+    site: &Site,
+    rules: &Rules,
+    hints: &Hints,
+    setup: &Setup,
+) -> Result<Vec<super::assumption::Assumption>, String> {
+    let mut conflicts = agree::findings(site, rules);
+    conflicts.retain(|one| one.severity > Severity::Note);
+    let fatal = rules.only_fatal();
+    let mut mistakes = findings_with(site, &fatal, hints, setup)?;
+    mistakes.retain(|one| fatal.get(&one.code).is_some());
+    let all = [("hosts-conflict", conflicts), ("fatal-mistake", mistakes)].map(|(key, found)| {
+        let codes = BTreeSet::from_iter(found.into_iter().map(|one| one.code));
+        let about = Vec::from_iter(codes).join(", ");
+        (!about.is_empty()).then_some(super::assumption::Assumption { key, about })
+    });
+    Ok(all.into_iter().flatten().collect())
 }
 
 /// Some daemons read several files, others have one for each instance.

@@ -5,7 +5,7 @@ use super::{Mended, model_rules, traps};
 use crate::configuration::site::{self, Site};
 use crate::data;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The code of what cannot be read.
 pub const BROKEN: &str = "Q0001";
@@ -34,7 +34,7 @@ impl Severity {
 }
 
 /// One rule.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Rule {
     /// Its code, which never changes: `Q0101`.
     pub code: String,
@@ -119,6 +119,8 @@ struct Written {
     over: Option<String>,
     #[serde(default)]
     data: bool,
+    #[serde(default)]
+    fatal: bool,
     shows: Option<String>,
 }
 
@@ -141,7 +143,7 @@ struct File {
 }
 
 /// How a daemon reads the files of a format.
-#[derive(Default, Deserialize)]
+#[derive(Clone, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct Daemon {
     /// The keys of its settings that setup commands can also give, by the format of those commands.
@@ -214,6 +216,8 @@ pub struct Rules {
     pub agreements: Vec<Agreement>,
     stories: BTreeMap<String, Story>,
     daemons: BTreeMap<String, Daemon>,
+    /// The codes of mistakes that keep a daemon from starting or from reaching another.
+    fatal: BTreeSet<String>,
 }
 
 impl Rules {
@@ -264,8 +268,11 @@ impl Rules {
             agreements: Vec::new(),
             stories: BTreeMap::new(),
             daemons: BTreeMap::new(),
+            fatal: BTreeSet::new(),
         };
         for file in files {
+            let fatal = file.rule.iter().filter(|one| one.fatal);
+            all.fatal.extend(fatal.map(|one| one.code.clone()));
             all.rules
                 .extend(file.rule.into_iter().map(|one| rule(one, &file.define)));
             all.daemons.extend(file.format);
@@ -273,6 +280,17 @@ impl Rules {
             all.stories.extend(file.story);
         }
         all
+    }
+
+    /// Only the rules that are marked `fatal`.
+    #[cfg(feature = "files")]
+    pub(super) fn only_fatal(&self) -> Rules {
+        let fatal = self.all().filter(|rule| self.fatal.contains(&rule.code));
+        Rules {
+            rules: fatal.cloned().collect(),
+            daemons: self.daemons.clone(),
+            ..Rules::of_files(Vec::new())
+        }
     }
 
     /// Whether a rule is tried on files that are known only in part.

@@ -431,3 +431,15 @@ fn clusters_of_vagrant_and_docker_run_are_audited() {
         assert!(case.findings().contains(&code), "{name}");
     }
 }
+
+#[test]
+fn a_cluster_that_cannot_start_is_imported_with_a_guess() {
+    for (second, is_fatal) in [("a", true), ("b", false)] {
+        let text = format!(
+            "listen web\n  bind :80\n  server a 192.0.2.1:80 check\n  server {second} 192.0.2.2:80 check\n"
+        );
+        let case = Case::of(&format!("fatal-{second}"), &[("haproxy.cfg", text)]);
+        assert_eq!(case.guesses().contains(&"fatal-mistake"), is_fatal);
+        assert_eq!(case.text().contains("Q0214"), is_fatal);
+    }
+}
