@@ -1,7 +1,7 @@
 //! Corosync: who belongs to the cluster, and who has quorum.
 
 use super::descriptor::{Aliases, Program, Role, System};
-use super::heartbeat;
+use super::{ensemble, heartbeat};
 use crate::configuration::amount;
 use crate::configuration::draft::{Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
@@ -198,6 +198,9 @@ pub fn write(draft: &mut Draft<'_>, machines: &[usize]) -> String {
         let token = (seconds * 1000.0 / 2.2).round() / 1000.0;
         protocol.from("token", quoted(&amount::written(token)), item);
     }
+    if let Some(list) = section("nodelist") {
+        write_votes(draft, &mut protocol, list, machines);
+    }
     let quorum = section("quorum");
     let two_node = quorum.and_then(|quorum| quorum.get("two_node"));
     // With more nodes Corosync passes over it, which `audit` tells.
@@ -232,6 +235,18 @@ pub fn write(draft: &mut Draft<'_>, machines: &[usize]) -> String {
     }
     draft.add(Part::Protocols, protocol.table);
     name
+}
+
+fn write_votes(draft: &mut Draft<'_>, protocol: &mut Protocol, list: &Item, machines: &[usize]) {
+    let stated = BTreeMap::from_iter(list.all("node").filter_map(|node| {
+        let name = node.text("name").or_else(|| node.text("ring0_addr"))?;
+        let (machine, item) = (draft.machines.find(name)?, node.get("quorum_votes")?);
+        let votes = item.value.parse::<u16>().ok().filter(|votes| *votes != 1)?;
+        item.used("protocol.corosync.quorum.votes");
+        Some((machine, f64::from(votes)))
+    }));
+    let votes = Vec::from_iter(machines.iter().map(|one| (*one, stated.get(one).copied())));
+    ensemble::by_node(draft, protocol, "quorum.votes", 1.0, &votes);
 }
 
 fn write_device(draft: &mut Draft<'_>, protocol: &mut Protocol, device: &Item, machines: &[usize]) {

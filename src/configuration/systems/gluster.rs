@@ -42,6 +42,29 @@ fn write(draft: &mut Draft<'_>) {
             }
         }
     }
+    if !known.is_empty() {
+        note_clients(draft);
+    }
+}
+
+/// Names the machines that mount a volume and have no brick.
+fn note_clients(draft: &mut Draft<'_>) {
+    let mut names = Vec::new();
+    for (place, host) in draft.site.with("fstab") {
+        let machine = draft.machines.of_host(place);
+        let mut processes = draft.processes.iter();
+        if host
+            .items("fstab")
+            .any(|mount| mount.text("type") == Some("glusterfs"))
+            && !draft.machines.is_placeholder(machine)
+            && !processes.any(|one| one.name == "glusterfsd" && one.machines.contains(&machine))
+        {
+            names.push(draft.machines.get(machine).name.clone());
+        }
+    }
+    if !names.is_empty() {
+        draft.assume_about("gluster-clients", names.join(", "));
+    }
 }
 
 fn bricks(volume: &Item) -> impl Iterator<Item = &Item> {

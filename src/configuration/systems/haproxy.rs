@@ -9,7 +9,7 @@ use crate::configuration::amount;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, Proxy, quoted};
 use crate::configuration::formats::inherited;
 use crate::configuration::item::Item;
-use crate::configuration::machines::{dedup, is_self, whole};
+use crate::configuration::machines::{dedup, is_self, port_of, whole};
 use crate::configuration::site::Host;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -156,6 +156,9 @@ fn write_balancers(draft: &mut Draft<'_>, hosts: &[usize]) {
     if (hosts[1..].iter()).any(|host| listed_servers(draft, *host) != first) {
         let name = &draft.machines.get(draft.machines.of_host(hosts[0])).name;
         draft.assume_about("haproxy-servers-differ", name.clone());
+    } else if let Some(pool) = differing_pool(draft, hosts) {
+        let name = &draft.machines.get(draft.machines.of_host(hosts[0])).name;
+        draft.assume_about("haproxy-pools-differ", format!("`{pool}` ({name})"));
     }
     let mut known: Vec<(String, String)> = Vec::new();
     for pool in pools(draft.host(hosts[0])) {
@@ -203,6 +206,35 @@ fn listed_servers(draft: &Draft<'_>, host: usize) -> BTreeSet<(String, String)> 
         (pool.servers.iter()).map(|server| (pool.name.clone(), whole(&server.value)))
     });
     servers.collect()
+}
+
+/// A pool whose ports, backups or health check differ between the hosts.
+fn differing_pool(draft: &Draft<'_>, hosts: &[usize]) -> Option<String> {
+    let routing = |host: &usize| {
+        BTreeSet::from_iter(pools(draft.host(*host)).iter().map(|pool| {
+            let servers = BTreeSet::from_iter(pool.servers.iter().map(|server| {
+                let options = ["check", "port", "backup"].map(|key| {
+                    let item = server.get(key).or_else(|| pool.of_all(key));
+                    item.map(|item| item.value.clone())
+                });
+                (whole(&server.value), port_of(&server.value), options)
+            }));
+            let check = pool.check().map(|item| item.value.clone());
+            (
+                pool.name.clone(),
+                servers,
+                check,
+                pool.dialogue().join("\n"),
+            )
+        }))
+    };
+    let first = routing(&hosts[0]);
+    hosts[1..].iter().find_map(|host| {
+        first
+            .difference(&routing(host))
+            .next()
+            .map(|pool| pool.0.clone())
+    })
 }
 
 /// Sections with servers that users can reach.

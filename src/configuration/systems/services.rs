@@ -87,6 +87,7 @@ pub fn write(draft: &mut Draft<'_>) {
             ));
         }
     }
+    let has_others = !draft.services.is_empty();
     let others = std::mem::take(&mut draft.services).into_iter();
     found.extend(others.map(|(name, up)| Service::new(&name, up, None)));
     for address in &draft.addresses.clone() {
@@ -104,8 +105,13 @@ pub fn write(draft: &mut Draft<'_>) {
         let behind = served.map_or("node.running & ".to_owned(), |one| {
             format!("proc.{} & ", one.name)
         });
-        if served.is_none() {
-            draft.assume_that("service-behind-virtual-ip");
+        match served.map(|one| one.name.clone()) {
+            None => draft.assume_that("service-behind-virtual-ip"),
+            // The process may belong to a service that does not use the address.
+            Some(name) if has_others && !has_role(&name, Role::Balancer) => {
+                draft.assume_about("process-behind-virtual-ip", name);
+            }
+            Some(_) => {}
         }
         let up = format!("any({} & {behind}net.clients)", address.signal);
         let name = address.signal.replace(" & ", "_and_");

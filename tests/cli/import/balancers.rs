@@ -312,3 +312,94 @@ fn each_host_of_a_virtual_ip_needs_its_own_settings() {
         assert_eq!(case.findings().contains(&"Q0222"), count == 5);
     }
 }
+
+#[test]
+fn advice_for_nopreempt_mentions_a_weighted_check() {
+    for (state, weight) in [("MASTER", -20), ("BACKUP", -20), ("BACKUP", 0)] {
+        let instance = router(&format!(
+            "state {state}\npriority 100\ntrack_script {{ c }}"
+        ));
+        let text = format!("vrrp_script c {{\n script /opt/c\n weight {weight}\n}}\n{instance}");
+        let case = Case::of(
+            &format!("advice-{state}{weight}"),
+            &[("keepalived.conf", text)],
+        );
+        let findings = case.json["findings"].to_string();
+        assert_eq!(findings.contains("first remove the weight"), weight != 0);
+    }
+}
+
+#[test]
+fn peers_that_route_differently_are_a_guess() {
+    for (name, peer) in [
+        ("same", PROXY.to_owned()),
+        ("port", PROXY.replace(":81", ":82")),
+        ("check", format!("{PROXY} option httpchk /up\n")),
+    ] {
+        let files = [
+            ("x/etc/haproxy/haproxy.cfg", PROXY),
+            ("y/etc/haproxy/haproxy.cfg", &peer),
+        ];
+        let case = Case::of(&format!("peer-routing-{name}"), &files);
+        assert_eq!(
+            case.guesses().contains(&"haproxy-pools-differ"),
+            name != "same"
+        );
+    }
+}
+
+#[test]
+fn an_api_endpoint_that_bypasses_the_balancer_is_a_guess() {
+    for last in [1, 9] {
+        let cluster = format!(
+            "apiVersion: kubeadm.k8s.io/v1beta3\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: 192.0.2.{last}:6443\n"
+        );
+        let files = [
+            ("kubeadm.yaml", cluster),
+            ("haproxy.cfg", PROXY.replace(":81", ":6443")),
+        ];
+        let case = Case::of(&format!("api-endpoint-{last}"), &files);
+        assert_eq!(
+            case.guesses().contains(&"kubernetes-endpoint-is-node"),
+            last == 1
+        );
+    }
+}
+
+#[test]
+fn an_unrelated_process_behind_a_virtual_ip_is_a_guess() {
+    let files = [
+        ("a/etc/keepalived/keepalived.conf", router("")),
+        (
+            "a/etc/slurm/slurm.conf",
+            "ClusterName=c\nSlurmctldHost=a\n".to_owned(),
+        ),
+    ];
+    assert!(
+        Case::of("unrelated-process", &files)
+            .guesses()
+            .contains(&"process-behind-virtual-ip")
+    );
+}
+
+#[test]
+fn a_maxscale_server_may_have_an_alias_for_a_second_monitor() {
+    let servers = ["a", "b", "b2"]
+        .map(|name| format!("[{name}]\ntype=server\naddress={}\nport=3306\n", &name[..1]))
+        .concat();
+    for (rest, is_wrong) in [
+        (",b2", true),
+        ("\n[n]\ntype=monitor\nmodule=mariadbmon\nservers=b2", false),
+    ] {
+        let text = format!(
+            "{servers}[s]\ntype=service\nrouter=readwritesplit\nservers=a,b\n[m]\ntype=monitor\nmodule=galeramon\nservers=a,b{rest}\n"
+        );
+        let case = Case::of(
+            &format!("server-alias-{is_wrong}"),
+            &[("maxscale.cnf", text)],
+        );
+        for code in ["Q1912", "Q1914"] {
+            assert_eq!(case.findings().contains(&code), is_wrong, "{code}");
+        }
+    }
+}

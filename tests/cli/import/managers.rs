@@ -308,3 +308,20 @@ fn a_replication_job_protects_only_the_disks_that_it_copies() {
         assert_eq!(case.findings().contains(&"Q2853"), is_lost, "{name}");
     }
 }
+
+#[test]
+fn corosync_nodes_keep_their_votes() {
+    let text = "totem {\n version: 2\n}\nnodelist {\n node {\n name: a\n quorum_votes: 2\n }\n node {\n name: b\n }\n}\nquorum {\n provider: corosync_votequorum\n}\n";
+    let scenario = Case::of("unequal-votes", &[("corosync.conf", text)]).scenario();
+    assert_eq!(
+        scenario["protocol"]["corosync"]["quorum"]["votes"],
+        serde_json::json!({"a": 2, "b": 1})
+    );
+}
+
+#[test]
+fn the_advised_ttl_leaves_patroni_time_to_retry() {
+    let text = "scope: db\nbootstrap:\n  dcs:\n    ttl: 10\n    loop_wait: 5\npostgresql:\n  listen: 0.0.0.0:5432\n";
+    let case = Case::of("advised-ttl", &[("patroni.yml", text)]);
+    assert!(case.json["findings"].to_string().contains("ttl: 25 "));
+}

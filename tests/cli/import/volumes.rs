@@ -72,3 +72,21 @@ fn templates_in_a_copied_folder_show_the_daemon() {
             .contains(&"Q1485")
     );
 }
+
+#[test]
+fn gluster_clients_that_are_left_out_are_named() {
+    let mount = "a:/v /mnt glusterfs _netdev 0 0\n";
+    let files = [
+        (
+            "a/root/setup.sh",
+            "gluster volume create v replica 2 a:/x b:/x\n",
+        ),
+        ("a/etc/fstab", mount),
+        ("desk/etc/fstab", mount),
+    ];
+    assert!(
+        Case::of("mounting-clients", &files)
+            .text()
+            .contains("Gluster clients (desk)")
+    );
+}

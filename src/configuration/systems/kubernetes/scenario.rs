@@ -2,13 +2,14 @@
 
 use super::balancers;
 use super::control_plane::{self, setting};
-use super::nodes::{API_PORT, Nodes};
+use super::nodes::{API_PORT, Nodes, stated};
 use super::objects::{Doubts, Fields};
 use super::protocols::{Writer, is_beside, literal};
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::free_name;
 use crate::configuration::syntax::shape::is_among;
+use crate::configuration::systems::{ensemble, keepalived};
 use std::collections::BTreeMap;
 
 /// The most clusters, pods of one cluster, and clusters and workloads together that are simulated.
@@ -189,6 +190,7 @@ fn write_cluster(
     }
     // No figure is given for a control plane that is only assumed.
     if !nodes.is_managed() {
+        note_single_endpoint(draft, &nodes.control);
         let is_taken = draft.services.iter().any(|(name, _)| name == "api");
         let api = Backend::new(
             if is_taken { "kubernetes_api" } else { "api" },
@@ -198,6 +200,21 @@ fn write_cluster(
             format!("{platform}.api"),
         );
         draft.backends.push(api);
+    }
+}
+
+/// Warns if the endpoint of several API servers is the address of one of them.
+fn note_single_endpoint(draft: &mut Draft<'_>, control: &[usize]) {
+    let site = draft.site;
+    for item in stated(site.files(), "controlPlaneEndpoint") {
+        if let Some(machine) = ensemble::known(draft, &item.value)
+            && control.len() > 1
+            && control.contains(&machine)
+            && !keepalived::is_virtual(site, &item.value)
+        {
+            let name = draft.nodes(&[machine]).concat();
+            draft.assume_about("kubernetes-endpoint-is-node", name);
+        }
     }
 }
 
