@@ -5,6 +5,7 @@ mod ansible;
 mod balancers;
 mod case;
 mod compose;
+mod conflicts;
 mod disclosure;
 mod docker;
 mod ensembles;

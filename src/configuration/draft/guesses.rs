@@ -39,6 +39,17 @@ impl Draft<'_> {
         }
     }
 
+    /// Removes an assumption that later evidence contradicts. Returns whether it was made.
+    pub(crate) fn withdraw(&mut self, key: &str, about: &str) -> bool {
+        let is_it = |one: &Assumption| one.key == key && one.about == about;
+        let Some(index) = self.assumptions.iter().position(is_it) else {
+            return false;
+        };
+        let text = self.assumptions.remove(index).text(Language::English);
+        self.assumed.retain(|one| *one != text);
+        true
+    }
+
     pub(crate) fn assumes(&self, key: &str) -> bool {
         self.assumptions.iter().any(|one| one.key == key)
     }

@@ -211,6 +211,13 @@ pub fn label(draft: &mut Draft<'_>, system: &str, index: usize) -> String {
     format!("{system}{}", index + 1)
 }
 
+/// Records that an instance is modelled as a member although this setting keeps it out.
+pub fn assume_member(draft: &mut Draft<'_>, instance: &Instance<'_>, setting: &str) {
+    let machine = draft.machines.get(draft.machines.of_host(instance.host));
+    let about = format!("{} ({setting})", machine.name);
+    draft.assume_about("ensemble-stray", about);
+}
+
 /// The machine that is already known by the host of an address.
 pub fn known(draft: &Draft<'_>, address: &str) -> Option<usize> {
     let host = Some(endpoint(address).0).filter(|host| !is_self(host))?;

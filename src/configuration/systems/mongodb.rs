@@ -285,7 +285,39 @@ fn find_sets<'a>(draft: &mut Draft<'a>, servers: Vec<Instance<'a>>) -> Vec<Set<'
             }
         }
     }
+    adopt_strays(draft, &mut sets);
     sets
+}
+
+/// A server that is alone in its set, and that another set lists, has the wrong set name.
+fn adopt_strays(draft: &mut Draft<'_>, sets: &mut Vec<Set<'_>>) {
+    for index in (0..sets.len()).rev() {
+        let ([stray], []) = (&sets[index].servers[..], &sets[index].lists[..]) else {
+            continue;
+        };
+        let machine = draft.machines.of_host(stray.host);
+        let is_it = |entry: &Item| {
+            ensemble::known(draft, host_of(entry)) == Some(machine)
+                && Some(identity(entry).1) == stray.port
+        };
+        let home = sets.iter().position(|set| {
+            set.servers
+                .iter()
+                .all(|one| (one.host, one.port) != (stray.host, stray.port))
+                && set
+                    .lists
+                    .iter()
+                    .flat_map(|list| list.all("members"))
+                    .take(ensemble::MAX_MEMBERS)
+                    .any(is_it)
+        });
+        if let Some(home) = home {
+            ensemble::assume_member(draft, stray, "replSetName");
+            let stray = stray.clone();
+            sets[home].servers.push(stray);
+            sets.remove(index);
+        }
+    }
 }
 
 impl<'a> Set<'a> {

@@ -119,10 +119,63 @@ fn write(draft: &mut Draft<'_>) {
         };
         linked.push((node, links));
     }
-    for (index, cluster) in ensemble::clusters(linked).iter().enumerate() {
+    let mut clusters = ensemble::clusters(linked);
+    adopt_stray(draft, &mut clusters);
+    for (index, cluster) in clusters.iter().enumerate() {
         let label = ensemble::label(draft, NAME, index);
         write_cluster(draft, &label, cluster);
     }
+}
+
+/// A single broker with a free id under another path of the same ZooKeeper is more likely a mistake
+/// than a second cluster.
+fn adopt_stray(draft: &mut Draft<'_>, clusters: &mut Vec<Vec<Instance<'_>>>) {
+    let [main, other] = &mut clusters[..] else {
+        return;
+    };
+    let [stray] = &other[..] else {
+        return;
+    };
+    if main.len() < 2
+        || main
+            .iter()
+            .any(|one| one.id.is_some() && one.id == stray.id)
+    {
+        return;
+    }
+    let own = store(draft, stray);
+    if own.is_some() && own == store(draft, &main[0]) {
+        ensemble::assume_member(draft, stray, "zookeeper.connect");
+        main.append(other);
+        clusters.pop();
+    }
+}
+
+/// Pairs controllers that share an id with the voters at their addresses. Returns the others.
+fn pair_duplicates<'a>(
+    draft: &mut Draft<'_>,
+    members: &mut [Member<'a>],
+    controllers: &[Instance<'a>],
+) -> Vec<Instance<'a>> {
+    let mut rest = controllers.to_vec();
+    rest.retain(|node| {
+        if node.id.is_none() || controllers.iter().filter(|one| one.id == node.id).count() < 2 {
+            return true;
+        }
+        let host = endpoint(address(node, controllers)).0;
+        let mut there = members
+            .iter_mut()
+            .filter(|one| one.instance.is_none() && endpoint(one.address).0 == host);
+        let (Some(member), None) = (there.next(), there.next()) else {
+            return true;
+        };
+        if member.id != node.id {
+            ensemble::assume_member(draft, node, "node.id");
+        }
+        member.instance = Some(node.clone());
+        false
+    });
+    rest
 }
 
 /// The address of a node that is no voter. Nodes without one that differ in their ports and use a
@@ -175,7 +228,8 @@ fn write_cluster<'a>(draft: &mut Draft<'a>, label: &str, cluster: &[Instance<'a>
     let differ = cluster
         .iter()
         .any(|one| one.get(VOTERS).is_some() && voters(one).count() != members.len());
-    let mut unlisted = ensemble::pair(draft, &mut members, &controllers);
+    let unpaired = pair_duplicates(draft, &mut members, &controllers);
+    let mut unlisted = ensemble::pair(draft, &mut members, &unpaired);
     let is_open = members
         .iter()
         .any(|one| one.id.is_none() && !is_literal(one.address));

@@ -109,6 +109,14 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
     if is_first && let Some(stated) = draft.stated_members("postgresql", &machines) {
         machines = stated;
     } else if machines.len() == 1 {
+        let is_blank = |key: &&str| {
+            repmgr(key)
+                .is_some_and(|item| item.value.starts_with('<') || item.value.contains("host=<"))
+        };
+        let blanks = Vec::from_iter(["node_name", "conninfo"].into_iter().filter(is_blank));
+        if !blanks.is_empty() {
+            draft.assume_about("repmgr-template", blanks.join(", "));
+        }
         for _ in 0..least {
             draft.assume_that("postgresql-replicas");
             let replica = draft.machines.invent("replica");

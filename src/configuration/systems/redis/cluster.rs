@@ -207,6 +207,10 @@ pub fn write<'a>(draft: &mut Draft<'a>, mut enabled: Vec<Instance<'a>>) {
             if !enabled.is_empty() {
                 draft.assume_that("redis-cluster-left-out");
             }
+            let is_spread = members.iter().any(|one| one.machine != members[0].machine);
+            if is_spread && draft.withdraw("instances-on-one-machine", "redis") {
+                draft.assume_that("redis-cluster-spread");
+            }
             (members, listing.master_of)
         }
         None if enabled.is_empty() => return,
@@ -217,7 +221,13 @@ pub fn write<'a>(draft: &mut Draft<'a>, mut enabled: Vec<Instance<'a>>) {
     };
     let mut nodes: Vec<usize> = members.iter().map(|one| one.machine).collect();
     let is_split = draft.inside.iter().any(|(_, outer)| nodes.contains(outer));
-    if is_split || !is_expressible(&nodes, &master_of) {
+    let (barred, eligible): (Vec<usize>, Vec<usize>) =
+        (0..members.len()).partition(|at| no_failover(&members[*at]).is_some());
+    // The model bars whole nodes, so an instance that differs from its neighbours needs its own.
+    let is_mixed = barred
+        .iter()
+        .any(|at| eligible.iter().any(|other| nodes[*other] == nodes[*at]));
+    if is_split || is_mixed || !is_expressible(&nodes, &master_of) {
         nodes = members
             .iter()
             .map(|one| instances::part(draft, one))
@@ -230,6 +240,17 @@ pub fn write<'a>(draft: &mut Draft<'a>, mut enabled: Vec<Instance<'a>>) {
     if let Some(one) = members.iter().find(|one| !one.files.is_empty()) {
         settings(&mut protocol, one);
     }
+    if !barred.is_empty() {
+        for item in members.iter().filter_map(no_failover) {
+            item.used(format!("protocol.{name}.never_promoted"));
+        }
+        let barred = BTreeSet::from_iter(barred.iter().map(|at| nodes[*at]));
+        protocol.put(
+            "never_promoted",
+            quoted(&draft.set(&Vec::from_iter(barred))),
+            "cluster-replica-no-failover",
+        );
+    }
     draft.add(Part::Protocols, protocol.table);
     let port = members.first().map_or(6379, |one| one.port);
     let serving = format!("{name}.serving");
@@ -237,6 +258,11 @@ pub fn write<'a>(draft: &mut Draft<'a>, mut enabled: Vec<Instance<'a>>) {
         writes: format!("{name}.whole"),
         ..Backend::new("redis_cluster", port, machines, "redis_server", serving)
     });
+}
+
+fn no_failover<'a>(one: &Instance<'a>) -> Option<&'a Item> {
+    one.get("cluster-replica-no-failover")
+        .filter(|item| item.is_on())
 }
 
 /// Whether `replicas` can state this layout: there, the nth mention of a node means its nth master.

@@ -120,6 +120,7 @@ fn monitored(
     let stated = draft.stated_members("sentinel", &found);
     // A single file is often the one that every host gets.
     let is_doubtful = stated.is_none() && matches!(sentinels, [one] if !one.is_container);
+    let is_stated = stated.is_some();
     let voters = stated.unwrap_or(found);
     draft.process(SENTINEL, &voters);
     let on = BTreeSet::from_iter(backend.machines.iter().chain(&voters).copied());
@@ -134,8 +135,11 @@ fn monitored(
     let quorum = setting("quorum")
         .and_then(|item| item.number())
         .unwrap_or(2.0);
-    if quorum > voters.len() as f64 {
-        draft.assume_about("redis-quorum", voters.len());
+    let is_unreachable = quorum > voters.len() as f64;
+    if is_unreachable {
+        if !is_stated {
+            draft.assume_about("redis-quorum", voters.len());
+        }
         protocol.put(
             "quorum",
             voters.len().to_string(),
@@ -164,7 +168,15 @@ fn monitored(
         .filter(is_barred)
         .map(|one| one.machine)
         .collect();
-    if !barred.is_empty() {
+    if is_unreachable && is_stated {
+        // The model refuses such a quorum; barring every server has the same effect.
+        draft.assume_that("redis-quorum-unreachable");
+        protocol.put(
+            "never_promoted",
+            quoted(&draft.set(&backend.machines)),
+            "the configured quorum is never reached",
+        );
+    } else if !barred.is_empty() {
         protocol.put(
             "never_promoted",
             quoted(&draft.set(&barred)),
