@@ -85,6 +85,7 @@ fn projects_with_addresses_in_an_external_network_share_a_host() {
     let files = [1, 2, 3].map(|n| {
         let text = format!(
             "services:\n  db{n}:\n    image: mariadb\n    command: [\n      '--wsrep-on=ON',\n      \
+            '--wsrep-provider=/usr/lib/galera/libgalera_smm.so',\n      \
             '--wsrep-cluster-address=gcomm://192.0.2.1,192.0.2.2,192.0.2.3'\n    ]\n    \
             networks: {{lan: {{ipv4_address: 192.0.2.{n}}}}}\nnetworks:\n  lan: {{external: true}}\n"
         );

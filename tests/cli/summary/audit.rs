@@ -16,11 +16,11 @@ fn the_finding_with_the_most_downtime_comes_first() {
     ];
     let text = summary(&arguments, 30);
     assert!(text.starts_with(
-        "The audit found 0 errors, 2 warnings and 0 notes.\nThe most effective fix saves"
+        "The audit found 0 errors, 2 warnings and 1 note.\nThe most effective fix saves"
     ));
     assert!(text.contains("saves the orders service"), "{text}");
     let place = |words: &str| text.find(words).unwrap_or_else(|| panic!("{text}"));
-    assert!(place("haproxy.cfg:1:") < place("haproxy.cfg:7:"));
+    assert!(place("haproxy.cfg:8:") < place("haproxy.cfg:7:"));
     assert!(
         follow(&text, &[])
             .stdout
@@ -28,7 +28,7 @@ fn the_finding_with_the_most_downtime_comes_first() {
     );
     assert!(korean(&arguments, 30).contains("경고 2건"));
     let details = succeeds(&[&arguments[..], &["--details"]].concat());
-    assert!(details.contains("warning[Q0209]") && details.contains("1 | defaults"));
+    assert!(details.contains("warning[Q0209]") && details.contains("8 |     bind"));
 }
 
 #[test]

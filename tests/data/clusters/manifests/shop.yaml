@@ -12,7 +12,7 @@ kind: List
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: zk}
-spec: {replicas: 3, template: {spec: {containers: [{image: zookeeper, args: [--servers=3, hunter2], envFrom: [{configMapRef: {name: zk}}]}]}}}
+spec: {replicas: 3, selector: {matchLabels: {app: zk}}, template: {metadata: {labels: {app: zk}}, spec: {containers: [{name: zk, image: zookeeper, args: [--servers=3, hunter2], envFrom: [{configMapRef: {name: zk}}]}]}}}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -24,19 +24,20 @@ kind: Deployment
 metadata: {name: api}
 spec:
   replicas: 5
+  selector: {matchLabels: {app: api}}
   template:
     metadata: {labels: {app: api}}
     spec:
       nodeSelector: {disk: ssd}
       topologySpreadConstraints:
-      - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, labelSelector: {matchLabels: {app: api}}}
+      - {maxSkew: 1, whenUnsatisfiable: DoNotSchedule, topologyKey: topology.kubernetes.io/zone, labelSelector: {matchLabels: {app: api}}}
       containers:
-      - {image: example/mysql-shop, env: [{name: WORD, value: hunter2}]}
+      - {name: api, image: example/mysql-shop, env: [{name: WORD, value: hunter2}]}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata: {name: api}
-spec: {minReplicas: 2, scaleTargetRef: {kind: Deployment, name: api}}
+spec: {minReplicas: 2, maxReplicas: 5, scaleTargetRef: {kind: Deployment, name: api}}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
