@@ -21,7 +21,7 @@ impl<const W: usize> RedisCluster<W> {
                 Reason::keyed("redis_cluster.no_majority", self.nodes_of(alive)).with([seen, all]),
             ];
         }
-        let (mut alone, mut old) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        let [mut alone, mut barred, mut old] = [NodeSet::EMPTY; 3];
         for shard in 0..self.layout.shards {
             let newest = self.all.iter().map(|i| self.view(i, shard, step)).max();
             let Some(owner) = newest
@@ -36,6 +36,8 @@ impl<const W: usize> RedisCluster<W> {
             let replicas: NodeSet<W> = alive.iter().filter(follows).collect();
             if replicas.is_empty() {
                 alone.insert(owner);
+            } else if self.nodes_of(replicas).is_subset(self.never_promoted) {
+                barred.insert(owner);
             } else if self.settings.data_age.is_some()
                 && replicas.is_subset(step.get(self.known.expired))
             {
@@ -45,6 +47,7 @@ impl<const W: usize> RedisCluster<W> {
         let mut found = Vec::new();
         for (lost, key) in [
             (alone, "redis_cluster.no_replica"),
+            (barred, "redis_cluster.never_promoted"),
             (old, "redis_cluster.replicas_too_old"),
         ] {
             if !lost.is_empty() {

@@ -42,6 +42,8 @@ fn a_replica_that_declines_failover_is_never_promoted() {
     let case = three("no-failover", host, "cluster-slave-no-failover yes\n");
     let barred = case.scenario()["protocol"]["redis"]["never_promoted"].to_string();
     assert!(barred.contains("r3") && !barred.contains("r2"), "{barred}");
+    let audit = crate::support::program::succeeds(&["audit", &case.path, "--no-cost", "--details"]);
+    assert!(audit.contains("excluded from failover"), "{audit}");
 }
 
 fn assert_stray(case: &Case, process: &str) {

@@ -4,9 +4,9 @@ items:
 - {kind: Node, metadata: {name: east, labels: {topology.kubernetes.io/zone: a, disk: ssd}}}
 - {kind: Node, metadata: {name: west, labels: {topology.kubernetes.io/zone: b, disk: ssd}}}
 - {kind: Node, metadata: {name: ip-192-0-2-7.example.org, labels: {topology.kubernetes.io/zone: c}}}
-- {kind: Pod, metadata: {name: zk-0, ownerReferences: [{kind: StatefulSet, name: zk}]}, spec: {nodeName: east}}
-- {kind: Pod, metadata: {name: zk-1, ownerReferences: [{kind: StatefulSet, name: zk}]}, spec: {nodeName: east}}
-- {kind: Pod, metadata: {name: zk-2, ownerReferences: [{kind: StatefulSet, name: zk}]}, spec: {nodeName: west}}
+- {kind: Pod, metadata: {name: zk-0, labels: {app: zk}, ownerReferences: [{kind: StatefulSet, name: zk}]}, spec: {nodeName: east}}
+- {kind: Pod, metadata: {name: zk-1, labels: {app: zk}, ownerReferences: [{kind: StatefulSet, name: zk}]}, spec: {nodeName: east}}
+- {kind: Pod, metadata: {name: zk-2, labels: {app: zk}, ownerReferences: [{kind: StatefulSet, name: zk}]}, spec: {nodeName: west}}
 kind: List
 ---
 apiVersion: apps/v1
