@@ -202,7 +202,8 @@ fn one_folder(root: &Path, files: &[(&str, &str)], dice: &mut Dice) {
             text = mangle(&text, dice);
             changed.push_str(&format!("==> {path}\n{text}\n"));
         }
-        let path = root.join(path);
+        // In the example of a rule, a file without a host begins with a slash.
+        let path = root.join(path.trim_start_matches('/'));
         std::fs::create_dir_all(path.parent().expect("a folder")).expect("created");
         std::fs::write(path, text).expect("written");
     }
