@@ -18,6 +18,27 @@ fn the_effective_data_directory_must_be_on_a_volume() {
             "image: mysql, volumes: [{source: v, target: /var/lib/mysql}]",
             "",
         ),
+        ("image: docker.io/library/mysql, volumes: []", "Q1205"),
+        (
+            "image: docker.io/library/mysql, volumes: ['./my.cnf:/etc/mysql/my.cnf']",
+            "Q1205",
+        ),
+        (
+            "image: docker.io/library/mysql, volumes: ['./init:/docker-entrypoint-initdb.d:ro']",
+            "Q1205",
+        ),
+        (
+            "image: docker.io/library/mysql, volumes: ['v:/var/lib/mysql']",
+            "",
+        ),
+        (
+            "image: docker.io/library/mysql, volumes: ['v:/etcd-data']",
+            "Q1221",
+        ),
+        (
+            "image: docker.io/library/mysql, volumes: [{type: volume, target: /var/lib/mysql}]",
+            "Q1205",
+        ),
         ("image: mysql, volumes_from: [b]", ""),
         (
             "image: postgres, environment: [PGDATA=/pg], volumes: ['v:/var/lib/postgresql']",
