@@ -206,7 +206,7 @@ pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hin
         why: Diagnostic::note("skip-left-over"),
     }));
     Gathered {
-        setup: Setup::of(&tree, runs).with_manifests(declared),
+        setup: Setup::of(&tree, runs, declared),
         site,
         assumptions,
         skipped,

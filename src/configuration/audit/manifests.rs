@@ -107,6 +107,9 @@ fn of_fields(
         let when = environment.compile_expression(&rule.when).map_err(wrong)?;
         let mut reported = BTreeSet::new();
         for (object, path) in fitting.take(MAX_TRIED) {
+            if reported.contains(object) {
+                continue;
+            }
             let field = path[path.len() - 1];
             let above = path
                 .iter()
@@ -116,8 +119,7 @@ fn of_fields(
                 above => Value::from(BTreeMap::from_iter(above)),
                 ..objects[*object].1.clone()
             };
-            if !reported.contains(object) && when.eval(&context).is_ok_and(|value| value.is_true())
-            {
+            if when.eval(&context).is_ok_and(|value| value.is_true()) {
                 reported.insert(object);
                 let message = environment
                     .render_str(&rule.text, &context)
@@ -136,13 +138,5 @@ fn finding(rule: &Rule, field: &Field, message: String) -> Finding {
         })
     });
     let place = &named.unwrap_or(field).item.place;
-    Finding {
-        code: rule.code.clone(),
-        severity: rule.severity,
-        place: place.source.unquoted(place.line()),
-        message,
-        write: rule.write.clone(),
-        mended_by: None,
-        about_data: rule.about_data,
-    }
+    Finding::unquoted(rule, &place.source, place.line(), message)
 }

@@ -26,7 +26,7 @@ use super::formats::compose;
 use super::hints::{Hints, Members};
 use super::item::Item;
 use super::site::{File, Host, Site};
-use super::source::Place;
+use super::source::{Place, Source};
 use super::syntax::statements::CUT_OFF;
 use super::syntax::yaml;
 use super::systems::inherited;
@@ -54,6 +54,21 @@ pub struct Finding {
     pub mended_by: Option<Mended>,
     /// Is it about data that are lost, whatever it does to availability?
     pub about_data: bool,
+}
+
+impl Finding {
+    /// A finding whose line is not quoted, because any word in it may be a secret.
+    fn unquoted(rule: &Rule, source: &Source, line: usize, message: String) -> Finding {
+        Finding {
+            code: rule.code.clone(),
+            severity: rule.severity,
+            place: source.unquoted(line),
+            message,
+            write: rule.write.clone(),
+            mended_by: None,
+            about_data: rule.about_data,
+        }
+    }
 }
 
 /// What does away with a finding.
@@ -92,54 +107,7 @@ pub(crate) fn findings_with(
     }
     found.extend(keywords::findings(site));
     found.extend(addresses::findings(site));
-    let mut environment = environment();
-    resources::add_filters(&mut environment);
-    identity::add_filters(&mut environment, site, hints);
-    let stated = hints
-        .members
-        .iter()
-        .map(|(system, members)| match &members.value {
-            Members::Named(names) => (system.clone(), names.len()),
-            Members::Count(count) => (system.clone(), *count),
-        });
-    environment.add_global("stated", Value::from(Serde(BTreeMap::from_iter(stated))));
-    environment.add_global("setup", setup.text());
-    environment.add_global("variables", Value::from_iter(setup.variables.clone()));
-    environment.add_global("all_text", setup.all_text());
-    environment.add_filter("outside", addresses::outside);
-    setup.add_filter(&mut environment);
-    let around = Around::of(site, rules);
-    environment.add_global("instances", around.instances.clone());
-    let commands = rules.commands(site);
-    found.extend(setup.findings(rules, &environment, &around.cluster)?);
-    for (place, host) in site.hosts.iter().enumerate() {
-        for format in formats_of(host) {
-            let files: Vec<&File> = host.of(format).collect();
-            for together in by_instance(&files) {
-                let added = commands.get(format).map_or(&[][..], Vec::as_slice);
-                let together = [together, added].concat();
-                let roots = roots(&together, rules);
-                let mut look = Look::new(site, &together, roots, &around, place);
-                // Commands override a file, but findings point at the file first.
-                let count = added.len().min(look.roots.len());
-                look.roots.rotate_left(count);
-                for rule in rules.all().filter(|rule| rule.format == format) {
-                    look.at(rule, rules, &environment, &mut found)?;
-                }
-            }
-        }
-    }
-    for (format, files) in &commands {
-        if !files.is_empty() && site.with(format).next().is_none() {
-            let look = Look::new(site, files, roots(files, rules), &around, 0);
-            for rule in rules.all().filter(|rule| rule.format == *format) {
-                look.at(rule, rules, &environment, &mut found)?;
-            }
-        }
-    }
-    found.extend(of_unmodelled(site, setup, rules, &around, &environment)?);
-    found.extend(agree::findings(site, rules));
-    manifests::add(&mut found, rules, setup, &environment)?;
+    add_rule_findings(&mut found, site, rules, hints, setup)?;
     found.sort_by(|a, b| {
         let key = |one: &Finding| {
             (
@@ -174,6 +142,60 @@ pub(crate) fn findings_with(
     Ok(found)
 }
 
+/// Adds what the rules find, unsorted. Syntax, keywords and addresses are checked without rules.
+fn add_rule_findings(
+    found: &mut Vec<Finding>,
+    site: &Site,
+    rules: &Rules,
+    hints: &Hints,
+    setup: &Setup,
+) -> Result<(), String> {
+    let mut environment = environment();
+    resources::add_filters(&mut environment);
+    identity::add_filters(&mut environment, site, hints);
+    let stated = hints
+        .members
+        .iter()
+        .map(|(system, members)| match &members.value {
+            Members::Named(names) => (system.clone(), names.len()),
+            Members::Count(count) => (system.clone(), *count),
+        });
+    environment.add_global("stated", Value::from(Serde(BTreeMap::from_iter(stated))));
+    environment.add_global("setup", setup.text());
+    environment.add_global("variables", Value::from_iter(setup.variables.clone()));
+    environment.add_global("all_text", setup.all_text());
+    environment.add_filter("outside", addresses::outside);
+    setup.add_filter(&mut environment);
+    let around = Around::of(site, rules);
+    environment.add_global("instances", around.instances.clone());
+    let commands = rules.commands(site);
+    found.extend(setup.findings(rules, &environment, &around.cluster)?);
+    for (place, host) in site.hosts.iter().enumerate() {
+        for format in formats_of(host) {
+            let files: Vec<&File> = host.of(format).collect();
+            for together in by_instance(&files) {
+                let added = commands.get(format).map_or(&[][..], Vec::as_slice);
+                let together = [together, added].concat();
+                let roots = roots(&together, rules);
+                let mut look = Look::new(site, &together, roots, &around, place);
+                // Commands override a file, but findings point at the file first.
+                let count = added.len().min(look.roots.len());
+                look.roots.rotate_left(count);
+                look.apply(format, rules, &environment, found)?;
+            }
+        }
+    }
+    for (format, files) in &commands {
+        if !files.is_empty() && site.with(format).next().is_none() {
+            let look = Look::new(site, files, roots(files, rules), &around, 0);
+            look.apply(format, rules, &environment, found)?;
+        }
+    }
+    found.extend(of_unmodelled(site, setup, rules, &around, &environment)?);
+    found.extend(agree::findings(site, rules));
+    manifests::add(found, rules, setup, &environment)
+}
+
 /// The findings in files that belong to no host. Their secrets are not known, so no line is quoted.
 fn of_unmodelled(
     site: &Site,
@@ -190,9 +212,7 @@ fn of_unmodelled(
     {
         let files = [file];
         let look = Look::new(site, &files, vec![&file.root], around, 0);
-        for rule in rules.all().filter(|rule| rule.format == file.format.name) {
-            look.at(rule, rules, environment, &mut found)?;
-        }
+        look.apply(file.format.name, rules, environment, &mut found)?;
     }
     for one in &mut found {
         one.place = one.place.source.unquoted(one.place.line());
@@ -212,7 +232,8 @@ pub(crate) fn doubts(
     let mut conflicts = agree::findings(site, rules);
     conflicts.retain(|one| one.severity > Severity::Note);
     let fatal = rules.only_fatal();
-    let mut mistakes = findings_with(site, &fatal, hints, setup)?;
+    let mut mistakes = Vec::new();
+    add_rule_findings(&mut mistakes, site, &fatal, hints, setup)?;
     mistakes.retain(|one| fatal.get(&one.code).is_some());
     let all = [("hosts-conflict", conflicts), ("fatal-mistake", mistakes)].map(|(key, found)| {
         let codes = BTreeSet::from_iter(found.into_iter().map(|one| one.code));
@@ -362,6 +383,18 @@ impl<'a> Look<'a> {
         }
     }
 
+    /// Tries all rules of a format.
+    fn apply(
+        &self,
+        format: &str,
+        rules: &Rules,
+        environment: &Environment<'static>,
+        found: &mut Vec<Finding>,
+    ) -> Result<(), String> {
+        let mut own = rules.all().filter(|rule| rule.format == format);
+        own.try_for_each(|rule| self.at(rule, rules, environment, found))
+    }
+
     fn at(
         &self,
         rule: &Rule,
@@ -388,8 +421,8 @@ impl<'a> Look<'a> {
                 .any(|one| one.message.starts_with(yaml::INVALID))
         };
         let is_unread = rule.at.is_empty() && self.files.iter().all(is_invalid);
-        let has_gaps = !rules.holds_despite_gaps(rule) && self.files.iter().any(is_partial);
-        if (is_unread || has_gaps) && tests_absence() {
+        let has_gaps = || !rules.holds_despite_gaps(rule) && self.files.iter().any(is_partial);
+        if tests_absence() && (is_unread || has_gaps()) {
             return Ok(());
         }
         for (section, tables) in self.sections(rule) {

@@ -1,6 +1,6 @@
 //! Rules about the scripts and playbooks that set a cluster up. Their text is searched, not run.
 
-use super::{Finding, Rule, Rules};
+use super::{Finding, Rules};
 use crate::configuration::ansible::{Run, Runs};
 use crate::configuration::declared::Declared;
 use crate::configuration::file::File;
@@ -35,7 +35,11 @@ pub(crate) struct Setup {
 
 impl Setup {
     #[cfg(feature = "files")]
-    pub fn of(tree: &crate::configuration::intake::Tree<'_>, runs: Runs) -> Setup {
+    pub fn of(
+        tree: &crate::configuration::intake::Tree<'_>,
+        runs: Runs,
+        declared: Declared,
+    ) -> Setup {
         const MAX_BYTES: usize = 4 << 20;
         let (mut files, mut names, mut size) = (Vec::new(), String::new(), 0);
         let mut variables = BTreeSet::new();
@@ -76,7 +80,10 @@ impl Setup {
             ) {
                 size += source.text.len();
                 if size > MAX_BYTES {
-                    return Setup::default();
+                    return Setup {
+                        declared,
+                        ..Setup::default()
+                    };
                 }
                 files.push((source, shape));
             }
@@ -86,15 +93,10 @@ impl Setup {
             settings,
             names,
             runs,
-            declared: Declared::default(),
+            declared,
             unmodelled,
             variables,
         }
-    }
-
-    #[cfg(feature = "files")]
-    pub fn with_manifests(self, declared: Declared) -> Setup {
-        Setup { declared, ..self }
     }
 
     /// Its files and the scripts of some pods.
@@ -203,7 +205,10 @@ impl Setup {
                     };
                     when.eval(&context).is_ok_and(|value| value.is_true())
                 });
-                found.extend(first.map(|(line, _)| finding(rule, source, *line)));
+                found
+                    .extend(first.map(|(line, _)| {
+                        Finding::unquoted(rule, source, *line, rule.text.clone())
+                    }));
             }
         }
         Ok(found)
@@ -289,17 +294,4 @@ fn is_unconditional(source: &Source, task: &str, run: Option<&Run>) -> bool {
         && task.split_once("when:").is_none_or(|split| {
             selects_hosts(split) || run.is_some() && !has(split.1, "default defined")
         })
-}
-
-/// Its line is not quoted, because any word of a command may be a secret.
-fn finding(rule: &Rule, source: &Source, line: usize) -> Finding {
-    Finding {
-        code: rule.code.clone(),
-        severity: rule.severity,
-        place: source.unquoted(line),
-        message: rule.text.clone(),
-        write: rule.write.clone(),
-        mended_by: None,
-        about_data: rule.about_data,
-    }
 }

@@ -4,10 +4,10 @@ use super::descriptor::{Program, System};
 use crate::configuration::draft::{Draft, Part, quoted};
 use crate::configuration::formats::gluster::FORMAT;
 use crate::configuration::item::Item;
+use crate::configuration::machines::dedup;
 use crate::configuration::site::File;
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::shell;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub const SYSTEM: System = System {
@@ -33,7 +33,8 @@ fn write(draft: &mut Draft<'_>) {
         let servers = volumes()
             .flat_map(bricks)
             .map(|brick| server(draft, brick, place));
-        let pool = distinct(&Vec::from_iter(servers));
+        let mut pool = Vec::from_iter(servers);
+        dedup(&mut pool);
         for volume in volumes() {
             let name = (volume.name.as_str(), volume.text("brick"));
             if !known.contains(&name) {
@@ -76,11 +77,6 @@ fn server(draft: &mut Draft<'_>, brick: &Item, host: usize) -> usize {
     draft.machines.meet(name, host)
 }
 
-fn distinct(machines: &[usize]) -> Vec<usize> {
-    let mut seen = BTreeSet::new();
-    Vec::from_iter(machines.iter().copied().filter(|one| seen.insert(*one)))
-}
-
 fn write_volume(draft: &mut Draft<'_>, volume: &Item, pool: &[usize], host: usize) {
     let bricks = Vec::from_iter(bricks(volume));
     let dispersed = volume.text("disperse").and_then(|text| {
@@ -102,7 +98,8 @@ fn write_volume(draft: &mut Draft<'_>, volume: &Item, pool: &[usize], host: usiz
     let (mut up, mut simulates_pool) = (Vec::new(), false);
     for (place, set) in bricks.chunks(size).enumerate() {
         let servers = Vec::from_iter(set.iter().map(|brick| server(draft, brick, host)));
-        let machines = distinct(&servers);
+        let mut machines = servers.clone();
+        dedup(&mut machines);
         for (brick, machine) in set.iter().zip(&servers) {
             draft.role(*machine, "glusterfsd", &brick.key);
         }
@@ -185,7 +182,7 @@ fn enough_bricks(
         )
     };
     let each = Vec::from_iter(servers.iter().map(serving));
-    if distinct(servers).len() == 1 {
+    if servers.iter().all(|one| *one == servers[0]) {
         return format!("any({})", each[0]);
     }
     draft.assume_that("gluster-no-hang");

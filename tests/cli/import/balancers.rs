@@ -1,6 +1,7 @@
 //! Load balancers and virtual IPs: their scripts, stated facts and limits.
 
 use super::case::Case;
+use super::rules::case_of;
 use crate::support::program::{folder, run, succeeds};
 use quorate::configuration::audit::Rules;
 
@@ -173,12 +174,11 @@ fn corrected_examples_are_not_reported() {
     let rules = Rules::built_in().expect("rules");
     for (code, wrong, right) in CORRECTIONS {
         let rule = rules.get(code).expect("a rule");
-        let mut text = rule.example.replace(wrong, right).replace("=== /", "=== ");
+        let mut text = rule.example.replace(wrong, right);
         if !text.starts_with("=== ") {
             text = format!("=== {}.conf\n{text}", rule.format);
         }
-        let files = text.split("=== ").filter_map(|part| part.split_once('\n'));
-        let case = Case::of(&format!("corrected-{code}"), &Vec::from_iter(files));
+        let case = case_of(&format!("corrected-{code}"), &text);
         assert!(!case.findings().contains(code), "{code}");
     }
 }

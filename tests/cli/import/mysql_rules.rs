@@ -2,6 +2,7 @@
 
 use super::case::Case;
 use super::mysql::compose;
+use super::rules::case_of;
 use crate::support::program::succeeds;
 use quorate::configuration::audit::Rules;
 
@@ -37,10 +38,7 @@ fn corrected_examples_are_not_reported() {
             .expect("a rule")
             .example
             .replace(wrong, right);
-        let files = example
-            .split("=== ")
-            .filter_map(|part| part.split_once('\n'));
-        let case = Case::of(&format!("corrected-sql-{code}"), &Vec::from_iter(files));
+        let case = case_of(&format!("corrected-sql-{code}"), &example);
         assert!(!case.findings().contains(&code), "{code}");
     }
 }

@@ -1,6 +1,7 @@
 //! Patroni and its store, repmgr and Pgpool.
 
 use super::case::Case;
+use super::rules::case_of;
 use quorate::configuration::audit::Rules;
 
 #[test]
@@ -84,10 +85,7 @@ fn corrected_examples_have_no_finding() {
         ("Q3096", "pgsql-15", "lib/postgresql/16"),
     ] {
         let example = rules.get(code).expect("a rule").example.replace(from, to);
-        let files = example
-            .split("=== ")
-            .filter_map(|part| part.split_once('\n'));
-        let case = Case::of(&format!("corrected-{code}"), &Vec::from_iter(files));
+        let case = case_of(&format!("corrected-{code}"), &example);
         assert!(!case.findings().contains(&code), "{code}");
     }
 }

@@ -27,7 +27,7 @@ fn corrected_examples_have_no_finding() {
         ("Q2466", "\"all\"", "\"all\",\"ha-sync-mode\":\"automatic\""),
     ] {
         let example = &rules.get(code).expect("a rule").example;
-        let example = example.replace(wrong, right).replace("=== /", "=== ");
+        let example = example.replace(wrong, right);
         let case = case_of(&format!("stores-{code}"), &example);
         assert!(!case.findings().contains(&code), "{code}");
     }
