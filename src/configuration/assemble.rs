@@ -35,6 +35,7 @@ pub(crate) fn site(
     scripts::report_unassigned(&mut intake);
     if site_wide.iter().all(|file| file.root.items.is_empty()) {
         scripts::read_documents(&mut intake);
+        super::systems::refine(&mut intake);
     }
     placement::assign(&mut intake, &declared.unwrap_or_default());
     if let (Some(guests), Some(first)) = (guests, intake.files.first()) {

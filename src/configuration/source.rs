@@ -63,6 +63,10 @@ impl Generated {
 }
 
 impl Source {
+    pub(crate) fn is_readme(&self) -> bool {
+        self.name().to_lowercase().starts_with("readme")
+    }
+
     /// A file with this text.
     pub fn new(host: &str, path: &str, text: String) -> Arc<Source> {
         let breaks = text.match_indices('\n').map(|(at, _)| at + 1);

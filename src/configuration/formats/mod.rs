@@ -35,6 +35,7 @@ pub(super) mod redis_nodes;
 pub(super) mod sbd;
 pub(super) mod slurm;
 pub(super) mod systemd;
+pub(super) mod twemproxy;
 pub(super) mod zookeeper;
 
 use super::amount::Unit;
@@ -65,7 +66,7 @@ pub struct Format {
 }
 
 /// The first that fits is the one, so those that are sure come first.
-pub const FORMATS: [&Format; 47] = [
+pub const FORMATS: [&Format; 48] = [
     &kubeadm::FORMAT,
     &kubernetes::FORMAT,
     &pacemaker::CIB,
@@ -80,6 +81,7 @@ pub const FORMATS: [&Format; 47] = [
     &zookeeper::MYID,
     &mongodb::FORMAT,
     &mongodb::REPLICA_SET,
+    &twemproxy::FORMAT,
     &rabbitmq::FORMAT,
     &rabbitmq::DEFINITIONS,
     &consul::FORMAT,

@@ -34,6 +34,8 @@ fn is(looks: &Looks<'_>) -> bool {
         "cluster_partition_handling",
         "listeners.tcp.default",
         "listeners.ssl.default",
+        "listeners.tcp.1",
+        "listeners.ssl.1",
         "loopback_users.guest",
         "default_queue_type",
         "management.load_definitions",

@@ -18,6 +18,17 @@ fn published(port: &Item) -> Option<u16> {
 }
 
 impl Machines {
+    /// The container or instance behind a port of a host. Loopback and a variable mean the only such host.
+    pub(crate) fn behind_port(&self, who: &str, port: u16) -> Option<usize> {
+        let (host, port) = (self.find(who).filter(|_| !is_self(who)), port.to_string());
+        if let Some(host) = host {
+            return self.instances.get(&(host, port)).copied();
+        }
+        let mut all = self.instances.iter().filter(|((_, own), _)| *own == port);
+        let (_, first) = all.next()?;
+        ((is_self(who) || who.starts_with('$')) && all.next().is_none()).then_some(*first)
+    }
+
     /// Makes `HOST:PORT` mean the container behind that port. An address is that of the host if the
     /// files use it with the ports of several of its containers.
     pub(super) fn add_published_ports(&mut self, site: &Site, own: &[Vec<&str>]) {

@@ -35,6 +35,8 @@ pub struct System {
     pub from_script: fn(&Arc<Source>) -> Vec<File>,
     /// Takes its files that belong to no machine out of the intake, and resolves them together.
     pub site_wide: fn(&mut Intake<'_>) -> Vec<File>,
+    /// Corrects its files that have no host yet, by what the rest of a repository says.
+    pub refine: fn(&mut Intake<'_>),
     /// The nodes on which a health check script passes, as a set expression, if it asks this system.
     pub check_script: fn(&mut Draft<'_>, &Script<'_>) -> Option<String>,
     /// A section with those that it inherits settings from, given the top level of its file.
@@ -62,6 +64,7 @@ impl System {
             from_container: |_| Vec::new(),
             from_script: |_| Vec::new(),
             site_wide: |_| Vec::new(),
+            refine: |_| {},
             check_script: |_, _| None,
             inherited: None,
         }

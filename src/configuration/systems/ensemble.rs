@@ -4,6 +4,7 @@ use crate::configuration::draft::{Draft, Protocol, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_self};
 use crate::configuration::site::{File, Host};
+use crate::data::import;
 use std::collections::BTreeSet;
 
 /// Limit on the instances of a system, and on the members in a list.
@@ -41,6 +42,18 @@ impl<'a> Instance<'a> {
 
     pub fn is_container(&self) -> bool {
         self.roots.iter().any(|root| root.get("image").is_some())
+    }
+
+    /// Whether it is a container that is named like a client or a job.
+    pub fn is_like_client(&self, draft: &Draft<'_>) -> bool {
+        let name = draft.host(self.host).name.to_lowercase();
+        let is_job = |word: &str| {
+            import::lists(|lists| &lists.jobs, word)
+                || ["client", "clt", "setup", "init"]
+                    .iter()
+                    .any(|end| word.ends_with(end))
+        };
+        self.is_container() && name.rsplit(['-', '_']).next().is_some_and(is_job)
     }
 
     /// Marks the settings that make it a member of a protocol.
@@ -231,10 +244,11 @@ pub fn pair<'a>(
     instances: &[Instance<'a>],
 ) -> Vec<Instance<'a>> {
     let mut rest = instances.to_vec();
-    for pass in 0..5 {
+    for pass in 0..6 {
         let is_complete = members.iter().filter(|one| one.instance.is_none()).count() <= rest.len();
         for member in members.iter_mut().filter(|one| one.instance.is_none()) {
             let (machine, (host, port)) = (known(draft, member.address), endpoint(member.address));
+            let published = port.and_then(|port| draft.machines.behind_port(host, port));
             let fits = |one: &Instance<'_>| {
                 let is_named = machine == Some(draft.machines.of_host(one.host));
                 let has_port = port.is_some() && port == one.port;
@@ -250,6 +264,7 @@ pub fn pair<'a>(
                     is_named && (has_port || has_id || one.is_container()),
                     has_id,
                     is_named,
+                    one.is_container() && published == Some(draft.machines.of_host(one.host)),
                     is_free && has_port,
                     is_free,
                 ][pass]

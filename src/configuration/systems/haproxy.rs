@@ -1,6 +1,7 @@
 //! HAProxy: an instance of the model for each set of servers that is looked at in the same way.
 
 mod image;
+pub(super) mod members;
 
 use super::descriptor::{Aliases, Program, Role, System};
 use super::keepalived;

@@ -58,7 +58,8 @@ pub fn is_program(word: &Item, programs: &[&str]) -> bool {
             .rsplit('/')
             .next()
             .unwrap_or_default()
-            .trim_end_matches(".sh"),
+            .trim_end_matches(".sh")
+            .trim_end_matches(".exe"),
     )
 }
 

@@ -19,6 +19,7 @@ mod kafka;
 mod keepalived;
 mod kubernetes;
 mod launch;
+mod loose;
 mod maxscale;
 mod mongodb;
 mod mysql;
@@ -132,6 +133,11 @@ pub fn from_container(container: &Container) -> Vec<File> {
 pub fn site_wide(intake: &mut Intake<'_>) -> Vec<File> {
     let files = |system: &&System| (system.site_wide)(intake);
     SYSTEMS.iter().flat_map(files).collect()
+}
+
+/// Corrects the files that have no host yet.
+pub fn refine(intake: &mut Intake<'_>) {
+    SYSTEMS.iter().for_each(|system| (system.refine)(intake));
 }
 
 /// What a script says about clusters that are set up at run time.

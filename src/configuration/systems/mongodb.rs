@@ -1,5 +1,7 @@
 //! MongoDB: replica sets, and sharded clusters of them behind mongos.
 
+mod repository;
+
 use super::descriptor::{Program, System};
 use super::ensemble::{self, Doubt, Instance, Member, endpoint, entries, is_literal};
 use super::launch;
@@ -25,6 +27,7 @@ pub const SYSTEM: System = System {
     instance,
     from_container,
     from_script,
+    refine: repository::refine,
     programs: &[
         Program {
             units: &["mongod", "mongodb"],
@@ -40,27 +43,6 @@ pub const SYSTEM: System = System {
     ..System::named(NAME)
 };
 
-const OPTIONS: [&str; 19] = [
-    "replSet",
-    "port",
-    "bind_ip",
-    "bind_ip_all",
-    "dbpath",
-    "configdb",
-    "configsvr",
-    "shardsvr",
-    "nojournal",
-    "journal",
-    "oplogSize",
-    "auth",
-    "keyFile",
-    "storageEngine",
-    "fork",
-    "smallfiles",
-    "noprealloc",
-    "rest",
-    "httpinterface",
-];
 /// Bitnami's images, whose members join by themselves.
 const VARIABLES: [(&str, &str); 5] = [
     ("MONGODB_REPLICA_SET_MODE", "mode"),
@@ -114,7 +96,7 @@ fn from_container(container: &Container) -> Vec<File> {
     let is_image = images.contains(&container.image_name());
     let mut files = Vec::new();
     if let Some(mut items) = launch::daemon_options(container, &[PROCESS, "mongos"], is_image) {
-        items.retain(|item| OPTIONS.iter().any(|key| item.is(key)));
+        items.retain(repository::is_read);
         if container.image.contains("bitnami") {
             items.extend(
                 container
@@ -241,9 +223,12 @@ fn find_sets<'a>(draft: &mut Draft<'a>, servers: Vec<Instance<'a>>) -> Vec<Set<'
             .filter_map(|entry| ensemble::known(draft, host_of(entry)))
             .collect();
         let has_member = |set: &Set<'_>| {
-            set.servers
-                .iter()
-                .any(|one| named.contains(&draft.machines.of_host(one.host)))
+            set.servers.iter().any(|one| {
+                let is_local =
+                    |entry: &&Item| is_self(host_of(entry)) && Some(identity(entry).1) == one.port;
+                named.contains(&draft.machines.of_host(one.host))
+                    || !one.is_container() && listed.iter().any(is_local)
+            })
         };
         let is_anonymous = list.name.is_empty() || !is_literal(&list.name);
         let replicated = || {
@@ -286,6 +271,11 @@ fn find_sets<'a>(draft: &mut Draft<'a>, servers: Vec<Instance<'a>>) -> Vec<Set<'
         }
     }
     adopt_strays(draft, &mut sets);
+    if sets.iter().any(|set| set.servers.len() > 1) {
+        sets.retain(|set| {
+            !set.name.is_empty() || !set.servers.iter().all(|one| one.is_like_client(draft))
+        });
+    }
     sets
 }
 
@@ -329,6 +319,21 @@ impl<'a> Set<'a> {
                 .any(|list| list.get(role).is_some_and(Item::is_on))
     }
 
+    /// A README often goes on to add members for which the repository has no container or file.
+    fn drop_examples(&mut self, draft: &mut Draft<'_>) {
+        for index in (0..self.members.len()).rev() {
+            let member = &self.members[index];
+            let is_here = is_self(member.address)
+                || self.servers[0].is_container() && !member.address.contains('.');
+            if is_here && member.instance.is_none() && self.entries[index].place.source.is_readme()
+            {
+                self.members.remove(index);
+                self.entries.remove(index);
+                draft.assume_that("mongodb-examples");
+            }
+        }
+    }
+
     fn find_members(&mut self, draft: &mut Draft<'a>, origin: usize) {
         if self
             .lists
@@ -354,6 +359,9 @@ impl<'a> Set<'a> {
             .map(|entry| Member::listed(None, host_of(entry)))
             .collect();
         let rest = ensemble::pair(draft, &mut self.members, &self.servers);
+        if rest.is_empty() && self.servers.len() > 1 {
+            self.drop_examples(draft);
+        }
         let has_variables = !self.lists.iter().all(|list| is_resolved(list));
         let differ = whole
             .iter()
@@ -361,7 +369,12 @@ impl<'a> Set<'a> {
             .any(|entry| !seen.contains(&identity(entry)));
         let is_wrong = differ || ensemble::has_strangers(draft, &self.members);
         self.doubt = is_wrong.then_some(Doubt::Contradictory);
-        if !whole.is_empty() && (!has_variables || self.servers.len() <= self.members.len()) {
+        // A set that begins with one member gets the others by hand.
+        let is_seed = self.members.len() == 1 && rest.len() > 1;
+        if !whole.is_empty()
+            && !is_seed
+            && (!has_variables || self.servers.len() <= self.members.len())
+        {
             self.doubt = self
                 .doubt
                 .or((self.servers.len() > self.members.len()).then_some(Doubt::Contradictory));
@@ -373,6 +386,11 @@ impl<'a> Set<'a> {
         }
         // `rs.add()` names all members but the one that it runs on.
         let is_sure = match self.lists.is_empty() {
+            true if self.name.is_empty()
+                && (self.has_role("configsvr") || self.has_role("shardsvr")) =>
+            {
+                true
+            }
             true => rest
                 .iter()
                 .all(|one| one.get("mode").is_some() || rest.len() == 1 && one.is_container()),
@@ -505,6 +523,26 @@ impl<'a> Set<'a> {
     }
 }
 
+/// Drops the sets that a script would form from containers that do not exist.
+fn drop_absent_shards(draft: &mut Draft<'_>, sets: &mut Vec<Set<'_>>) {
+    sets.retain(|set| {
+        let mut hosts = set
+            .lists
+            .iter()
+            .flat_map(|list| list.all("members"))
+            .map(host_of);
+        let is_absent = set.servers.is_empty()
+            && !set.has_role("configsvr")
+            && hosts.all(|host| {
+                is_literal(host) && !host.contains('.') && ensemble::known(draft, host).is_none()
+            });
+        if is_absent {
+            draft.assume_about("mongodb-absent-shard", set.name);
+        }
+        !is_absent
+    });
+}
+
 fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
     let Some((origin, _)) = site.with(NAME).chain(site.with(REPLICA_SET.name)).next() else {
@@ -513,6 +551,12 @@ fn write(draft: &mut Draft<'_>) {
     let all = ensemble::instances(draft, NAME, instance).into_iter();
     let (routers, servers): (Vec<_>, Vec<_>) = all.partition(|one| one.get("configdb").is_some());
     let mut sets = find_sets(draft, servers);
+    if sets
+        .iter()
+        .any(|set| set.has_role("shardsvr") && set.servers.iter().any(Instance::is_container))
+    {
+        drop_absent_shards(draft, &mut sets);
+    }
     let mut total = 0;
     sets.retain_mut(|set| {
         if total > ensemble::MAX_MEMBERS {

@@ -2,11 +2,12 @@
 
 use super::descriptor::{Program, System};
 use super::ensemble::{self, Doubt, Instance, Member, endpoint, is_literal};
-use super::launch;
+use super::{haproxy, launch};
 use crate::configuration::container::Container;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::formats::rabbitmq::{DEFINITIONS, FORMAT, terms};
 use crate::configuration::item::Item;
+use crate::configuration::machines::is_self;
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::Source;
 use std::collections::BTreeSet;
@@ -121,8 +122,13 @@ fn set_up(commands: &[Vec<Item>]) -> Vec<Item> {
             let node = after(&["-n", "--node"])
                 .or(after(&["exec", "ssh"]))
                 .filter(|node| !node.contains(TOOLS[0]));
-            items
-                .push(item(JOIN, target).with(Vec::from_iter(node.map(|node| item("node", node)))));
+            let local = after(&["-n", "--node"]).and_then(|node| on_one_host(node, target));
+            items.push(match local {
+                Some([node, target]) => item(JOIN, &target).with(vec![item("node", &node)]),
+                None => {
+                    item(JOIN, target).with(Vec::from_iter(node.map(|node| item("node", node))))
+                }
+            });
         }
         if mentions("ha-mode") {
             items.push(item("queue_type", "mirrored"));
@@ -131,6 +137,26 @@ fn set_up(commands: &[Vec<Item>]) -> Vec<Item> {
         }
     }
     items
+}
+
+/// The full names of a node that is named without its host, and of one on the same host that it joins.
+fn on_one_host(node: &str, target: &str) -> Option<[String; 2]> {
+    let (name, host) = target.split_once('@').unwrap_or((target, ""));
+    let is_local =
+        is_self(host) || host.starts_with(['$', '`']) && host.to_lowercase().contains("hostname");
+    let host = if is_local { "localhost" } else { host };
+    (is_literal(node) && !node.contains('@') && (is_local || name != "rabbit"))
+        .then(|| [node, name].map(|name| format!("{name}@{host}")))
+}
+
+/// The machine of a node, also by the name `PROJECT_SERVICE_1` that Compose gives its container.
+fn machine_of(draft: &Draft<'_>, node: &str) -> Option<usize> {
+    ensemble::known(draft, node).or_else(|| {
+        let name = node.strip_suffix("_1").or(node.strip_suffix("-1"))?;
+        name.match_indices(['_', '-'])
+            .take(8)
+            .find_map(|(at, _)| draft.machines.find(&name[at + 1..]))
+    })
 }
 
 fn instance(file: &File) -> Option<String> {
@@ -164,7 +190,7 @@ fn peers<'a>(draft: &mut Draft<'a>, node: &Instance<'a>, joins: &[&'a Item]) -> 
     for join in joins {
         match join.get("node") {
             Some(who) if !node.is_container() => items.extend([*join, who]),
-            Some(who) if ensemble::known(draft, &who.value) == own => items.push(join),
+            Some(who) if machine_of(draft, &who.value) == own => items.push(join),
             None if !node.is_container() => items.push(join),
             _ => {}
         }
@@ -213,9 +239,19 @@ fn write(draft: &mut Draft<'_>) {
         links.extend(discovers(node).then(|| format!("discovery {}", node.text("cluster_name"))));
         linked.push((node.clone(), links));
     }
-    let clusters = ensemble::clusters(linked);
-    // Nodes are often joined by hand, which leaves no trace in their files.
-    if nodes.len() > 1 && clusters.len() == nodes.len() {
+    let mut clusters = ensemble::clusters(linked);
+    if nodes
+        .iter()
+        .filter(|one| !one.is_like_client(draft))
+        .count()
+        > 1
+    {
+        clusters.retain(|cluster| !matches!(&cluster[..], [one] if one.is_like_client(draft)));
+        nodes = clusters.concat();
+    }
+    // Nodes are often joined by hand, which leaves no trace in their files, or one example in a README.
+    let has_example = matches!(joins[..], [join] if join.place.source.is_readme());
+    if clusters.len() > 1 && clusters[usize::from(has_example)].len() == 1 {
         return write_cluster(draft, NAME, &nodes, (&setup, &joins), Some(Doubt::Unlisted));
     }
     for (index, cluster) in clusters.iter().enumerate() {
@@ -267,7 +303,11 @@ fn write_cluster<'a>(
     if first.is_container() || nodes.len() > members.len() {
         members.extend(rest.iter().map(|one| Member::of(one, "")));
     }
-    let found = ensemble::place(draft, &members, first.host);
+    let mut found = ensemble::place(draft, &members, first.host);
+    let port = first.text("listeners.tcp.default").parse().unwrap_or(5672);
+    if is_open && !first.is_container() {
+        haproxy::members::complete(draft, &mut found, port);
+    }
     let machines = ensemble::settle(draft, label, NAME, &found, doubt);
     let name = draft.name("rabbit_cluster");
     let mut protocol = draft.protocol(&name, NAME, &machines);
@@ -282,7 +322,6 @@ fn write_cluster<'a>(
     let needs = (machines.len() > 1)
         .then(|| write_queue(draft, first, setup, &machines, &running))
         .flatten();
-    let port = first.text("listeners.tcp.default").parse().unwrap_or(5672);
     draft.backends.push(Backend {
         needs,
         ..Backend::new(label, port, machines, NAME, running)

@@ -119,7 +119,8 @@ fn listed<'a>(
         let machine = draft.machines.find(who).filter(|_| !is_self(who));
         let is_there = |one: &Instance<'_>| Some(one.machine) == machine;
         let index = instances::only(rest, |one| is_there(one) && one.port == port)
-            .or_else(|| instances::only(rest, |one| is_there(one) && one.is_container));
+            .or_else(|| instances::only(rest, |one| is_there(one) && one.is_container))
+            .or_else(|| instances::published(draft, rest, who, port));
         homes.extend(machine.map(|machine| (bare(who), machine)));
         members.push(index.map(|index| rest.remove(index)));
     }
@@ -168,6 +169,34 @@ fn listed<'a>(
     members.into_iter().flatten().collect()
 }
 
+/// Appends the nodes of `--cluster add-node` to those of `create`, up to the number of known instances.
+fn add_nodes<'a>(draft: &mut Draft<'a>, listing: &mut Listing<'a>, instances: usize) {
+    let site = draft.site;
+    let commands = site.hosts.iter().flat_map(|host| host.items(SETUP.name));
+    for node in commands
+        .filter(|item| item.is("add-node"))
+        .take(MAX_INSTANCES)
+    {
+        if listing.nodes.len() >= instances
+            || listing.nodes.iter().any(|one| one.value == node.value)
+        {
+            continue;
+        }
+        let roles = &listing.master_of;
+        let mut replicas = vec![0; roles.len()];
+        roles
+            .iter()
+            .flatten()
+            .for_each(|master| replicas[*master] += 1);
+        let master = (0..roles.len())
+            .filter(|at| roles[*at].is_none())
+            .min_by_key(|at| replicas[*at]);
+        listing.master_of.push(node.get("replica").and(master));
+        listing.nodes.push(node);
+        draft.assume_that("redis-cluster-added");
+    }
+}
+
 /// The roles of a cluster whose members no file lists.
 fn unlisted(draft: &mut Draft<'_>, members: &mut Vec<Instance<'_>>) -> Vec<Option<usize>> {
     let machines: BTreeSet<usize> = members.iter().map(|one| one.machine).collect();
@@ -202,14 +231,27 @@ pub fn write<'a>(draft: &mut Draft<'a>, mut enabled: Vec<Instance<'a>>) {
         item.used("protocol.redis.on");
     }
     let (members, master_of) = match listing(draft) {
-        Some(listing) => {
-            let members = listed(draft, &listing, &mut enabled);
+        Some(mut listing) => {
+            if draft.site.with("cluster-nodes").next().is_none() {
+                add_nodes(draft, &mut listing, enabled.len());
+            }
+            let mut members = listed(draft, &listing, &mut enabled);
             if !enabled.is_empty() {
                 draft.assume_that("redis-cluster-left-out");
+            } else if members.iter().all(|one| one.is_container) {
+                // Any other list has the same containers under other addresses.
+                draft.withdraw("redis-cluster-left-out", "");
             }
             let is_spread = members.iter().any(|one| one.machine != members[0].machine);
             if is_spread && draft.withdraw("instances-on-one-machine", "redis") {
-                draft.assume_that("redis-cluster-spread");
+                // Beside `docker run`, the addresses are those of containers.
+                if listing.nodes[0].place.source.text.contains("docker run") {
+                    let host = members[0].machine;
+                    members.iter_mut().for_each(|one| one.machine = host);
+                    draft.assume_about("instances-on-one-machine", "redis");
+                } else {
+                    draft.assume_that("redis-cluster-spread");
+                }
             }
             (members, listing.master_of)
         }

@@ -1,7 +1,7 @@
 //! The settings of a Redis or Valkey container: its flags, the lines that its command or entrypoint
 //! writes to a file, and the variables of Bitnami's images.
 
-use super::script;
+use super::{script, twemproxy};
 use crate::configuration::container::{Container, words_of};
 use crate::configuration::formats::redis::{CONTAINER, OWN, REDIS, SENTINEL, SETUP};
 use crate::configuration::item::Item;
@@ -89,6 +89,7 @@ pub fn read(container: &Container) -> Vec<File> {
         facts.push(Item::at("create", "", &nodes.place).with(items));
     }
     let mut files = daemons(container);
+    files.extend(twemproxy::from_variables(container));
     files.push(container.file(&SETUP, facts));
     files.retain(|file| !file.root.items.is_empty());
     files
@@ -127,7 +128,10 @@ fn daemons(container: &Container) -> Vec<File> {
     let image: Vec<&str> = words_of(container.image_name()).collect();
     let is_image = image.iter().any(|word| ["redis", "valkey"].contains(word))
         && image.iter().all(|word| {
-            ["redis", "valkey", "stack", "server", "cluster", "sentinel"].contains(word)
+            [
+                "redis", "valkey", "stack", "server", "cluster", "sentinel", "docker", "alpine",
+            ]
+            .contains(word)
         });
     let (servers, modes) = (
         count(&["redis-server", "valkey-server"]),
@@ -184,7 +188,7 @@ fn arguments(tokens: &[Token]) -> Vec<&str> {
 }
 
 /// `--KEY VALUE`, and `KEY VALUE` at the start of a line or of an `echo`.
-fn server_settings(tokens: &[Token]) -> Vec<Item> {
+pub fn server_settings(tokens: &[Token]) -> Vec<Item> {
     let mut items = Vec::new();
     let mut is_client = false;
     for (index, token) in tokens.iter().enumerate() {

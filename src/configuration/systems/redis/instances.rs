@@ -148,6 +148,12 @@ pub fn only<'a>(all: &[Instance<'a>], test: impl Fn(&Instance<'a>) -> bool) -> O
     passing.next().filter(|_| passing.next().is_none())
 }
 
+/// The container that publishes a port of a host.
+pub fn published(draft: &Draft<'_>, all: &[Instance<'_>], who: &str, port: u16) -> Option<usize> {
+    let machine = draft.machines.behind_port(who, port)?;
+    only(all, |one| one.is_container && one.machine == machine)
+}
+
 /// The instance at an address in a file of `host`, if its machine or its port identifies it.
 pub fn find(draft: &Draft<'_>, all: &[Instance<'_>], address: &str, host: usize) -> Option<usize> {
     let (who, port) = endpoint(address);
@@ -161,6 +167,7 @@ pub fn find(draft: &Draft<'_>, all: &[Instance<'_>], address: &str, host: usize)
     only(all, |one| is_there(one) && one.port == port)
         .or_else(|| only(all, |one| announces(one) && one.port == port))
         // A container may be addressed by a published port.
+        .or_else(|| published(draft, all, who, port).filter(|_| !is_self(who)))
         .or_else(|| {
             only(all, |one| {
                 is_there(one) && one.is_container && !is_self(who)

@@ -5,11 +5,14 @@ mod cluster;
 mod container;
 mod instances;
 mod replication;
+mod repository;
 mod script;
 mod sentinel;
+mod twemproxy;
 
 use super::descriptor::{Aliases, Program, System};
 use crate::configuration::draft::Draft;
+use crate::configuration::intake::is_in_etc;
 use crate::configuration::item::Item;
 use crate::configuration::machines::alias;
 use crate::configuration::site::{File, Host};
@@ -21,6 +24,7 @@ pub const SYSTEM: System = System {
     instance,
     from_container: container::read,
     from_script: script::read,
+    refine: repository::refine,
     own_names,
     aliases: Aliases {
         rank: 50,
@@ -40,6 +44,11 @@ pub const SYSTEM: System = System {
             start: "300ms",
             ..Program::named("redis_sentinel")
         },
+        Program {
+            units: &["nutcracker", twemproxy::NAME],
+            start: "300ms",
+            ..Program::named(twemproxy::NAME)
+        },
     ],
     ..System::named("redis")
 };
@@ -55,8 +64,27 @@ fn write(draft: &mut Draft<'_>) {
     {
         others.retain(|one| one.is_container);
     }
-    let replication = Replication::new(draft, others, sentinels);
-    sentinel::write(draft, replication);
+    let is_original = |one: &instances::Instance<'_>| {
+        !one.is_container
+            && one.replica_of().is_none()
+            && one
+                .files
+                .iter()
+                .all(|root| repository::is_stock(root) && !is_in_etc(&root.place.source.path))
+    };
+    if clustered.len() > 2
+        && sentinels.is_empty()
+        && !others.is_empty()
+        && others.iter().all(is_original)
+    {
+        others.clear();
+        draft.assume_that("redis-cluster-original");
+    }
+    let mut replication = Replication::new(draft, others, sentinels);
+    let pools = twemproxy::read(draft, &mut replication);
+    replication.adopt_strays(draft);
+    sentinel::write(draft, &mut replication);
+    twemproxy::write(draft, &replication, pools);
     cluster::write(draft, clustered);
 }
 

@@ -19,6 +19,8 @@ pub struct Group<'a> {
     pub settings: Vec<&'a Item>,
     /// Whether its master or replicas were chosen without evidence.
     pub is_guessed: bool,
+    /// Whether a proxy stores a part of its keys there.
+    pub is_shard: bool,
 }
 
 /// The servers outside a Redis Cluster, and the Sentinels.
@@ -58,8 +60,39 @@ impl<'a> Replication<'a> {
             group.replicas.extend((server != master).then_some(server));
             group.is_guessed |= all.guessed.contains(&server);
         }
-        all.adopt_strays(draft);
+        all.adopt_sentinels(draft);
         all
+    }
+
+    /// Marks the group of a server as a shard, and returns its master.
+    pub fn shard(&mut self, server: usize) -> usize {
+        let master = self.root(server);
+        self.groups.entry(master).or_default().is_shard = true;
+        master
+    }
+
+    /// Many images write sentinel.conf at startup. Beside a single replicated master, they monitor that.
+    fn adopt_sentinels(&mut self, draft: &mut Draft<'_>) {
+        for (index, sentinel) in self.sentinels.iter().enumerate() {
+            if self
+                .groups
+                .values()
+                .any(|group| group.sentinels.contains(&index))
+            {
+                continue;
+            }
+            let mut replicated = self
+                .groups
+                .values_mut()
+                .filter(|group| !group.replicas.is_empty());
+            match (replicated.next(), replicated.next()) {
+                (Some(group), None) if sentinel.is_container => {
+                    group.sentinels.insert(index);
+                    draft.assume_that("redis-sentinel-implied");
+                }
+                _ => draft.assume_that("redis-sentinel-unread"),
+            }
+        }
     }
 
     /// Instances with different ports that reach each other only by loopback share a machine.
@@ -186,9 +219,6 @@ impl<'a> Replication<'a> {
                 .extend(&section.items);
         }
         masters.retain(|_, settings| settings.iter().any(|item| item.is("monitor")));
-        if masters.is_empty() {
-            draft.assume_that("redis-sentinel-unread");
-        }
         for settings in masters.into_values() {
             if self.servers.len().max(self.sentinels.len()) + settings.len() > MAX_INSTANCES {
                 return draft.assume_about("redis-limit", MAX_INSTANCES);
@@ -219,7 +249,7 @@ impl<'a> Replication<'a> {
     }
 
     /// Servers without `replicaof` beside a single monitored master were probably attached at run time.
-    fn adopt_strays(&mut self, draft: &Draft<'_>) {
+    pub fn adopt_strays(&mut self, draft: &Draft<'_>) {
         let mut monitored = self
             .groups
             .iter()
@@ -235,7 +265,7 @@ impl<'a> Replication<'a> {
                 .any(|other| other.machine == one.machine);
             let is_likely =
                 group.replicas.is_empty() || has_sentinel || one.is_called(draft, &REPLICA_NAMES);
-            **index != master && own.replicas.is_empty() && is_likely
+            **index != master && own.replicas.is_empty() && !own.is_shard && is_likely
         };
         let strays: Vec<usize> = self
             .groups
@@ -250,8 +280,8 @@ impl<'a> Replication<'a> {
     }
 }
 
-/// The instance of a `known-replica` or `known-sentinel` line, which is none of `except`.
-fn recorded(
+/// The instance at the address in a line such as `known-replica`, which is none of `except`.
+pub fn recorded(
     draft: &mut Draft<'_>,
     all: &mut Vec<Instance<'_>>,
     item: &Item,

@@ -28,7 +28,11 @@ pub fn facts(tokens: &[Token]) -> Vec<Item> {
     let is_client = |token: &Token| CLIENTS.iter().any(|client| token.text.contains(client));
     let calls = commands.filter(|command| command.iter().any(is_client));
     calls
-        .filter_map(|command| create(command).or_else(|| replica_of(command)))
+        .filter_map(|command| {
+            create(command)
+                .or_else(|| add_node(command))
+                .or_else(|| replica_of(command))
+        })
         .collect()
 }
 
@@ -58,6 +62,17 @@ fn create(command: &[Token]) -> Option<Item> {
     let is_complete = items.len() >= 3 && items.iter().all(|node| tokens::is_host(&node.value));
     items.extend(replicas.or_else(|| is_complete.then(|| Item::at("replicas", "0", &place))));
     Some(Item::at("create", "", &place).with(items))
+}
+
+fn add_node(command: &[Token]) -> Option<Item> {
+    let start = command.iter().position(|token| token.is(&["add-node"]))?;
+    let is_node = |pair: &&[Token]| !pair[0].is(&["-a", "--pass"]) && pair[1].text.contains(':');
+    let node = &command[start..].windows(2).find(is_node)?[1];
+    let flag = command
+        .iter()
+        .find(|token| token.is(&["--cluster-slave", "--cluster-replica", "--slave"]));
+    let role = flag.map(|flag| Item::at("replica", "true", &flag.place));
+    tokens::is_host(&node.text).then(|| node.item("add-node").with(Vec::from_iter(role)))
 }
 
 fn replica_of(command: &[Token]) -> Option<Item> {

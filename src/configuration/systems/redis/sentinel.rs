@@ -3,13 +3,16 @@
 use super::instances::{self, Instance};
 use super::replication::{Group, Replication};
 use crate::configuration::draft::{Backend, Draft, Part, quoted};
+use crate::configuration::systems::haproxy;
 use std::collections::BTreeSet;
 
 const SENTINEL: &str = "redis_sentinel";
 
-pub fn write(draft: &mut Draft<'_>, mut all: Replication<'_>) {
-    split_machines(draft, &mut all);
-    let is_single = |group: &Group<'_>| group.replicas.is_empty() && group.sentinels.is_empty();
+pub fn write(draft: &mut Draft<'_>, all: &mut Replication<'_>) {
+    split_machines(draft, all);
+    let is_single = |group: &Group<'_>| {
+        group.replicas.is_empty() && group.sentinels.is_empty() && !group.is_shard
+    };
     let mut groups: Vec<_> = all.groups.iter().collect();
     // A container that replicates nothing is an application's cache, not a cluster.
     groups.retain(|(master, group)| !is_single(group) || !all.servers[**master].is_container);
@@ -70,6 +73,15 @@ fn members(
         .flatten();
     if let Some(stated) = stated.filter(|stated| !stated.is_empty()) {
         machines = stated;
+    } else if is_first
+        && !group.sentinels.is_empty()
+        && servers.iter().all(|one| !one.is_container)
+        && haproxy::members::complete(draft, &mut machines, servers[0].port)
+    {
+        draft.assume_that("redis-balanced");
+        machines
+            .iter()
+            .for_each(|machine| draft.mark_guessed(*machine, process));
     } else if machines.len() == 1 && !group.sentinels.is_empty() {
         draft.assume_that("redis-replica");
     } else if group.is_guessed {
@@ -116,10 +128,14 @@ fn monitored(
     sentinels: &[&Instance<'_>],
 ) {
     let setting = |key: &str| group.settings.iter().copied().rfind(|item| item.is(key));
-    let found: Vec<usize> = sentinels.iter().map(|one| one.machine).collect();
+    let mut found: Vec<usize> = sentinels.iter().map(|one| one.machine).collect();
+    if draft.assumes("redis-balanced") && found.iter().eq(servers.iter().map(|one| &one.machine)) {
+        found.clone_from(&backend.machines);
+    }
     let stated = draft.stated_members("sentinel", &found);
     // A single file is often the one that every host gets.
-    let is_doubtful = stated.is_none() && matches!(sentinels, [one] if !one.is_container);
+    let is_doubtful =
+        stated.is_none() && found.len() == 1 && matches!(sentinels, [one] if !one.is_container);
     let is_stated = stated.is_some();
     let voters = stated.unwrap_or(found);
     draft.process(SENTINEL, &voters);
