@@ -46,6 +46,7 @@ pub(crate) fn site(
     intake.files.extend(site_wide);
     includes::report_missing(&mut intake);
     unread::report(&mut intake, &deployment.names);
+    super::systems::add_evidence(&mut intake);
     let site = Site::by_host(intake.files, intake.left_out);
     (site, intake.assumptions, deployment.runs, intake.declared)
 }

@@ -66,7 +66,7 @@ pub struct Format {
 }
 
 /// The first that fits is the one, so those that are sure come first.
-pub const FORMATS: [&Format; 48] = [
+pub const FORMATS: [&Format; 50] = [
     &kubeadm::FORMAT,
     &kubernetes::FORMAT,
     &pacemaker::CIB,
@@ -92,6 +92,8 @@ pub const FORMATS: [&Format; 48] = [
     &proxysql::FORMAT,
     &patroni::FORMAT,
     &maxscale::FORMAT,
+    &patroni::VIP_MANAGER,
+    &postgresql::PGBOUNCER,
     &postgresql::PGPOOL,
     &postgresql::REPMGR,
     &postgresql::SERVER,

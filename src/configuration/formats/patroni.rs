@@ -1,4 +1,4 @@
-//! `patroni.yml`.
+//! `patroni.yml` and `vip-manager.yml`.
 
 use super::{Format, Looks};
 use crate::configuration::amount::Unit;
@@ -25,4 +25,13 @@ pub const FORMAT: Format = Format {
         ("safety_margin", Unit::Seconds),
         ("wal_sender_timeout", Unit::Milliseconds),
     ],
+};
+
+pub(crate) const VIP_MANAGER: Format = Format {
+    name: "vip-manager",
+    says: "vip-manager configuration",
+    is: |looks: &Looks<'_>| looks.key(&["trigger-key", "dcs-type"]) && looks.key(&["ip"]),
+    read: yaml::read,
+    apart: true,
+    times: &[],
 };

@@ -1,4 +1,4 @@
-//! postgresql.conf, and repmgr.conf and pgpool.conf, which are written alike.
+//! postgresql.conf, repmgr.conf, pgpool.conf and pgbouncer.ini.
 
 use super::{Format, Looks, Reading};
 use crate::configuration::amount::Unit;
@@ -49,6 +49,36 @@ pub const REPMGR: Format = Format {
 
 /// Marks a host on which a playbook registers a witness.
 pub(crate) const WITNESS: Format = Format::derived("repmgr-witness", "repmgr setup commands");
+
+pub(crate) const EVIDENCE: Format =
+    Format::derived("postgresql-hints", "hints about PostgreSQL servers");
+
+pub(crate) const PGBOUNCER: Format = Format {
+    name: "pgbouncer",
+    says: "PgBouncer configuration",
+    // An inventory may have groups with the names of both sections.
+    is: |looks: &Looks<'_>| {
+        looks.directive(&["[pgbouncer]"])
+            && looks.any(&["listen_addr", "listen_port", "pool_mode", "auth_type"])
+    },
+    read: |source| {
+        options::read(
+            source,
+            &Dialect {
+                comments: &['#', ';'],
+                separators: &['='],
+                ..Dialect::default()
+            },
+        )
+    },
+    apart: true,
+    times: &[
+        ("server_login_retry", Unit::Seconds),
+        ("server_connect_timeout", Unit::Seconds),
+        ("query_timeout", Unit::Seconds),
+        ("tcp_user_timeout", Unit::Milliseconds),
+    ],
+};
 
 pub const PGPOOL: Format = Format {
     name: "pgpool",

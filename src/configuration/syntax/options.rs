@@ -53,8 +53,8 @@ pub fn read(source: &Arc<Source>, dialect: &Dialect) -> (Vec<Item>, Vec<Problem>
             is_inside = true;
             continue;
         }
-        // `!include PATH`
-        let separators: &[char] = if line.starts_with('!') {
+        // `!include PATH`, `%include PATH`
+        let separators: &[char] = if line.starts_with('!') || line.starts_with("%include ") {
             &[' ', '\t']
         } else {
             dialect.separators

@@ -17,6 +17,8 @@ pub struct System {
     pub prepare: fn(&mut Draft<'_>),
     /// Writes its tables into the scenario, if the files show it.
     pub write: fn(&mut Draft<'_>),
+    /// Adds what depends on the balancers and virtual IPs, after all systems are written.
+    pub finish: fn(&mut Draft<'_>),
     pub programs: &'static [Program],
     /// Systems that it runs itself: where it was found, their own importers are skipped.
     pub supersedes: &'static [&'static str],
@@ -37,6 +39,8 @@ pub struct System {
     pub site_wide: fn(&mut Intake<'_>) -> Vec<File>,
     /// Corrects its files that have no host yet, by what the rest of a repository says.
     pub refine: fn(&mut Intake<'_>),
+    /// Hints about its members in any file, collected after all files have their hosts.
+    pub evidence: fn(&Intake<'_>) -> Vec<File>,
     /// The nodes on which a health check script passes, as a set expression, if it asks this system.
     pub check_script: fn(&mut Draft<'_>, &Script<'_>) -> Option<String>,
     /// A section with those that it inherits settings from, given the top level of its file.
@@ -52,6 +56,7 @@ impl System {
             name,
             prepare: |_| {},
             write: |_| {},
+            finish: |_| {},
             programs: &[],
             supersedes: &[],
             shares_disks: false,
@@ -65,6 +70,7 @@ impl System {
             from_script: |_| Vec::new(),
             site_wide: |_| Vec::new(),
             refine: |_| {},
+            evidence: |_| Vec::new(),
             check_script: |_, _| None,
             inherited: None,
         }

@@ -48,9 +48,14 @@ pub fn write(draft: &mut Draft<'_>) {
             draft.assume_about("proxy-as-entry", name);
         }
         let needs = &mut draft.backends[index].needs;
-        let others = needs.take().map(|one| one + " and ").unwrap_or_default();
-        *needs = Some(format!("{others}({})", ways.join(" or ")));
+        require(needs, &format!("({})", ways.join(" or ")));
     }
+}
+
+/// Adds a condition to those of a service.
+pub fn require(needs: &mut Option<String>, condition: &str) {
+    let others = needs.take().map(|one| one + " and ").unwrap_or_default();
+    *needs = Some(others + condition);
 }
 
 /// Whether a container is a proxy that is not known to lead elsewhere, or publishes the port of a system.

@@ -69,6 +69,7 @@ const SYSTEMS: &[&System] = &[
     &patroni::SYSTEM,
     &postgresql::SYSTEM,
     &postgresql::pgpool::SYSTEM,
+    &postgresql::pgbouncer::SYSTEM,
     &kubernetes::SYSTEM,
     &gluster::SYSTEM,
     &slurm::SYSTEM,
@@ -92,6 +93,7 @@ pub fn write(draft: &mut Draft<'_>) {
             (system.write)(draft);
         }
     }
+    SYSTEMS.iter().for_each(|system| (system.finish)(draft));
     entries::write(draft);
     containers::write(draft);
     services::write(draft);
@@ -138,6 +140,14 @@ pub fn site_wide(intake: &mut Intake<'_>) -> Vec<File> {
 /// Corrects the files that have no host yet.
 pub fn refine(intake: &mut Intake<'_>) {
     SYSTEMS.iter().for_each(|system| (system.refine)(intake));
+}
+
+/// Adds the hints about members that are in no daemon's file.
+pub fn add_evidence(intake: &mut Intake<'_>) {
+    for system in SYSTEMS {
+        let files = (system.evidence)(intake);
+        intake.files.extend(files);
+    }
 }
 
 /// What a script says about clusters that are set up at run time.

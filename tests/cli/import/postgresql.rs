@@ -195,3 +195,207 @@ fn variables_do_not_put_patroni_into_the_official_image() {
         assert_eq!(case.findings().contains(&"Q1326"), is_missing);
     }
 }
+
+/// The file of the Patroni member `pgN`, which also runs one of three etcd members.
+fn member(n: usize) -> (String, String) {
+    let text = format!(
+        "scope: s\nname: pg{n}\npostgresql:\n  connect_address: 10.0.0.{n}:5432\netcd3:\n  hosts: 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379\n"
+    );
+    (format!("pg{n}/patroni.yml"), text)
+}
+
+fn members_with(name: &str, count: usize, others: &[(&str, &str)]) -> Case {
+    let others = others
+        .iter()
+        .map(|(path, text)| (path.to_string(), text.to_string()));
+    Case::of(name, &Vec::from_iter((1..=count).map(member).chain(others)))
+}
+
+/// The condition of the only service.
+fn condition(case: &Case) -> String {
+    let scenario = case.scenario();
+    let services = scenario["service"].as_object().expect("services");
+    assert_eq!(services.len(), 1, "{services:?}");
+    services
+        .values()
+        .filter_map(|one| one["up"].as_str())
+        .collect()
+}
+
+fn pooler(target: &str) -> String {
+    format!(
+        "[databases]\napp = {target} password=Sesame77\n[pgbouncer]\nlisten_port = 6432\nserver_login_retry = 3\n"
+    )
+}
+
+fn balancer(port: u16) -> String {
+    let servers = (1..=3).map(|n| format!("  server pg{n} 10.0.0.{n}:{port} check port 8008\n"));
+    format!(
+        "defaults\n  mode tcp\nlisten rw\n  bind *:5000\n  option httpchk /primary\n{}",
+        String::from_iter(servers)
+    )
+}
+
+#[test]
+fn a_local_pgbouncer_is_needed_only_if_haproxy_uses_its_port() {
+    for (port, is_needed) in [(6432, true), (5432, false)] {
+        let case = members_with(
+            &format!("pooler-{port}"),
+            3,
+            &[
+                ("lb1/haproxy.cfg", &balancer(port)),
+                ("pgbouncer.ini", &pooler("host = localhost")),
+            ],
+        );
+        assert_eq!(case.running("pgbouncer"), ["pg1", "pg2", "pg3"]);
+        assert_eq!(condition(&case).contains("proc.pgbouncer"), is_needed);
+        assert_eq!(case.guesses().is_empty(), is_needed);
+        assert!(!case.json.to_string().contains("Sesame77"));
+    }
+}
+
+#[test]
+fn pgbouncer_in_front_of_haproxy_is_needed() {
+    let case = members_with(
+        "pooler-front",
+        3,
+        &[
+            ("lb1/etc/haproxy.cfg", &balancer(5432)),
+            ("app1/etc/pgbouncer.ini", &pooler("host=lb1 port=5000")),
+        ],
+    );
+    assert!(
+        condition(&case.with(&["--strict"]))
+            .ends_with("any(proc.pgbouncer & {app1} & net.clients)")
+    );
+}
+
+#[test]
+fn pgbouncer_with_a_fixed_server_is_a_guess() {
+    let case = members_with(
+        "pooler-fixed",
+        3,
+        &[("app1/etc/pgbouncer.ini", &pooler("host=10.0.0.2"))],
+    );
+    assert_eq!(case.guesses(), ["pgbouncer-fixed-server"]);
+    assert_eq!(
+        case.scenario()["protocol"]["pooler"]["server_login_retry"],
+        "3s"
+    );
+}
+
+#[test]
+fn pgbouncer_containers_behind_haproxy_need_their_own_servers() {
+    let case = Case::stored("pgbouncer-sidecars");
+    assert_eq!(case.running("patroni"), ["pg1", "pg2"]);
+    assert!(
+        condition(&case).contains("{pool2} & net.clients) and any({pg2} & postgresql.writable)")
+    );
+}
+
+#[test]
+fn one_patroni_file_gets_its_peers_from_other_lists() {
+    for (name, text, count) in [
+        (
+            "README.md",
+            "| pg1 | 10.0.0.1 | Leader | running |\n| pg2 | 10.0.0.2 | Replica | streaming |\n",
+            2,
+        ),
+        ("hosts", "10.0.0.1 pg1\n10.0.0.2 pg2\n10.0.0.3 arbiter\n", 2),
+        (
+            "pg_hba.conf",
+            "host replication r 10.0.0.1/32 md5\nhost replication r 10.0.0.2/32 md5\nhost replication r 10.0.1.0/24 md5\n",
+            2,
+        ),
+        ("notes.md", "Only the list of etcd is left.\n", 3),
+    ] {
+        let case = members_with(&format!("peers-{name}"), 1, &[(name, text)]);
+        assert_eq!(
+            (case.running("patroni").len(), case.machines().len()),
+            (count, 3),
+            "{name}"
+        );
+        assert_eq!(case.guesses(), ["patroni-members-from"]);
+    }
+}
+
+#[test]
+fn an_address_without_etcd_is_a_guess() {
+    let case = members_with(
+        "etcd-elsewhere",
+        3,
+        &[(
+            "dcs1/etc/default/etcd",
+            "ETCD_NAME=dcs1\nETCD_INITIAL_CLUSTER=dcs1=http://10.0.0.9:2380\n",
+        )],
+    );
+    assert!(case.guesses().contains(&"patroni-store-elsewhere"));
+}
+
+#[test]
+fn the_leader_needs_vip_manager() {
+    let case = members_with(
+        "vip-manager",
+        3,
+        &[(
+            "vip-manager.yml",
+            "trigger-key: /service/s/leader\nip: 10.0.0.9\n",
+        )],
+    );
+    assert!(
+        condition(&case.with(&["--strict"])).ends_with("any(proc.vip_manager & postgresql.leader)")
+    );
+}
+
+#[test]
+fn haproxy_without_a_file_leads_to_patroni() {
+    let text = "services:\n  haproxy: {image: patroni, command: haproxy}\n  a: {image: patroni}\n  b: {image: patroni}\n";
+    let case = Case::of("patroni-confd", &[("compose.yml", text)]);
+    assert_eq!(case.running("patroni"), ["a", "b"]);
+    assert!(condition(&case).contains("proc.haproxy"));
+}
+
+#[test]
+fn a_base_backup_in_a_readme_names_the_primary() {
+    let text = "services:\n  db1: {image: postgres}\n  db2: {image: postgres}\n  reports: {image: postgres}\n";
+    let case = Case::of(
+        "cloned",
+        &[
+            ("compose.yml", text),
+            ("README.md", "pg_basebackup -h db2 -R -D /data\n"),
+        ],
+    );
+    assert_eq!(
+        case.scenario()["protocol"]["postgresql"]["on"],
+        serde_json::json!(["db2", "db1"])
+    );
+}
+
+#[test]
+fn a_script_names_the_witness() {
+    let node = |n| {
+        (
+            format!("n{n}/repmgr.conf"),
+            format!("node_id={n}\nconninfo='host=n{n}'\nfailover=automatic\n"),
+        )
+    };
+    let script = ("setup.sh".to_owned(), "WITNESS_HOST=\"n2\"\n".to_owned());
+    let case = Case::of("witness-variable", &[node(1), node(2), node(3), script]);
+    assert_eq!(case.scenario()["protocol"]["postgresql"]["witness"], "{n2}");
+}
+
+#[test]
+fn the_virtual_ip_of_pgpool_needs_a_quorum() {
+    for (half, quorum) in [("off", 2), ("on", 1)] {
+        let text = format!(
+            "backend_hostname0 = 'a'\nbackend_hostname1 = 'b'\nuse_watchdog = on\nhostname0 = 'a'\nhostname1 = 'b'\ndelegate_IP = '10.0.0.9'\nenable_consensus_with_half_votes = {half}\n"
+        );
+        let case = Case::of(&format!("watchdog-{half}"), &[("pgpool.conf", text)]);
+        assert_eq!(case.machines(), ["a", "b"]);
+        let up = condition(&case);
+        assert!(
+            up.starts_with("any(delegate_ip & ") && up.ends_with(&format!(">= {quorum}")),
+            "{up}"
+        );
+    }
+}

@@ -6,14 +6,16 @@ use super::{etcd, postgresql};
 use crate::configuration::amount;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
-use crate::configuration::machines::{is_self, port_of};
+use crate::configuration::machines::{is_distinctive, port_of};
 use crate::configuration::site::{File, Host};
 use std::collections::BTreeMap;
 
 mod container;
+mod entry;
 
 pub const SYSTEM: System = System {
     write,
+    finish: entry::write,
     supersedes: &["postgresql"],
     own_names,
     instance,
@@ -104,6 +106,14 @@ fn write(draft: &mut Draft<'_>) {
     }
 }
 
+/// Whether an address is to be filled in, as in `x.x.x.x:5432` or `NODE_IP:5432`.
+fn is_blank(address: &str) -> bool {
+    let address = address.to_lowercase();
+    ["x.x", "xxx", ".x:", "_ip", "-ip:", "ip_", "your"]
+        .iter()
+        .any(|mark| address.contains(mark))
+}
+
 /// The machines of the members on `hosts`, and of those that only HAProxy names.
 fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> {
     let site = draft.site;
@@ -114,7 +124,7 @@ fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> 
     let has_address = |at: &usize| {
         own_names(&site.hosts[*at])
             .iter()
-            .any(|name| port_of(name).is_some() && !is_self(name) && !name.contains(['$', '{']))
+            .any(|name| port_of(name).is_some() && is_distinctive(name) && !is_blank(name))
     };
     let unnamed: Vec<usize> = hosts
         .iter()
@@ -164,11 +174,35 @@ fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> 
     } else if machines.len() == 1 && is_only && are_containers {
         draft.assume_that("patroni-alone");
     } else if machines.len() == 1 && is_only {
-        draft.assume_that("patroni-replica");
-        let replica = draft.machines.invent("replica");
-        draft.mark_guessed(replica, "patroni");
-        draft.mark_guessed(replica, "postgres");
-        machines.push(replica);
+        return guess_members(draft, hosts[0], machines[0]);
+    }
+    machines
+}
+
+/// The members of a cluster of which one file is known.
+fn guess_members(draft: &mut Draft<'_>, host: usize, own: usize) -> Vec<usize> {
+    let section = store_section(draft, draft.host(host));
+    let known = draft
+        .backends
+        .iter()
+        .find(|one| section.starts_with(&one.process));
+    let store = known
+        .map(|one| one.machines.clone())
+        .unwrap_or_else(|| asked_servers(draft, section, &[host]));
+    let names = own_names(draft.host(host));
+    let machines = match postgresql::evidence::members(draft, host, &names, &store) {
+        Some((machines, kind)) => {
+            draft.assume_about("patroni-members-from", kind);
+            machines
+        }
+        None => {
+            draft.assume_that("patroni-replica");
+            vec![own, draft.machines.invent("replica")]
+        }
+    };
+    for machine in machines.iter().filter(|one| **one != own) {
+        draft.mark_guessed(*machine, "patroni");
+        draft.mark_guessed(*machine, "postgres");
     }
     machines
 }
@@ -278,9 +312,9 @@ fn store_section(draft: &Draft<'_>, host: &Host) -> &'static str {
     named.or(known).unwrap_or("etcd")
 }
 
-/// The signal of the store that these hosts ask. It is written unless its own files have done that.
-fn write_store(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> String {
-    let (site, program) = (draft.site, section.trim_end_matches('3'));
+/// The servers of the store that these hosts name.
+fn asked_servers(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> Vec<usize> {
+    let site = draft.site;
     let mut asked = Vec::new();
     for place in hosts {
         let said = site.hosts[*place]
@@ -294,6 +328,26 @@ fn write_store(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> String 
     }
     asked.sort_unstable();
     asked.dedup();
+    asked
+}
+
+/// Whether these machines have files, none of which is of etcd or of a proxy that may lead to it.
+fn lack_etcd(draft: &Draft<'_>, machines: &[usize]) -> bool {
+    let lacks = |host: usize| {
+        ["etcd", "haproxy"]
+            .iter()
+            .all(|format| draft.host(host).of(format).next().is_none())
+    };
+    !machines.is_empty()
+        && machines
+            .iter()
+            .all(|one| draft.machines.get(*one).host.is_some_and(lacks))
+}
+
+/// The signal of the store that these hosts ask. It is written unless its own files have done that.
+fn write_store(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> String {
+    let (site, program) = (draft.site, section.trim_end_matches('3'));
+    let mut asked = asked_servers(draft, section, hosts);
     let mut known = draft.backends.iter().filter(|one| one.process == program);
     let exact = known
         .clone()
@@ -305,6 +359,7 @@ fn write_store(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> String 
             > exact
                 .or(known.clone().next())
                 .map_or(0, |one| one.machines.len());
+    let is_astray = program == "etcd" && exact.is_none() && lack_etcd(draft, &asked);
     // Only the client of etcd discovers other members, and `use_proxies` turns that off.
     let keeps_to_list = |at: &usize| {
         let proxies = site.hosts[*at].setting("patroni", &[section, "use_proxies"]);
@@ -320,7 +375,14 @@ fn write_store(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> String 
         .or(known.next().filter(|_| is_described))
         .map(|one| one.writes.clone())
     {
-        if is_doubtful && draft.stated_members(program, &[]).is_none() {
+        if is_astray && draft.stated_members(program, &[]).is_none() {
+            let names = Vec::from_iter(
+                asked
+                    .iter()
+                    .map(|one| draft.machines.get(*one).name.clone()),
+            );
+            draft.assume_about("patroni-store-elsewhere", names.join(", "));
+        } else if is_doubtful && draft.stated_members(program, &[]).is_none() {
             draft.assume_that("etcd-members");
         }
         if is_limited {
@@ -541,7 +603,14 @@ fn servers(draft: &mut Draft<'_>, unnamed: &[usize]) -> Vec<usize> {
             .items("haproxy")
             .flat_map(|section| section.all("server"));
         let servers = servers.filter(|server| {
-            server.value.ends_with(":5432") || server.text("port") == Some("8008")
+            let host = draft
+                .machines
+                .find(&server.value)
+                .and_then(|one| draft.machines.get(one).host);
+            let has = |format| host.is_some_and(|at| site.hosts[at].of(format).next().is_some());
+            (matches!(port_of(&server.value), Some(5432 | 6432))
+                || server.text("port") == Some("8008"))
+                && (has("patroni") || !has("pgbouncer") && !has("pgpool"))
         });
         let mut seen = std::collections::BTreeSet::new();
         let addresses: Vec<&str> = servers
@@ -573,6 +642,7 @@ fn own_names(host: &Host) -> Vec<&str> {
     paths
         .iter()
         .filter_map(|path| Some(host.setting("patroni", path)?.value.as_str()))
+        .filter(|name| !name.to_lowercase().contains("x.x"))
         .collect()
 }
 

@@ -1,6 +1,6 @@
 //! Which PostgreSQL servers replicate from each other.
 
-use super::pgpool;
+use super::{evidence, pgpool};
 use crate::configuration::draft::Draft;
 use crate::configuration::formats::postgresql::WITNESS;
 use crate::configuration::item::Item;
@@ -86,13 +86,32 @@ fn is_witness(host: &Host) -> bool {
         host.setting("repmgr", &[key])
             .is_some_and(|item| item.value.contains("witness"))
     };
-    says("type") || says("node_name") || host.of(WITNESS.name).next().is_some()
+    says("type")
+        || says("node_name")
+        || host.name.contains("witness") && host.of("repmgr").next().is_some()
+        || host.of(WITNESS.name).next().is_some()
 }
 
 fn has_standby_name(host: &Host) -> bool {
     ["replica", "standby", "slave", "secondary"]
         .iter()
         .any(|word| host.name.contains(word))
+}
+
+/// The groups of servers that share a pool of HAProxy.
+fn balanced(draft: &Draft<'_>, servers: &[(usize, usize)]) -> Vec<Vec<usize>> {
+    let sections = draft
+        .site
+        .hosts
+        .iter()
+        .flat_map(|host| host.items("haproxy"));
+    let pools = sections.map(|section| {
+        let listed = section
+            .all("server")
+            .filter_map(|one| draft.machines.find(&one.value));
+        Vec::from_iter(listed.filter(|one| servers.iter().any(|(_, server)| server == one)))
+    });
+    pools.filter(|pool| pool.len() > 1).collect()
 }
 
 pub fn find(draft: &mut Draft<'_>) -> Vec<Cluster> {
@@ -162,9 +181,30 @@ pub fn find(draft: &mut Draft<'_>) -> Vec<Cluster> {
         }
     }
     connect(&mut groups, managed);
+    if groups.is_empty() && proxies.is_empty() {
+        for servers in balanced(draft, &own) {
+            connect(&mut groups, servers);
+        }
+    }
     for (_, servers) in &proxies {
         connect(&mut groups, servers.clone());
     }
+    // A README or a script on the host may clone the standbys, without saying which they are.
+    let origins = evidence::named(draft, "origin");
+    if sources.is_empty()
+        && let Some(&(origin, source)) = own.iter().find(|(_, one)| origins.first() == Some(one))
+    {
+        let stem = |at: usize| evidence::stem(&site.hosts[at].name);
+        let copies = own.iter().filter(|(at, _)| {
+            own.len() == 2 || stem(*at) == stem(origin) || has_standby_name(&site.hosts[*at])
+        });
+        let copies = Vec::from_iter(copies.map(|(_, one)| *one));
+        if copies.len() > 1 {
+            sources.push(source);
+            connect(&mut groups, copies);
+        }
+    }
+    let named_witnesses = evidence::named(draft, "witness");
     // Containers that nothing links are separate databases, unless their names say otherwise.
     let mut loose: Vec<(usize, usize)> = own
         .iter()
@@ -194,8 +234,9 @@ pub fn find(draft: &mut Draft<'_>) -> Vec<Cluster> {
         host_of(machine).is_some_and(|at| test(&site.hosts[at]))
     };
     let clusters = groups.into_iter().map(|group| {
-        let (witnesses, mut machines): (Vec<usize>, Vec<usize>) =
-            group.iter().partition(|one| is(one, is_witness));
+        let (witnesses, mut machines): (Vec<usize>, Vec<usize>) = group
+            .iter()
+            .partition(|one| is(one, is_witness) || named_witnesses.contains(one));
         machines.sort_by_key(|one| {
             (
                 standbys.contains(one),

@@ -65,7 +65,12 @@ pub fn files(container: &Container) -> Vec<File> {
     let is_server = has(SERVER.name)
         || container.variable("REPMGR_NODE_NAME").is_some()
         || images.iter().any(|name| container.runs(name));
-    if is_managed || !is_server || container.runs("pgpool") || container.is_other_than("postgres") {
+    if is_managed
+        || !is_server
+        || container.runs("pgpool")
+        || container.image_name().contains("pgbouncer")
+        || container.is_other_than("postgres")
+    {
         return Vec::new();
     }
     let commands = container.commands();

@@ -9,6 +9,8 @@ use crate::scenario::standby_names::StandbyNames;
 
 mod clusters;
 mod container;
+pub mod evidence;
+pub mod pgbouncer;
 pub mod pgpool;
 mod repmgr;
 
@@ -21,6 +23,7 @@ pub const SYSTEM: System = System {
     instance,
     from_container: container::files,
     from_script: repmgr::witness,
+    evidence: evidence::collect,
     programs: &[
         Program {
             port: Some(5432),
@@ -117,7 +120,19 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
         if !blanks.is_empty() {
             draft.assume_about("repmgr-template", blanks.join(", "));
         }
-        for _ in 0..least {
+        if let [host] = hosts[..]
+            && least > 0
+            && let Some((found, kind)) =
+                evidence::members(draft, host, &own_names(&site.hosts[host]), &[])
+        {
+            draft.assume_about("postgresql-members-from", kind);
+            machines = found;
+            machines.retain(|one| !witnesses.contains(one));
+            machines
+                .iter()
+                .for_each(|one| draft.mark_guessed(*one, "postgres"));
+        }
+        for _ in machines.len()..=least {
             draft.assume_that("postgresql-replicas");
             let replica = draft.machines.invent("replica");
             draft.mark_guessed(replica, "postgres");

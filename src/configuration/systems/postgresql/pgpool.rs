@@ -1,7 +1,7 @@
 //! Pgpool-II: a proxy that follows the primary, and may promote a standby.
 
 use crate::configuration::container::Container;
-use crate::configuration::draft::{Backend, Draft, Part, Protocol, Proxy, quoted};
+use crate::configuration::draft::{Address, Backend, Draft, Part, Protocol, Proxy, quoted};
 use crate::configuration::formats::postgresql::PGPOOL;
 use crate::configuration::item::Item;
 use crate::configuration::site::{File, Host};
@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const SYSTEM: System = System {
     write,
     from_container,
+    own_names: |host| Vec::from_iter(setting(host, "wd_hostname").map(|item| item.value.as_str())),
     programs: &[Program {
         units: &["pgpool", "pgpool2"],
         start: "1s",
@@ -125,8 +126,8 @@ fn write(draft: &mut Draft<'_>) {
     for (all, hosts) in groups.into_iter().filter(|(all, _)| !all.is_empty()) {
         let host = draft.host(hosts[0]);
         let mut machines = Vec::new();
-        if setting(host, "use_watchdog").is_some_and(Item::is_on) {
-            draft.assume_that("pgpool-watchdog");
+        let has_watchdog = setting(host, "use_watchdog").is_some_and(Item::is_on);
+        if has_watchdog {
             let peers = numbered(host, "hostname").chain(numbered(host, "other_pgpool_hostname"));
             let peers = setting(host, "wd_hostname")
                 .into_iter()
@@ -173,6 +174,56 @@ fn write(draft: &mut Draft<'_>) {
         }
         draft.assume_that("pgpool-reattach");
         draft.add(Part::Protocols, protocol.table);
-        draft.proxies.push(Proxy::router(name, machines, work));
+        let needs = has_watchdog
+            .then(|| write_watchdog(draft, host, &machines))
+            .flatten();
+        draft.proxies.push(Proxy {
+            needs,
+            ..Proxy::router(name, machines, work)
+        });
     }
+}
+
+/// Writes the watchdog's virtual IP, and returns the quorum without which its holder releases it.
+fn write_watchdog(draft: &mut Draft<'_>, host: &Host, machines: &[usize]) -> Option<String> {
+    let Some(address) = setting(host, "delegate_ip").filter(|_| machines.len() > 1) else {
+        draft.assume_that("pgpool-watchdog");
+        return None;
+    };
+    let (name, signal) = (draft.name("watchdog"), draft.name("delegate_ip"));
+    let mut protocol = draft.protocol(&name, "keepalived", machines);
+    protocol.put("process", quoted("pgpool"), "");
+    protocol.from("address", quoted(&signal), address);
+    protocol.put("state.first", quoted("BACKUP"), "");
+    protocol.put("nopreempt", "true", "the leader keeps its role");
+    let deadtime = setting(host, "wd_heartbeat_deadtime").and_then(|item| {
+        item.used(format!("protocol.{name}"))
+            .value
+            .parse::<u32>()
+            .ok()
+    });
+    protocol.put(
+        "down_timer_adverts",
+        deadtime.unwrap_or(30).clamp(1, 100).to_string(),
+        "wd_heartbeat_deadtime",
+    );
+    draft.add(Part::Protocols, protocol.table);
+    draft.assume_that("pgpool-virtual-ip");
+    draft.addresses.push(Address {
+        signal,
+        addresses: vec![address.value.clone()],
+        machines: machines.to_vec(),
+    });
+    // Half of the votes sufficed before this setting existed, when peers were still `other_pgpool_hostname`.
+    let accepts_half = setting(host, "enable_consensus_with_half_votes")
+        .map_or(setting(host, "hostname0").is_none(), Item::is_on);
+    let quorum = if accepts_half {
+        machines.len().div_ceil(2)
+    } else {
+        machines.len() / 2 + 1
+    };
+    Some(format!(
+        "count(proc.pgpool & {} & net.clients) >= {quorum}",
+        draft.set(machines)
+    ))
 }

@@ -1,0 +1,212 @@
+//! What status tables, setup commands, access rules and host lists say about the members of a cluster.
+
+use crate::configuration::draft::Draft;
+use crate::configuration::formats::postgresql::EVIDENCE;
+use crate::configuration::intake::Intake;
+use crate::configuration::item::Item;
+use crate::configuration::machines::{bare, dedup, is_address, is_self};
+use crate::configuration::site::{File, Site};
+use crate::configuration::source::Source;
+use crate::configuration::syntax::shape::{Shape, is_among};
+use crate::configuration::systems::launch;
+use std::collections::BTreeSet;
+
+/// The limit on the hints that are kept, and on the members that are taken from them.
+const MAX_HINTS: usize = 256;
+const MAX_MEMBERS: usize = 9;
+
+/// The hints in all files, as `listed`, `replicates`, `origin` and `witness`.
+pub(super) fn collect(intake: &Intake<'_>) -> Vec<File> {
+    let mut files = intake.files.iter();
+    let Some(first) = files.find(|file| is_among(file.format.name, "patroni repmgr postgresql"))
+    else {
+        return Vec::new();
+    };
+    let (mut items, mut seen) = (Vec::new(), BTreeSet::new());
+    for (source, shape) in intake.tree.sources() {
+        for (index, line) in source.text.lines().enumerate() {
+            if let Some((key, value)) = hint(&source, shape, line.trim())
+                && items.len() < MAX_HINTS
+                && seen.insert((key, value.clone()))
+            {
+                items.push(Item::at(key, &value, &source.unquoted(index + 1)));
+            }
+        }
+    }
+    let files = launch::setup_file(&EVIDENCE, items);
+    files
+        .iter()
+        .map(|file| file.on_host(&first.root.place.source.host))
+        .collect()
+}
+
+fn hint(source: &Source, shape: Shape, line: &str) -> Option<(&'static str, String)> {
+    if shape == Shape::Document
+        && let Some(row) = status_row(line)
+    {
+        return Some(row);
+    }
+    let lower = line.to_lowercase();
+    let marks = ["replication", "witness", "pg_basebackup", "clone"];
+    if line.starts_with('#') || !marks.iter().any(|mark| lower.contains(mark)) {
+        return None;
+    }
+    let words = lower.split([' ', '\t', '=', '"', '\'']);
+    let words = Vec::from_iter(words.filter(|word| !["", "-", "export"].contains(word)));
+    let after = |keys: &str| {
+        let rest = words.iter().skip_while(|word| !is_among(word, keys));
+        rest.skip(1).find(|word| !word.starts_with('-')).copied()
+    };
+    let (key, value) = match words[..] {
+        ["host" | "hostssl", "replication", _, address, ..] if shape != Shape::Document => {
+            let address = address.split('/').next()?;
+            let is_network = address.ends_with(".0")
+                || address.ends_with("::")
+                || is_among(address, "all samenet samehost");
+            ("replicates", (!is_network).then_some(address)?)
+        }
+        [variable, host]
+            if is_among(
+                &variable.replace('_', ""),
+                "witness witnesshost witnessnode witnessip",
+            ) =>
+        {
+            ("witness", host)
+        }
+        _ if lower.contains("witness register") => ("witness", after("exec ssh")?),
+        _ if ["failover", "rejoin", "follow", "recover"]
+            .iter()
+            .any(|word| source.name().contains(word)) =>
+        {
+            return None;
+        }
+        _ if lower.contains("pg_basebackup ") || lower.contains("standby clone") => {
+            ("origin", after("-h --host")?)
+        }
+        _ => return None,
+    };
+    (!is_self(value) && !value.contains(['$', '{'])).then(|| (key, value.to_owned()))
+}
+
+/// The name and address in a row of `patronictl list` or `repmgr cluster show`.
+fn status_row(line: &str) -> Option<(&'static str, String)> {
+    let cells = Vec::from_iter(line.split_once('|')?.1.split('|').map(str::trim));
+    let state = cells
+        .iter()
+        .position(|cell| ["running", "* running", "streaming"].contains(cell))?;
+    let (key, names) = match cells[..state] {
+        [.., name, "witness"] => ("witness", vec![name]),
+        [.., name, "primary" | "standby"] => ("listed", vec![name]),
+        [
+            ..,
+            name,
+            address,
+            "Leader" | "Replica" | "Sync Standby" | "Quorum Standby" | "",
+        ] => ("listed", vec![name, address]),
+        _ => return None,
+    };
+    names
+        .iter()
+        .all(|one| !one.is_empty() && !one.contains(' '))
+        .then(|| (key, names.join(" ")))
+}
+
+fn hints<'a>(site: &'a Site, key: &'a str) -> impl Iterator<Item = &'a Item> {
+    site.hosts
+        .iter()
+        .flat_map(|host| host.items(EVIDENCE.name))
+        .filter(move |item| item.is(key))
+}
+
+/// The known machines that hints of one kind name.
+pub(super) fn named(draft: &Draft<'_>, key: &str) -> Vec<usize> {
+    let mut found =
+        Vec::from_iter(hints(draft.site, key).filter_map(|item| draft.machines.find(&item.value)));
+    dedup(&mut found);
+    found
+}
+
+/// A name without its number.
+pub(super) fn stem(name: &str) -> String {
+    bare(name).replace(|letter: char| !letter.is_alphabetic(), "")
+}
+
+/// Lists of possible members, the most reliable first. Each entry has the names of one machine.
+fn lists<'a>(
+    draft: &Draft<'a>,
+    own: usize,
+    is_template: bool,
+) -> [(&'static str, Vec<Vec<&'a str>>); 3] {
+    let site = draft.site;
+    let hinted = |key| Vec::from_iter(hints(site, key).map(|item| Vec::from_iter(item.words())));
+    let entries = site
+        .hosts
+        .iter()
+        .flat_map(|host| host.items("hosts"))
+        .filter(|one| !is_self(&one.name));
+    let mut hosts =
+        Vec::from_iter(entries.map(|one| Vec::from_iter(one.words().chain([one.name.as_str()]))));
+    let own_entry = hosts
+        .iter()
+        .find(|names| draft.machines.is_known_as(own, names[0]));
+    let own_stem = own_entry.map(|names| stem(names[0]));
+    hosts.retain(|names| {
+        !is_address(names[0])
+            && match &own_stem {
+                Some(own) => stem(names[0]) == *own,
+                None => {
+                    is_template
+                        && is_among(
+                            &stem(names[0]),
+                            "pg db node pgnode pgsql psql postgres postgresql patroni",
+                        )
+                }
+            }
+    });
+    [
+        ("`patronictl list`, `repmgr cluster show`", hinted("listed")),
+        ("hosts, Vagrantfile", hosts),
+        ("pg_hba", hinted("replicates")),
+    ]
+}
+
+/// Guesses all members of a cluster of which only `host` has a file. `addresses` are those in that file,
+/// and `store` are the machines of its DCS. Returns the members and the kind of evidence.
+pub fn members(
+    draft: &mut Draft<'_>,
+    host: usize,
+    addresses: &[&str],
+    store: &[usize],
+) -> Option<(Vec<usize>, &'static str)> {
+    let own = draft.machines.of_host(host);
+    let is_template =
+        !draft.takes_part(own) && !addresses.iter().any(|one| is_address(one) && !is_self(one));
+    for (kind, list) in lists(draft, own, is_template) {
+        let is_own = |name: &&str| {
+            draft.machines.is_known_as(own, name)
+                || addresses.iter().any(|one| bare(one) == bare(name))
+        };
+        let position = list.iter().position(|names| names.iter().any(is_own));
+        if !(2..=MAX_MEMBERS).contains(&list.len())
+            || position.is_none() && !is_template && kind != "pg_hba"
+        {
+            continue;
+        }
+        for name in position.iter().flat_map(|at| &list[*at]) {
+            draft.machines.assign(own, name);
+        }
+        let mut found = Vec::from_iter(list.iter().map(|names| {
+            draft
+                .machines
+                .introduce(names[0], names[names.len() - 1], host)
+        }));
+        if position.is_none() && is_template && (kind != "pg_hba" || !addresses.is_empty()) {
+            draft.machines.absorb(found[0], own);
+        } else {
+            found.insert(0, own);
+        }
+        dedup(&mut found);
+        return Some((found, kind));
+    }
+    (store.len() > 1 && store.contains(&own)).then(|| (store.to_vec(), "DCS"))
+}
