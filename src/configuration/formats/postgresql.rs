@@ -20,7 +20,7 @@ pub const SERVER: Format = Format {
             "synchronous_standby_names",
             "synchronous_commit",
         ];
-        looks.directive(&own)
+        looks.directive(&own) || looks.name == "postgresql.auto.conf" && looks.text.contains('=')
     },
     read,
     apart: false,
