@@ -7,7 +7,7 @@ use super::hints::Hints;
 use super::intake::{Intake, Tree};
 use super::placement;
 use super::site::{File, Site};
-use super::{ansible, includes, scripts, unread, vagrant};
+use super::{ansible, includes, scripts, templates, unread, vagrant};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -33,7 +33,9 @@ pub(crate) fn site(
     includes::remove_mounted_parts(&mut intake);
     let (declared, guests) = vagrant::assign(&mut intake).unzip();
     scripts::report_unassigned(&mut intake);
+    templates::fill(&mut intake);
     if site_wide.iter().all(|file| file.root.items.is_empty()) {
+        templates::read_samples(&mut intake);
         scripts::read_documents(&mut intake);
         super::systems::refine(&mut intake);
     }

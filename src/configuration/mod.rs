@@ -17,6 +17,7 @@ pub(crate) mod disclosure;
 #[cfg(feature = "files")]
 pub(crate) mod discovery;
 pub mod draft;
+mod edits;
 mod file;
 pub mod formats;
 pub(crate) mod hints;
@@ -35,6 +36,7 @@ pub mod site;
 pub mod source;
 mod syntax;
 mod systems;
+mod templates;
 mod unread;
 mod vagrant;
 

@@ -1,11 +1,11 @@
 //! Hosts that say different things where they must agree, and the same where each needs its own.
 
-use super::certainty::is_placeholder;
 use super::rules::Agreement;
 use super::{Finding, Rules, context};
 use crate::configuration::item::Item;
 use crate::configuration::partners::together;
 use crate::configuration::site::{File, Host, Site};
+use crate::configuration::syntax::placeholders::is_placeholder;
 use std::collections::BTreeMap;
 
 /// A setting of one host.

@@ -5,21 +5,8 @@ use super::rules::BROKEN;
 use super::{Finding, Severity, context};
 use crate::configuration::ansible::UNKNOWN;
 use crate::configuration::secret::has_secret;
+use crate::configuration::syntax::placeholders::is_placeholder;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Whether a text has a variable, a template expression or a blank to fill in.
-pub(super) fn is_placeholder(text: &str) -> bool {
-    let encloses = |(open, close): (&str, &str)| {
-        text.match_indices(open).any(|(at, _)| {
-            let rest = &text[at + open.len()..];
-            let after = rest.trim_start_matches(|c: char| c.is_alphanumeric() || "_- ".contains(c));
-            rest.starts_with(char::is_alphabetic) && after.starts_with(close)
-        })
-    };
-    let marks = ["$", "{{", "{%", "<%", "__", "...", "x.x", "X.X"];
-    let pairs = [("<", ">"), ("{", "}"), ("%", "%"), ("@", "@")];
-    marks.iter().any(|mark| text.contains(mark)) || pairs.into_iter().any(encloses)
-}
 
 /// Whether a condition names a setting whose value a rendered template left unknown.
 pub(super) fn lacks_value(text: &str, condition: &str) -> bool {

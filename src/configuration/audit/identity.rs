@@ -1,10 +1,10 @@
 //! Filters that compare names and addresses by the machine that they mean.
 
-use super::certainty::is_placeholder;
 use super::language::texts;
 use crate::configuration::hints::Hints;
 use crate::configuration::machines::{Machines, bare, is_address, is_self, port_of, whole};
 use crate::configuration::site::Site;
+use crate::configuration::syntax::placeholders::is_placeholder;
 use minijinja::{Environment, Value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

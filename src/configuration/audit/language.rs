@@ -1,8 +1,8 @@
 //! What the conditions of rules can say.
 
-use super::certainty::is_placeholder;
 use crate::configuration::amount;
 use crate::configuration::machines::bare;
+use crate::configuration::syntax::placeholders::is_placeholder;
 use crate::scenario::nearest;
 use crate::scenario::standby_names::StandbyNames;
 use minijinja::value::{Rest, ValueKind};

@@ -73,7 +73,7 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
     let is_cut = sources.len() > MAX_PROJECTS || !mounts.fits(0);
     let has_merge_tags = (sources.iter())
         .any(|one| one.text.contains(": !reset") || one.text.contains(": !override"));
-    let visible = mounts.visible;
+    let (visible, doubtful) = (mounts.visible, mounts.doubtful);
     intake.assume_about_all(key, scripts.iter().map(|path| label(path)).collect());
     if has_merge_tags {
         intake.assume_about("compose-merge-tags", "`!reset`, `!override`");
@@ -96,6 +96,7 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
     stacks.iter().for_each(|stack| stack.report(intake));
     set_aside(intake, &stacks, &visible);
     place(intake, stacks);
+    super::edits::report(intake, &doubtful);
 }
 
 /// Adds the containers that scripts start, or else those of a README, if they are the cluster.

@@ -3,11 +3,14 @@
 use super::image::Image;
 use super::project::{Project, path_in, size};
 use crate::configuration::container::{Container, embedded, words_of};
+use crate::configuration::edits::{self, Editor};
 use crate::configuration::file::File;
 use crate::configuration::formats;
 use crate::configuration::intake::{Intake, folder};
 use crate::configuration::item::Item;
+use crate::configuration::secret::is_secret_key;
 use crate::configuration::source::{Source, file_name};
+use crate::configuration::syntax::shape::Shape;
 use crate::configuration::syntax::variables::Substitution;
 use crate::data::import;
 use std::collections::{BTreeMap, BTreeSet};
@@ -50,7 +53,10 @@ pub struct Mounts<'a> {
     texts: BTreeMap<&'a str, Option<Arc<Source>>>,
     /// The paths that some container can read.
     pub visible: BTreeSet<String>,
+    /// The paths of files that a script edits in a way that is not known.
+    pub doubtful: BTreeSet<String>,
     room: usize,
+    room_for_edits: usize,
 }
 
 impl<'a> Mounts<'a> {
@@ -76,7 +82,9 @@ impl<'a> Mounts<'a> {
             by_name,
             texts: BTreeMap::new(),
             visible: BTreeSet::new(),
+            doubtful: BTreeSet::new(),
             room: MAX_BYTES,
+            room_for_edits: edits::MAX_BYTES,
         }
     }
 
@@ -296,6 +304,11 @@ impl<'a> Mounts<'a> {
             candidates.retain(|(_, entry, file)| entry.path == path || file.format.name != format);
         }
         container.files = choose(candidates);
+        let started = entries.iter().filter(|entry| {
+            entry.rank(&direct) + entry.rank(&indirect) > 0 || entry.target.contains("initdb.d/")
+        });
+        let started = Vec::from_iter(started.filter_map(|entry| self.text(entry.path)));
+        self.edit(container, &entries, image.dockerfile.iter().chain(&started));
         for (definition, to) in configs(project, service) {
             if let Some(source) = definition.get("content").map(embedded)
                 && self.fits(source.text.len())
@@ -312,6 +325,72 @@ impl<'a> Mounts<'a> {
             substitution.items(&mut file.root.items, &|name| container.value(name));
         }
         container.files = files;
+    }
+
+    /// Applies the edits that these scripts and its command make to the files of a container.
+    fn edit<'s>(
+        &mut self,
+        container: &mut Container,
+        entries: &[Entry<'_>],
+        scripts: impl Iterator<Item = &'s Arc<Source>>,
+    ) {
+        let scripts = scripts.filter(|one| one.shape() == Shape::Script);
+        let mut scripts = Vec::from_iter(scripts.map(|one| one.text.as_str()));
+        let command = String::from_iter(
+            container
+                .command
+                .iter()
+                .map(|word| format!("\"{}\" ", word.value.replace('"', "\\\""))),
+        );
+        scripts.push(&command);
+        if !scripts
+            .iter()
+            .any(|text| words_of(text).any(|word| word == "sed"))
+        {
+            return;
+        }
+        let own = container
+            .files
+            .iter()
+            .map(|file| &file.root.place.source)
+            .chain(&container.scripts);
+        let own =
+            own.filter(|one| one.installed_path() == one.path && one.shape() != Shape::Script);
+        let own = BTreeMap::from_iter(own.map(|one| (one.path.as_str(), one)));
+        let mut by_name = BTreeMap::new();
+        for entry in entries {
+            if let Some(source) = own.get(entry.path) {
+                by_name.extend(
+                    [
+                        &entry.target,
+                        file_name(&entry.target),
+                        file_name(entry.path),
+                    ]
+                    .map(|name| (name, *source)),
+                );
+            }
+        }
+        let find = |path: &str| {
+            by_name
+                .get(path)
+                .or(by_name.get(file_name(path)))
+                .copied()
+                .cloned()
+        };
+        let variables = container
+            .environment
+            .iter()
+            .filter(|item| !is_secret_key(&item.key) && !item.value.is_empty());
+        let variables = variables
+            .map(|item| (item.key.clone(), item.value.clone()))
+            .collect();
+        let mut editor = Editor::new(&find, &mut self.room_for_edits);
+        for script in scripts {
+            editor.run(script, &variables, true);
+        }
+        let mut edited = editor.finish(&container.name);
+        edited.replace(&mut container.files);
+        self.doubtful.extend(edited.doubtful);
     }
 }
 

@@ -1,9 +1,12 @@
 //! Families of syntax: how text becomes words, and words become items.
 
+mod branches;
 pub mod flags;
 pub(crate) mod literals;
 pub mod options;
+pub(crate) mod placeholders;
 pub mod redirects;
+pub(crate) mod sed;
 pub mod shape;
 pub mod shell;
 pub mod statements;

@@ -1,6 +1,6 @@
 //! The files that a shell script writes with here-documents, `echo` and `printf`.
 
-use super::shell;
+use super::shell::{self, LITERAL_DOLLAR};
 use super::statements::{Word, statements};
 use crate::configuration::source::{Generated, Place, Source};
 use std::collections::{BTreeMap, HashMap};
@@ -10,8 +10,6 @@ use std::sync::Arc;
 const OPERATOR: &str = "\u{1}";
 /// Begins the word that holds the text of a here-document.
 const BODY: char = '\u{2}';
-/// Stands for a `$` that the shell does not expand.
-const DOLLAR: &str = "\u{3}";
 /// Commands whose here-document is a file. That of `ssh` or `bash` is more of the script.
 const WRITERS: [&str; 3] = ["cat", "tee", "kubectl"];
 
@@ -58,7 +56,11 @@ pub fn written(script: &Arc<Source>) -> Vec<Generated> {
 /// the script spells `\n` is a carriage return.
 fn output(words: &[Word]) -> Option<(String, usize, &[Word])> {
     if let Some(body) = words.iter().find(|word| word.text.starts_with(BODY)) {
-        return Some((body.text[1..].replace(DOLLAR, "$"), body.span.start, words));
+        return Some((
+            body.text[1..].replace(LITERAL_DOLLAR, "$"),
+            body.span.start,
+            words,
+        ));
     }
     let at = words
         .iter()
@@ -158,8 +160,8 @@ fn here_documents(script: &str) -> (String, BTreeMap<usize, Word>) {
             });
         }
         let body = match spelt == end {
-            true => body.replace("\\$", DOLLAR).replace("\\\\", "\\"),
-            false => body.replace('$', DOLLAR),
+            true => body.replace("\\$", LITERAL_DOLLAR).replace("\\\\", "\\"),
+            false => body.replace('$', LITERAL_DOLLAR),
         };
         bodies.insert(
             operator,

@@ -1,6 +1,7 @@
 //! The commands that a shell script carries out, as far as that can be told without running it:
 //! functions where they are called, variables that are set in the script, loops over a list.
 
+use super::branches::{Branches, hide_compound_condition};
 use super::statements::{Dialect, Statement, Word, statements};
 use crate::configuration::source::Source;
 use std::collections::HashMap;
@@ -29,6 +30,9 @@ const BEFORE: [&str; 9] = ["then", "do", "else", "if", "!", "sudo", "exec", "tim
 /// Words in front of an assignment.
 const SETTERS: [&str; 5] = ["export", "local", "readonly", "declare", "typeset"];
 
+/// Stands for a `$` that the shell does not expand.
+pub(crate) const LITERAL_DOLLAR: &str = "\u{3}";
+
 type Line = Vec<Word>;
 
 /// The commands of a script, whatever its syntax errors.
@@ -38,15 +42,54 @@ pub fn of(source: &Arc<Source>) -> Vec<Line> {
 
 /// The commands of a script in their order.
 pub fn commands(statements: &[Statement]) -> Vec<Line> {
-    expand(statements).found
+    let found = expand(statements, Shell::default()).found;
+    found.into_iter().map(|(line, _)| line).collect()
+}
+
+/// The commands that may run with these variables, and whether each certainly does.
+pub(crate) fn reached(script: &str, variables: HashMap<String, String>) -> Vec<(Line, bool)> {
+    let text = script
+        .split_inclusive('\n')
+        .map(mark_literal_dollars)
+        .collect();
+    let (mut lines, _) = statements(&Source::new("", "", text), &DIALECT);
+    lines.iter_mut().for_each(hide_compound_condition);
+    let branches = Some(Branches::default());
+    expand(
+        &lines,
+        Shell {
+            variables,
+            branches,
+            ..Shell::default()
+        },
+    )
+    .found
+}
+
+fn mark_literal_dollars(line: &str) -> String {
+    let (mut text, mut quote, mut letters) = (String::new(), None, line.chars());
+    while let Some(letter) = letters.next() {
+        match (letter, quote) {
+            ('$', Some('\'')) => text.push_str(LITERAL_DOLLAR),
+            ('\\', None | Some('"')) => match letters.next() {
+                Some('$') => text.push_str(LITERAL_DOLLAR),
+                next => text.extend([letter].into_iter().chain(next)),
+            },
+            _ => text.push(letter),
+        }
+        if DIALECT.quotes.contains(&letter) && quote.is_none_or(|open| open == letter) {
+            quote = quote.xor(Some(letter));
+        }
+    }
+    text
 }
 
 /// Whether the expansion of a script reaches a limit, so that its later commands are missing.
 pub(crate) fn is_cut(source: &Arc<Source>) -> bool {
-    expand(&statements(source, &DIALECT).0).is_cut
+    expand(&statements(source, &DIALECT).0, Shell::default()).is_cut
 }
 
-fn expand(statements: &[Statement]) -> Shell {
+fn expand(statements: &[Statement], mut shell: Shell) -> Shell {
     let lines: Vec<Line> = statements
         .iter()
         .flat_map(|one| split(&one.words))
@@ -69,13 +112,7 @@ fn expand(statements: &[Statement]) -> Shell {
         }
     }
     functions.extend(open);
-    let mut shell = Shell {
-        functions,
-        variables: HashMap::new(),
-        found: Vec::new(),
-        bytes: 0,
-        is_cut: false,
-    };
+    shell.functions = functions;
     shell.run(&main, &[], 0);
     shell
 }
@@ -120,15 +157,23 @@ fn definition(line: &[Word]) -> Option<(String, Option<Line>)> {
     Some((name.to_owned(), (!rest.is_empty()).then_some(rest)))
 }
 
+#[derive(Default)]
 struct Shell {
     functions: HashMap<String, Vec<Line>>,
     variables: HashMap<String, String>,
-    found: Vec<Line>,
+    /// None if all branches are taken to run.
+    branches: Option<Branches>,
+    found: Vec<(Line, bool)>,
     bytes: usize,
     is_cut: bool,
 }
 
 impl Shell {
+    /// Whether the current command runs, if that is known.
+    fn runs(&self) -> Option<bool> {
+        self.branches.as_ref().map_or(Some(true), Branches::runs)
+    }
+
     fn run(&mut self, lines: &[Line], arguments: &[String], depth: usize) {
         let mut at = 0;
         while let Some(line) = lines.get(at) {
@@ -138,11 +183,17 @@ impl Shell {
                 return;
             }
             self.bytes += WORD * line.len();
+            let mut line = self.filled(line, arguments);
+            if let Some(branches) = &mut self.branches {
+                line.drain(..branches.follow(&line));
+            }
+            if self.runs() == Some(false) {
+                continue;
+            }
             let before = line
                 .iter()
-                .take_while(|word| BEFORE.contains(&word.text.as_str()))
-                .count();
-            let line = self.filled(&line[before..], arguments);
+                .take_while(|word| BEFORE.contains(&word.text.as_str()));
+            line.drain(..before.count());
             let Some(first) = line.first().map(|word| word.text.clone()) else {
                 continue;
             };
@@ -162,7 +213,7 @@ impl Shell {
                 let given: Vec<String> = line[1..].iter().map(|word| word.text.clone()).collect();
                 self.run(&body, &given, depth + 1);
             } else if !self.assign(&line) {
-                self.found.push(line);
+                self.found.push((line, self.runs().is_some()));
             }
         }
     }
@@ -207,7 +258,7 @@ impl Shell {
         };
         for (name, value) in pairs {
             // What a command prints is not known.
-            let is_known = !value.contains(['`', '$']);
+            let is_known = !value.contains(['`', '$']) && self.runs().is_some();
             match is_known {
                 true => self.variables.insert(name.to_owned(), value.to_owned()),
                 false => self.variables.remove(name),
@@ -326,4 +377,38 @@ fn body(lines: &[Line]) -> usize {
         }
     }
     lines.len()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn conditions_on_known_values_select_a_branch() {
+        for (script, expected) in [
+            (
+                "if [ $N -gt 2 ]; then a; elif [[ $N == 2 ]]; then b; else c; fi; d",
+                "b, d",
+            ),
+            ("if [ $X = 1 ]; then a; else b; fi; c", "a?, b?, c"),
+            (
+                "if [ $N = 1 ] || [ $N = 2 ]; then a; fi",
+                "[ 2 = 1 ]?, [ 2 = 2 ]?, a?",
+            ),
+            (
+                "if [ $N = 1 ]; then if [ $N = 2 ]; then a; else b; fi; fi; c",
+                "c",
+            ),
+            ("test -f x && a\nb", "test -f x?, a?, b"),
+            ("case $N in\n1) a;;\n2|3) b;;\n*) c;;\nesac", "b"),
+            ("if [ -f x ]; then N=3; fi; a $N", "a $N"),
+        ] {
+            let found = reached(script, [("N".to_owned(), "2".to_owned())].into());
+            let shown = found.iter().map(|(line, is_certain)| {
+                Vec::from_iter(line.iter().map(|word| word.text.as_str())).join(" ")
+                    + if *is_certain { "" } else { "?" }
+            });
+            assert_eq!(Vec::from_iter(shown).join(", "), expected, "{script}");
+        }
+    }
 }

@@ -1,0 +1,11 @@
+services:
+  ash:
+    image: alpine
+    command: /start.sh
+    environment: {ROLE: master, INTERVAL: 3}
+    volumes: &files [./start.sh:/start.sh, ./keepalived.conf.template:/etc/keepalived/keepalived.conf.template]
+  elm:
+    image: alpine
+    command: /start.sh
+    environment: {ROLE: backup, INTERVAL: 3}
+    volumes: *files
