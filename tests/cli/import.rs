@@ -18,6 +18,7 @@ mod managers;
 mod manifests;
 mod mysql;
 mod mysql_rules;
+mod mysql_setups;
 mod omissions;
 mod options;
 mod postgresql;

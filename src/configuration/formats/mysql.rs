@@ -5,6 +5,7 @@ use crate::configuration::amount::Unit;
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::options::{self, Dialect};
+use crate::configuration::syntax::yaml;
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
@@ -54,6 +55,9 @@ pub const SETUP: Format = Format {
 /// Marks a container that `runs` a server, with or without options.
 pub const CONTAINER: Format = Format::derived("mysql-container", "MariaDB or MySQL container");
 
+/// The file of `SET PERSIST`, in JSON. It overrides the option files.
+const PERSISTED: &str = "mysqld-auto.cnf";
+
 const DIALECT: Dialect = Dialect {
     comments: &['#', ';'],
     inline_comments: true,
@@ -76,6 +80,7 @@ fn is(looks: &Looks<'_>) -> bool {
         "[mysqld_safe]",
     ];
     looks.directive(&groups)
+        || looks.name == PERSISTED
         || looks.directive(&[
             "wsrep_provider",
             "wsrep_cluster_address",
@@ -85,7 +90,28 @@ fn is(looks: &Looks<'_>) -> bool {
         || looks.text.contains("\n[client") && looks.name.ends_with(".cnf")
 }
 
+/// The variables of all sections of mysqld-auto.cnf, as a group of options.
+fn read_persisted(source: &Arc<Source>) -> Reading {
+    let (sections, problems) = yaml::read(source);
+    let mut options = Vec::new();
+    for section in &sections {
+        section.walk(&mut |_, item| {
+            // The whole file is one line, which may hold secrets.
+            let option = |value| Item::at(&item.key, value, &source.unquoted(item.place.line()));
+            options.extend(item.text("Value").map(option));
+        });
+    }
+    options.iter_mut().for_each(split_options);
+    (
+        vec![Item::at("mysqld", "", &source.unquoted(1)).with(options)],
+        problems,
+    )
+}
+
 fn read(source: &Arc<Source>) -> Reading {
+    if source.name() == PERSISTED {
+        return read_persisted(source);
+    }
     let (mut items, problems) = options::read(source, &DIALECT);
     items.iter_mut().for_each(split_options);
     // A repeated option replaces the earlier one as a whole.

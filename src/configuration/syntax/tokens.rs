@@ -71,6 +71,24 @@ pub fn of_words(words: &[Item]) -> Vec<Token> {
     tokens
 }
 
+/// A line of a Makefile, with its assignments and references as a shell would write them.
+fn from_make(line: &str) -> String {
+    let is_name = |name: &str| name.chars().all(|c| c.is_alphanumeric() || c == '_');
+    let assignment = line
+        .split_once('=')
+        .map(|(name, value)| (name.trim_end_matches([':', '?', ' ', '\t']), value.trim()));
+    let line = match assignment {
+        Some((name, value)) if is_name(name) => format!("{name}={value}"),
+        _ => line.trim_start_matches('@').replace("$$", "$"),
+    };
+    let mut parts = line.split("$(");
+    let start = parts.next().unwrap_or_default().to_owned();
+    parts.fold(start, |text, part| match part.split_once(')') {
+        Some((name, rest)) if is_name(name) => text + "${" + name + "}" + rest,
+        _ => text + "$(" + part,
+    })
+}
+
 /// The tokens of a script without its comments, with its own variables and those of `outer` filled in.
 pub fn of(source: &Arc<Source>, outer: Lookup<'_>) -> Vec<Token> {
     let (mut tokens, mut end) = (Vec::new(), 0);
@@ -91,7 +109,11 @@ pub fn of(source: &Arc<Source>, outer: Lookup<'_>) -> Vec<Token> {
         }
         let place = Place::new(source, start..start + line.len());
         let code = line.split(" #").next().unwrap_or(line);
-        let mut text = substitution.text(code, &|name| {
+        let code = match source.name() {
+            "Makefile" => from_make(code),
+            _ => code.to_owned(),
+        };
+        let mut text = substitution.text(&code, &|name| {
             variables.get(name).cloned().or_else(|| outer(name))
         });
         if let Some((name, value)) = text.trim_start_matches("export ").split_once('=')

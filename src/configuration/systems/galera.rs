@@ -77,7 +77,7 @@ fn write(draft: &mut Draft<'_>) {
             hosts: candidates(site),
             peers,
         }),
-        [one] if one.peers.len() < 2 && peers.len() > 1 => one.peers = peers,
+        [one] => one.complete(draft, peers),
         _ => {}
     }
     let units = site.hosts.iter().flat_map(|host| host.items("systemd"));

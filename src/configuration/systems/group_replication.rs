@@ -2,9 +2,10 @@
 
 use super::descriptor::System;
 use super::mysql::members::{self, Cluster, MAX_PEERS};
-use super::mysql::options::{candidates, contained, facts, option, port};
+use super::mysql::options::{candidates, contained, facts, is_server, option, port};
 use super::mysql::routed;
 use crate::configuration::draft::{Backend, Draft, Part};
+use crate::configuration::formats::mysql::SETUP;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_self};
 use crate::configuration::site::{Host, Site};
@@ -27,7 +28,9 @@ fn metadata_cache(site: &Site) -> Option<&Item> {
         .hosts
         .iter()
         .find_map(|host| host.setting("mysqlrouter", &["metadata_cache"]));
-    cache.filter(|cache| cache.text("cluster_type") != Some("rs"))
+    cache.filter(|cache| {
+        cache.text("cluster_type") != Some("rs") && facts(site, "replica_set").next().is_none()
+    })
 }
 
 /// The members that scripts and proxies name: the longest of their lists.
@@ -92,14 +95,29 @@ fn write(draft: &mut Draft<'_>) {
             ..Cluster::default()
         });
     }
-    if let [group] = &mut groups[..]
-        && group.peers.is_empty()
-    {
-        group.peers = named_members(site);
+    if let [group] = &mut groups[..] {
+        if group.peers.is_empty() {
+            group.peers = named_members(site);
+        }
+        group.complete(
+            draft,
+            routed::cluster(site, "mysql_group_replication_hostgroups", "grmon"),
+        );
+        let named = hosts_among(draft, &group.hosts, &group.peers);
+        if is_implied && named.len() > 1 && named.len() == added(site).len() + 1 {
+            group
+                .hosts
+                .retain(|host| named.contains(host) || is_server(&site.hosts[*host]));
+        }
+    }
+    let is_set = facts(site, "replica_cluster").next().is_some();
+    if is_set && let [all] = &groups[..] {
+        draft.assume_that("group-cluster-set");
+        groups = cluster_set(draft, all).unwrap_or(groups);
     }
     for group in &groups {
         let (machines, mut is_doubtful) = group.machines(draft);
-        if is_implied {
+        if is_implied && groups.len() == 1 {
             is_doubtful |= !is_confirmed(site, group, machines.len());
         }
         let machines =
@@ -110,12 +128,57 @@ fn write(draft: &mut Draft<'_>) {
     }
 }
 
-/// Whether a script or a router confirms the size of a group that no option file describes.
-fn is_confirmed(site: &Site, group: &Cluster<'_>, size: usize) -> bool {
-    let added: BTreeSet<&str> = facts(site, "added")
+/// The servers that `addInstance` names.
+fn added(site: &Site) -> BTreeSet<&str> {
+    facts(site, "added")
         .map(|item| item.value.as_str())
         .filter(|who| is_host(who))
-        .collect();
+        .collect()
+}
+
+fn hosts_among(draft: &Draft<'_>, hosts: &[usize], peers: &[&str]) -> Vec<usize> {
+    let is_named = |host: &usize| {
+        peers
+            .iter()
+            .any(|who| draft.machines.find(who) == Some(draft.machines.of_host(*host)))
+    };
+    hosts.iter().copied().filter(is_named).collect()
+}
+
+/// The groups of a ClusterSet, if its commands name their servers. Each `addInstance` belongs to the
+/// cluster that was created last.
+fn cluster_set<'a>(draft: &Draft<'a>, all: &Cluster<'a>) -> Option<Vec<Cluster<'a>>> {
+    let commands = draft
+        .site
+        .hosts
+        .iter()
+        .flat_map(|host| host.items(SETUP.name));
+    let commands = commands.filter(|item| item.is("added") || item.is("replica_cluster"));
+    let mut groups = vec![Cluster {
+        name: None,
+        hosts: all.hosts.clone(),
+        peers: all.peers.clone(),
+    }];
+    let mut seen = BTreeSet::new();
+    for item in commands
+        .filter(|item| is_host(&item.value) && seen.insert(bare(&item.value)))
+        .take(MAX_PEERS)
+    {
+        groups.extend(item.is("replica_cluster").then(Cluster::default));
+        if let [first, .., last] = &mut groups[..] {
+            last.peers.push(&item.value);
+            last.hosts
+                .extend(hosts_among(draft, &all.hosts, &[&item.value]));
+            first.peers.retain(|who| bare(who) != bare(&item.value));
+            first.hosts.retain(|host| !last.hosts.contains(host));
+        }
+    }
+    (groups.len() > 1).then_some(groups)
+}
+
+/// Whether a script or a router confirms the size of a group that no option file describes.
+fn is_confirmed(site: &Site, group: &Cluster<'_>, size: usize) -> bool {
+    let added = added(site);
     let awaited = metadata_cache(site).and_then(|cache| cache.text("members")?.parse().ok());
     // The server on which a cluster is created is not added to it, and may have no name in the script.
     let may_lack_seed = added.len() == size

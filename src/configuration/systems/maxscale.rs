@@ -1,9 +1,10 @@
 //! MaxScale: a monitor that may promote, and a router that follows it.
 
-use super::descriptor::{Program, System};
+use super::descriptor::{Program, Role, System};
 use super::mysql::members::{self, Cluster};
 use super::mysql::options::candidates;
-use super::mysql::topology::Topology;
+use super::mysql::routers::Router;
+use super::mysql::topology::{self, Topology};
 use super::mysql::{managed, routed, unmanaged};
 use crate::configuration::draft::{Backend, Draft, Part, Proxy, quoted};
 use crate::configuration::item::Item;
@@ -15,6 +16,7 @@ pub const SYSTEM: System = System {
         units: &["maxscale"],
         restart: "on-abort",
         start: "1s",
+        role: Role::Balancer,
         ..Program::named("maxscale")
     }],
     ..System::named("maxscale")
@@ -175,6 +177,14 @@ fn databases(
         .unwrap_or_default()
         .to_lowercase();
     let replicates = ["mariadbmon", "mysqlmon"].contains(&module.as_str());
+    let has_galera_monitor =
+        !routed::cluster(site, "mysql_galera_hostgroups", "galeramon").is_empty();
+    if replicates && has_galera_monitor && !is_only && known.iter().any(|one| taken.contains(one)) {
+        let mut replicas = draft.instances_at(&peers, host);
+        replicas.retain(|one| !taken.contains(one));
+        topology::add_followers(draft, &replicas);
+        return Vec::new();
+    }
     // A cluster keeps its own protocol, whichever monitor watches it.
     if known.iter().any(|one| taken.contains(one))
         || !taken.is_empty() && (is_only && hosts.is_empty() || module == "galeramon")
@@ -256,11 +266,51 @@ fn databases(
     vec![(work, machines)]
 }
 
+/// Puts containers whose configuration is not in the input in front of the first database.
+fn write_unconfigured(draft: &mut Draft<'_>) {
+    let router = Router {
+        name: "maxscale",
+        ports: vec![4006],
+    };
+    if router.containers(draft).is_empty() {
+        return;
+    }
+    unmanaged::write(draft);
+    let Some(work) = routed::databases(draft).into_iter().next() else {
+        return;
+    };
+    draft.assume_that("maxscale-unconfigured");
+    let machines = router.start(draft, &[]);
+    let name = route(draft, &machines, &work, &work.machines, None);
+    draft.proxies.push(router.offer(name, &machines, work));
+}
+
+/// Adds the protocol that routes to these servers, and returns its name.
+fn route(
+    draft: &mut Draft<'_>,
+    machines: &[usize],
+    work: &Backend,
+    servers: &[usize],
+    monitor: Option<&Item>,
+) -> String {
+    let name = draft.name("maxscale");
+    let mut protocol = draft.protocol(&name, "readwritesplit", machines);
+    protocol.put("server_process", quoted(&work.process), "");
+    protocol.put("servers", quoted(&draft.set(servers)), "");
+    protocol.put("primary", quoted(routed::primary(work)), "");
+    protocol.time(
+        "retry",
+        monitor.and_then(|monitor| monitor.get("monitor_interval")),
+    );
+    draft.add(Part::Protocols, protocol.table);
+    name
+}
+
 /// Writes a router for the servers of each monitor.
 fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
     let Some((first, host)) = site.with("maxscale").next() else {
-        return;
+        return write_unconfigured(draft);
     };
     let mut sections = site.hosts.iter().flat_map(|host| host.items("maxscale"));
     if sections.any(|one| one.name.contains(' ') && !one.name.contains(['{', '<'])) {
@@ -291,11 +341,14 @@ fn write(draft: &mut Draft<'_>) {
     if routes.is_empty() {
         return draft.assume_about("mysql-proxy-left-out", "maxscale");
     }
-    let machines = site
-        .with("maxscale")
-        .flat_map(|(host, _)| draft.running(host, "maxscale"))
-        .collect();
-    let machines = members::settled(draft, "maxscale", "maxscale", (machines, false));
+    let ports = routed::sections(host, "listener")
+        .take(MAX_MONITORS)
+        .filter_map(|one| one.text("port")?.parse::<u16>().ok());
+    let router = Router {
+        name: "maxscale",
+        ports: ports.collect(),
+    };
+    let machines = router.start(draft, &[]);
     routed::check_alike(
         draft,
         "maxscale",
@@ -313,30 +366,22 @@ fn write(draft: &mut Draft<'_>) {
     if let Some(service) = routed::sections(host, "service").next() {
         service.used("protocol.maxscale.on");
     }
-    draft.process("maxscale", &machines);
     let (mut proxies, mut read_services) = (Vec::new(), Vec::new());
     for (monitor, work, servers) in routes {
-        let name = draft.name("maxscale");
         let readers = subset(draft, host, &servers, true);
         let writers = subset(draft, host, &servers, false);
         if let Some(writers) = &writers {
             let names = draft.nodes(writers).join(", ");
             draft.assume_about("maxscale-writers", names);
         }
-        let mut protocol = draft.protocol(&name, "readwritesplit", &machines);
-        protocol.put("server_process", quoted(&work.process), "");
-        protocol.put(
-            "servers",
-            quoted(&draft.set(writers.as_ref().unwrap_or(&servers))),
-            "",
+        let name = route(
+            draft,
+            &machines,
+            &work,
+            writers.as_ref().unwrap_or(&servers),
+            monitor,
         );
-        protocol.put("primary", quoted(routed::primary(&work)), "");
-        protocol.time(
-            "retry",
-            monitor.and_then(|monitor| monitor.get("monitor_interval")),
-        );
-        draft.add(Part::Protocols, protocol.table);
-        let mut proxy = Proxy::router(name, machines.clone(), work);
+        let mut proxy = router.offer(name, &machines, work);
         let mut reads_on = |servers: Option<Vec<usize>>| {
             Some(format!(
                 "{} & {}",

@@ -59,6 +59,7 @@ const SYSTEMS: &[&System] = &[
     &maxscale::SYSTEM,
     &mysql::SYSTEM,
     &mysqlrouter::SYSTEM,
+    &proxysql::SYSTEM,
     &redis::SYSTEM,
     &rabbitmq::SYSTEM,
     &mongodb::SYSTEM,
@@ -79,7 +80,6 @@ const SYSTEMS: &[&System] = &[
     &pacemaker::SYSTEM,
     &drbd::SYSTEM,
     &haproxy::SYSTEM,
-    &proxysql::SYSTEM,
     &keepalived::SYSTEM,
     &heartbeat::SYSTEM,
 ];

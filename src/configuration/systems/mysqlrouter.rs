@@ -1,9 +1,12 @@
 //! MySQL Router: follows the metadata of an InnoDB Cluster, or a fixed list of servers.
 
-use super::descriptor::{Program, System};
-use super::mysql::{members, routed};
+use super::descriptor::{Program, Role, System};
+use super::mysql::members::MAX_PEERS;
+use super::mysql::options::facts;
+use super::mysql::routers::Router;
+use super::mysql::{names, routed};
 use crate::configuration::container::Container;
-use crate::configuration::draft::{Draft, Part, Proxy, quoted};
+use crate::configuration::draft::{Draft, Part, quoted};
 use crate::configuration::formats::mysql::ROUTER;
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
@@ -17,6 +20,7 @@ pub const SYSTEM: System = System {
         units: &[NAME],
         restart: "on-failure",
         start: "1s",
+        role: Role::Balancer,
         ..Program::named(NAME)
     }],
     ..System::named(NAME)
@@ -25,6 +29,8 @@ pub const SYSTEM: System = System {
 /// Oracle's image bootstraps from `MYSQL_HOST` once the cluster has the stated number of members.
 fn from_container(container: &Container) -> Vec<File> {
     let is_router = container.image.contains("mysql") && container.image_name().contains("router")
+        || names::has_word(&container.name, "router mysqlrouter")
+            && names::has_word(container.image_name(), "mysql innodb")
         || container.programs().any(|name| name == NAME);
     if !is_router || container.files.iter().any(|file| file.format.name == NAME) {
         return Vec::new();
@@ -45,31 +51,33 @@ fn from_container(container: &Container) -> Vec<File> {
 
 fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
-    let Some((first, host)) = site.with(NAME).next() else {
+    let (first, host) = site.with(NAME).next().unzip();
+    let sections = || host.into_iter().flat_map(|host| host.items(NAME));
+    if host.is_none() && facts(site, "router").next().is_none() {
         return;
-    };
+    }
     let fixed = routed::destinations(site);
-    let databases = routed::behind(draft, &fixed, first);
+    let databases = routed::behind(draft, &fixed, first.unwrap_or(0));
     let Some((work, servers)) = databases.into_iter().next() else {
         return draft.assume_about("mysql-proxy-left-out", NAME);
     };
-    let machines = site
-        .with(NAME)
-        .flat_map(|(host, _)| draft.running(host, NAME))
-        .collect();
-    let machines = members::settled(draft, NAME, NAME, (machines, false));
+    let ports = sections()
+        .take(MAX_PEERS)
+        .filter_map(|route| route.text("bind_port")?.parse().ok());
+    let router = Router {
+        name: NAME,
+        ports: ports.chain([6446, 6447]).collect(),
+    };
+    let machines = router.start(draft, &[]);
     routed::check_alike(draft, NAME, &["routing"], &["destinations"]);
     // Routes to the roles of one cluster differ only in their query.
-    let mut targets = host
-        .items(NAME)
-        .filter_map(|route| route.text("destinations")?.split('?').next());
+    let mut targets = sections().filter_map(|route| route.text("destinations")?.split('?').next());
     if targets
         .next()
         .is_some_and(|first| targets.any(|other| other != first))
     {
         draft.assume_that("mysql-router-routes");
     }
-    draft.process(NAME, &machines);
     let name = draft.name("mysql_router");
     let mut protocol = draft.protocol(&name, "mysql_router", &machines);
     protocol.put("server_process", quoted(&work.process), "");
@@ -84,8 +92,8 @@ fn write(draft: &mut Draft<'_>) {
             )
             .put("monitors", "false", ""),
     };
-    let ttl = host.setting(NAME, &["metadata_cache", "ttl"]);
+    let ttl = host.and_then(|host| host.setting(NAME, &["metadata_cache", "ttl"]));
     protocol.time("retry", ttl.filter(|item| item.value != "0"));
     draft.add(Part::Protocols, protocol.table);
-    draft.proxies.push(Proxy::router(name, machines, work));
+    draft.proxies.push(router.offer(name, &machines, work));
 }

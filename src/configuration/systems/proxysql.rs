@@ -1,10 +1,12 @@
 //! ProxySQL: a balancer that knows who takes writes.
 
-use super::descriptor::{Program, System};
-use super::mysql::{members, routed};
+use super::descriptor::{Program, Role, System};
+use super::mysql::routed;
+use super::mysql::routers::Router;
 use crate::configuration::container::Container;
-use crate::configuration::draft::{Draft, Part, Proxy, quoted};
+use crate::configuration::draft::{Draft, Part, quoted};
 use crate::configuration::formats::proxysql::FORMAT;
+use crate::configuration::machines::port_of;
 use crate::configuration::site::File;
 
 pub const SYSTEM: System = System {
@@ -14,6 +16,7 @@ pub const SYSTEM: System = System {
         units: &["proxysql"],
         restart: "on-failure",
         start: "500ms",
+        role: Role::Balancer,
         ..Program::named("proxysql")
     }],
     ..System::named("proxysql")
@@ -42,10 +45,23 @@ fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
     let hosts: Vec<usize> = site.with("proxysql").map(|(index, _)| index).collect();
     let rows = routed::rows(site, "mysql_servers");
-    if hosts.is_empty() && rows.is_empty() {
+    let first = hosts.first().copied().unwrap_or(0);
+    let variable = |name| {
+        site.hosts
+            .get(first)?
+            .setting("proxysql", &["mysql_variables", name])
+    };
+    let port = variable("interfaces").and_then(|item| item.value.split(';').find_map(port_of));
+    let router = Router {
+        name: "proxysql",
+        ports: vec![port.unwrap_or(6033)],
+    };
+    if hosts.is_empty()
+        && rows.is_empty()
+        && (routed::databases(draft).is_empty() || router.containers(draft).is_empty())
+    {
         return;
     }
-    let first = hosts.first().copied().unwrap_or(0);
     let databases = routed::behind(draft, &routed::addresses(rows.iter().copied()), first);
     if databases.is_empty() {
         return draft.assume_about("mysql-proxy-left-out", "proxysql");
@@ -71,16 +87,10 @@ fn write(draft: &mut Draft<'_>) {
         &rows,
         databases.iter().map(|(_, servers)| servers.len()).sum(),
     );
-    let mut machines: Vec<usize> = hosts
-        .iter()
-        .flat_map(|host| draft.running(*host, "proxysql"))
-        .collect();
-    if hosts.is_empty() {
-        machines.push(draft.machines.meet("proxysql", first));
-    }
-    let machines = members::settled(draft, "proxysql", "proxysql", (machines, hosts.is_empty()));
-    draft.process("proxysql", &machines);
-    let variable = |name| site.hosts[first].setting("proxysql", &["mysql_variables", name]);
+    let machines = router.start(
+        draft,
+        &routed::addresses(routed::rows(site, "proxysql_servers")),
+    );
     for (work, servers) in databases {
         let name = draft.name("proxysql");
         let mut protocol = draft.protocol(&name, "proxysql", &machines);
@@ -106,9 +116,7 @@ fn write(draft: &mut Draft<'_>) {
         }
         protocol.put("primary", quoted(&primary), "");
         draft.add(Part::Protocols, protocol.table);
-        draft
-            .proxies
-            .push(Proxy::router(name, machines.clone(), work));
+        draft.proxies.push(router.offer(name, &machines, work));
     }
 }
 

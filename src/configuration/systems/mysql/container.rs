@@ -1,12 +1,13 @@
 //! The options of a MySQL or MariaDB container: its flags, and the variables of widespread images.
 
-use super::script;
-use crate::configuration::container::{Container, split, words_of};
+use super::{names, script};
+use crate::configuration::container::{Container, programs_in, split, words_of};
 use crate::configuration::formats::mysql::{CONTAINER, FORMAT, SETUP, split_options};
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::file_name;
 use crate::configuration::syntax::tokens;
+use crate::configuration::systems::launch;
 
 /// Options, and the variables that set them in the images of Bitnami, Percona, Codership and others.
 const VARIABLES: [(&str, &[&str]); 10] = [
@@ -40,6 +41,8 @@ const VARIABLES: [(&str, &[&str]); 10] = [
     ),
 ];
 const SOURCE_HOST: &[&str] = &["MASTER_HOST", "MASTER_SERVICE_NAME", "SOURCE_HOST"];
+/// The options that list the members of a cluster.
+const LISTS: [&str; 2] = ["wsrep_cluster_address", "group_replication_group_seeds"];
 const SERVERS: [&str; 4] = ["mysqld", "mariadbd", "mysqld_safe", "mariadbd-safe"];
 const GALERA_IMAGES: [&str; 3] = ["galera", "xtradb", "pxc"];
 /// Words in the names of images that accompany a server.
@@ -68,7 +71,8 @@ fn variable<'a>(container: &'a Container, names: &[&str]) -> Option<&'a Item> {
 }
 
 fn has_image(container: &Container, words: &[&str]) -> bool {
-    words_of(container.image_name()).any(|word| words.contains(&word))
+    words_of(container.image_name())
+        .any(|word| words.contains(&word.trim_end_matches(char::is_numeric)))
 }
 
 fn runs_server(container: &Container) -> bool {
@@ -78,10 +82,14 @@ fn runs_server(container: &Container) -> bool {
         .any(|file| file.format.name == FORMAT.name);
     let is_server = has_options
         || has_image(container, &["mysql", "mariadb", "percona"])
-        || has_image(container, &GALERA_IMAGES);
+        || has_image(container, &GALERA_IMAGES)
+        || names::has_word(&container.name, "mysql mariadb galera")
+            && variable(container, &["SERVER_ID"]).is_some()
+        || scripted_start(container).is_some();
     container.programs().any(|name| SERVERS.contains(&name))
         || is_server
             && !has_image(container, &OTHER_IMAGES)
+            && !names::has_word(&container.name, "router mysqlrouter proxysql maxscale")
             && !container
                 .programs()
                 .any(|name| ["garbd", "mysqlrouter"].contains(&name))
@@ -106,6 +114,7 @@ pub fn read(container: &Container) -> Vec<File> {
             facts.push(Item::at("source", &item.value, &item.place).with(vec![on]));
         }
         let mut options = from_variables(container);
+        options.extend(from_entrypoint(container, &options));
         options.extend(from_flags(container));
         options.iter_mut().for_each(split_options);
         if !options.is_empty() {
@@ -165,7 +174,49 @@ fn from_variables(container: &Container) -> Vec<Item> {
             ));
         }
     }
+    // Custom images have their own names for the list of members.
+    let list = container
+        .environment
+        .iter()
+        .rfind(|item| item.value.starts_with("gcomm://"));
+    if let Some(item) = list
+        && !options.iter().any(|one| one.is(LISTS[0]))
+    {
+        options.push(Item::at(LISTS[0], &item.value, &item.place));
+    }
     options.retain(|item| !is_mounted(&item.key));
+    options
+}
+
+/// The options with which its entrypoint starts a server. Of several branches, the one that says most.
+fn scripted_start(container: &Container) -> Option<Vec<Item>> {
+    let starts = launch::commands(container, &SERVERS)
+        .into_iter()
+        .filter(|words| {
+            programs_in(words.iter().map(|word| word.value.as_str()))
+                .any(|name| SERVERS.contains(&name))
+        });
+    starts
+        .map(|words| launch::options(&words))
+        .max_by_key(|options| options.iter().map(|item| item.value.len()).sum::<usize>())
+}
+
+/// The options of its entrypoint, if they alone make it a member of a cluster.
+fn from_entrypoint(container: &Container, known: &[Item]) -> Vec<Item> {
+    let is_list = |item: &Item| LISTS.iter().any(|key| item.is(key));
+    let groups = container.files.iter().flat_map(|file| &file.root.items);
+    let is_known = groups
+        .flat_map(|group| &group.items)
+        .chain(known)
+        .any(is_list)
+        || container.programs().any(|name| SERVERS.contains(&name))
+            && !from_flags(container).is_empty();
+    let mut options = scripted_start(container).unwrap_or_default();
+    options.iter_mut().for_each(split_options);
+    let is_used = !is_known && options.iter().any(is_list);
+    // A bootstrap usually depends on a condition, which is not read.
+    options
+        .retain(|item| is_used && !item.is("wsrep_new_cluster") && !item.key.contains("bootstrap"));
     options
 }
 

@@ -1,6 +1,7 @@
 //! The members of clusters whose servers list their peers: Galera, Group Replication, Orchestrator.
 
 use super::options::contained;
+use super::routed;
 use crate::configuration::draft::Draft;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_address, is_self};
@@ -53,6 +54,41 @@ impl<'a> Cluster<'a> {
         }
     }
 
+    /// Completes its list from `monitored`, which a proxy treats as this cluster, or else, as a guess,
+    /// from the servers of any proxy.
+    pub fn complete(&mut self, draft: &mut Draft<'a>, monitored: Vec<&'a str>) {
+        let is_guess = monitored.is_empty();
+        let listed = if is_guess {
+            routed::servers(draft.site)
+        } else {
+            monitored
+        };
+        let is_listed = |who: &&str| listed.iter().any(|one| bare(one) == bare(who));
+        let is_open = self.peers.len() < 2
+            || !self.peers.iter().any(|who| is_host(who))
+            || !is_guess && self.peers.iter().all(is_listed);
+        let known = self
+            .peers
+            .len()
+            .max(if is_guess { self.hosts.len() } else { 1 });
+        if is_open && listed.len() > known {
+            self.peers = listed;
+            if is_guess && !self.is_in_containers(draft) {
+                draft.assume_that("mysql-listed-members");
+            }
+        }
+    }
+
+    /// Whether several containers are its members. They also reach each other by aliases and by the
+    /// ports of their host, so an unknown address is no further member.
+    fn is_in_containers(&self, draft: &Draft<'_>) -> bool {
+        self.hosts.len() > 1
+            && self
+                .hosts
+                .iter()
+                .all(|host| contained(draft.host(*host)).is_some())
+    }
+
     /// Its machines, and the addresses that belong to no known machine.
     fn identities(&self, draft: &Draft<'_>) -> BTreeSet<Result<usize, String>> {
         let peers = self
@@ -78,8 +114,7 @@ impl<'a> Cluster<'a> {
             .hosts
             .iter()
             .all(|host| contained(draft.host(*host)).is_some());
-        // Containers also reach each other by aliases and by the ports of their host.
-        let is_complete = are_containers && self.hosts.len() > 1;
+        let is_complete = self.is_in_containers(draft);
         if !is_complete {
             draft.machines.meet_all(&peers, &self.hosts);
             machines.extend(draft.instances_at(&peers, self.hosts.first().copied().unwrap_or(0)));
@@ -101,7 +136,8 @@ impl<'a> Cluster<'a> {
                 machines.insert(draft.machines.invent(&format!("member{}", index + 1)));
             }
         }
-        let is_doubtful = has_placeholder || machines.len() < self.peers.len().max(2);
+        let is_doubtful = has_placeholder && self.hosts.len() != self.peers.len()
+            || machines.len() < self.peers.len().max(2);
         (machines.into_iter().collect(), is_doubtful)
     }
 }

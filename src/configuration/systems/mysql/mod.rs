@@ -4,8 +4,10 @@
 mod container;
 pub(super) mod managed;
 pub(super) mod members;
+pub(super) mod names;
 pub(super) mod options;
 pub(super) mod routed;
+pub(super) mod routers;
 mod script;
 mod tables;
 pub(super) mod topology;

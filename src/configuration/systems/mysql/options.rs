@@ -1,5 +1,6 @@
 //! What the option files, containers and setup scripts say about a server.
 
+use super::names;
 use crate::configuration::formats::SERVER_GROUPS;
 use crate::configuration::formats::mysql::{CONTAINER, SETUP};
 use crate::configuration::item::Item;
@@ -53,10 +54,25 @@ pub fn is_server(host: &Host) -> bool {
     }
 }
 
-/// The hosts with a server's options; if those are fewer than two, also all containers of a server.
+/// The hosts with a server's options, and containers that are named for a role. If fewer than two have
+/// options, all containers of a server.
 pub fn candidates(site: &Site) -> Vec<usize> {
     let is_enough = site.hosts.iter().filter(|host| is_server(host)).count() > 1;
-    let fits = |host: &Host| is_server(host) || !is_enough && contained(host).is_some();
+    let containers = site.hosts.iter().filter_map(contained).count();
+    // Beside containers, a file that a script writes is theirs and no further server.
+    let is_written = |host: &Host| {
+        host.of("mysql")
+            .all(|file| file.root.place.source.installed_path() != file.path())
+    };
+    let fits = |host: &Host| match contained(host) {
+        Some(_) => {
+            is_server(host)
+                || !is_enough
+                || names::is_replica(&host.name)
+                || names::is_primary(&host.name)
+        }
+        None => is_server(host) && !(containers > 1 && is_written(host)),
+    };
     (0..site.hosts.len())
         .filter(|index| fits(&site.hosts[*index]))
         .collect()

@@ -5,10 +5,46 @@ use super::options::facts;
 use crate::configuration::container::words_of;
 use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::item::Item;
-use crate::configuration::machines::is_self;
+use crate::configuration::machines::{is_self, port_of};
 use crate::configuration::site::{Host, Site};
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::BTreeSet;
+
+/// The usual port of a server.
+pub const PORT: u16 = 3306;
+
+/// The servers of HAProxy's largest pool on a port.
+pub fn balanced(site: &Site, port: u16) -> Vec<&str> {
+    let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
+    let pools = sections.map(|section| {
+        let servers = section
+            .all("server")
+            .filter(|one| one.get("disabled").is_none());
+        let addresses = servers.map(|one| one.value.as_str());
+        Vec::from_iter(
+            addresses
+                .filter(|who| port_of(who) == Some(port) && is_host(who) && !is_self(who))
+                .take(MAX_PEERS),
+        )
+    });
+    pools.max_by_key(Vec::len).unwrap_or_default()
+}
+
+/// The servers of the proxy that is nearest to them, however they replicate.
+pub fn servers(site: &Site) -> Vec<&str> {
+    let of_maxscale = site
+        .with("maxscale")
+        .flat_map(|(_, host)| listed(host, None));
+    let lists = [
+        addresses(rows(site, "mysql_servers")),
+        addresses(of_maxscale),
+        destinations(site),
+    ];
+    lists
+        .into_iter()
+        .find(|list| !list.is_empty())
+        .unwrap_or_else(|| balanced(site, PORT))
+}
 
 /// The rows of a table of ProxySQL, in its files and in setup scripts.
 pub fn rows<'a>(site: &'a Site, table: &'a str) -> Vec<&'a Item> {

@@ -3,6 +3,7 @@
 use super::tables;
 use crate::configuration::formats::mysql::SETUP;
 use crate::configuration::item::Item;
+use crate::configuration::machines::port_of;
 use crate::configuration::site::File;
 use crate::configuration::source::{Place, Source, file_name};
 use crate::configuration::syntax::tokens::{self, MAX_COMMAND, Token, after, target, until};
@@ -27,6 +28,11 @@ pub fn facts(source: &Arc<Source>, variables: Lookup<'_>, server: Option<&str>) 
         "source_host",
         "group_replication",
         "dba",
+        "addinstance",
+        "add_instance",
+        "add-instance",
+        "mysqlrouter",
+        "proxysql_servers",
         "mysql_servers",
         "_hostgroups",
         "mysql_users",
@@ -40,19 +46,21 @@ pub fn facts(source: &Arc<Source>, variables: Lookup<'_>, server: Option<&str>) 
     }
     let tokens = tokens::of_setup(source, variables);
     let (mut items, mut index, mut on) = (Vec::new(), 0, server);
+    let mut port = None;
     for line in tokens.split_inclusive(|token| token.is(&["\n", ";", "&"])) {
         if line
             .iter()
             .any(|token| ["mysql", "mariadb"].contains(&file_name(&token.text)))
         {
             on = target(line).or(server);
+            port = client_port(line);
         } else if line.get(1).is_some_and(|token| token.is(&["="])) {
             // SQL in a variable goes to a client that is called later.
-            on = server;
+            (on, port) = (server, None);
         }
         for _ in line {
             if items.len() < MAX_FACTS {
-                items.extend(command(&tokens[index..], on).unwrap_or_default());
+                items.extend(command(&tokens[index..], on, port).unwrap_or_default());
             }
             index += 1;
         }
@@ -60,8 +68,19 @@ pub fn facts(source: &Arc<Source>, variables: Lookup<'_>, server: Option<&str>) 
     tables::merge_variables(items)
 }
 
+/// The port that a client in this line connects to.
+fn client_port(line: &[Token]) -> Option<&str> {
+    let start = line
+        .iter()
+        .position(|token| token.text.starts_with("-P") || token.is(&["--port"]))?;
+    let words = line[start..].iter().take(3);
+    words
+        .map(|token| token.text.trim_start_matches("-P"))
+        .find(|word| word.parse::<u16>().is_ok())
+}
+
 /// The facts of the command that begins with the first token, if any does.
-fn command(tokens: &[Token], on: Option<&str>) -> Option<Vec<Item>> {
+fn command(tokens: &[Token], on: Option<&str>, port: Option<&str>) -> Option<Vec<Item>> {
     let [first, second, rest @ ..] = tokens else {
         return None;
     };
@@ -69,13 +88,16 @@ fn command(tokens: &[Token], on: Option<&str>) -> Option<Vec<Item>> {
     let fact = |key: &str, value: &str| Item::at(key, value, &first.place);
     let item = match word.replace(['_', '-'], "").as_str() {
         "change" if second.is(&["master", "replication"]) => {
-            let source = after(
-                until(rest, &[";", "change"]),
-                &["master_host", "source_host"],
-            )?;
+            let options = until(rest, &[";", "change"]);
+            let source = after(options, &["master_host", "source_host"])?;
+            let details = [
+                on.map(|on| fact("on", on)),
+                port.map(|port| fact("on_port", port)),
+                after(options, &["master_port", "source_port"]).map(|token| token.item("port")),
+            ];
             source
                 .item("source")
-                .with(Vec::from_iter(on.map(|on| fact("on", on))))
+                .with(details.into_iter().flatten().collect())
         }
         "into" => return tables::rows(second, rest),
         "set" => tables::variables(&tokens[1..])?,
@@ -86,6 +108,16 @@ fn command(tokens: &[Token], on: Option<&str>) -> Option<Vec<Item>> {
                 .filter(|token| token.is(&["true"]));
             let mode = multi.map(|_| fact("group_replication_single_primary_mode", "off"));
             return Some([fact("group", "")].into_iter().chain(mode).collect());
+        }
+        "createreplicaset" => fact("replica_set", ""),
+        "createreplicacluster" => fact("replica_cluster", instance(&tokens[1..])),
+        "mysqlsh" => fact("seed", founder(until(&tokens[1..], &["\n"]))?),
+        name if file_name(name) == "mysqlrouter" => {
+            after(until(tokens, &["\n"]), &["--bootstrap", "-B"])?;
+            fact("router", "")
+        }
+        "addinstance" if !second.is(&["("]) => {
+            fact("added", instance(until(&tokens[1..], &["\n"])))
         }
         "addinstance" => fact("added", instance(&tokens[1..])),
         "connect" if first.text.starts_with("shell.") => fact("seed", instance(&tokens[1..])),
@@ -106,6 +138,25 @@ fn command(tokens: &[Token], on: Option<&str>) -> Option<Vec<Item>> {
         _ => return None,
     };
     Some(vec![item])
+}
+
+/// The server that a call of MySQL Shell connects to, if the same line creates a cluster.
+fn founder(line: &[Token]) -> Option<&str> {
+    let creates = [
+        "dba.createCluster",
+        "dba.create_cluster",
+        "create-cluster",
+        "dba.createReplicaSet",
+    ];
+    let options = &line[..line.iter().position(|token| token.is(&creates))?];
+    // A password may contain `@` too, so only a URI with a port counts.
+    let mut uris = options
+        .iter()
+        .filter(|token| !token.text.starts_with('-'))
+        .filter_map(|token| token.text.rsplit_once('@'));
+    uris.find(|(_, host)| port_of(host).is_some())
+        .map(|(_, host)| host)
+        .or_else(|| target(options))
 }
 
 /// The host in the first argument of a call, which is a URI or a dictionary; empty if it is computed.

@@ -7,7 +7,7 @@ use crate::configuration::syntax::tokens::{Token, after, until};
 const VARIABLES: &str = "mysql_variables";
 const CLUSTER: &str = "writer_hostgroup backup_writer_hostgroup reader_hostgroup offline_hostgroup active max_writers writer_is_also_reader";
 /// The tables, with their first columns for an `INSERT` that names none.
-const TABLES: [(&str, &str); 7] = [
+const TABLES: [(&str, &str); 8] = [
     ("mysql_servers", "hostgroup_id hostname port"),
     (
         "mysql_replication_hostgroups",
@@ -17,6 +17,7 @@ const TABLES: [(&str, &str); 7] = [
     ("mysql_group_replication_hostgroups", CLUSTER),
     ("mysql_users", "username"),
     ("mysql_query_rules", "rule_id active"),
+    ("proxysql_servers", "hostname port"),
     ("scheduler", "id"),
 ];
 /// The other columns that are read.

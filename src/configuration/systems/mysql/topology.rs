@@ -2,12 +2,15 @@
 
 use super::members::MAX_PEERS;
 use super::options::{candidates, contained, facts, is_server, is_set, option};
-use super::routed;
+use super::{names, routed};
 use crate::configuration::draft::Draft;
 use crate::configuration::machines::is_self;
-use crate::configuration::site::Host;
+use crate::configuration::site::{Host, Site};
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::BTreeSet;
+
+/// The process of a cluster's asynchronous replicas. That of its members depends on their quorum.
+const FOLLOWER: &str = "mysql_replica";
 
 /// Servers with the same data.
 pub struct Topology {
@@ -45,8 +48,22 @@ fn links(draft: &Draft<'_>, servers: &[usize]) -> Vec<Link> {
             .filter(|one| !is_self(who) && servers.contains(one))
     };
     let links = facts(draft.site, "source").take(MAX_PEERS).map(|item| {
-        let source = find(&item.used("protocol.database.on").value);
-        let replica = item.all("on").find_map(|on| find(&on.value));
+        let by_port = |key: &str| {
+            let port = item
+                .text(key)?
+                .parse()
+                .ok()
+                .filter(|port| *port != routed::PORT)?;
+            draft
+                .machines
+                .behind_port("localhost", port)
+                .filter(|one| servers.contains(one))
+        };
+        let source = find(&item.used("protocol.database.on").value).or_else(|| by_port("port"));
+        let replica = item
+            .all("on")
+            .find_map(|on| find(&on.value))
+            .or_else(|| by_port("on_port"));
         Link {
             replica: replica.filter(|_| replica != source),
             source,
@@ -66,10 +83,19 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
     if named.is_empty() {
         named = routed::destinations(site);
     }
-    let is_linked = facts(site, "source").next().is_some();
+    let is_replica_set = facts(site, "replica_set").next().is_some();
+    if named.is_empty() && is_replica_set {
+        let instances = facts(site, "seed").chain(facts(site, "added"));
+        named.extend(instances.take(MAX_PEERS).map(|item| item.value.as_str()));
+    }
+    let is_linked = is_replica_set || facts(site, "source").next().is_some();
     let mut hosts = candidates(site);
     let is_expected = taken.is_empty()
-        && (is_linked || is_managed || !named.is_empty() || site.with("proxysql").next().is_some());
+        && (is_linked
+            || has_replica_container(site)
+            || is_managed
+            || !named.is_empty()
+            || site.with("proxysql").next().is_some());
     hosts.retain(|host| is_expected || is_server(&site.hosts[*host]));
     let (all, mut servers) = (hosts.clone(), BTreeSet::new());
     let containers = site
@@ -87,7 +113,7 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
                 .map(|item| item.value.as_str()),
         );
         hosts.retain(|host| !is_read_only(&site.hosts[*host]));
-        hosts.sort_by_key(|host| is_named_replica(&site.hosts[*host].name));
+        hosts.sort_by_key(|host| names::is_replica(&site.hosts[*host].name));
     }
     named.retain(|who| is_host(who) && !is_self(who));
     if possible.len() > 1 {
@@ -99,6 +125,8 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
         );
     } else if taken.is_empty() {
         servers.extend(draft.machines.meet_all(&named, &hosts));
+        servers.extend(all.iter().map(|host| draft.machines.of_host(*host)));
+        add_listed(draft, &mut servers);
     }
     servers.extend(all.iter().map(|host| draft.machines.of_host(*host)));
     possible.extend(&servers);
@@ -111,7 +139,7 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
     );
     let servers: Vec<usize> = servers
         .into_iter()
-        .filter(|one| !taken.contains(one))
+        .filter(|one| !taken.contains(one) && !is_follower(draft, *one))
         .collect();
     if (is_expected || !servers.is_empty())
         && let Some(stated) = draft.stated_members("mysql", &servers)
@@ -127,12 +155,90 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
         }];
     }
     if !taken.is_empty() && !servers.is_empty() {
+        if follow_cluster(draft, &servers, &taken) {
+            add_followers(draft, &servers);
+            return Vec::new();
+        }
         draft.assume_that("mysql-separate");
     }
     separate(servers, &links)
         .into_iter()
         .map(|machines| Topology::of(draft, machines))
         .collect()
+}
+
+fn has_replica_container(site: &Site) -> bool {
+    site.hosts
+        .iter()
+        .any(|host| contained(host).is_some() && names::is_replica(&host.name))
+}
+
+/// Adds, as a guess, servers without option files: the rest of a balancer's pool, or else the two
+/// ends of the replication commands.
+fn add_listed(draft: &mut Draft<'_>, servers: &mut BTreeSet<usize>) {
+    let (site, known) = (draft.site, servers.len());
+    let mut listed = routed::servers(site);
+    let commands = Vec::from_iter(facts(site, "source").take(MAX_PEERS));
+    if listed.is_empty() && known < 2 && !commands.is_empty() {
+        listed.extend(
+            commands
+                .iter()
+                .flat_map(|item| [Some(item.value.as_str()), item.text("on")])
+                .flatten(),
+        );
+        listed.extend(names::in_host_lists(site, |who| {
+            names::is_replica(who) || names::is_primary(who)
+        }));
+    }
+    listed.retain(|who| is_host(who) && !is_self(who));
+    let distinct =
+        BTreeSet::from_iter(listed.iter().map(|who| draft.machines.find(who).ok_or(who)));
+    if distinct.len() <= known.max(1) || known < 2 && commands.is_empty() {
+        return;
+    }
+    draft
+        .machines
+        .pair(&listed, &Vec::from_iter(servers.iter().copied()), false);
+    servers.extend(listed.iter().map(|who| draft.machines.meet(who, 0)));
+    if servers.len() > known {
+        draft.assume_that("mysql-listed-members");
+    }
+}
+
+/// Whether servers outside a cluster replicate from it. Without a command for each, that is a guess.
+fn follow_cluster(draft: &mut Draft<'_>, servers: &[usize], cluster: &[usize]) -> bool {
+    let mut links = links(draft, &[servers, cluster].concat());
+    links.retain(|link| link.source.is_some_and(|one| cluster.contains(&one)));
+    let is_linked = |one: &usize| links.iter().any(|link| link.replica == Some(*one));
+    let is_likely = |one: &usize| {
+        is_linked(one)
+            || has(draft, *one, is_read_only)
+            || names::is_replica(&draft.machines.get(*one).name)
+            || servers.len() == 1 && links.iter().any(|link| link.replica.is_none())
+    };
+    let follow = servers.iter().all(is_likely);
+    if follow && !servers.iter().all(is_linked) {
+        let names = draft.nodes(servers).join(", ");
+        draft.assume_about("mysql-follower-guessed", names);
+    }
+    follow
+}
+
+/// Adds asynchronous replicas of a cluster. They have no vote and take no writes.
+pub fn add_followers(draft: &mut Draft<'_>, machines: &[usize]) {
+    for &machine in machines {
+        draft.process(FOLLOWER, &[machine]);
+        draft.role(machine, FOLLOWER, "asynchronous replica");
+        let name = draft.nodes(&[machine]).concat();
+        draft.assume_about("mysql-follower", name);
+    }
+}
+
+fn is_follower(draft: &Draft<'_>, machine: usize) -> bool {
+    draft
+        .processes
+        .iter()
+        .any(|one| one.name == FOLLOWER && one.machines.contains(&machine))
 }
 
 /// Splits servers into shards if the commands link them into several sets.
@@ -151,13 +257,6 @@ fn separate(servers: Vec<usize>, links: &[Link]) -> Vec<Vec<usize>> {
     }
     sets.retain(|set| !set.is_empty());
     sets
-}
-
-fn is_named_replica(name: &str) -> bool {
-    let name = name.to_lowercase().replace("replication", "");
-    ["slave", "replica", "secondary", "standby"]
-        .iter()
-        .any(|word| name.contains(word))
 }
 
 impl Topology {
@@ -181,17 +280,27 @@ impl Topology {
                 .iter()
                 .any(|who| draft.machines.is_known_as(one, who))
         });
+        let seed = facts(draft.site, "replica_set")
+            .next()
+            .and(facts(draft.site, "seed").next());
+        let founders =
+            those(&|one| seed.is_some_and(|item| draft.machines.is_known_as(one, &item.value)));
+        let named = those(&|one| {
+            writable.contains(&one) && names::is_primary(&draft.machines.get(one).name)
+        });
         let (mut primaries, is_guessed) = match () {
             () if roots.len() == 1 => (roots, false),
+            () if founders.len() == 1 => (founders, false),
             // Sources that all follow another form a ring.
             () if roots.is_empty() && sources.len() > 1 => (sources, false),
             () if interleaved.len() > 1 => (interleaved, false),
             () if writable.len() == 1 => (writable, false),
             () if routed.len() == 1 => (routed, false),
             () if roots.len() > 1 => (roots, true),
+            () if !named.is_empty() => (named, machines.len() > 1),
             () => {
                 let is_primary = |one| {
-                    writable.contains(&one) && !is_named_replica(&draft.machines.get(one).name)
+                    writable.contains(&one) && !names::is_replica(&draft.machines.get(one).name)
                 };
                 (those(&is_primary), machines.len() > 1)
             }

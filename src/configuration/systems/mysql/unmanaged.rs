@@ -1,6 +1,6 @@
 //! Servers that no failover manager looks after.
 
-use super::options::{contained, option, port};
+use super::options::{contained, is_set, option, port};
 use super::topology::{self, Topology, has, is_read_only};
 use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::site::{Host, Site};
@@ -22,6 +22,14 @@ fn is_resource(site: &Site) -> bool {
 }
 
 pub fn write(draft: &mut Draft<'_>) {
+    let is_ndb = draft
+        .site
+        .hosts
+        .iter()
+        .any(|host| is_set(host, "ndbcluster"));
+    if is_ndb && !draft.assumes("unread-no-reader") {
+        draft.assume_about("unread-no-reader", "MySQL NDB Cluster");
+    }
     if is_resource(draft.site) {
         return;
     }

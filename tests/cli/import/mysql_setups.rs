@@ -1,0 +1,158 @@
+//! MySQL clusters that option files alone do not describe.
+
+use super::case::Case;
+use super::mysql::compose;
+use serde_json::json;
+
+const SERVERS: [&str; 2] = [
+    "a: image: mysql, ports: ['3307:3306']",
+    "b: image: mysql, ports: ['3308:3306']",
+];
+const GALERA: &str = "[mysqld]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://";
+
+fn haproxy(port: u16, servers: &[&str]) -> String {
+    let lines = servers
+        .iter()
+        .map(|one| format!(" server {one} {one}:{port} check\n"));
+    format!(
+        "defaults\n mode tcp\nlisten database\n bind *:3306\n{}",
+        String::from_iter(lines)
+    )
+}
+
+fn assert_needs(case: &Case, part: &str) {
+    let up = case.scenario()["service"]["database"]["up"].to_string();
+    assert!(up.contains(part), "{up}");
+}
+
+#[test]
+fn a_balancer_in_front_of_routers_is_the_only_entry() {
+    let case = Case::of(
+        "balanced-routers",
+        &[
+            ("haproxy.cfg", haproxy(6033, &["p1", "p2"]).as_str()),
+            (
+                "setup.sql",
+                "INSERT INTO mysql_servers VALUES (0,'a',3306),(1,'b',3306);",
+            ),
+        ],
+    );
+    assert_eq!(case.running("proxysql"), ["p1", "p2"]);
+    assert_eq!(case.scenario()["service"].as_object().unwrap().len(), 1);
+    assert_needs(&case, ".pool & proxysql.serving) and any(proxysql.target");
+}
+
+#[test]
+fn a_pool_completes_an_open_list_of_members() {
+    let case = Case::of(
+        "pool-members",
+        &[
+            ("galera.cnf", GALERA),
+            ("haproxy.cfg", &haproxy(3306, &["a", "b", "c"])),
+        ],
+    );
+    assert_eq!(case.running("mariadb"), ["a", "b", "c"]);
+    assert!(case.guesses().contains(&"mysql-listed-members"));
+}
+
+#[test]
+fn a_replica_of_galera_is_no_member_and_no_service() {
+    let case = Case::of(
+        "galera-follower",
+        &[
+            ("a/etc/my.cnf", format!("{GALERA}a,b,c").as_str()),
+            ("d/etc/my.cnf", "[mysqld]\nserver_id=9\nread_only=1"),
+        ],
+    );
+    assert_eq!(case.running("mariadb"), ["a", "b", "c"]);
+    assert_eq!(case.running("mysql_replica"), ["d"]);
+    assert_eq!(case.scenario()["service"].as_object().unwrap().len(), 1);
+}
+
+#[test]
+fn commands_show_the_primary() {
+    for (name, text) in [
+        (
+            "Makefile",
+            "FROM := b\nup:\n\t@docker exec a mysql -e \"CHANGE MASTER TO MASTER_HOST='$(FROM)'\"",
+        ),
+        (
+            "ports.sh",
+            "mysql -P3307 -e \"CHANGE MASTER TO MASTER_HOST='host.docker.internal', MASTER_PORT=3308\"",
+        ),
+        (
+            "shell.sh",
+            "mysqlsh root@b:3306 -e \"dba.createReplicaSet('x').addInstance('a:3306')\"",
+        ),
+    ] {
+        assert_needs(
+            &compose(&format!("primary-by-{name}"), &SERVERS, &[(name, text)]),
+            "{b}",
+        );
+    }
+}
+
+#[test]
+fn names_and_images_are_enough_for_a_guess() {
+    let case = compose(
+        "named-roles",
+        &[
+            "writer: image: mysql",
+            "reader: image: mysql",
+            "front: image: mariadb/maxscale",
+        ],
+        &[],
+    );
+    assert_needs(&case, "maxscale.target & proc.mysql & {writer}");
+    assert!(
+        case.guesses().contains(&"mysql-roles")
+            && case.guesses().contains(&"maxscale-unconfigured")
+    );
+}
+
+#[test]
+fn a_cluster_set_has_several_groups_and_a_bootstrapped_router() {
+    let script = "shell.connect('a:3306')\nc=dba.createCluster('x')\nc.addInstance('b:3306')\n\
+        d=c.createClusterSet('s').createReplicaCluster('c:3306','y')\nd.addInstance('d:3306')";
+    let case = Case::of(
+        "cluster-set",
+        &[
+            ("setup.js", script),
+            ("start.sh", "mysqlrouter --bootstrap root@a"),
+        ],
+    );
+    assert_eq!(
+        case.scenario()["protocol"]["group"]["on"],
+        json!(["a", "b"])
+    );
+    assert_eq!(case.running("mysql"), ["a", "b", "c", "d"]);
+    assert_needs(&case, "mysql_router.target & group.writable");
+}
+
+#[test]
+fn the_entrypoint_of_a_custom_image_makes_members() {
+    let case = compose(
+        "galera-entrypoint",
+        &["a: build: .", "b: build: ."],
+        &[
+            (
+                "Dockerfile",
+                "FROM debian\nENV PEERS=a,b\nCOPY start.sh /\nENTRYPOINT [\"/start.sh\"]",
+            ),
+            (
+                "start.sh",
+                "exec mysqld --wsrep-cluster-address=gcomm://$PEERS",
+            ),
+        ],
+    );
+    assert_eq!(
+        case.scenario()["protocol"]["galera"]["on"],
+        json!(["a", "b"])
+    );
+}
+
+#[test]
+fn persisted_variables_override_option_files() {
+    let case = Case::stored("mysql-persisted");
+    assert_eq!(case.scenario()["protocol"]["group"]["autorejoin_tries"], 7);
+}
