@@ -258,6 +258,10 @@ pub struct Draft<'a> {
     pub unknown: Vec<String>,
     pub backends: Vec<Backend>,
     pub addresses: Vec<Address>,
+    /// The conditions of finished services, by their virtual IP.
+    pub(crate) offered: BTreeMap<String, String>,
+    /// The conditions of distributed file systems, by volume.
+    pub(crate) volumes: BTreeMap<String, String>,
     /// What balancers offer to users.
     pub proxies: Vec<Proxy>,
     /// Services that need nothing else to be found: their names and conditions.
@@ -333,6 +337,8 @@ impl<'a> Draft<'a> {
             unknown: Vec::new(),
             backends: Vec::new(),
             addresses: Vec::new(),
+            offered: BTreeMap::new(),
+            volumes: BTreeMap::new(),
             proxies: Vec::new(),
             services: Vec::new(),
             processes: Vec::new(),

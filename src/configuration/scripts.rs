@@ -14,7 +14,7 @@ use std::sync::Arc;
 /// Files that one script may write.
 const MAX_WRITTEN: usize = 200;
 /// Formats that describe a host, and so add no member to any cluster.
-pub(super) const OF_HOST: &str = "hosts fstab sysctl systemd";
+pub(super) const OF_HOST: &str = "exports interfaces hosts fstab sysctl systemd";
 
 /// Adds what the scripts in the tree say, except those that a playbook has already assigned to hosts.
 pub(super) fn read(intake: &mut Intake<'_>, deployed: &BTreeSet<String>) {
@@ -167,6 +167,8 @@ pub(super) fn code_blocks(document: &str) -> String {
             || trimmed.starts_with("```") && line.matches("```").count() == 1
         {
             is_fenced = !is_fenced;
+        } else if let Some(command) = cluster_command(trimmed) {
+            code.push_str(command);
         } else if is_fenced || line.starts_with("    ") || line.starts_with('\t') {
             code.push_str(trimmed.strip_prefix("$ ").unwrap_or(line));
         } else if trimmed.starts_with('`') {
@@ -175,4 +177,16 @@ pub(super) fn code_blocks(document: &str) -> String {
         code.push('\n');
     }
     code
+}
+
+/// A line that calls a cluster's command-line tool, without its prompt or list marker.
+fn cluster_command(line: &str) -> Option<&str> {
+    let command = line.trim_start_matches(['#', '$', '>', '-', '*', '`', ' ']);
+    let command = command.trim_end().trim_end_matches('`');
+    let mut words = command.split(' ').skip_while(|word| *word == "sudo");
+    let subjects = "cluster resource property constraint stonith quorum configure volume";
+    (is_among(words.next()?, "pcs crm gluster")
+        && is_among(words.next()?, subjects)
+        && !command.contains('`'))
+    .then_some(command)
 }

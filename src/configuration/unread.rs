@@ -13,7 +13,11 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
     broken(intake);
     let files = || intake.files.iter().chain(&intake.left_out);
-    let paths: BTreeSet<&str> = files().map(|file| file.path()).collect();
+    // Exports serve only the audit, so they remain a sign of a server that the scenario may lack.
+    let paths: BTreeSet<&str> = files()
+        .filter(|file| file.format.name != "exports")
+        .map(|file| file.path())
+        .collect();
     let formats: BTreeSet<&str> = files().map(|file| file.format.name).collect();
     let mut lacking: BTreeMap<&String, &Sign> = import::signs().collect();
     lacking.retain(|_, sign| !formats.iter().any(|format| is_among(format, &sign.formats)));

@@ -24,7 +24,15 @@ const DATA_FILES: [&str; 11] = [
 const COMMON_FILES: [&str; 3] = ["cost.toml", "machines.jinja", "three-tier.template.jinja"];
 
 /// Formats of the platform that every system runs on, which shared code may know.
-const PLATFORM: [&str; 5] = ["compose", "fstab", "hosts", "sysctl", "systemd"];
+const PLATFORM: [&str; 7] = [
+    "compose",
+    "exports",
+    "fstab",
+    "hosts",
+    "interfaces",
+    "sysctl",
+    "systemd",
+];
 
 /// Names of systems that are neither a kind nor a format.
 const OTHER_NAMES: [&str; 3] = ["mariadb", "postgres", "valkey"];

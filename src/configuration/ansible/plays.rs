@@ -423,7 +423,8 @@ impl<'a> Plays<'a> {
         scope
             .overrides
             .push(Arc::new(data::variables(&json!({ "given": arguments }))));
-        let target = format!("{}.{module}.sh", at.source.path);
+        let object = arguments["path"].as_str().unwrap_or_default();
+        let target = format!("{}.{module}{object}.sh", at.source.path);
         let mut content = Generated::new(&target, true);
         content.is_paraphrase = true;
         scope

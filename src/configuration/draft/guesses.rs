@@ -50,6 +50,19 @@ impl Draft<'_> {
         true
     }
 
+    /// Takes a system that is modelled after all out of the guess about those without a reader.
+    pub(crate) fn withdraw_unread(&mut self, system: &str) {
+        let key = "unread-no-reader";
+        if let Some(one) = self.assumptions.iter().find(|one| one.key == key) {
+            let about = one.about.clone();
+            let others = Vec::from_iter(about.split(", ").filter(|one| !one.starts_with(system)));
+            self.withdraw(key, &about);
+            if !others.is_empty() {
+                self.assume_about(key, others.join(", "));
+            }
+        }
+    }
+
     pub(crate) fn assumes(&self, key: &str) -> bool {
         self.assumptions.iter().any(|one| one.key == key)
     }

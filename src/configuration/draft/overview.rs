@@ -35,6 +35,11 @@ impl Draft<'_> {
         (self.roles).insert((machine, process.to_owned()), role.to_owned());
     }
 
+    /// Whether a process has a role on any machine.
+    pub(crate) fn has_roles(&self, process: &str) -> bool {
+        self.roles.keys().any(|(_, name)| name == process)
+    }
+
     /// Marks it as a guess that a process runs on a machine, or has its role there.
     pub(crate) fn mark_guessed(&mut self, machine: usize, process: &str) {
         self.guessed.insert((machine, process.to_owned()));

@@ -66,7 +66,7 @@ pub struct Format {
 }
 
 /// The first that fits is the one, so those that are sure come first.
-pub const FORMATS: [&Format; 50] = [
+pub const FORMATS: [&Format; 53] = [
     &kubeadm::FORMAT,
     &kubernetes::FORMAT,
     &pacemaker::CIB,
@@ -97,6 +97,7 @@ pub const FORMATS: [&Format; 50] = [
     &postgresql::PGPOOL,
     &postgresql::REPMGR,
     &postgresql::SERVER,
+    &pacemaker::STATUS,
     &pacemaker::PCS_COMMANDS,
     &pacemaker::CRM,
     &haproxy::FORMAT,
@@ -116,6 +117,8 @@ pub const FORMATS: [&Format; 50] = [
     &etcd::YAML,
     &plain::HOSTS,
     &plain::FSTAB,
+    &plain::EXPORTS,
+    &plain::INTERFACES,
     &plain::SYSCTL,
 ];
 

@@ -1,4 +1,4 @@
-//! Environment files, /etc/hosts, /etc/fstab and settings of the kernel.
+//! Environment files, /etc/hosts, /etc/fstab, exports, network interfaces and settings of the kernel.
 
 use super::{Format, Looks, Reading};
 use crate::configuration::item::Item;
@@ -74,10 +74,75 @@ fn mounts(source: &Arc<Source>) -> Reading {
     let (found, problems) = statements::statements(source, &LINES);
     let item = |line: &statements::Statement| {
         let part = |key, place| Item::new(key, line.word(place), source, line.span());
-        let parts = vec![part("what", 0), part("where", 1), part("type", 2)];
+        let parts = vec![
+            part("what", 0),
+            part("where", 1),
+            part("type", 2),
+            part("options", 3),
+        ];
         Item::new("mount", "", source, line.span()).with(parts)
     };
     (found.iter().map(item).collect(), problems)
+}
+
+pub const EXPORTS: Format = Format {
+    name: "exports",
+    says: "NFS exports",
+    is: |looks: &Looks<'_>| {
+        looks.path.ends_with("etc/exports") || looks.path.contains("etc/exports.d/")
+    },
+    read: exports,
+    apart: false,
+    times: &[],
+};
+
+/// `/srv 10.0.0.0/24(rw,fsid=1)`, with the options of all its clients.
+fn exports(source: &Arc<Source>) -> Reading {
+    let item = |line: &statements::Statement| {
+        let lists = line
+            .words
+            .iter()
+            .filter_map(|word| word.text.split(['(', ')']).nth(1));
+        let options = lists.flat_map(|list| list.split(',')).map(|option| {
+            let (key, value) = option.split_once('=').unwrap_or((option, "yes"));
+            Item::new(key, value, source, line.span())
+        });
+        Item::new("export", "", source, line.span())
+            .named(line.word(0))
+            .with(options.collect())
+    };
+    let lines = statements::statements(
+        source,
+        &statements::Dialect {
+            joins: true,
+            ..LINES
+        },
+    )
+    .0;
+    (lines.iter().map(item).collect(), Vec::new())
+}
+
+pub const INTERFACES: Format = Format {
+    name: "interfaces",
+    says: "network interfaces",
+    is: |looks: &Looks<'_>| looks.path.contains("etc/network/interfaces") && looks.any(&["iface"]),
+    read: interfaces,
+    apart: false,
+    times: &[],
+};
+
+/// Each `iface` with its addresses and MTU. Other options may hold commands or keys.
+fn interfaces(source: &Arc<Source>) -> Reading {
+    let mut found: Vec<Item> = Vec::new();
+    for line in statements::statements(source, &LINES).0 {
+        let item = |value: &str| Item::new(line.word(0), value, source, line.span());
+        match (line.word(0), found.last_mut()) {
+            ("iface", _) => found.push(item("").named(line.word(1))),
+            ("address" | "mtu", Some(interface)) => interface.items.push(item(line.word(1))),
+            _ => {}
+        }
+    }
+    (found, Vec::new())
 }
 
 pub const SYSCTL: Format = Format {

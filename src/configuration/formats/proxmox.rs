@@ -44,7 +44,12 @@ fn is(looks: &Looks<'_>) -> bool {
         "datacenter.cfg" => looks.any(&["ha", "keyboard", "migration", "crs"]),
         // Elsewhere it is no sign of Proxmox VE.
         "ceph.conf" => looks.path.rsplit('/').nth(1) == Some("pve"),
-        name => guest_id(name).is_some() && looks.any(&["ostype", "smbios1", "rootfs", "scsihw"]),
+        name => {
+            guest_id(name).is_some()
+                && looks.any(&[
+                    "ostype", "smbios1", "rootfs", "scsihw", "scsi0", "virtio0", "sata0", "net0",
+                ])
+        }
     }
 }
 
@@ -123,13 +128,20 @@ fn ceph(source: &Arc<Source>) -> Reading {
     (vec![ceph], problems)
 }
 
-/// What a setting needs on a node: the storage of a `disk` or `cdrom`, or a `device` of the host.
+/// What a setting needs on a node: the storage of a `disk` or `cdrom`, or a `device` or `bridge` of the host.
 fn requirement(setting: &Item) -> Option<Item> {
     let kind = setting.key.trim_end_matches(char::is_numeric);
     let has = |text: &str| setting.value.contains(text);
     let volume = setting.value.split(',').next()?.rsplit('=').next()?;
     let (key, value) = match kind {
         "hostpci" | "usb" if !has("mapping=") && !has("spice") => ("device", kind),
+        "net" => (
+            "bridge",
+            setting
+                .value
+                .split(',')
+                .find_map(|one| one.strip_prefix("bridge="))?,
+        ),
         _ if !DISKS.contains(&kind) || has("shared=1") || has("cloudinit") => return None,
         _ if volume.starts_with('/') => ("device", kind),
         _ if has("media=cdrom") => ("cdrom", volume.split_once(':')?.0),

@@ -71,6 +71,17 @@ impl Machines {
         }
     }
 
+    /// Lets a host take a name from a list if its own, that of a folder, is unlike all of them.
+    pub(crate) fn prefer_listed_name(&mut self, host: usize, names: &[&str]) {
+        let machine = self.of_host(host);
+        let is_unlike = |who: &&str| {
+            !is_address(who) && !self.is_known_as(machine, who) && !self.is_neighbour(machine, who)
+        };
+        if !names.is_empty() && names.iter().all(is_unlike) && !self.all[machine].is_met {
+            self.all[machine].is_placeholder = true;
+        }
+    }
+
     /// Gives a machine an address, unless one with files or a part in the scenario has it.
     pub(crate) fn assign(&mut self, machine: usize, who: &str) {
         let other = self.find(who).map(|other| &self.all[other]);

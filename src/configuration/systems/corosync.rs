@@ -64,6 +64,19 @@ pub fn machines(draft: &mut Draft<'_>, named: &[&str]) -> Vec<usize> {
         .into_iter()
         .filter(|name| !name.contains(['$', '`']))
         .collect();
+    let mut folders = site
+        .hosts
+        .iter()
+        .enumerate()
+        .filter(|(_, host)| !host.name.is_empty());
+    if let (Some((only, host)), None) = (folders.next(), folders.next())
+        && hosts.contains(&only)
+        && !draft
+            .hints
+            .is_some_and(|hints| hints.named_hosts.contains(&host.name))
+    {
+        draft.machines.prefer_listed_name(only, &known);
+    }
     let mut found = draft.machines.meet_all(&known, &hosts);
     if found.is_empty() {
         found = hosts

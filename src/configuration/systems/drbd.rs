@@ -1,9 +1,10 @@
-//! Resources of DRBD, which Pacemaker promotes.
+//! Resources of DRBD, promoted by Pacemaker, with a virtual IP, or by hand.
 
-use super::descriptor::{Aliases, System};
+use super::descriptor::{Aliases, Role, System};
+use super::has_role;
 use crate::configuration::draft::{Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
-use crate::configuration::machines::alias;
+use crate::configuration::machines::{alias, dedup};
 use crate::configuration::site::Host;
 use std::collections::BTreeSet;
 
@@ -78,6 +79,25 @@ pub fn write(
         .for_each(|item| {
             item.used(format!("protocol.{name}"));
         });
+    // A cluster may have nodes without the disk, and the disk a tiebreaker outside the cluster.
+    let is_known = |resource: &&Item| {
+        resource.all("on").any(|on| {
+            draft
+                .machines
+                .find(&on.name)
+                .is_some_and(|one| machines.contains(&one))
+        })
+    };
+    let listed = resource
+        .filter(is_known)
+        .map_or(Vec::new(), |resource| hosts(draft, resource));
+    let (inside, outside): (Vec<usize>, Vec<usize>) =
+        listed.iter().partition(|one| machines.contains(one));
+    let machines = if inside.len() > 1 { &listed } else { machines };
+    let alive = &match inside.len() > 1 && !outside.is_empty() {
+        true => format!("{alive} | node.up & {}", draft.set(&outside)),
+        false => alive.to_owned(),
+    };
     let mut protocol = draft.protocol(&name, "drbd", machines);
     protocol
         .table
@@ -112,50 +132,182 @@ pub fn write(
     name
 }
 
-/// Writes the resources where no Pacemaker decides: one host is primary.
+/// The machines that a resource lists.
+fn hosts(draft: &mut Draft<'_>, resource: &Item) -> Vec<usize> {
+    let names = resource.all("on").chain(resource.all("floating"));
+    let names = names.filter_map(|on| {
+        on.name
+            .split(' ')
+            .next()
+            .filter(|one| !one.is_empty())
+            .or(on.words().last())
+    });
+    let mut machines = Vec::from_iter(names.map(|name| draft.machines.meet(name, 0)));
+    dedup(&mut machines);
+    machines
+}
+
+/// The name of the resource behind a device, which has that name or its minor number.
+pub fn resource_of<'a>(draft: &Draft<'a>, device: &'a str) -> Option<&'a str> {
+    if let Some((_, path)) = device.split_once("/by-res/") {
+        return path.split('/').next();
+    }
+    let number = device.rsplit("drbd").next();
+    let mut all = draft.site.hosts.iter().flat_map(|host| host.items("drbd"));
+    let resource = all.find(|resource| {
+        let mut found = false;
+        resource.walk(&mut |_, item| {
+            let mut minors = item.words().map(|word| word.rsplit("/drbd").next());
+            found |= item.key == "device" && minors.any(|minor| minor == number);
+        });
+        found
+    });
+    resource.map(|item| item.name.as_str())
+}
+
+/// Records a disk that is primary on all these machines, which the model cannot simulate.
+pub fn note_dual_primary(draft: &mut Draft<'_>, machines: &[usize]) {
+    draft.assume_that("drbd-dual-primary");
+    for machine in machines {
+        draft.role(*machine, "drbd", "primary");
+    }
+}
+
+/// Writes the resources, unless Pacemaker has taken charge of DRBD.
 fn alone(draft: &mut Draft<'_>) {
     let site = draft.site;
-    let is_run = site.with("pacemaker").next().is_some() || site.with("corosync").next().is_some();
     let all = || site.hosts.iter().flat_map(|host| host.items("drbd"));
-    let mut resources = site.hosts.iter().flat_map(|host| host.items("pacemaker"));
-    let is_promoted = resources.any(|item| item.key == "primitive" && item.value.ends_with("drbd"));
-    if is_run && !is_promoted && all().any(|item| item.is("resource")) {
-        draft.assume_that("drbd-not-managed");
+    if draft.has_roles("drbd") {
+        return;
     }
-    let mut seen = Vec::new();
-    for resource in all().filter(|item| !is_run && item.is("resource")) {
-        let places = std::iter::once(resource).chain(all().filter(|item| item.is("common")));
-        let mut startup = places.flat_map(|place| place.all("startup"));
-        let first = startup.find_map(|startup| startup.get("become-primary-on"));
-        if first.is_some_and(|item| item.value == "both") || seen.contains(&&resource.name) {
-            continue;
-        }
-        seen.push(&resource.name);
-        let hosts = resource.all("on").map(|on| on.name.as_str());
-        let mut machines: Vec<usize> = hosts.map(|name| draft.machines.meet(name, 0)).collect();
-        machines.dedup();
+    let mut seen = BTreeSet::new();
+    for resource in all().filter(|item| item.is("resource") && seen.insert(&item.name)) {
+        let settings = Settings {
+            places: Vec::from_iter(
+                [resource]
+                    .into_iter()
+                    .chain(all().filter(|one| one.is("common"))),
+            ),
+        };
+        let first = settings.get("startup", "become-primary-on");
+        let machines = among_managed(draft, resource);
         if machines.len() < 2 {
-            continue;
+            draft.assume_that("drbd-not-managed");
+        } else if first.is_some_and(|item| item.value == "both") {
+            note_dual_primary(draft, &machines);
+            let up = format!("any(node.running & {} & net.clients)", draft.set(&machines));
+            draft.services.push((format!("disk_{}", resource.name), up));
+        } else if let Some(index) = promoting_address(draft, resource, &machines) {
+            write_floating(draft, resource, &machines, index);
+        } else {
+            write_fixed(draft, resource, &machines, first);
         }
-        let said = first.map(|item| draft.machines.meet(&item.value, 0));
-        let with_disk = resource.all("on").find(|on| !is_diskless(on));
-        let with_disk = with_disk.map(|on| draft.machines.meet(&on.name, 0));
-        let primary = said
-            .filter(|one| machines.contains(one))
-            .or(with_disk)
-            .unwrap_or(machines[0]);
-        let set = draft.set(&[primary]);
-        let name = write(draft, &resource.name, &machines, "node.up", &set);
-        first.into_iter().for_each(|item| {
-            item.used(format!("protocol.{name}.primary"));
-        });
-        draft.role(primary, "drbd", "primary");
-        draft.assume_that("drbd-no-failover");
-        draft.services.push((
-            format!("disk_{name}"),
-            format!("any({name}.writable & net.clients)"),
-        ));
     }
+    offer_disks(draft);
+}
+
+/// The hosts of a resource. A cluster manager may know the same machines by other names.
+fn among_managed(draft: &mut Draft<'_>, resource: &Item) -> Vec<usize> {
+    let listed = hosts(draft, resource);
+    let is_new = |one: &usize| !draft.takes_part(*one) && draft.machines.get(*one).host.is_none();
+    let manager = draft.processes.iter().find(|one| {
+        has_role(&one.name, Role::ClusterManager) && one.machines.len() == listed.len()
+    });
+    let Some(manager) = manager.filter(|_| listed.iter().all(is_new)) else {
+        return listed;
+    };
+    let machines = Vec::from_iter(manager.machines.iter().copied());
+    for (machine, other) in machines.iter().zip(listed) {
+        draft.machines.absorb(*machine, other);
+    }
+    let names = draft.nodes(&machines).join(", ");
+    draft.assume_about("paired-by-order", names);
+    machines
+}
+
+/// The index of the virtual IP whose holder promotes a resource.
+fn promoting_address(draft: &mut Draft<'_>, resource: &Item, machines: &[usize]) -> Option<usize> {
+    let site = draft.site;
+    let items = |format: &'static str| site.hosts.iter().flat_map(move |host| host.items(format));
+    let groups = || items("heartbeat").filter(|item| item.is("haresources"));
+    let is_disk = |item: &Item| match item.name.as_str() {
+        "" => item.value == "drbddisk",
+        agent => agent.starts_with("drbd") && item.value == resource.name,
+    };
+    let shared = Vec::from_iter((0..draft.addresses.len()).filter(|index| {
+        let holders = draft.addresses[*index].machines.iter();
+        holders.filter(|one| machines.contains(one)).count() > 1
+    }));
+    let first = *shared.first()?;
+    // Each line of haresources has become an address.
+    if let Some(line) = groups().position(|group| group.items.iter().any(is_disk)) {
+        return shared.get(line).copied();
+    }
+    let notifies = |item: &Item| item.get("notify_master").or(item.get("notify")).is_some();
+    groups()
+        .next()
+        .or(items("keepalived").find(|item| notifies(item)))?;
+    draft.assume_that("drbd-follows-address");
+    Some(first)
+}
+
+/// What is behind the address then needs the disk too.
+fn write_floating(draft: &mut Draft<'_>, resource: &Item, machines: &[usize], index: usize) {
+    let signal = draft.addresses[index].signal.clone();
+    let holder = signal.split(" & ").next().unwrap_or_default();
+    let name = write(draft, &resource.name, machines, "node.up", holder);
+    draft.person(&format!("any({name}.split)"), &name, "discard");
+    draft.addresses[index].signal = format!("{signal} & {name}.writable");
+}
+
+/// Makes a service of each address that has nothing but disks behind it.
+fn offer_disks(draft: &mut Draft<'_>) {
+    for address in std::mem::take(&mut draft.addresses) {
+        let has_server = draft.processes.iter().any(|one| {
+            !has_role(&one.name, Role::ClusterManager)
+                && address
+                    .machines
+                    .iter()
+                    .any(|machine| one.machines.contains(machine))
+        });
+        let disk = address
+            .signal
+            .split(' ')
+            .find_map(|one| one.strip_suffix(".writable"));
+        let Some(disk) = disk.filter(|_| !has_server) else {
+            draft.addresses.push(address);
+            continue;
+        };
+        let up = format!("any({} & node.running & net.clients)", address.signal);
+        draft
+            .offered
+            .extend(address.addresses.iter().map(|ip| (ip.clone(), up.clone())));
+        draft.services.push((format!("disk_{disk}"), up));
+    }
+}
+
+/// One host is always the primary: that of `become-primary-on`, or the first with a disk.
+fn write_fixed(draft: &mut Draft<'_>, resource: &Item, machines: &[usize], stated: Option<&Item>) {
+    let with_disk = resource.all("on").filter(|on| !is_diskless(on));
+    let names = stated
+        .map(|item| &item.value)
+        .into_iter()
+        .chain(with_disk.map(|on| &on.name));
+    let mut known = names.filter_map(|name| draft.machines.find(name));
+    let primary = known
+        .find(|one| machines.contains(one))
+        .unwrap_or(machines[0]);
+    let set = draft.set(&[primary]);
+    let name = write(draft, &resource.name, machines, "node.up", &set);
+    if let Some(item) = stated {
+        item.used(format!("protocol.{name}.primary"));
+    }
+    draft.role(primary, "drbd", "primary");
+    draft.assume_that("drbd-no-failover");
+    draft.services.push((
+        format!("disk_{name}"),
+        format!("any({name}.writable & net.clients)"),
+    ));
 }
 
 fn write_settings(protocol: &mut Protocol, settings: &Settings<'_>) {

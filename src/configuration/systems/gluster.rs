@@ -1,6 +1,7 @@
 //! Volumes of GlusterFS: one instance for each set of bricks with the same files.
 
 use super::descriptor::{Program, System};
+use super::storage;
 use crate::configuration::draft::{Draft, Part, quoted};
 use crate::configuration::formats::gluster::FORMAT;
 use crate::configuration::item::Item;
@@ -8,6 +9,7 @@ use crate::configuration::machines::dedup;
 use crate::configuration::site::File;
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::shell;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub const SYSTEM: System = System {
@@ -21,6 +23,9 @@ pub const SYSTEM: System = System {
     }],
     ..System::named("gluster")
 };
+
+/// The limit on the clients that are simulated.
+const MAX_CLIENTS: usize = 32;
 
 /// Writes all volumes.
 fn write(draft: &mut Draft<'_>) {
@@ -44,27 +49,38 @@ fn write(draft: &mut Draft<'_>) {
         }
     }
     if !known.is_empty() {
-        note_clients(draft);
+        write_clients(draft);
     }
 }
 
-/// Names the machines that mount a volume and have no brick.
-fn note_clients(draft: &mut Draft<'_>) {
-    let mut names = Vec::new();
+/// Adds the machines that mount a volume and have no brick, with a service that needs one of them.
+fn write_clients(draft: &mut Draft<'_>) {
+    let (mut clients, mut up) = (Vec::new(), BTreeSet::new());
     for (place, host) in draft.site.with("fstab") {
         let machine = draft.machines.of_host(place);
         let mut processes = draft.processes.iter();
-        if host
-            .items("fstab")
-            .any(|mount| mount.text("type") == Some("glusterfs"))
-            && !draft.machines.is_placeholder(machine)
-            && !processes.any(|one| one.name == "glusterfsd" && one.machines.contains(&machine))
+        if draft.machines.is_placeholder(machine)
+            || processes.any(|one| one.name == "glusterfsd" && one.machines.contains(&machine))
         {
-            names.push(draft.machines.get(machine).name.clone());
+            continue;
+        }
+        let mounts = storage::mounts(host).filter(|one| one.text("type") == Some("glusterfs"));
+        let volumes = Vec::from_iter(mounts.filter_map(|one| storage::available(draft, one)));
+        if !volumes.is_empty() && clients.len() < MAX_CLIENTS {
+            draft.role(machine, "glusterfs", "client");
+            clients.push(machine);
+            up.extend(volumes);
         }
     }
-    if !names.is_empty() {
-        draft.assume_about("gluster-clients", names.join(", "));
+    if !clients.is_empty() {
+        draft.assume_about("gluster-clients", MAX_CLIENTS);
+        up.insert(format!(
+            "any(node.running & {} & net.clients)",
+            draft.set(&clients)
+        ));
+        draft
+            .services
+            .push(("mounts".to_owned(), Vec::from_iter(up).join(" and ")));
     }
 }
 
@@ -164,6 +180,7 @@ fn write_volume(draft: &mut Draft<'_>, volume: &Item, pool: &[usize], host: usiz
         draft.assume_that("gluster-pool-of-two");
     }
     let name = draft.name(&format!("files_{}", volume.name));
+    draft.volumes.insert(volume.name.clone(), up.join(" and "));
     draft.services.push((name, up.join(" and ")));
 }
 

@@ -1,6 +1,7 @@
 //! Heartbeat: what haresources lists moves when its node has been silent for `deadtime`.
 
 use super::descriptor::{Program, Role, System};
+use super::processes;
 use crate::configuration::amount;
 use crate::configuration::draft::{Address, Draft, Part, quoted};
 use crate::configuration::item::Item;
@@ -25,7 +26,7 @@ pub fn setting<'a>(draft: &Draft<'a>, key: &str) -> Option<&'a Item> {
     all.filter(|item| item.is(key)).last()
 }
 
-/// Writes an instance for each line of haresources that has an address.
+/// Writes an instance for each line of haresources.
 fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
     let hosts: Vec<usize> = site.with("heartbeat").map(|(place, _)| place).collect();
@@ -34,7 +35,7 @@ fn write(draft: &mut Draft<'_>) {
     };
     let all = || site.hosts[first].items("heartbeat");
     let groups: Vec<&Item> = all()
-        .filter(|item| item.is("haresources") && !addresses(item).is_empty())
+        .filter(|item| item.is("haresources") && !item.items.is_empty())
         .collect();
     if groups.is_empty() {
         return;
@@ -75,6 +76,13 @@ fn addresses(group: &Item) -> Vec<String> {
 fn write_group(draft: &mut Draft<'_>, group: &Item, host: usize, machines: &[usize]) {
     let preferred = draft.machines.meet(&group.name, host);
     draft.role(preferred, "heartbeat", "preferred");
+    for program in group
+        .items
+        .iter()
+        .filter_map(|item| processes::named(&item.value))
+    {
+        draft.process(program, machines);
+    }
     let name = draft.name("heartbeat");
     let signal = draft.name("floating");
     let mut protocol = draft.protocol(&name, "keepalived", machines);

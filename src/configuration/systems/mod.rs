@@ -38,6 +38,7 @@ mod redis;
 mod replicated;
 mod services;
 mod slurm;
+mod storage;
 mod zookeeper;
 
 use super::container::Container;
@@ -73,15 +74,17 @@ const SYSTEMS: &[&System] = &[
     &postgresql::pgbouncer::SYSTEM,
     &kubernetes::SYSTEM,
     &gluster::SYSTEM,
-    &slurm::SYSTEM,
     &cloudstack::SYSTEM,
     &proxmox::SYSTEM,
     &corosync::SYSTEM,
     &pacemaker::SYSTEM,
-    &drbd::SYSTEM,
     &haproxy::SYSTEM,
     &keepalived::SYSTEM,
     &heartbeat::SYSTEM,
+    // These may depend on a virtual IP.
+    &drbd::SYSTEM,
+    &slurm::SYSTEM,
+    &storage::SYSTEM,
 ];
 
 /// Writes the tables of everything that the files describe.

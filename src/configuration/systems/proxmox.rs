@@ -1,8 +1,8 @@
 //! Proxmox VE: the guests that HA manages, where they may run, and where their disks are.
 
-use super::corosync;
 use super::descriptor::{Program, Role, System};
 use super::ensemble::{self, Doubt, entries};
+use super::{corosync, storage};
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, list, quoted};
 use crate::configuration::item::Item;
 use std::collections::{BTreeMap, BTreeSet};
@@ -104,9 +104,7 @@ impl<'a> Cluster<'a> {
 
     fn write(&self, draft: &mut Draft<'a>) {
         let membership = corosync::write(draft, &self.machines);
-        if self.get("ceph", "").is_some() {
-            draft.assume_that("proxmox-ceph");
-        }
+        let ceph = self.get("ceph", "").map(|ceph| self.ceph(draft, ceph));
         for (process, before) in [(CRM, "corosync"), (LRM, CRM)] {
             draft
                 .process(process, &self.machines)
@@ -156,17 +154,76 @@ impl<'a> Cluster<'a> {
             );
             resource.used(format!("protocol.{name}.guest.{guest}.on"));
             self.write_guest(draft, &mut protocol, resource);
-            if !seen.insert(protocol.table.said(&[])) {
+            let needs = self.shared_storage(draft, resource, ceph.as_deref());
+            if !seen.insert((protocol.table.said(&[]), needs.clone())) {
                 continue;
             }
             if seen.len() > MAX_GUESTS {
                 return draft.assume_about("proxmox-guests-left-out", MAX_GUESTS);
             }
             draft.add(Part::Protocols, protocol.table);
-            draft
-                .backends
-                .push(backend(&guest, format!("{name}.{guest}")));
+            draft.backends.push(Backend {
+                needs,
+                ..backend(&guest, format!("{name}.{guest}"))
+            });
         }
+    }
+
+    /// The condition that Ceph accepts writes: a majority of monitors, and `min_size` copies of all data.
+    fn ceph(&self, draft: &mut Draft<'_>, ceph: &Item) -> String {
+        draft.assume_that("proxmox-ceph");
+        let listed = ceph
+            .text("mon_host")
+            .unwrap_or_default()
+            .split([' ', ',', ';']);
+        let listed = Vec::from_iter(listed.filter(|one| !one.is_empty() && !one.contains("v1:")));
+        let mut monitors = Vec::from_iter(self.nodes(draft, Some(&listed.join(","))).into_keys());
+        // Monitors often listen on a network whose addresses no other file has.
+        if monitors.len() < listed.len().max(1) {
+            monitors.clone_from(&self.machines);
+            monitors.truncate(if listed.is_empty() { 3 } else { listed.len() });
+        }
+        for node in &self.machines {
+            let role = if monitors.contains(node) {
+                "monitor, OSD"
+            } else {
+                "OSD"
+            };
+            draft.role(*node, "ceph", role);
+        }
+        let number = |key: &str| ceph.text(key)?.parse::<usize>().ok().filter(|one| *one > 0);
+        let size = number("osd_pool_default_size").unwrap_or(3);
+        let least = number("osd_pool_default_min_size").unwrap_or(size - size / 2);
+        let count = self.machines.len();
+        let needed = count - size.min(count).saturating_sub(least);
+        let quorums = BTreeSet::from([
+            (&monitors, monitors.len() / 2 + 1),
+            (&self.machines, needed),
+        ]);
+        let each = quorums.into_iter().map(|(nodes, needed)| {
+            format!(
+                "count(node.running & {} & net.clients) >= {needed}",
+                draft.set(nodes)
+            )
+        });
+        Vec::from_iter(each).join(" and ")
+    }
+
+    /// The condition that the NFS servers and the cluster's own Ceph serve the disks of a guest.
+    fn shared_storage(
+        &self,
+        draft: &mut Draft<'_>,
+        resource: &'a Item,
+        ceph: Option<&str>,
+    ) -> Option<String> {
+        let disks = self.get("guest", &resource.name)?.all("disk");
+        let stores = disks.filter_map(|disk| self.get("storage", &disk.value));
+        let each = BTreeSet::from_iter(stores.filter_map(|store| match store.text("type")? {
+            "nfs" => storage::nfs_server(draft, store.get("server")?),
+            "rbd" if store.get("monhost").is_none() => ceph.map(str::to_owned),
+            _ => None,
+        }));
+        (!each.is_empty()).then(|| Vec::from_iter(each).join(" and "))
     }
 
     fn write_guest(&self, draft: &mut Draft<'a>, protocol: &mut Protocol, resource: &'a Item) {

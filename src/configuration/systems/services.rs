@@ -1,7 +1,7 @@
 //! What users want: what is behind an address, behind a balancer, or simply there.
 
 use super::descriptor::Role;
-use super::{has_role, processes};
+use super::{has_role, processes, storage};
 use crate::configuration::draft::{Draft, Part, Proxy, Table, quoted};
 use crate::configuration::machines::{bare, free_name, is_self};
 use std::collections::BTreeSet;
@@ -114,7 +114,11 @@ pub fn write(draft: &mut Draft<'_>) {
             Some(_) => {}
         }
         let up = format!("any({} & {behind}net.clients)", address.signal);
-        let name = address.signal.replace(" & ", "_and_");
+        let holders = address
+            .signal
+            .split(" & ")
+            .filter(|one| !one.ends_with(".writable"));
+        let name = Vec::from_iter(holders).join("_and_");
         let name = name.rsplit('.').next().unwrap_or_default();
         found.push(Service::new(&format!("address_{name}"), up, None));
     }
@@ -135,6 +139,8 @@ pub fn write(draft: &mut Draft<'_>) {
         if !also.is_empty() {
             table.remark(format!("The same servers: {}.", also.join(", ")));
         }
+        let up = storage::with_mounts(draft, up);
+        let reads = reads.map(|reads| storage::with_mounts(draft, reads));
         table.put("up", quoted(&up), "");
         if let Some(reads) = reads.filter(|reads| *reads != up) {
             table.put("read_only", quoted(&reads), "");

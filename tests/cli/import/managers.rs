@@ -95,7 +95,7 @@ fn slurm_machines_that_are_left_out_are_guesses() {
         ("range", "NodeName=n[1-9000]", &["slurm-compute-nodes"][..]),
         (
             "accounts",
-            "AccountingStorageHost=db",
+            "AccountingStorageHost=10.0.0.7",
             &["slurm-accounting-host"],
         ),
         ("alone", "NodeName=head", &[]),
@@ -268,6 +268,7 @@ fn proxmox_guests_need_their_efi_disks_and_devices() {
         "managers-guests",
         &files.map(|(path, text)| (format!("a/etc/pve/{path}"), text)),
     );
+    assert!(condition(&case, "vm100").contains("{a, b, c} & net.clients) >= 2"));
     for guess in ["proxmox-ceph", "proxmox-devices"] {
         assert!(case.guesses().contains(&guess), "{guess}");
     }
@@ -324,4 +325,119 @@ fn the_advised_ttl_leaves_patroni_time_to_retry() {
     let text = "scope: db\nbootstrap:\n  dcs:\n    ttl: 10\n    loop_wait: 5\npostgresql:\n  listen: 0.0.0.0:5432\n";
     let case = Case::of("advised-ttl", &[("patroni.yml", text)]);
     assert!(case.json["findings"].to_string().contains("ttl: 25 "));
+}
+
+fn condition(case: &Case, service: &str) -> String {
+    case.scenario()["service"][service]["up"].to_string()
+}
+
+#[test]
+fn slurm_has_compute_nodes_accounting_and_shared_files() {
+    let case = Case::of(
+        "managers-tiers",
+        &[
+            (
+                "slurm.conf",
+                "ClusterName=c\nSlurmctldHost=head\nAccountingStorageHost=db\nNodeName=n[1-3]\nPartitionName=p Nodes=n[1-2]\n",
+            ),
+            ("gres.conf", "NodeName=old Name=gpu\n"),
+            (
+                "setup.sh",
+                "mount files:/home /home\nmount -t nfs vault:/b /backup\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("slurmd"), ["n1", "n2", "n3"]);
+    assert_eq!(case.running("slurmdbd"), ["db"]);
+    assert_eq!(case.running("nfs"), ["files"]);
+    let jobs = condition(&case, "jobs");
+    assert!(jobs.contains("{n1, n2}") && jobs.contains("{files}") && !jobs.contains("db"));
+}
+
+#[test]
+fn options_settle_a_missing_controller_and_external_storage() {
+    let case = Case::of(
+        "managers-external",
+        &[
+            ("n1/etc/slurm.conf", "ClusterName=c\nNodeName=n[1-40]\n"),
+            ("n1/etc/fstab", "filer:/home /home nfs hard 0 0\n"),
+        ],
+    );
+    let settled = case.with(&[
+        "--members=slurmctld=h",
+        "--members=nfs=filer",
+        "--members=slurmd=n1",
+    ]);
+    for key in ["slurm-controller", "nfs-external", "slurm-compute-limit"] {
+        assert!(
+            case.guesses().contains(&key) && !settled.guesses().contains(&key),
+            "{key}"
+        );
+    }
+    assert_eq!(settled.running("nfs"), ["filer"]);
+}
+
+#[test]
+fn drbd_is_primary_where_its_manager_says() {
+    let disk = "resource r {\n device /dev/drbd0;\n on a { address 10.0.0.1:7788; }\n on b { address 10.0.0.2:7788; }\n}\n";
+    let router = "vrrp_instance v {\n virtual_router_id 1\n notify_master /up.sh\n virtual_ipaddress {\n 10.0.0.9\n }\n}\n";
+    let plain = router.replace("notify_master", "#");
+    for (index, (path, text, primary)) in [
+        ("keepalived.conf", router, "vip"),
+        ("keepalived.conf", &plain, "{a}"),
+        ("haresources", "a drbddisk::r\n", "floating"),
+        ("c.crm", "node a\nnode b\nnode c\nprimitive fs ocf:heartbeat:Filesystem params device=/dev/drbd0\n", "pacemaker.fs"),
+    ].into_iter().enumerate() {
+        let files = ["a", "b"].map(|host| [(format!("{host}/etc/r.res"), disk), (format!("{host}/etc/{path}"), text)]);
+        let case = Case::of(&format!("managers-promoter-{index}"), &files.concat());
+        assert_eq!(case.running("drbd"), ["a", "b"]);
+        assert_eq!(case.scenario()["protocol"]["r"]["primary"], primary);
+        assert!(case.scenario()["service"].to_string().contains("r.writable"));
+    }
+}
+
+#[test]
+fn a_saved_status_gives_nodes_and_resources() {
+    let case = Case::stored("pacemaker-status");
+    assert_eq!(case.running("pacemaker"), ["a", "b", "c"]);
+    assert_eq!(case.guesses(), ["pacemaker-status"]);
+    assert!(condition(&case, "db").contains("pacemaker.ip"));
+    assert!(case.findings().is_empty());
+}
+
+#[test]
+fn a_readme_may_have_bare_commands_and_a_folder_any_name() {
+    let case = Case::of(
+        "managers-readme",
+        &[
+            (
+                "project/etc/corosync.conf",
+                "totem {\n version: 2\n}\nnodelist {\n node {\n name: a\n }\n node {\n name: b\n }\n}\n",
+            ),
+            (
+                "README.md",
+                "Run this:\npcs resource create fs Filesystem device=files:/www fstype=nfs\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("pacemaker"), ["a", "b"]);
+    assert!(condition(&case, "fs").contains("{files}"));
+}
+
+#[test]
+fn mounts_of_a_playbook_add_servers_and_clients() {
+    let play = "- hosts: web\n  tasks:\n    - mount: src=files:/w path=/www fstype=nfs state=mounted\n    \
+        - mount: src=g1:/v path=/data fstype=glusterfs state=mounted\n    \
+        - command: gluster volume create v replica 2 g1:/b g2:/b\n    - command: pcs resource create web lsb:web\n    \
+        - command: pcs cluster setup c a b\n";
+    let case = Case::of(
+        "managers-mounts",
+        &[("inventory", "[web]\na\nb\n"), ("site.yml", play)],
+    );
+    assert_eq!(case.running("glusterfs"), ["a", "b"]);
+    let web = condition(&case, "web");
+    assert!(
+        web.contains("{files}") && web.contains("v.writable"),
+        "{web}"
+    );
 }

@@ -56,7 +56,7 @@ fn redis_under_pacemaker_is_one_service_on_a_running_node() {
 }
 
 #[test]
-fn a_lone_compute_node_and_a_scripted_address_are_guesses() {
+fn a_lone_compute_node_is_modelled_and_a_scripted_address_is_a_guess() {
     let case = Case::of(
         "serving-slurm",
         &[
@@ -70,7 +70,6 @@ fn a_lone_compute_node_and_a_scripted_address_are_guesses() {
             ),
         ],
     );
-    for key in ["slurm-one-compute-node", "unread-no-reader"] {
-        assert!(case.guesses().contains(&key), "{key}");
-    }
+    assert_eq!(case.running("slurmd"), ["work"]);
+    assert!(case.guesses().contains(&"unread-no-reader"));
 }

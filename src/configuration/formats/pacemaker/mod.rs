@@ -16,6 +16,7 @@ mod cib;
 mod commands;
 mod config;
 mod crm;
+mod status;
 
 use super::{Format, Looks};
 use crate::configuration::amount::Unit;
@@ -77,6 +78,20 @@ pub const PCS_CONFIG: Format = Format {
     read: config::read,
     apart: false,
     times: TIMES,
+};
+
+/// A format of its own, because the audit must not miss settings that a status never shows.
+pub const STATUS: Format = Format {
+    name: "pacemaker-status",
+    says: "pcs status or crm_mon",
+    is: |looks: &Looks<'_>| {
+        let has = |part: &str| looks.text.contains(part) || looks.commands.contains(part);
+        let configures = [" create ", "primitive ", "cluster setup", "stonith-enabled"];
+        has("Current DC:") && has("Last updated:") && !configures.into_iter().any(has)
+    },
+    read: status::read,
+    apart: false,
+    times: &[],
 };
 
 pub const PCS_COMMANDS: Format = Format {

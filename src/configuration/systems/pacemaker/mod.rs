@@ -8,6 +8,7 @@ mod services;
 use super::descriptor::{Program, Role, System};
 use super::{corosync, drbd};
 use crate::configuration::draft::{Draft, Part, Protocol, Table, list, quoted};
+use crate::configuration::intake::label;
 use crate::configuration::item::Item;
 use crate::configuration::machines::free_name;
 use crate::configuration::site::Host;
@@ -63,10 +64,11 @@ fn write(draft: &mut Draft<'_>) {
         .hosts
         .iter()
         .max_by_key(|host: &&Host| host.items("pacemaker").count());
-    let items: Vec<&Item> = longest
+    let mut items: Vec<&Item> = longest
         .into_iter()
         .flat_map(|host| host.items("pacemaker"))
         .collect();
+    add_status(draft, &mut items);
     if items.is_empty() && site.with("corosync").next().is_none() {
         return;
     }
@@ -97,6 +99,9 @@ fn write(draft: &mut Draft<'_>) {
         disks: Vec::new(),
     };
     writer.write_disks(draft);
+    if !draft.has_roles("drbd") {
+        writer.write_mounted_disks(draft);
+    }
     let mut protocol = draft.protocol(&name, "pacemaker", &machines);
     protocol.table.put("cluster", quoted(&membership), "");
     writer.write_properties(&mut protocol);
@@ -108,6 +113,39 @@ fn write(draft: &mut Draft<'_>) {
     writer.write_fencing(draft);
     writer.write_people(draft);
     writer.write_services(draft);
+}
+
+/// Adds the nodes and resources that only a saved status shows.
+fn add_status<'a>(draft: &mut Draft<'a>, items: &mut Vec<&'a Item>) {
+    let reports = draft
+        .site
+        .files()
+        .filter(|file| file.format.name == "pacemaker-status");
+    let Some(status) = reports.max_by_key(|file| file.root.items.len()) else {
+        return;
+    };
+    let has_nodes = items.iter().any(|item| item.key == "node");
+    let resources = items.iter().copied().filter(|item| item.key == "primitive");
+    let agents = BTreeSet::from_iter(resources.map(agent));
+    let ids = BTreeSet::from_iter(items.iter().map(|item| item.name.as_str()));
+    let added = Vec::from_iter(
+        status
+            .root
+            .items
+            .iter()
+            .filter(|item| match item.key.as_str() {
+                "node" => !has_nodes,
+                "primitive" if item.value.contains(':') => {
+                    !ids.contains(item.name.as_str()) && !agents.contains(agent(item))
+                }
+                _ => agents.is_empty(),
+            }),
+    );
+    if added.iter().any(|item| item.key == "primitive") {
+        draft.assume_about("pacemaker-status", label(status.path()));
+    }
+    // Of two settings, the later one counts.
+    items.splice(..0, added);
 }
 
 /// The last part of an agent: `IPaddr2`.
@@ -226,7 +264,7 @@ impl<'a> Writer<'a, '_> {
             .filter(|item| agent(item) == "drbd")
         {
             if self.configuration.promoted_max(&disk.name) > 1.0 {
-                draft.assume_that("drbd-dual-primary");
+                drbd::note_dual_primary(draft, self.machines);
                 continue;
             }
             let resource = disk.one("params", "drbd_resource");
@@ -243,6 +281,27 @@ impl<'a> Writer<'a, '_> {
                 id: &disk.name,
                 resource: resource.to_owned(),
                 instance,
+            });
+        }
+    }
+
+    /// Without its agent, DRBD 9 becomes primary where its device is mounted.
+    fn write_mounted_disks(&mut self, draft: &mut Draft<'_>) {
+        for filesystem in self.configuration.resources() {
+            let Some(device) = resources::drbd_device(filesystem) else {
+                continue;
+            };
+            if self.configuration.clone_of(&filesystem.name).is_some() {
+                drbd::note_dual_primary(draft, self.machines);
+                continue;
+            }
+            let resource = drbd::resource_of(draft, device).unwrap_or("disk");
+            let mounted = self.signal(filesystem);
+            draft.assume_that("drbd-auto-promote");
+            self.disks.push(Disk {
+                id: &filesystem.name,
+                resource: resource.to_owned(),
+                instance: drbd::write(draft, resource, self.machines, "node.up", &mounted),
             });
         }
     }

@@ -1,6 +1,6 @@
 //! Resources, their operations, clones and groups.
 
-use super::{Writer, agent, promoted_max, score};
+use super::{Writer, agent, drbd, promoted_max, score};
 use crate::configuration::draft::{Draft, Part, Protocol, Table, list, quoted};
 use crate::configuration::item::Item;
 use std::collections::BTreeSet;
@@ -12,6 +12,12 @@ fn operation<'a>(item: &'a Item, name: &str, promoted: bool) -> Option<&'a Item>
     };
     item.all("op")
         .find(|op| op.name == name && is_promoted(op) == promoted)
+}
+
+/// The device of a file system, if it is one of DRBD.
+pub(super) fn drbd_device(item: &Item) -> Option<&str> {
+    let device = item.one("params", "device")?.value.as_str();
+    (agent(item) == "Filesystem" && device.contains("drbd")).then_some(device)
 }
 
 impl<'a> Writer<'a, '_> {
@@ -40,10 +46,8 @@ impl<'a> Writer<'a, '_> {
                 }
                 item => resource.number("stickiness", item),
             };
-            if agent(item) == "Filesystem"
-                && let Some(disk) = self.disk_of(draft, item)
-            {
-                resource.put("needs", quoted(&format!("{disk}.primary")), "its device");
+            if let Some(nodes) = self.with_device(draft, item) {
+                resource.put("needs", quoted(&nodes), "its device");
             }
             draft.add(Part::Protocols, resource.table);
         }
@@ -107,38 +111,20 @@ impl<'a> Writer<'a, '_> {
         }
     }
 
-    /// The disk of DRBD on which a file system is: by the name or the number of its device.
-    fn disk_of(&self, draft: &Draft<'_>, filesystem: &Item) -> Option<&str> {
-        let device = filesystem.one("params", "device")?.value.as_str();
-        if !device.contains("drbd") {
-            return None;
+    /// The nodes that can mount a file system on DRBD.
+    fn with_device(&self, draft: &Draft<'_>, filesystem: &Item) -> Option<String> {
+        let resource = drbd::resource_of(draft, drbd_device(filesystem)?);
+        if let Some(own) = self.disks.iter().find(|disk| disk.id == filesystem.name) {
+            return Some(format!("{0}.promotable | {0}.primary", own.instance));
         }
-        let number = device.rsplit("drbd").next().unwrap_or_default();
-        let is_its = |resource: &str| {
-            let hosts = draft.site.hosts.iter();
-            let mut all = hosts
-                .flat_map(|host| host.items("drbd"))
-                .filter(|item| item.name == resource);
-            all.any(|item| {
-                let mut found = false;
-                item.walk(&mut |_, item| {
-                    let value = item.value.as_str();
-                    let minor = value
-                        .strip_prefix("minor ")
-                        .or(value.rsplit("/drbd").next());
-                    found |=
-                        item.key == "device" && minor.is_some_and(|minor| minor.trim() == number);
-                });
-                found
-            })
-        };
         let named = self
             .disks
             .iter()
-            .find(|disk| device.ends_with(&format!("/{}", disk.resource)));
-        let numbered = || self.disks.iter().find(|disk| is_its(&disk.resource));
-        let disk = named.or_else(numbered).or(self.disks.first());
-        disk.map(|disk| disk.instance.as_str())
+            .find(|disk| Some(disk.resource.as_str()) == resource);
+        Some(format!(
+            "{}.primary",
+            named.or(self.disks.first())?.instance
+        ))
     }
 
     pub(super) fn write_groups(&self, draft: &mut Draft<'_>) {

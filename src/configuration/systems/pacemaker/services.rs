@@ -3,6 +3,7 @@
 use super::{Writer, agent, score};
 use crate::configuration::draft::{Address, Draft};
 use crate::configuration::item::Item;
+use crate::configuration::systems::storage;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Agents that move an address.
@@ -73,12 +74,44 @@ impl<'a> Writer<'a, '_> {
                 .or(all.first().copied());
             if let Some(named) = named.filter(|_| !parts.is_empty()) {
                 let name = self.configuration.names[named.name.as_str()].clone();
-                draft.services.push((
-                    name,
-                    format!("any({} & node.running & net.clients)", parts.join(" & ")),
-                ));
+                let mut up = vec![format!(
+                    "any({} & node.running & net.clients)",
+                    parts.join(" & ")
+                )];
+                up.extend(self.nfs_servers(draft, &all));
+                let up = up.join(" and ");
+                for ip in all.iter().filter_map(|item| item.one("params", "ip")) {
+                    draft.offered.insert(ip.value.clone(), up.clone());
+                }
+                draft.services.push((name, up));
             }
         }
+    }
+
+    /// The conditions of the NFS servers outside the cluster that these resources mount.
+    fn nfs_servers(&self, draft: &mut Draft<'_>, resources: &[&Item]) -> BTreeSet<String> {
+        if resources.iter().any(|item| agent(item).starts_with("nfs")) {
+            draft.withdraw_unread("NFS server");
+        }
+        let is_nfs = |item: &&&Item| {
+            item.one("params", "fstype")
+                .is_some_and(|kind| kind.value.starts_with("nfs"))
+        };
+        let is_own = |device: &Item| {
+            let mut ips = self
+                .configuration
+                .resources()
+                .filter_map(|item| item.one("params", "ip"));
+            ips.any(|ip| device.value.split(':').next() == Some(&ip.value))
+        };
+        let devices = resources
+            .iter()
+            .filter(is_nfs)
+            .filter_map(|item| item.one("params", "device"));
+        devices
+            .filter(|device| !is_own(device))
+            .filter_map(|device| storage::nfs_server(draft, device))
+            .collect()
     }
 
     /// Resources that are always on one machine.

@@ -1,12 +1,16 @@
-//! Slurm: its controllers. Compute nodes come and go without the service.
+//! Slurm: its controllers, and what jobs need besides.
+
+mod tiers;
 
 use super::descriptor::{Aliases, Program, System};
-use crate::configuration::draft::{Draft, Part, Table, quoted};
+use super::storage;
+use crate::configuration::draft::{Draft, Part, Protocol, Table, quoted};
 use crate::configuration::formats::hosts_of_slurm;
 use crate::configuration::item::Item;
-use crate::configuration::machines::{alias, bare, is_self};
+use crate::configuration::machines::{alias, bare};
 use crate::configuration::site::Host;
 use std::collections::BTreeSet;
+use std::path::Path;
 
 pub const SYSTEM: System = System {
     write,
@@ -19,6 +23,11 @@ pub const SYSTEM: System = System {
             units: &["slurmctld"],
             start: "2s",
             ..Program::named("slurmctld")
+        },
+        Program {
+            units: &["slurmd"],
+            start: "1s",
+            ..Program::named("slurmd")
         },
         Program {
             units: &["slurmdbd"],
@@ -73,7 +82,8 @@ fn is_controller(host: &Host) -> bool {
         .any(|item| bare(item.value.split('(').next().unwrap_or_default()) == bare(&host.name))
 }
 
-fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
+/// The controllers, with the primary first.
+fn controllers(draft: &mut Draft<'_>, place: usize, items: &[&Item]) -> Vec<usize> {
     let all = || items.iter().copied();
     let mut controllers: Vec<&Item> = all().filter(|item| item.is("SlurmctldHost")).collect();
     if controllers.is_empty() {
@@ -95,6 +105,21 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     let mut seen = BTreeSet::new();
     let machines = names.iter().map(|name| draft.machines.meet(name, place));
     let machines = Vec::from_iter(machines.filter(|machine| seen.insert(*machine)));
+    if let Some(stated) = draft.stated_members("slurmctld", &machines) {
+        return stated;
+    }
+    let has = |key: &str| all().any(|item| item.is(key));
+    if machines.is_empty() && has("ClusterName") && has("NodeName") {
+        let controller = draft.machines.invent("controller");
+        draft.assume_that("slurm-controller");
+        draft.mark_guessed(controller, "slurmctld");
+        return vec![controller];
+    }
+    machines
+}
+
+fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
+    let machines = controllers(draft, place, items);
     for (index, machine) in machines.iter().enumerate() {
         draft.role(
             *machine,
@@ -105,11 +130,15 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     if machines.is_empty() {
         return;
     }
-    report_omitted(draft, items, &names);
+    let cluster = tiers::Cluster {
+        items,
+        primary: machines[0],
+    };
+    let (compute, usable) = cluster.compute_nodes(draft);
     let name = draft.name("slurm");
     draft.process("slurmctld", &machines);
     let mut protocol = draft.protocol(&name, "slurm", &machines);
-    let last = |key: &str| all().rfind(|item| item.is(key));
+    let last = |key: &str| items.iter().copied().rfind(|item| item.is(key));
     for (key, setting) in [
         ("slurmctld_timeout", "SlurmctldTimeout"),
         ("slurmd_timeout", "SlurmdTimeout"),
@@ -119,6 +148,22 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
         protocol.time(key, last(setting));
     }
     protocol.number("return_to_service", last("ReturnToService"));
+    let mut up = vec![format!("any({name}.controller)")];
+    let state = last("StateSaveLocation").map_or("", |item| &item.value);
+    let holds_state = |path: &str| Path::new(state).starts_with(path);
+    let mut mounts = storage::mounted_by(draft, &machines, holds_state);
+    if !compute.is_empty() {
+        write_compute(draft, &mut protocol, &name, &compute);
+        up.push(match usable == compute {
+            true => format!("any({name}.compute)"),
+            false => format!("any({name}.compute & {})", draft.set(&usable)),
+        });
+        mounts.extend(storage::mounted_by(draft, &usable, storage::is_essential));
+    }
+    if !mounts.is_empty() {
+        draft.assume_that("slurm-mounts");
+    }
+    up.extend(mounts);
     draft.add(Part::Protocols, protocol.table);
     if machines.len() > 1 {
         draft.assume_that("slurm-shared-state");
@@ -131,39 +176,35 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
         table.person(&name, "restart");
         draft.add(Part::People, table);
     }
-    draft
-        .services
-        .push(("jobs".to_owned(), format!("any({name}.controller)")));
+    draft.services.push(("jobs".to_owned(), up.join(" and ")));
+    cluster.write_accounting(draft);
 }
 
-/// Records a guess for the machines of a cluster that are not its controllers.
-fn report_omitted(draft: &mut Draft<'_>, items: &[&Item], controllers: &[&str]) {
-    let all = |key: &'static str| items.iter().filter(move |item| item.is(key));
-    let is_other =
-        |name: &str| !is_self(name) && controllers.iter().all(|one| bare(one) != bare(name));
-    let lists = all("NodeName").map(|item| item.name.as_str());
-    let lists = BTreeSet::from_iter(lists.filter(|list| !list.eq_ignore_ascii_case("DEFAULT")));
-    // An include or a dynamic registration can supply the nodes of a partition.
-    let is_unlisted = lists.is_empty() && all("PartitionName").next().is_some();
-    let has_other = |list: &&str| {
-        hosts_of_slurm(list).is_none_or(|names| names.iter().any(|name| is_other(name)))
-    };
-    if is_unlisted || lists.iter().any(has_other) {
-        let is_single = lists.len() == 1 && lists.iter().all(|list| !list.contains(['[', ',']));
-        draft.assume_that(if is_single {
-            "slurm-one-compute-node"
-        } else {
-            "slurm-compute-nodes"
-        });
+fn write_compute(draft: &mut Draft<'_>, protocol: &mut Protocol, name: &str, nodes: &[usize]) {
+    draft.process("slurmd", nodes);
+    for node in nodes {
+        draft.role(*node, "slurmd", "compute");
     }
-    if all("AccountingStorageHost").any(|item| !item.value.is_empty() && is_other(&item.value)) {
-        draft.assume_that("slurm-accounting-host");
-    }
-    draft.assume_that("slurm-controllers-only");
+    protocol.put("slurmd", quoted("slurmd"), "").put(
+        "compute",
+        quoted(&draft.set(nodes)),
+        "NodeName",
+    );
+    draft.person(&format!("any({name}.down & proc.slurmd)"), name, "resume");
+    draft.assume_that("slurm-jobs");
 }
 
 fn aliases(host: &Host) -> Vec<BTreeSet<String>> {
     let mut groups = Vec::new();
+    for keys in [
+        ["ControlMachine", "ControlAddr"],
+        ["BackupController", "BackupAddr"],
+    ] {
+        let items = keys
+            .into_iter()
+            .filter_map(|key| host.setting("slurm", &[key]));
+        groups.extend(alias(items.map(|item| item.value.as_str())));
+    }
     for item in host.items("slurm") {
         if item.is("SlurmctldHost")
             && let Some((name, address)) = item.value.split_once('(')
@@ -172,7 +213,10 @@ fn aliases(host: &Host) -> Vec<BTreeSet<String>> {
         }
         if item.is("NodeName")
             && let Some(names) = hosts_of_slurm(&item.name)
-            && let Some(addresses) = item.text("NodeAddr").and_then(hosts_of_slurm)
+            && let Some(addresses) = item
+                .text("NodeAddr")
+                .or(item.text("NodeHostname"))
+                .and_then(hosts_of_slurm)
         {
             for (name, address) in names.iter().zip(&addresses) {
                 groups.extend(alias([name.as_str(), address]));

@@ -1,0 +1,160 @@
+//! The machines besides the controllers: compute nodes and accounting.
+
+use crate::configuration::draft::Draft;
+use crate::configuration::formats::hosts_of_slurm;
+use crate::configuration::item::Item;
+use crate::configuration::machines::{dedup, is_address, is_self};
+use crate::configuration::systems::{ensemble, storage};
+use std::collections::BTreeSet;
+
+/// More compute nodes hardly change the chance that one of them works.
+const MAX_COMPUTE: usize = 32;
+
+/// The slurm.conf of one cluster.
+pub struct Cluster<'a> {
+    pub items: &'a [&'a Item],
+    pub primary: usize,
+}
+
+impl Cluster<'_> {
+    fn all(&self, key: &'static str) -> impl Iterator<Item = &Item> {
+        let items = self.items.iter().copied();
+        items.filter(move |item| item.is(key) && !item.value.is_empty())
+    }
+
+    fn machine(&self, draft: &mut Draft<'_>, name: &str) -> usize {
+        match is_self(name) {
+            true => self.primary,
+            false => draft.machines.meet(name, 0),
+        }
+    }
+
+    /// The compute nodes, and those of them that are in a partition.
+    pub fn compute_nodes(&self, draft: &mut Draft<'_>) -> (Vec<usize>, Vec<usize>) {
+        let (mut nodes, mut is_cut) = (Vec::new(), false);
+        let lines = self.all("NodeName").filter(|line| defines_nodes(line));
+        for line in lines.take(ensemble::MAX_MEMBERS) {
+            line.used("protocol.slurm.compute.on");
+            let names = hosts_of_slurm(&line.name).unwrap_or_default();
+            let room = MAX_COMPUTE - nodes.len();
+            is_cut |= names.is_empty() || names.len() > room;
+            let is_local = line.text("NodeAddr").is_some_and(is_self);
+            for name in names.iter().take(room) {
+                nodes.push(self.machine(draft, if is_local { "" } else { name }));
+            }
+            dedup(&mut nodes);
+        }
+        if let Some(stated) = draft.stated_members("slurmd", &nodes) {
+            return (stated.clone(), stated);
+        }
+        if nodes.is_empty() && (is_cut || self.all("PartitionName").next().is_some()) {
+            draft.assume_that("slurm-compute-nodes");
+        } else if is_cut {
+            draft.assume_about("slurm-compute-limit", nodes.len());
+        }
+        let mut usable = nodes.clone();
+        if let Some(listed) = self.in_partitions(draft)
+            && nodes.iter().any(|one| listed.contains(one))
+        {
+            usable.retain(|one| listed.contains(one));
+        }
+        (nodes, usable)
+    }
+
+    /// None if a partition has anything but known machines, such as `ALL` or a node set.
+    fn in_partitions(&self, draft: &Draft<'_>) -> Option<BTreeSet<usize>> {
+        let lists = self
+            .all("PartitionName")
+            .filter_map(|one| one.text("Nodes"));
+        let mut found = BTreeSet::new();
+        for list in lists.take(ensemble::MAX_MEMBERS) {
+            for name in hosts_of_slurm(list)? {
+                found.insert(draft.machines.find(&name)?);
+            }
+        }
+        Some(found)
+    }
+
+    /// Adds slurmdbd and its database as a service. Jobs run without them.
+    pub fn write_accounting(&self, draft: &mut Draft<'_>) {
+        let site = draft.site;
+        let own = |key: &str| {
+            site.hosts
+                .iter()
+                .find_map(|host| host.setting("slurmdbd", &[key]))
+        };
+        let is_remote = |item: &&Item| !is_self(&item.value);
+        let is_used = match self.all("AccountingStorageType").last() {
+            Some(kind) => kind.value.ends_with("slurmdbd"),
+            None => self.all("AccountingStorageHost").next().is_some(),
+        };
+        if !is_used && own("DbdHost").is_none() {
+            return;
+        }
+        let host = |key, other| {
+            self.all(key)
+                .last()
+                .into_iter()
+                .chain(own(other))
+                .find(is_remote)
+        };
+        let first = host("AccountingStorageHost", "DbdHost");
+        let backup = host("AccountingStorageBackupHost", "DbdBackupHost");
+        let floating = first.and_then(|item| storage::behind_address(draft, &item.value));
+        let mut up = floating.unwrap_or_else(|| {
+            let mut machines =
+                vec![first.map_or(self.primary, |item| self.accountant(draft, item))];
+            machines.extend(backup.map(|item| self.machine(draft, &item.value)));
+            dedup(&mut machines);
+            draft.process("slurmdbd", &machines);
+            format!(
+                "any(proc.slurmdbd & {} & net.clients)",
+                draft.set(&machines)
+            )
+        });
+        if let Some(first) = own("StorageHost").filter(is_remote) {
+            let hosts = [first]
+                .into_iter()
+                .chain(own("StorageBackupHost").filter(is_remote));
+            let each = Vec::from_iter(hosts.map(|item| database(draft, item)));
+            up = format!("{up} and ({})", each.join(" or "));
+        }
+        draft.assume_that("slurm-accounting");
+        draft.services.push(("accounting".to_owned(), up));
+    }
+
+    /// An unknown address may be that of the controller, if slurm.conf gives it none.
+    fn accountant(&self, draft: &mut Draft<'_>, host: &Item) -> usize {
+        host.used("service.accounting.on");
+        let has_address = self.all("ControlAddr").next().is_some()
+            || self.all("SlurmctldHost").any(|one| one.value.contains('('));
+        if is_address(&host.value) && draft.machines.find(&host.value).is_none() && !has_address {
+            draft.assume_that("slurm-accounting-host");
+            draft.mark_guessed(self.primary, "slurmdbd");
+            draft.machines.call(self.primary, &host.value);
+        }
+        self.machine(draft, &host.value)
+    }
+}
+
+/// The lines of gres.conf begin with `NodeName` too.
+fn defines_nodes(line: &Item) -> bool {
+    !line.name.eq_ignore_ascii_case("DEFAULT")
+        && line.get("Name").or(line.get("AutoDetect")).is_none()
+        && !line
+            .text("State")
+            .is_some_and(|state| state.eq_ignore_ascii_case("FUTURE"))
+}
+
+/// The condition that the accounting database on a host works.
+fn database(draft: &mut Draft<'_>, host: &Item) -> String {
+    host.used("service.accounting.on");
+    storage::behind_address(draft, &host.value).unwrap_or_else(|| {
+        let machine = draft.machines.meet(&host.value, 0);
+        draft.role(machine, "database", "accounting");
+        format!(
+            "any(node.running & {} & net.clients)",
+            draft.set(&[machine])
+        )
+    })
+}

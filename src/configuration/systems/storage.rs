@@ -1,0 +1,206 @@
+//! Network file systems that the machines of a service mount.
+
+use super::descriptor::{Role, System};
+use super::{ensemble, has_role};
+use crate::configuration::draft::Draft;
+use crate::configuration::formats::plain::FSTAB;
+use crate::configuration::intake::{is_in_etc, label};
+use crate::configuration::item::Item;
+use crate::configuration::machines::{bare, is_self};
+use crate::configuration::site::{File, Host};
+use crate::configuration::source::{Place, Source};
+use crate::configuration::syntax::shape::{Shape, is_among};
+use crate::configuration::syntax::shell;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+pub const SYSTEM: System = System {
+    from_script,
+    ..System::named("fstab")
+};
+
+/// The limit on the network mounts of one host.
+const MAX_MOUNTS: usize = 16;
+/// Words in the paths of mounts that no service waits for.
+const INCIDENTAL: &str = "backup backups archive archives dump dumps iso repo log logs";
+
+fn part<'a>(mount: &'a Item, key: &str) -> &'a str {
+    mount.text(key).unwrap_or_default()
+}
+
+/// The NFS and Gluster mounts of a host.
+pub fn mounts(host: &Host) -> impl Iterator<Item = &Item> {
+    let is_remote = |mount: &&Item| {
+        is_among(part(mount, "type"), "nfs nfs4 glusterfs") && part(mount, "what").contains(':')
+    };
+    host.items("fstab").filter(is_remote).take(MAX_MOUNTS)
+}
+
+/// The condition that a virtual IP of the scenario answers; none if `name` is not one.
+pub fn behind_address(draft: &Draft<'_>, name: &str) -> Option<String> {
+    let known = draft.machines.find(name);
+    let is_it = |one: &String| {
+        bare(one) == bare(name) || known.is_some() && draft.machines.find(one) == known
+    };
+    let offered = draft.offered.iter().find(|(address, _)| is_it(address));
+    offered.map(|(_, up)| up.clone()).or_else(|| {
+        let address = draft
+            .addresses
+            .iter()
+            .find(|one| one.addresses.iter().any(is_it))?;
+        Some(format!(
+            "any({} & node.running & net.clients)",
+            address.signal
+        ))
+    })
+}
+
+/// The condition that the NFS server in a setting works; none if it is outside the scenario.
+pub fn nfs_server(draft: &mut Draft<'_>, setting: &Item) -> Option<String> {
+    let name = setting
+        .value
+        .split(":/")
+        .next()
+        .filter(|name| !is_self(name))?;
+    if let Some(up) = behind_address(draft, name) {
+        return Some(up);
+    }
+    let stated = draft.stated_members("nfs", &[]).unwrap_or_default();
+    let is_shown = draft.machines.find(name).is_some_and(|one| {
+        draft.takes_part(one) || draft.machines.get(one).host.is_some() || stated.contains(&one)
+    });
+    // A server that is missing among copies of hosts is often a redundant appliance.
+    let path = &setting.place.source.path;
+    if !is_shown && (is_in_etc(path) || !ensemble::is_literal(name) || name.contains(".efs.")) {
+        draft.assume_about(
+            "nfs-external",
+            format!("{}:{}", label(path), setting.place.line()),
+        );
+        return None;
+    }
+    let machine = draft.machines.meet(name, 0);
+    setting.used("process.nfs.on");
+    draft.role(machine, "nfs", "server");
+    draft.withdraw_unread("NFS server");
+    draft.assume_that("nfs-server");
+    Some(format!(
+        "any(node.running & {} & net.clients)",
+        draft.set(&[machine])
+    ))
+}
+
+/// The condition that a mounted file system works.
+pub fn available(draft: &mut Draft<'_>, mount: &Item) -> Option<String> {
+    let source = mount.get("what")?;
+    if part(mount, "type").starts_with("nfs") {
+        return nfs_server(draft, source);
+    }
+    let volume = source
+        .value
+        .rsplit(':')
+        .next()?
+        .split('/')
+        .find(|one| !one.is_empty())?;
+    draft.volumes.get(volume).cloned()
+}
+
+/// The conditions of the `wanted` mount points that all these machines have, as far as files show.
+pub fn mounted_by(
+    draft: &mut Draft<'_>,
+    machines: &[usize],
+    wanted: impl Fn(&str) -> bool,
+) -> BTreeSet<String> {
+    let site = draft.site;
+    // A file of no particular host may be that of each.
+    let hosts = Vec::from_iter(site.with("fstab").filter(|(place, host)| {
+        host.name.is_empty() || machines.contains(&draft.machines.of_host(*place))
+    }));
+    let is_common = |mount: &&Item| {
+        let (path, server) = (
+            part(mount, "where"),
+            ensemble::known(draft, part(mount, "what")),
+        );
+        wanted(path)
+            && hosts.iter().all(|(place, host)| {
+                server == Some(draft.machines.of_host(*place))
+                    || mounts(host).any(|one| part(one, "where") == path)
+            })
+    };
+    let fullest = hosts.iter().max_by_key(|(_, host)| mounts(host).count());
+    let common = Vec::from_iter(
+        fullest
+            .into_iter()
+            .flat_map(|(_, host)| mounts(host))
+            .filter(is_common),
+    );
+    common
+        .into_iter()
+        .filter_map(|mount| available(draft, mount))
+        .collect()
+}
+
+/// Whether a mount point may hold the data of a service.
+pub fn is_essential(path: &str) -> bool {
+    !path
+        .split(['/', '-', '_'])
+        .any(|word| is_among(word, INCIDENTAL))
+}
+
+/// Adds to the condition of a service what its web servers or managed nodes all mount.
+pub fn with_mounts(draft: &mut Draft<'_>, up: String) -> String {
+    let signals = Vec::from_iter(
+        up.split([' ', '(', ')'])
+            .filter_map(|word| word.split_once('.')),
+    );
+    let serves = |name: &str| match has_role(name, Role::ClusterManager) {
+        true => signals.iter().any(|(owner, _)| *owner == name),
+        false => {
+            (has_role(name, Role::WebServer) || name.starts_with("application"))
+                && signals.contains(&("proc", name))
+        }
+    };
+    let tiers = Vec::from_iter(
+        draft
+            .processes
+            .iter()
+            .filter(|one| serves(&one.name))
+            .cloned(),
+    );
+    let mut all = vec![up];
+    for tier in tiers {
+        let machines = Vec::from_iter(tier.machines);
+        for needed in mounted_by(draft, &machines, |path| {
+            is_essential(path) && path != "/home"
+        }) {
+            if !all.iter().any(|known| known.contains(&needed)) {
+                draft.assume_about("mount-needed", &tier.name);
+                all.push(needed);
+            }
+        }
+    }
+    all.join(" and ")
+}
+
+/// `mount -t nfs SERVER:/PATH FOLDER`, as a line of fstab.
+fn from_script(script: &Arc<Source>) -> Vec<File> {
+    if !script.text.contains("mount ") || script.shape() != Shape::Script {
+        return Vec::new();
+    }
+    let mut found = Vec::new();
+    for line in shell::of(script) {
+        let words = line.iter().map(|word| word.text.as_str());
+        let words = Vec::from_iter(words.skip_while(|word| *word == "sudo"));
+        let is_other_type = |pair: &[&str]| pair[0] == "-t" && !pair[1].starts_with("nfs");
+        if words.first() == Some(&"mount")
+            && !words.windows(2).any(is_other_type)
+            && let Some(pair) = words.windows(2).find(|pair| pair[0].contains(":/"))
+        {
+            let place = Place::new(script, line[0].span.clone());
+            let parts = [("what", pair[0]), ("where", pair[1]), ("type", "nfs")];
+            let parts = parts.map(|(key, value)| Item::at(key, value, &place));
+            found.push(Item::at("mount", "", &place).with(parts.into()));
+        }
+    }
+    let place = found.first().map(|mount| mount.place.clone());
+    Vec::from_iter(place.map(|place| File::derived(&FSTAB, &place, found)))
+}
