@@ -46,6 +46,10 @@ fn is(looks: &Looks<'_>) -> bool {
             && looks.directive(&[
                 "NODENAME",
                 "RABBITMQ_NODENAME",
+                "USE_LONGNAME",
+                "RABBITMQ_USE_LONGNAME",
+                "MNESIA_BASE",
+                "RABBITMQ_MNESIA_BASE",
                 "default_user",
                 "loopback_users",
                 "net_ticktime",
