@@ -4,10 +4,11 @@
 use super::file::File;
 use super::formats;
 use super::intake::{Intake, label};
-use super::source::Source;
+use super::source::{Source, file_name};
 use super::syntax::shape::{Shape, extension, is_among};
 use super::syntax::{redirects, shell, tokens};
 use super::systems;
+use crate::data::import;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -158,6 +159,25 @@ pub(super) fn read_documents(intake: &mut Intake<'_>) {
     }
 }
 
+/// A line of prose without its prompt, if it calls a method or gives options to a client program.
+fn unmarked_command(line: &str) -> Option<&str> {
+    let command = match line.split_once(' ') {
+        Some((prompt, rest)) if prompt.ends_with(['>', '$']) => rest,
+        _ => line,
+    };
+    let first = command.split(' ').next()?;
+    let is_method = |name: &str| {
+        name.contains('.') && name.chars().all(|c| c.is_ascii_alphabetic() || c == '.')
+    };
+    let is_call = first
+        .split_once('(')
+        .is_some_and(|(name, _)| is_method(name))
+        && command.contains(')');
+    let is_client =
+        import::lists(|lists| &lists.clients, file_name(first)) && command.contains(" -");
+    (is_call || is_client).then_some(command)
+}
+
 /// The fenced and indented lines of a document, with empty lines in place of the others.
 pub(super) fn code_blocks(document: &str) -> String {
     let (mut code, mut is_fenced) = (String::new(), false);
@@ -173,6 +193,8 @@ pub(super) fn code_blocks(document: &str) -> String {
             code.push_str(trimmed.strip_prefix("$ ").unwrap_or(line));
         } else if trimmed.starts_with('`') {
             code.push_str(trimmed.trim_end().trim_matches('`'));
+        } else {
+            code.push_str(unmarked_command(trimmed).unwrap_or_default());
         }
         code.push('\n');
     }

@@ -29,6 +29,7 @@ mod rules;
 mod sarif;
 mod serving;
 mod single_points;
+mod store_members;
 mod stores;
 mod vagrant;
 mod volumes;

@@ -7,8 +7,10 @@ use crate::configuration::formats::Format;
 use crate::configuration::intake::{Intake, is_in_etc, label};
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
+use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::Shape;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// What these steps need to know about a daemon.
 pub struct Daemon {
@@ -47,7 +49,10 @@ impl Daemon {
     }
 
     pub fn refine(&self, intake: &mut Intake<'_>) {
-        if let Some((replaced, started, scripts)) = self.started(intake) {
+        if let Some((replaced, started, scripts)) = self
+            .started(intake, false)
+            .or_else(|| self.started(intake, true))
+        {
             self.remove(intake, &replaced);
             intake.files.extend(started);
             intake.assume_about_all("started-by-script", scripts);
@@ -88,6 +93,19 @@ impl Daemon {
             .collect()
     }
 
+    /// The lines that start the daemon with an option, after at most a prompt or a label.
+    fn commands_in_notes(&self, notes: &Source) -> Arc<Source> {
+        let lines = notes.text.lines().map(|line| {
+            let start = self.programs.iter().find_map(|program| line.find(program));
+            let start = start.filter(|at| line[..*at].split_whitespace().count() < 2);
+            let command = start.and_then(|at| line[at..].split('`').next());
+            command
+                .filter(|command| command.contains(" --"))
+                .unwrap_or_default()
+        });
+        Source::new(&notes.host, &notes.path, Vec::from_iter(lines).join("\n"))
+    }
+
     fn start<'a>(&self, command: &[Item], files: &[&'a File]) -> Option<Start<'a>> {
         let first = command
             .iter()
@@ -121,14 +139,22 @@ impl Daemon {
     fn started(
         &self,
         intake: &Intake<'_>,
+        in_notes: bool,
     ) -> Option<(BTreeSet<String>, Vec<File>, BTreeSet<String>)> {
-        let files = self.files(intake)?;
+        // Notes only complete a cluster that has files, and do not override several of them.
+        let files = self
+            .files(intake)
+            .filter(|own| !in_notes || own.len() < 2 && !intake.files.is_empty())?;
         let scripts = intake
             .tree
             .sources()
-            .filter(|(source, shape)| *shape == Shape::Script && !is_in_etc(&source.path));
-        let commands =
-            scripts.flat_map(|(source, _)| launch::script_commands(&source, self.programs));
+            .filter(|(source, _)| !is_in_etc(&source.path))
+            .filter_map(|(source, shape)| match in_notes {
+                true => (source.is_readme() || source.name() == "Procfile")
+                    .then(|| self.commands_in_notes(&source)),
+                false => (shape == Shape::Script).then_some(source),
+            });
+        let commands = scripts.flat_map(|source| launch::script_commands(&source, self.programs));
         let mut starts = Vec::from_iter(
             commands
                 .filter_map(|words| self.start(&words, &files))
@@ -152,9 +178,13 @@ impl Daemon {
                 return None;
             }
         }
-        let with_options = by_port
-            .values()
-            .filter(|start| !start.options.items.is_empty());
+        let with_options = by_port.values().filter(|start| {
+            start
+                .options
+                .items
+                .iter()
+                .any(|item| !item.is("daemonize") && !item.is("fork"))
+        });
         let scripts =
             BTreeSet::from_iter(with_options.map(|start| label(&start.options.place.source.path)));
         let read = by_port

@@ -155,6 +155,19 @@ fn has_role(server: &Instance<'_>, role: &str) -> bool {
     server.get(role).is_some_and(|item| item.value != "false") || server.text("clusterRole") == role
 }
 
+/// Whether its host or its file is named like an arbiter.
+fn is_like_arbiter(draft: &Draft<'_>, server: &Instance<'_>) -> bool {
+    let files = server
+        .roots
+        .iter()
+        .filter(|_| !server.is_container())
+        .map(|root| root.place.source.name());
+    let names = files.chain([draft.host(server.host).name.as_str()]);
+    names
+        .flat_map(|name| name.split(|c: char| !c.is_alphabetic()))
+        .any(|word| word == "arb" || word.ends_with("arbiter"))
+}
+
 /// A replica set, or a standalone server if it has no name.
 #[derive(Default)]
 struct Set<'a> {
@@ -358,6 +371,8 @@ impl<'a> Set<'a> {
             .iter()
             .map(|entry| Member::listed(None, host_of(entry)))
             .collect();
+        // Members that are variables are paired in order, and lists end with the arbiter.
+        self.servers.sort_by_key(|one| is_like_arbiter(draft, one));
         let rest = ensemble::pair(draft, &mut self.members, &self.servers);
         if rest.is_empty() && self.servers.len() > 1 {
             self.drop_examples(draft);
@@ -441,8 +456,18 @@ impl<'a> Set<'a> {
             let mode = index
                 .and_then(|index| self.members[index].instance.as_ref())
                 .map_or("", |one| one.text("mode"));
-            let is_arbiter =
-                mode == "arbiter" || setting("arbiterOnly", "arbiters").is_some_and(Item::is_on);
+            let is_named = self.lists.is_empty()
+                && mode.is_empty()
+                && found.len() > 2
+                && index
+                    .and_then(|index| self.members[index].instance.as_ref())
+                    .is_some_and(|one| is_like_arbiter(draft, one));
+            if is_named {
+                draft.assume_that("mongodb-arbiter");
+            }
+            let is_arbiter = is_named
+                || mode == "arbiter"
+                || setting("arbiterOnly", "arbiters").is_some_and(Item::is_on);
             let vote = setting("votes", "votes").and_then(Item::number);
             let priority = setting("priority", "priority")
                 .and_then(Item::number)
@@ -451,6 +476,7 @@ impl<'a> Set<'a> {
                 () if is_arbiter => "arbiter",
                 () if vote == Some(0.0) => "non-voting",
                 () if priority == Some(0.0) => "secondary",
+                () if self.name.is_empty() && self.has_role("configsvr") => "config server",
                 () if self.name.is_empty() => "standalone",
                 () => "member",
             };
@@ -551,9 +577,10 @@ fn write(draft: &mut Draft<'_>) {
     let all = ensemble::instances(draft, NAME, instance).into_iter();
     let (routers, servers): (Vec<_>, Vec<_>) = all.partition(|one| one.get("configdb").is_some());
     let mut sets = find_sets(draft, servers);
-    if sets
-        .iter()
-        .any(|set| set.has_role("shardsvr") && set.servers.iter().any(Instance::is_container))
+    if !routers.is_empty()
+        && sets
+            .iter()
+            .any(|set| set.has_role("shardsvr") && set.servers.iter().any(Instance::is_container))
     {
         drop_absent_shards(draft, &mut sets);
     }
@@ -595,6 +622,14 @@ fn write(draft: &mut Draft<'_>) {
             }
             draft.backends.push(backend);
         }
+    }
+    // Before config replica sets, any one of three mirrored servers could answer.
+    if metadata.len() == 3
+        && sets
+            .iter()
+            .all(|set| set.name.is_empty() || !set.has_role("configsvr"))
+    {
+        metadata = vec![format!("({})", metadata.join(" | "))];
     }
     if !routers.is_empty() {
         write_routers(draft, &routers, &shards, &metadata);

@@ -55,6 +55,8 @@ fn from_container(container: &Container) -> Vec<File> {
     let is_image = image.ends_with(NAME)
         || [
             "rabbitmq-cluster",
+            "rabbitmq-autocluster",
+            "rabbitmq-ha",
             "rabbitmq-server",
             "rabbitmq-management",
             "rabbitmq-delayed-message-exchange",
@@ -187,6 +189,11 @@ fn discovers(node: &Instance<'_>) -> bool {
 fn peers<'a>(draft: &mut Draft<'a>, node: &Instance<'a>, joins: &[&'a Item]) -> Vec<&'a str> {
     let own = Some(draft.machines.of_host(node.host));
     let mut items = [node.all("cluster_nodes"), node.all(JOIN)].concat();
+    // A host of an inventory is a node of its own, and no template for the one that it joins.
+    let listed = draft.site.hosts.iter().flat_map(|host| host.items("hosts"));
+    let name = listed
+        .map(|item| item.name.as_str())
+        .find(|name| node.roots.is_empty() && ensemble::known(draft, name) == own);
     for join in joins {
         match join.get("node") {
             Some(who) if !node.is_container() => items.extend([*join, who]),
@@ -200,8 +207,24 @@ fn peers<'a>(draft: &mut Draft<'a>, node: &Instance<'a>, joins: &[&'a Item]) -> 
         items
             .into_iter()
             .map(|item| item.value.as_str())
+            .chain(name)
             .filter(|name| is_node(name)),
     )
+}
+
+/// The hosts that run `join_cluster` themselves, or else the one that holds the commands.
+fn joining_hosts(draft: &mut Draft<'_>) -> Vec<usize> {
+    let site = draft.site;
+    let joins = |host: &Host| {
+        host.items(DEFINITIONS.name)
+            .any(|item| item.is(JOIN) && item.items.is_empty())
+    };
+    let own = site.with(DEFINITIONS.name).filter(|(_, host)| joins(host));
+    let mut hosts = ensemble::limited(draft, own);
+    if hosts.is_empty() {
+        hosts.extend(site.with(DEFINITIONS.name).next());
+    }
+    hosts.into_iter().map(|(index, _)| index).collect()
 }
 
 fn write(draft: &mut Draft<'_>) {
@@ -217,16 +240,12 @@ fn write(draft: &mut Draft<'_>) {
         ensemble::drop_defaults(draft, NAME, &mut nodes, "cluster_nodes");
     }
     if nodes.is_empty() && joins.iter().any(|join| is_node(&join.value)) {
-        nodes.extend(
-            site.with(DEFINITIONS.name)
-                .take(1)
-                .map(|(host, _)| Instance {
-                    host,
-                    roots: Vec::new(),
-                    id: None,
-                    port: None,
-                }),
-        );
+        nodes.extend(joining_hosts(draft).into_iter().map(|host| Instance {
+            host,
+            roots: Vec::new(),
+            id: None,
+            port: None,
+        }));
     }
     let mut linked = Vec::new();
     for node in &nodes {

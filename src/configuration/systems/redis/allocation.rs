@@ -40,6 +40,18 @@ pub fn masters<T: PartialEq>(hosts: &[T], replicas: usize) -> Vec<Option<usize>>
     master_of
 }
 
+/// The master with the fewest replicas.
+pub fn least_replicated(master_of: &[Option<usize>]) -> Option<usize> {
+    let mut replicas = vec![0; master_of.len()];
+    master_of
+        .iter()
+        .flatten()
+        .for_each(|master| replicas[*master] += 1);
+    (0..master_of.len())
+        .filter(|at| master_of[*at].is_none())
+        .min_by_key(|at| replicas[*at])
+}
+
 #[cfg(test)]
 mod tests {
     use super::masters;

@@ -2,10 +2,11 @@
 
 use super::allocation;
 use super::instances::{self, Instance, MAX_INSTANCES, endpoint};
+use super::replication::REPLICA_NAMES;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, list, quoted};
 use crate::configuration::formats::redis::SETUP;
 use crate::configuration::item::Item;
-use crate::configuration::machines::{bare, is_self};
+use crate::configuration::machines::{bare, is_self, port_of};
 use crate::configuration::site::Site;
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,7 +49,7 @@ fn printed(host: usize, root: &Item) -> Listing<'_> {
 }
 
 /// The `--cluster create` commands, each with its host.
-fn creations(site: &Site) -> impl Iterator<Item = (usize, &Item)> {
+pub fn creations(site: &Site) -> impl Iterator<Item = (usize, &Item)> {
     let items = site
         .with(SETUP.name)
         .flat_map(|(index, host)| host.items(SETUP.name).map(move |item| (index, item)));
@@ -64,13 +65,15 @@ fn replicas(create: &Item) -> Option<usize> {
         .ok()
 }
 
-/// The result of a command whose arguments are all known.
+/// The result of a command whose arguments are all known, except perhaps a host that all have.
 fn created((host, create): (usize, &Item)) -> Option<Listing<'_>> {
     let nodes: Vec<&Item> = create.all("node").take(MAX_INSTANCES).collect();
-    if nodes.len() < 3 || !nodes.iter().all(|node| is_host(&node.value)) {
+    let hosts: Vec<String> = nodes.iter().map(|node| bare(&node.value)).collect();
+    let ports = BTreeSet::from_iter(nodes.iter().filter_map(|node| port_of(&node.value)));
+    let is_one_host = ports.len() == nodes.len() && hosts.iter().all(|host| *host == hosts[0]);
+    if nodes.len() < 3 || !is_one_host && !nodes.iter().all(|node| is_host(&node.value)) {
         return None;
     }
-    let hosts: Vec<String> = nodes.iter().map(|node| bare(&node.value)).collect();
     let master_of = allocation::masters(&hosts, replicas(create)?);
     Some(Listing {
         host,
@@ -92,6 +95,10 @@ fn listing<'a>(draft: &mut Draft<'a>) -> Option<Listing<'a>> {
     all.retain(|one| one.nodes.len() > usize::from(site.with("redis").next().is_some()));
     if all.is_empty() {
         all.extend(creations(site).filter_map(created));
+        let is_literal = |one: &Listing<'_>| is_host(&one.nodes[0].value);
+        if all.iter().any(is_literal) {
+            all.retain(is_literal);
+        }
     }
     all.sort_by_key(|one| one.nodes.len());
     let longest = all.pop()?;
@@ -182,15 +189,7 @@ fn add_nodes<'a>(draft: &mut Draft<'a>, listing: &mut Listing<'a>, instances: us
         {
             continue;
         }
-        let roles = &listing.master_of;
-        let mut replicas = vec![0; roles.len()];
-        roles
-            .iter()
-            .flatten()
-            .for_each(|master| replicas[*master] += 1);
-        let master = (0..roles.len())
-            .filter(|at| roles[*at].is_none())
-            .min_by_key(|at| replicas[*at]);
+        let master = allocation::least_replicated(&listing.master_of);
         listing.master_of.push(node.get("replica").and(master));
         listing.nodes.push(node);
         draft.assume_that("redis-cluster-added");
@@ -214,11 +213,20 @@ fn unlisted(draft: &mut Draft<'_>, members: &mut Vec<Instance<'_>>) -> Vec<Optio
         draft.assume_about("redis-cluster-members", members.len());
     }
     let stated = creations(draft.site).find_map(|(_, create)| replicas(create));
+    let named = members
+        .iter()
+        .filter(|one| one.is_called(draft, &REPLICA_NAMES))
+        .count();
+    let masters = members.len() - named;
     let replicas = stated.unwrap_or_else(|| {
+        if named > 0 && masters > 2 && named.is_multiple_of(masters) {
+            draft.assume_that("redis-cluster-named");
+            return named / masters;
+        }
         draft.assume_that("redis-cluster-roles");
         usize::from(members.len() >= 6)
     });
-    members.sort_by_key(|one| one.is_called(draft, &["slave", "replica"]));
+    members.sort_by_key(|one| one.is_called(draft, &REPLICA_NAMES));
     allocation::masters(
         &Vec::from_iter(members.iter().map(|one| one.machine)),
         replicas,
@@ -232,10 +240,20 @@ pub fn write<'a>(draft: &mut Draft<'a>, mut enabled: Vec<Instance<'a>>) {
     }
     let (members, master_of) = match listing(draft) {
         Some(mut listing) => {
-            if draft.site.with("cluster-nodes").next().is_none() {
+            let is_created = draft.site.with("cluster-nodes").next().is_none();
+            if is_created {
                 add_nodes(draft, &mut listing, enabled.len());
             }
             let mut members = listed(draft, &listing, &mut enabled);
+            for replica in Vec::from_iter(
+                enabled.extract_if(.., |one| is_created && one.is_called(draft, &REPLICA_NAMES)),
+            ) {
+                listing
+                    .master_of
+                    .push(allocation::least_replicated(&listing.master_of));
+                members.push(replica);
+                draft.assume_that("redis-cluster-named");
+            }
             if !enabled.is_empty() {
                 draft.assume_that("redis-cluster-left-out");
             } else if members.iter().all(|one| one.is_container) {
@@ -245,7 +263,10 @@ pub fn write<'a>(draft: &mut Draft<'a>, mut enabled: Vec<Instance<'a>>) {
             let is_spread = members.iter().any(|one| one.machine != members[0].machine);
             if is_spread && draft.withdraw("instances-on-one-machine", "redis") {
                 // Beside `docker run`, the addresses are those of containers.
-                if listing.nodes[0].place.source.text.contains("docker run") {
+                let ports = BTreeSet::from_iter(members.iter().map(|one| one.port));
+                if ports.len() == members.len()
+                    && listing.nodes[0].place.source.text.contains("docker run")
+                {
                     let host = members[0].machine;
                     members.iter_mut().for_each(|one| one.machine = host);
                     draft.assume_about("instances-on-one-machine", "redis");

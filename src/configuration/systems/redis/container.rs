@@ -140,7 +140,11 @@ fn daemons(container: &Container) -> Vec<File> {
     let starts_sentinel = modes > 0 && (is_image || servers > 0)
         || count(&["redis-sentinel", "valkey-sentinel"]) > 0 && is_image;
     let is_sentinel = starts_sentinel
-        || is_image && image.contains(&"sentinel")
+        || image.contains(&"sentinel")
+            && (is_image
+                || container
+                    .first_variable(&["SENTINEL_QUORUM", "QUORUM"])
+                    .is_some())
         || mounts("sentinel") && (servers == 0 || !mounts("redis"));
     // Older Bitnami clusters are created by a container that exits.
     let is_job =

@@ -56,13 +56,24 @@ pub const SYSTEM: System = System {
 fn write(draft: &mut Draft<'_>) {
     let sentinels = instances::read(draft, "sentinel", 26379);
     let servers = instances::read(draft, "redis", 6379).into_iter();
-    let (clustered, mut others): (Vec<_>, Vec<_>) =
+    let (mut clustered, mut others): (Vec<_>, Vec<_>) =
         servers.partition(|one| one.get("cluster-enabled").is_some_and(Item::is_on));
     if sentinels.is_empty()
         && others.iter().all(|one| one.port == others[0].port)
         && draft.site.hosts.iter().any(has_resource)
     {
         others.retain(|one| one.is_container);
+    }
+    if clustered.is_empty()
+        && sentinels.is_empty()
+        && others.len() > 2
+        && others
+            .iter()
+            .all(|one| one.is_container && one.replica_of().is_none())
+        && cluster::creations(draft.site).next().is_some()
+    {
+        clustered.append(&mut others);
+        draft.assume_that("redis-cluster-implied");
     }
     let is_original = |one: &instances::Instance<'_>| {
         !one.is_container

@@ -8,7 +8,7 @@ use crate::configuration::machines::is_self;
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::{BTreeMap, BTreeSet};
 
-const REPLICA_NAMES: [&str; 3] = ["slave", "replica", "secondary"];
+pub const REPLICA_NAMES: [&str; 3] = ["slave", "replica", "secondary"];
 
 /// What belongs to one master, as indexes of instances.
 #[derive(Default)]

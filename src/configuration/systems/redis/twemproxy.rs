@@ -46,9 +46,8 @@ fn servers(
     host: usize,
 ) -> Option<Vec<usize>> {
     let listed = ensemble::limited(draft, pool.all("servers"));
-    let has_files = all
-        .iter()
-        .any(|one| !one.files.is_empty() || one.is_container);
+    let has_files =
+        draft.site.with("redis").next().is_some() || all.iter().any(|one| one.is_container);
     let is_other = |item: &&Item| {
         let is_described = is_self(&item.value)
             || draft
