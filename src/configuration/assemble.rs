@@ -17,7 +17,9 @@ pub(crate) fn site(
     tree: &Tree<'_>,
     hints: &Hints,
 ) -> (Site, Vec<Assumption>, ansible::Runs, Declared) {
+    let vagrant = vagrant::Vagrant::read(tree);
     let mut intake = Intake {
+        guests: vagrant.names(),
         tree,
         hints,
         files,
@@ -25,13 +27,15 @@ pub(crate) fn site(
         assumptions: Vec::new(),
         declared: Declared::default(),
     };
-    let deployment = ansible::deploy(&mut intake);
+
+    let deployment = ansible::deploy(&mut intake, &vagrant);
+
     includes::follow(&mut intake);
     scripts::read(&mut intake, &deployment.paths);
     let site_wide = super::systems::site_wide(&mut intake);
     compose::assign(&mut intake);
     includes::remove_mounted_parts(&mut intake);
-    let (declared, guests) = vagrant::assign(&mut intake).unzip();
+    let (declared, guests) = vagrant::assign(&mut intake, &vagrant).unzip();
     scripts::report_unassigned(&mut intake);
     templates::fill(&mut intake);
     if site_wide.iter().all(|file| file.root.items.is_empty()) {

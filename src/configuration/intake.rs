@@ -4,6 +4,7 @@ use super::assumption::Assumption;
 use super::declared::Declared;
 use super::file::File;
 use super::hints::Hints;
+use super::item::Item;
 use super::source::{Source, file_name};
 use super::syntax::shape::{Shape, is_among};
 use std::collections::{BTreeMap, BTreeSet};
@@ -55,6 +56,8 @@ pub(crate) struct Intake<'a> {
     pub left_out: Vec<File>,
     pub assumptions: Vec<Assumption>,
     pub declared: Declared,
+    /// The machines of the Vagrantfile: items with their name, and their address as the value.
+    pub guests: Vec<Item>,
 }
 
 impl Intake<'_> {

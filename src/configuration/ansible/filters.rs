@@ -1,10 +1,12 @@
 //! The filters of Ansible and the methods of Python that templates of clusters commonly use.
 
+use crate::configuration::intake::folder;
 use minijinja::syntax::SyntaxConfig;
-use minijinja::value::{Rest, ValueKind, ValueOrKwargs};
+use minijinja::value::{Enumerator, Object, ObjectRepr, Rest, Serde, ValueKind, ValueOrKwargs};
 use minijinja::{Environment, Error, ErrorKind, State, UndefinedBehavior, Value, context};
 use regex::{Regex, RegexBuilder};
 use std::io::{self, Write};
+use std::sync::{Arc, Mutex};
 
 /// The fuel of one template, which bounds its time and memory, and the bytes that it may print.
 const MAX_FUEL: u64 = 50_000;
@@ -115,12 +117,75 @@ pub fn environment() -> Environment<'static> {
     jinja.add_test("match", |text: &str, pattern: &str| {
         compiled(&format!("^(?:{pattern})")).map(|regex| regex.is_match(text))
     });
+    jinja.add_function(
+        "growing_list",
+        || Value::from_object(GrowingList::default()),
+    );
+    jinja.add_filter("version_compare", version);
+    jinja.add_test("version_compare", version);
+    jinja.add_test("version", version);
+    jinja.add_filter("dirname", |path: &str| folder(path).to_owned());
     jinja.add_filter("product", product);
     jinja.add_filter("dict2items", dict2items);
     jinja.add_filter("extract", extract);
     jinja.add_filter("replace", replace);
     jinja.add_filter("regex_replace", regex_replace);
     jinja
+}
+
+/// A list to which a template appends, and the bytes of its values.
+#[derive(Debug, Default)]
+struct GrowingList(Mutex<(Vec<Value>, usize)>);
+
+impl GrowingList {
+    /// Appends a copy, so that the list cannot contain itself.
+    fn append(&self, value: &Value) -> Option<Value> {
+        let text = json(value).ok().filter(|_| !value.is_undefined())?;
+        let copy: serde_json::Value = serde_json::from_str(&text).ok()?;
+        let (values, bytes) = &mut *self.0.lock().ok()?;
+        *bytes = Some(*bytes + text.len()).filter(|bytes| *bytes <= MAX_BYTES)?;
+        values.push(Value::from(Serde(&copy)));
+        Some(Value::from(()))
+    }
+}
+
+impl Object for GrowingList {
+    fn repr(self: &Arc<Self>) -> ObjectRepr {
+        ObjectRepr::Seq
+    }
+
+    fn get_value(self: &Arc<Self>, key: &Value) -> Option<Value> {
+        self.0.lock().ok()?.0.get(key.as_usize()?).cloned()
+    }
+
+    fn enumerate(self: &Arc<Self>) -> Enumerator {
+        Enumerator::Seq(self.0.lock().map_or(0, |list| list.0.len()))
+    }
+}
+
+/// Ansible takes a rendered variable that looks like a list for one.
+pub fn list_or_text(text: String) -> Value {
+    let list = serde_json::from_str::<Vec<serde_json::Value>>(&text.replace('\'', "\""));
+    list.map_or_else(|_| text.into(), |all| Value::from(Serde(&all)))
+}
+
+fn version(own: Value, other: Value, operator: &str) -> Result<bool, Error> {
+    let numbers = |version: Value| -> Result<Vec<u32>, Error> {
+        version
+            .to_string()
+            .split('.')
+            .map(|part| part.parse().map_err(|_| unsupported()))
+            .collect()
+    };
+    let order = numbers(own)?.cmp(&numbers(other)?);
+    Ok(match operator {
+        "<" | "lt" => order.is_lt(),
+        "<=" | "le" => order.is_le(),
+        ">" | "gt" => order.is_gt(),
+        ">=" | "ge" => order.is_ge(),
+        "!=" | "<>" | "ne" => order.is_ne(),
+        _ => order.is_eq(),
+    })
 }
 
 fn extract(key: Value, container: Value, path: Option<Value>) -> Result<Value, Error> {
@@ -146,7 +211,15 @@ fn compiled(pattern: &str) -> Result<Regex, Error> {
 
 fn regex_replace(text: String, pattern: &str, to: Option<String>) -> Result<String, Error> {
     let mut to = to.unwrap_or_default().replace('$', "$$");
-    if text.is_empty() || text.len().saturating_mul(to.len() + text.len()) > MAX_BYTES {
+    let regex = compiled(pattern)?;
+    // Matches do not overlap, so each reference to a group adds the text at most once.
+    let copies = 1 + to.matches(|c: char| c == '\\' || c.is_control()).count();
+    let matches = regex.find_iter(&text).take(MAX_PAIRS).count();
+    let size = text
+        .len()
+        .saturating_mul(copies)
+        .saturating_add(matches.saturating_mul(to.len()));
+    if text.is_empty() || matches == MAX_PAIRS || size > MAX_BYTES {
         return Err(unsupported());
     }
     // In a string literal, `\1` has already become the character with that code.
@@ -156,7 +229,7 @@ fn regex_replace(text: String, pattern: &str, to: Option<String>) -> Result<Stri
             .replace(&format!("\\{group}"), &reference)
             .replace(char::from(group), &reference);
     }
-    Ok(compiled(pattern)?.replace_all(&text, to).into_owned())
+    Ok(regex.replace_all(&text, to).into_owned())
 }
 
 fn product(first: Vec<Value>, second: Vec<Value>) -> Result<Value, Error> {
@@ -183,6 +256,14 @@ fn method(
     let all = [std::slice::from_ref(value), arguments].concat();
     match (name, arguments) {
         ("items" | "iteritems", []) => state.apply_filter("items", &all),
+        ("append", [added]) => value
+            .downcast_object_ref::<GrowingList>()
+            .and_then(|list| list.append(added))
+            .ok_or_else(unsupported),
+        ("find", [part]) if !value.is_undefined() => Ok(value
+            .to_string()
+            .find(&part.to_string())
+            .map_or(Value::from(-1), Value::from)),
         ("keys", []) => state.apply_filter("list", &all),
         ("values", []) => value.try_iter()?.map(|key| value.get_item(&key)).collect(),
         ("lower" | "upper" | "replace", _) => state.apply_filter(name, &all),

@@ -20,6 +20,8 @@ pub struct Inventory {
     pub groups: BTreeMap<String, Group>,
     /// Whether a limit was reached.
     pub is_truncated: bool,
+    /// Whether no file shows it.
+    pub is_assumed: bool,
     bytes: usize,
 }
 
@@ -84,11 +86,20 @@ impl Inventory {
     /// The first inventory that a document shows in a code block.
     pub fn in_document(text: &str) -> Option<Inventory> {
         text.split("```").skip(1).step_by(2).find_map(|block| {
-            let mut inventory = Inventory::default();
-            inventory.ini(block.split_once('\n')?.1)?;
-            inventory.flatten();
-            (inventory.hosts.len() > 1).then_some(inventory)
+            let text = block.split_once('\n')?.1;
+            let as_yaml =
+                || Inventory::read(&Source::new("", "inventory", text.to_owned()), Shape::Yaml);
+            Inventory::of_ini(text)
+                .or_else(as_yaml)
+                .filter(|one| one.hosts.len() > 1)
         })
+    }
+
+    pub fn of_ini(text: &str) -> Option<Inventory> {
+        let mut inventory = Inventory::default();
+        inventory.ini(text)?;
+        inventory.flatten();
+        Some(inventory)
     }
 
     /// The inventory that Vagrant generates from its machines and `ansible.groups`.
@@ -144,7 +155,15 @@ impl Inventory {
                 }) {
                     return None;
                 }
-                self.add(group, first, &Value::Object(data::pairs(rest)))?;
+                // A placeholder such as `<db1-ip>` still stands for one host.
+                let name = first
+                    .strip_prefix('<')
+                    .and_then(|rest| rest.strip_suffix('>'));
+                self.add(
+                    group,
+                    name.unwrap_or(first),
+                    &Value::Object(data::pairs(rest)),
+                )?;
             }
         }
         (group != "ungrouped" || text.contains("ansible_")).then_some(())

@@ -1,6 +1,6 @@
 //! An Ansible project: its inventory names the hosts, and its playbooks say which files each one has.
 
-mod data;
+mod assumed;
 mod filters;
 mod inventory;
 mod plays;
@@ -15,8 +15,10 @@ use super::formats::{self, plain};
 use super::intake::{Intake, folder, is_in_etc, joined, label};
 use super::item::Item;
 use super::source::Source;
+use super::syntax::data;
 use super::syntax::shape::{Shape, is_among};
-use super::{scripts, systems, vagrant};
+use super::vagrant::Vagrant;
+use super::{scripts, systems};
 use crate::data::import;
 use inventory::Inventory;
 use plays::{Plays, variables_at};
@@ -42,7 +44,7 @@ pub(super) struct Deployment {
 }
 
 /// Gives the hosts of the inventory, if there is one, their files.
-pub(super) fn deploy(intake: &mut Intake<'_>) -> Deployment {
+pub(super) fn deploy(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Deployment {
     let (mut inventories, mut playbooks) = (Vec::new(), Vec::new());
     for (source, shape) in intake
         .tree
@@ -60,7 +62,7 @@ pub(super) fn deploy(intake: &mut Intake<'_>) -> Deployment {
             let plays = data::parse(&source).filter(|all| {
                 data::list(all)
                     .iter()
-                    .any(|play| play.get("hosts").is_some())
+                    .any(|play| play.get("hosts").is_some_and(|hosts| hosts != "localhost"))
             });
             playbooks.extend(plays.map(|plays| (source, plays)));
         }
@@ -71,7 +73,10 @@ pub(super) fn deploy(intake: &mut Intake<'_>) -> Deployment {
             .all(|(source, _)| source.path != file.path())
     });
     if inventories.is_empty() && !playbooks.is_empty() {
-        inventories.extend(implied_inventory(intake));
+        inventories.extend(implied_inventory(intake, vagrant));
+    }
+    if inventories.is_empty() {
+        inventories.extend(assumed::inventory(intake, &playbooks));
     }
     let Some((source, mut inventory)) = choose(intake, inventories) else {
         return Deployment::default();
@@ -92,7 +97,7 @@ pub(super) fn deploy(intake: &mut Intake<'_>) -> Deployment {
     }
     let project = Project::new(inventory);
     let hosts = host_names(&project);
-    let mut plays = follow(intake, &project, &source, playbooks);
+    let mut plays = follow(intake, &project, &source, playbooks, vagrant);
     let groups = project
         .inventory
         .groups
@@ -123,16 +128,20 @@ pub(super) fn deploy(intake: &mut Intake<'_>) -> Deployment {
 }
 
 /// The inventory of a project that keeps none: the one that Vagrant generates, or the README's example.
-fn implied_inventory(intake: &mut Intake<'_>) -> Option<(Arc<Source>, Inventory)> {
-    let mut example = None;
-    for (source, shape) in intake.tree.sources() {
-        if let Some((hosts, groups)) = vagrant::inventory(&source) {
-            return Some((source, Inventory::of_vagrant(&hosts, &groups)?));
-        }
-        if shape == Shape::Document && example.is_none() {
-            example = Inventory::in_document(&source.text).map(|inventory| (source, inventory));
-        }
+fn implied_inventory(
+    intake: &mut Intake<'_>,
+    vagrant: &Vagrant,
+) -> Option<(Arc<Source>, Inventory)> {
+    if let Some((source, hosts, groups)) = vagrant.inventory() {
+        return Some((source, Inventory::of_vagrant(&hosts, &groups)?));
     }
+    let example = intake
+        .tree
+        .sources()
+        .filter(|(_, shape)| *shape == Shape::Document)
+        .find_map(|(source, _)| {
+            Inventory::in_document(&source.text).map(|inventory| (source, inventory))
+        });
     example.inspect(|(source, _)| intake.assume_about("inventory-in-document", label(&source.path)))
 }
 
@@ -172,13 +181,18 @@ fn follow<'a>(
     project: &Arc<Project>,
     inventory: &Arc<Source>,
     mut playbooks: Vec<(Arc<Source>, Value)>,
+    vagrant: &Vagrant,
 ) -> Plays<'a> {
     let mut plays = Plays::new(intake.tree, project);
     if playbooks.is_empty() {
-        let implied = plays
-            .roles
-            .keys()
-            .map(|role| json!({ "hosts": role, "roles": [role] }));
+        let implied = plays.roles.keys().map(|role| {
+            let hosts = if project.inventory.is_assumed {
+                "all"
+            } else {
+                role
+            };
+            json!({ "hosts": hosts, "roles": [role] })
+        });
         playbooks.push((Arc::clone(inventory), implied.collect()));
     }
     // Of two versions of a file, that of the main playbook stays.
@@ -193,7 +207,7 @@ fn follow<'a>(
         let mut hosts = project.inventory.hosts.iter();
         hosts.position(|host| host.name == who || host.address() == who)
     };
-    let limits = vagrant::limits(intake.tree, find).unwrap_or_default();
+    let limits = vagrant.limits(find).unwrap_or_default();
     let is_for_all = |(source, plays): &(Arc<Source>, Value)| {
         !limits.contains_key(&source.path)
             && data::list(plays).iter().all(|play| play["hosts"] == "all")

@@ -318,7 +318,7 @@ impl<'a> Plays<'a> {
         } else {
             scopes
         };
-        let items = ["loop", "with_items", "with_list"]
+        let items = ["loop", "with_items", "with_list", "with_dict"]
             .iter()
             .find_map(|key| task.get(key));
         let name = task["loop_control"]["loop_var"].as_str().unwrap_or("item");
@@ -327,6 +327,12 @@ impl<'a> Plays<'a> {
             let Some(items) = items.and_then(|items| scope.data(items)) else {
                 all.push(scope);
                 continue;
+            };
+            let items = match task.get("with_dict") {
+                Some(_) => data::entries(&items)
+                    .map(|(key, value)| json!({ "key": key, "value": value }))
+                    .collect(),
+                None => items,
             };
             for item in data::list(&items) {
                 self.project

@@ -5,6 +5,7 @@ use super::filters::{self, Bounded, UNKNOWN};
 use super::inventory::Inventory;
 use crate::configuration::secret::has_secret;
 use crate::configuration::source::Generated;
+use crate::configuration::syntax::shape::is_among;
 use minijinja::value::{Enumerator, Object, Serde};
 use minijinja::{Environment, ErrorKind, Value, context};
 use serde_json::Value as Data;
@@ -21,6 +22,10 @@ pub const STEP: usize = 64;
 /// Surrounds the number of a line of a template in its output.
 const MARK: char = '\u{1e}';
 
+/// Last words of variables that an inventory usually sets for each host, whatever their default.
+const OF_HOST: &str = "id myid priority role ip address addr master primary";
+/// Counts as a missing variable once a statement has failed.
+const FAILED: &str = "failed_statement";
 /// The lines of one template that may fail to evaluate.
 const MAX_FAILED_LINES: usize = 20;
 
@@ -142,10 +147,17 @@ impl Scope {
         let groups = self.project.groups_of[self.host]
             .iter()
             .map(|group| &inventory.groups[group].variables);
+        let has_default = !inventory.is_assumed || !is_among(name.rsplit('_').next()?, OF_HOST);
         let mut layers = (self.overrides.iter().rev().map(|layer| &**layer))
             .chain([&inventory.hosts[self.host].variables])
             .chain(groups)
-            .chain(self.defaults.iter().rev().map(|layer| &**layer));
+            .chain(
+                self.defaults
+                    .iter()
+                    .rev()
+                    .filter(|_| has_default)
+                    .map(|layer| &**layer),
+            );
         match fact
             .as_ref()
             .or_else(|| layers.find_map(|layer| layer.get(name)))
@@ -215,7 +227,7 @@ impl Scope {
                     None => self
                         .render(text)
                         .filter(|(_, known)| *known == Known::All)
-                        .map(|(text, _)| text.into()),
+                        .map(|(text, _)| filters::list_or_text(text)),
                 }
             }
             Data::Array(all) => Some(all.iter().map(or_unknown).collect()),
@@ -273,6 +285,11 @@ impl Scope {
     /// The output of a template. Expressions that fail, as arithmetic on unknown facts does, are unknown.
     fn output(&self, template: &str) -> Option<String> {
         let mut text = with_else(template);
+        if text.contains(".append(") {
+            text = text
+                .replace("= [] ", "= growing_list() ")
+                .replace("=[] ", "= growing_list() ");
+        }
         for _ in 0..MAX_FAILED_LINES {
             let mut output = Bounded::default();
             let compiled = self.project.jinja.template_from_str(&text).ok()?;
@@ -312,7 +329,7 @@ impl Scope {
                     .iter()
                     .any(|mark| text.contains(mark))
         };
-        let known = match doubtful.iter().any(decides_settings) {
+        let known = match doubtful.iter().any(decides_settings) || scope.is_open(FAILED, "") {
             true => Known::Part,
             false if doubtful.is_empty() => Known::All,
             false => Known::Settings,
@@ -336,10 +353,18 @@ impl Scope {
     }
 }
 
-/// A template in which the expressions of one line are unknown; none if that line has a statement.
+/// A template in which the expressions of one line are unknown; none if that line has a loop.
 fn without_expressions(template: &str, number: usize) -> Option<String> {
     let mut lines = Vec::from_iter(template.split('\n').map(str::to_owned));
     let line = lines.get_mut(number.checked_sub(1)?)?;
+    if let Some((tag, rest)) = line.split_once("%}").filter(|_| !line.contains("for ")) {
+        let marks = ["if ", "="].into_iter();
+        let end = marks
+            .filter_map(|mark| Some(tag.find(mark)? + mark.len()))
+            .min()?;
+        *line = format!("{}{FAILED} %}}{rest}", &tag[..end]);
+        return Some(lines.join("\n"));
+    }
     let (before, rest) = line.split_once("{{").filter(|_| !line.contains("{%"))?;
     *line = format!("{before}{UNKNOWN}{}", rest.rsplit_once("}}")?.1);
     Some(lines.join("\n"))
@@ -391,7 +416,7 @@ impl Object for Scope {
     fn get_value(self: &Arc<Self>, key: &Value) -> Option<Value> {
         let name = key.as_str()?;
         let value = self.variable(name);
-        if value.is_none() && !["range", "dict", "namespace"].contains(&name) {
+        if value.is_none() && !["range", "dict", "namespace", "growing_list"].contains(&name) {
             self.missing.lock().ok()?.insert(name.to_owned());
         }
         value

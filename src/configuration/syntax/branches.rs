@@ -12,6 +12,8 @@ struct Choice {
     is_open: Option<bool>,
     /// Whether its current branch runs.
     runs: Option<bool>,
+    /// Whether it, or a choice around it, compares an unknown value.
+    is_comparing: bool,
 }
 
 /// The choices around the current command, outermost first.
@@ -33,11 +35,11 @@ impl Branches {
         }
         match &words[start..] {
             ["if", test @ ..] => {
-                self.open(None);
+                self.open(None, holds(test).is_none() && is_comparison(test));
                 self.enter(holds(test));
             }
             ["elif", test @ ..] => self.enter(holds(test)),
-            ["case", subject, ..] => self.open(Some((*subject).to_owned())),
+            ["case", subject, ..] => self.open(Some((*subject).to_owned()), !is_known(subject)),
             ["fi" | "esac", ..] => _ = self.0.pop(),
             [label, ..] if label.ends_with(')') && !label.contains('(') => {
                 let subject = self.0.last().and_then(|choice| choice.subject.as_deref());
@@ -51,13 +53,20 @@ impl Branches {
         line.len()
     }
 
-    fn open(&mut self, subject: Option<String>) {
+    /// Whether the current command depends on a comparison with an unknown outcome.
+    pub fn is_comparing(&self) -> bool {
+        self.0.last().is_some_and(|choice| choice.is_comparing)
+    }
+
+    fn open(&mut self, subject: Option<String>, compares: bool) {
+        let is_comparing = compares || self.is_comparing();
         let is_reached = self.runs();
         self.0.push(Choice {
             subject,
             is_reached,
             is_open: Some(true),
             runs: both(is_reached, None),
+            is_comparing,
         });
     }
 
@@ -102,6 +111,13 @@ fn both(a: Option<bool>, b: Option<bool>) -> Option<bool> {
 
 fn is_known(word: &str) -> bool {
     !word.contains(['$', '`', '*', '?', '{'])
+}
+
+/// Whether a test may compare a name or role. That of a compound condition is empty.
+fn is_comparison(test: &[&str]) -> bool {
+    let has = |words: &[&str]| test.iter().any(|word| words.contains(word));
+    test.is_empty()
+        || has(&["=", "==", "!=", "=~", "-eq", "-ne", "-gt", "hostname"]) && !has(&["$?"])
 }
 
 fn holds(test: &[&str]) -> Option<bool> {

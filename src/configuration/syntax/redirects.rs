@@ -1,7 +1,7 @@
 //! The files that a shell script writes with here-documents, `echo` and `printf`.
 
 use super::shell::{self, LITERAL_DOLLAR};
-use super::statements::{Word, statements};
+use super::statements::{Statement, Word, statements};
 use crate::configuration::source::{Generated, Place, Source};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -13,8 +13,8 @@ const BODY: char = '\u{2}';
 /// Commands whose here-document is a file. That of `ssh` or `bash` is more of the script.
 const WRITERS: [&str; 3] = ["cat", "tee", "kubectl"];
 
-/// The files that a script writes. A here-document that goes to a program has an empty target.
-pub fn written(script: &Arc<Source>) -> Vec<Generated> {
+/// The statements of a script, in which each here-document is one word.
+pub(crate) fn with_documents(script: &Source) -> Vec<Statement> {
     let (text, mut bodies) = here_documents(&script.text);
     let (mut lines, _) = statements(&Source::new("", "", text), &shell::DIALECT);
     for line in &mut lines {
@@ -24,7 +24,12 @@ pub fn written(script: &Arc<Source>) -> Vec<Generated> {
             line.words.push(word);
         }
     }
-    let commands = shell::commands(&lines);
+    lines
+}
+
+/// The files that a script writes. A here-document that goes to a program has an empty target.
+pub fn written(script: &Arc<Source>) -> Vec<Generated> {
+    let commands = shell::commands(&with_documents(script));
     let mut files: Vec<Generated> = Vec::new();
     let mut latest: HashMap<String, usize> = HashMap::new();
     for (index, words) in commands.iter().enumerate() {

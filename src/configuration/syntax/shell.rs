@@ -42,17 +42,28 @@ pub fn of(source: &Arc<Source>) -> Vec<Line> {
 
 /// The commands of a script in their order.
 pub fn commands(statements: &[Statement]) -> Vec<Line> {
-    let found = expand(statements, Shell::default()).found;
+    let found = match arguments(statements) {
+        Some(_) => decided(statements.to_vec(), HashMap::new()).found,
+        None => expand(statements, Shell::default()).found,
+    };
     found.into_iter().map(|(line, _)| line).collect()
 }
 
-/// The commands that may run with these variables, and whether each certainly does.
-pub(crate) fn reached(script: &str, variables: HashMap<String, String>) -> Vec<(Line, bool)> {
-    let text = script
-        .split_inclusive('\n')
-        .map(mark_literal_dollars)
-        .collect();
-    let (mut lines, _) = statements(&Source::new("", "", text), &DIALECT);
+/// The arguments of a script that begins with `set --`. They make its branches worth deciding.
+fn arguments(statements: &[Statement]) -> Option<Vec<String>> {
+    let mut words = statements
+        .first()?
+        .words
+        .iter()
+        .map(|word| word.text.clone());
+    words
+        .by_ref()
+        .take(2)
+        .eq(["set", "--"])
+        .then(|| words.collect())
+}
+
+fn decided(mut lines: Vec<Statement>, variables: HashMap<String, String>) -> Shell {
     lines.iter_mut().for_each(hide_compound_condition);
     let branches = Some(Branches::default());
     expand(
@@ -62,6 +73,27 @@ pub(crate) fn reached(script: &str, variables: HashMap<String, String>) -> Vec<(
             branches,
             ..Shell::default()
         },
+    )
+}
+
+/// The commands that may run, and whether each is free of comparisons with an unknown outcome. Other
+/// tests, as for a file, usually only skip work that is already done.
+pub(crate) fn intended(lines: Vec<Statement>) -> Vec<(Line, bool)> {
+    let shell = decided(lines, HashMap::new());
+    let all = shell.found.into_iter().enumerate();
+    all.map(|(at, (line, _))| (line, shell.compared.binary_search(&at).is_err()))
+        .collect()
+}
+
+/// The commands that may run with these variables, and whether each certainly does.
+pub(crate) fn reached(script: &str, variables: HashMap<String, String>) -> Vec<(Line, bool)> {
+    let text = script
+        .split_inclusive('\n')
+        .map(mark_literal_dollars)
+        .collect();
+    decided(
+        statements(&Source::new("", "", text), &DIALECT).0,
+        variables,
     )
     .found
 }
@@ -113,7 +145,7 @@ fn expand(statements: &[Statement], mut shell: Shell) -> Shell {
     }
     functions.extend(open);
     shell.functions = functions;
-    shell.run(&main, &[], 0);
+    shell.run(&main, &arguments(statements).unwrap_or_default(), 0);
     shell
 }
 
@@ -144,9 +176,9 @@ fn split(words: &[Word]) -> Vec<Line> {
 fn definition(line: &[Word]) -> Option<(String, Option<Line>)> {
     let first = line.first()?.text.as_str();
     let second = line.get(1).map_or("", |word| word.text.as_str());
-    let (name, from) = match first.strip_suffix("()") {
+    let (name, from) = match first.trim_end_matches('{').strip_suffix("()") {
         Some(name) => (name, 1),
-        None if first == "function" => (second.trim_end_matches("()"), 2),
+        None if first == "function" => (second.trim_end_matches(['(', ')', '{']), 2),
         None if second == "()" => (first, 2),
         None => return None,
     };
@@ -164,6 +196,8 @@ struct Shell {
     /// None if all branches are taken to run.
     branches: Option<Branches>,
     found: Vec<(Line, bool)>,
+    /// The indices of those that depend on a comparison with an unknown outcome.
+    compared: Vec<usize>,
     bytes: usize,
     is_cut: bool,
 }
@@ -213,6 +247,9 @@ impl Shell {
                 let given: Vec<String> = line[1..].iter().map(|word| word.text.clone()).collect();
                 self.run(&body, &given, depth + 1);
             } else if !self.assign(&line) {
+                if self.branches.as_ref().is_some_and(Branches::is_comparing) {
+                    self.compared.push(self.found.len());
+                }
                 self.found.push((line, self.runs().is_some()));
             }
         }

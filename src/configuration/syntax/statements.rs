@@ -73,7 +73,7 @@ pub struct Word {
 }
 
 /// Some words, and perhaps a block behind them.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Statement {
     pub words: Vec<Word>,
     pub block: Option<Vec<Statement>>,

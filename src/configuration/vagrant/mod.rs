@@ -1,6 +1,7 @@
 //! Gives the machines of a Vagrantfile their addresses, and the files that their provisioners name.
 
 mod project;
+mod provision;
 mod ruby;
 
 use super::draft::Draft;
@@ -11,117 +12,313 @@ use super::machines::{alias, bare, is_self};
 use super::placement::Declared;
 use super::site::{File, Host, Site};
 use super::source::{Source, file_name};
-use super::syntax::shape::Shape;
-use super::systems;
+use super::syntax::data;
+use super::syntax::shape::{extension, is_among};
+use super::{edits, scripts, systems};
 use crate::data::import::placement;
-use project::Project;
+use project::{Guest, Project, UNNAMED};
+use provision::{MAX_BYTES, Machine, Provisioned};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// The key of a Vagrant machine among the entries of a hosts file.
 const GUEST: &str = "guest";
-/// The limit on the bytes of the provisioners and their files, summed over all machines.
-const MAX_BYTES: usize = 16 << 20;
+/// Vagrantfiles of one machine each, and the data files that one may load.
+const MAX_FILES: usize = 16;
 
 /// The machines that are given each path.
 type Receivers = BTreeMap<String, BTreeSet<String>>;
 
+/// By playbook, the hosts that Vagrant limits it to, each with its `extra_vars`; None if it may run on any.
+pub(super) type Limits = BTreeMap<String, Option<BTreeMap<usize, Value>>>;
+
+/// The only Vagrantfile, or one for each machine.
+pub(super) struct Vagrant {
+    /// Empty if the machines cannot be determined.
+    projects: Vec<(Arc<Source>, Project)>,
+    is_present: bool,
+}
+
+/// What a Vagrantfile may load: the variables in `.env`, and the data files that it names.
+fn surroundings(tree: &Tree<'_>, vagrantfile: &Source) -> ruby::Scope {
+    let beside = |name: &str| tree.read("", &joined(folder(&vagrantfile.path), name));
+    let mut scope = ruby::Scope::default();
+    let variables = beside(".env").map_or(String::new(), |file| file.text.clone());
+    let variables = variables
+        .lines()
+        .filter_map(data::pair)
+        .map(|(name, value)| (name, data::text(&value)));
+    scope
+        .variables
+        .insert("ENV".to_owned(), variables.collect());
+    let names = vagrantfile
+        .text
+        .split(['"', '\'', '}'])
+        .filter(|word| is_among(extension(word), "yml yaml json"));
+    for file in names.take(MAX_FILES).filter_map(beside) {
+        scope
+            .files
+            .extend(data::parse(&file).map(|value| (file.name().to_owned(), value)));
+    }
+    scope
+}
+
+impl Vagrant {
+    pub fn read(tree: &Tree<'_>) -> Vagrant {
+        let paths = Vec::from_iter(
+            tree.hosts
+                .keys()
+                .filter(|path| file_name(path) == "Vagrantfile"),
+        );
+        let (mut addresses, mut names) = (BTreeSet::new(), BTreeSet::new());
+        let projects = paths.iter().map(|path| {
+            let source = tree.read("", path).filter(|_| paths.len() <= MAX_FILES)?;
+            let mut project = Project::read(&source.text, surroundings(tree, &source))?;
+            if paths.len() > 1 {
+                // Vagrantfiles that share an address are alternatives.
+                let (guest, name) = (project.guests.remove(UNNAMED)?, file_name(folder(path)));
+                (addresses.insert(guest.addresses.first()?.clone()) && names.insert(name))
+                    .then_some(())?;
+                project.guests.insert(name.to_owned(), guest);
+            }
+            Some((source, project))
+        });
+        Vagrant {
+            projects: projects.collect::<Option<_>>().unwrap_or_default(),
+            is_present: !paths.is_empty(),
+        }
+    }
+
+    /// Each machine, under its host name unless another has the same.
+    fn guests(&self) -> impl Iterator<Item = (&String, &Guest, &(Arc<Source>, Project))> {
+        let all = self.projects.iter().flat_map(|whole| {
+            whole
+                .1
+                .guests
+                .iter()
+                .map(move |(name, guest)| (name, guest, whole))
+        });
+        let hostnames = Vec::from_iter(
+            all.clone()
+                .filter_map(|(_, one, _)| one.hostname.as_deref())
+                .map(bare),
+        );
+        all.map(move |(name, guest, whole)| {
+            let is_unique = |own: &&String| {
+                hostnames
+                    .iter()
+                    .filter(|other| **other == bare(own))
+                    .count()
+                    == 1
+            };
+            (
+                guest.hostname.as_ref().filter(is_unique).unwrap_or(name),
+                guest,
+                whole,
+            )
+        })
+    }
+
+    /// For each machine, an item with its name and its first address.
+    pub fn names(&self) -> Vec<Item> {
+        Vec::from_iter(self.guests().map(|(name, guest, (source, _))| {
+            Item::at(
+                GUEST,
+                guest.addresses.first().map_or("", String::as_str),
+                &source.unquoted(1),
+            )
+            .named(name)
+        }))
+    }
+
+    /// The hosts with their variables, and the groups, that are passed to the Ansible provisioner.
+    pub fn inventory(&self) -> Option<(Arc<Source>, Value, Value)> {
+        let [(source, project)] = &self.projects[..] else {
+            return None;
+        };
+        if !source.text.contains(".playbook") || project.ansible.values().any(Value::is_null) {
+            return None;
+        }
+        let given = |key: &str| project.ansible.get(key).unwrap_or(&Value::Null);
+        let hosts = project.guests.iter().map(|(name, guest)| {
+            let mut variables = data::variables(&given("host_vars")[name]);
+            if let Some(address) = guest.addresses.first() {
+                variables.insert("ansible_host".to_owned(), address.as_str().into());
+            }
+            (name, variables)
+        });
+        Some((Arc::clone(source), hosts.collect(), given("groups").clone()))
+    }
+
+    /// `find` gives the host with a name or address.
+    pub fn limits(&self, find: impl Fn(&str) -> Option<usize>) -> Option<Limits> {
+        let [(source, project)] = &self.projects[..] else {
+            return None;
+        };
+        let hosts = BTreeMap::from_iter(project.guests.iter().filter_map(|(name, guest)| {
+            let mut names = [name].into_iter().chain(&guest.addresses);
+            Some((name, names.find_map(|one| find(one))?))
+        }));
+        let mut limits = Limits::new();
+        for playbook in &project.playbooks {
+            let host = playbook
+                .guest
+                .as_ref()
+                .and_then(|name| hosts.get(name).copied());
+            let limit = limits
+                .entry(joined(folder(&source.path), playbook.path.as_ref()?))
+                .or_insert(Some(BTreeMap::new()));
+            match limit.as_mut().zip(host) {
+                Some((all, host)) => _ = all.insert(host, playbook.variables.clone()),
+                None => *limit = None,
+            }
+        }
+        Some(limits)
+    }
+
+    /// What is done on each machine; none if that depends on something unknown, or exceeds the limit.
+    fn provision(&self, tree: &Tree<'_>) -> Option<BTreeMap<String, Provisioned>> {
+        let (mut all, mut bytes, mut room) = (BTreeMap::new(), 0, edits::MAX_BYTES);
+        for (name, guest, (source, project)) in self.guests() {
+            let mut machine = Machine {
+                tree,
+                vagrantfile: &source.path,
+                name,
+                address: guest.addresses.first(),
+                bytes: &mut bytes,
+                done: Provisioned::default(),
+            };
+            for provisioner in project
+                .shared
+                .provisioners
+                .iter()
+                .chain(&guest.provisioners)
+            {
+                machine.provision(provisioner);
+            }
+            all.insert(name.clone(), machine.finish(&mut room));
+            if project.has_open_provisioner || bytes > MAX_BYTES {
+                return None;
+            }
+        }
+        Some(all)
+    }
+}
+
 /// Assigns the files whose machines are clear. Also returns a hosts file that lists the machines.
-pub(super) fn assign(intake: &mut Intake<'_>) -> Option<(Declared, File)> {
-    let tree = intake.tree;
-    let paths = Vec::from_iter(
-        tree.hosts
-            .keys()
-            .filter(|path| file_name(path) == "Vagrantfile"),
-    );
-    let source = tree.read("", paths.first()?)?;
-    if !intake.files.iter().any(|file| is_open(intake, file)) {
+pub(super) fn assign(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Option<(Declared, File)> {
+    let mut machines = vagrant.provision(intake.tree).unwrap_or_default();
+    let mut written = take_written(intake, &machines);
+    written.extend(take_edited(intake, &mut machines));
+    if !vagrant.is_present
+        || written.is_empty() && !intake.files.iter().any(|file| is_open(intake, file))
+    {
         return None;
     }
-    let Some(project) = Project::read(&source.text).filter(|_| paths.len() == 1) else {
-        intake.assume_about("vagrant-unread", source.name());
+    let Some((source, _)) = vagrant.projects.first() else {
+        intake.assume_about("vagrant-unread", "Vagrantfile");
         return None;
     };
-    let (mut declared, mut entries) = (Declared::default(), Vec::new());
-    let (mut receivers, mut bytes) = (Receivers::new(), 0);
-    for (name, guest) in &project.guests {
-        let is_unique = |own: &&String| {
-            let all = project
-                .guests
-                .values()
-                .filter_map(|one| one.hostname.as_deref());
-            all.filter(|other| bare(other) == bare(own)).count() == 1
-        };
-        let host = guest.hostname.as_ref().filter(is_unique).unwrap_or(name);
+    let (mut declared, mut entries, mut receivers) =
+        (Declared::default(), Vec::new(), Receivers::new());
+    for (host, guest, _) in vagrant.guests() {
         let names = Vec::from_iter(guest.addresses.iter().chain([host]).map(String::as_str));
-        entries.push(Item::new(GUEST, &names[1..].join(" "), &source, 0..0).named(names[0]));
+        entries.push(Item::new(GUEST, &names[1..].join(" "), source, 0..0).named(names[0]));
         declared.aliases.extend(alias(names));
-        let text = format!("{}{}", project.shared.provisioners, guest.provisioners);
-        for path in named_files(tree, &source, host, text, &mut bytes) {
-            receivers.entry(path).or_default().insert(host.clone());
+    }
+    for (host, done) in &machines {
+        for path in &done.named {
+            receivers
+                .entry(path.clone())
+                .or_default()
+                .insert(host.clone());
         }
     }
-    if !project.has_open_provisioner && bytes <= MAX_BYTES {
-        for format in BTreeSet::from_iter(intake.files.iter().map(|file| file.format.name)) {
-            declared
-                .hosts
-                .extend(install(intake, format, &receivers, entries.len()));
-        }
+    for format in BTreeSet::from_iter(intake.files.iter().map(|file| file.format.name)) {
+        declared
+            .hosts
+            .extend(install(intake, format, &receivers, entries.len()));
     }
+    declared.hosts.extend(
+        written
+            .iter()
+            .map(|file| file.root.place.source.host.clone()),
+    );
+    intake.files.extend(written);
+    edits::report(
+        intake,
+        &machines
+            .into_values()
+            .flat_map(|done| done.edited.doubtful)
+            .collect(),
+    );
     Some((
         declared,
         File::derived(&plain::HOSTS, &source.whole(), entries),
     ))
 }
 
-/// The hosts with their variables, and the groups, that a Vagrantfile passes to its Ansible provisioner.
-pub(super) fn inventory(source: &Source) -> Option<(Value, Value)> {
-    if source.name() != "Vagrantfile" || !source.text.contains(".playbook") {
-        return None;
-    }
-    let mut project =
-        Project::read(&source.text).filter(|one| !one.ansible.values().any(Value::is_null))?;
-    let given = project.ansible.remove("host_vars").unwrap_or_default();
-    let hosts = project.guests.iter().map(|(name, guest)| {
-        let mut variables = given[name].as_object().cloned().unwrap_or_default();
-        if let Some(address) = guest.addresses.first() {
-            variables.insert("ansible_host".to_owned(), address.as_str().into());
-        }
-        (name, variables)
+/// The daemons' files that scripts write on each machine. Removes those read without a machine.
+fn take_written(intake: &mut Intake<'_>, machines: &BTreeMap<String, Provisioned>) -> Vec<File> {
+    let key = |file: &File| (file.path().to_owned(), file.format.name);
+    let undecided = BTreeSet::from_iter(machines.values().flat_map(|done| &done.undecided));
+    let formats = BTreeSet::from_iter(intake.files.iter().map(|file| file.format.name));
+    let open = BTreeSet::from_iter(
+        intake
+            .files
+            .iter()
+            .filter(|file| is_open(intake, file))
+            .map(key),
+    );
+    let run = machines
+        .values()
+        .flat_map(|done| &done.scripts)
+        .filter(|script| !undecided.contains(&script.path));
+    let mut files = Vec::from_iter(run.flat_map(|script| {
+        systems::from_script(script)
+            .into_iter()
+            .chain(scripts::written(script))
+    }));
+    files.retain(|file| {
+        let format = file.format.name;
+        // What a real file has displaced stays out.
+        (open.contains(&key(file)) || !formats.contains(format))
+            && format != "compose"
+            && !placement(|lists| &lists.auxiliary, format)
+            && !placement(|lists| &lists.cluster_wide, format)
     });
-    Some((
-        hosts.collect(),
-        project.ansible.remove("groups").unwrap_or_default(),
-    ))
+    let replaced = BTreeSet::from_iter(files.iter().map(key));
+    intake.files.retain(|file| !replaced.contains(&key(file)));
+    files
 }
 
-/// By playbook, the hosts that Vagrant limits it to, each with its `extra_vars`; None if it may run on any.
-pub(super) type Limits = BTreeMap<String, Option<BTreeMap<usize, Value>>>;
-
-/// The limits that the only Vagrantfile sets. `find` gives the host with a name or address.
-pub(super) fn limits(tree: &Tree<'_>, find: impl Fn(&str) -> Option<usize>) -> Option<Limits> {
-    let mut paths = tree
-        .hosts
-        .keys()
-        .filter(|path| file_name(path) == "Vagrantfile");
-    let path = paths.next().filter(|_| paths.next().is_none())?;
-    let project = Project::read(&tree.read("", path)?.text)?;
-    let hosts = BTreeMap::from_iter(project.guests.iter().filter_map(|(name, guest)| {
-        let mut names = [name].into_iter().chain(&guest.addresses);
-        Some((name, names.find_map(|one| find(one))?))
-    }));
-    let mut limits = Limits::new();
-    for playbook in project.playbooks {
-        let host = playbook.guest.and_then(|name| hosts.get(&name).copied());
-        let limit = limits
-            .entry(joined(folder(path), &playbook.path?))
-            .or_insert(Some(BTreeMap::new()));
-        match limit.as_mut().zip(host) {
-            Some((all, host)) => _ = all.insert(host, playbook.variables),
-            None => *limit = None,
-        }
+/// Each machine's version of the files that any machine edits. Removes the originals.
+fn take_edited(intake: &mut Intake<'_>, machines: &mut BTreeMap<String, Provisioned>) -> Vec<File> {
+    let mut paths = BTreeSet::from_iter(
+        machines
+            .values()
+            .flat_map(|done| done.edited.files.keys().cloned()),
+    );
+    for file in intake.files.iter().filter(|file| !is_open(intake, file)) {
+        paths.remove(file.path());
     }
-    Some(limits)
+    let originals = Vec::from_iter(
+        intake
+            .files
+            .extract_if(.., |file| paths.contains(file.path())),
+    );
+    let mut all = Vec::new();
+    for (host, done) in machines {
+        let named = originals
+            .iter()
+            .filter(|file| done.named.contains(file.path()));
+        let mut files = Vec::from_iter(named.map(|file| file.on_host(host)));
+        done.edited.files.retain(|path, _| paths.contains(path));
+        done.edited.replace(&mut files);
+        all.extend(files);
+    }
+    all
 }
 
 /// Whether it is a daemon's file, and nothing has decided its host yet.
@@ -132,69 +329,6 @@ fn is_open(intake: &Intake<'_>, file: &File) -> bool {
         && !file.root.is_in_container
         && file.format.name != "compose"
         && !placement(|lists| &lists.auxiliary, file.format.name)
-}
-
-/// The files that the provisioners of a machine name, directly or through scripts.
-fn named_files(
-    tree: &Tree<'_>,
-    vagrantfile: &Source,
-    host: &str,
-    text: String,
-    bytes: &mut usize,
-) -> BTreeSet<String> {
-    let (mut found, mut seen, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![text]);
-    while let Some(mut text) = pending.pop() {
-        for own in ["${HOSTNAME}", "$HOSTNAME", "$(hostname)", "`hostname`"] {
-            text = text.replace(own, host);
-        }
-        *bytes += text.len();
-        let lines = text
-            .lines()
-            .map(str::trim)
-            .filter(|line| !line.starts_with('#'));
-        // What follows a comparison may be meant for other machines.
-        let lines = lines.take_while(|line| !selects_machine(line, host));
-        for word in lines
-            .flat_map(|line| line.split(|c: char| c.is_whitespace() || "\"'=,;()[]<>".contains(c)))
-        {
-            if *bytes > MAX_BYTES {
-                return found;
-            }
-            let relative = word.strip_prefix("/vagrant/").unwrap_or(word);
-            let path = joined(folder(&vagrantfile.path), relative);
-            if !relative.starts_with('/')
-                && word.contains(['.', '/'])
-                && seen.insert(path.clone())
-                && path != vagrantfile.path
-                && let Some(file) = tree.read("", &path)
-            {
-                *bytes += file.text.len();
-                let is_script = file.shape() == Shape::Script;
-                pending.extend(is_script.then(|| file.text.clone()));
-                if !is_script
-                    || !file
-                        .text
-                        .lines()
-                        .any(|line| selects_machine(line.trim(), host))
-                {
-                    found.insert(path);
-                }
-            }
-        }
-    }
-    found
-}
-
-/// Whether a line of a script may branch on the name or the role of its machine.
-fn selects_machine(line: &str, host: &str) -> bool {
-    let compares = line.contains('$')
-        && !line.contains("$?")
-        && ["=", " -eq ", " -ne ", " -gt "]
-            .iter()
-            .any(|one| line.contains(one));
-    line.starts_with("case ")
-        || (line.starts_with("if ") || line.starts_with("[ ") || line.starts_with("[[ "))
-            && (compares || line.contains(host) || line.contains("hostname"))
 }
 
 /// Whether a file can serve several machines unchanged, because it has no id or address of its own.

@@ -1,16 +1,32 @@
-//! The machines of a Vagrantfile, and the text of their provisioners.
+//! The machines of a Vagrantfile, and their provisioners.
 
-use super::ruby::{MAX_DEPTH, MAX_VALUES, Scope, entries, pair, split, unquoted};
+use super::ruby::{MAX_DEPTH, MAX_VALUES, Scope, entries, pair, split, unescaped, unquoted};
+use crate::configuration::syntax::data;
 use crate::configuration::syntax::shape::is_among;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::rc::Rc;
+
+/// The machine of a Vagrantfile that defines none.
+pub const UNNAMED: &str = "vagrant";
+/// Methods that call methods.
+const MAX_CALLS: usize = 4;
+const OPTIONS: &str = "path inline args env source destination";
 
 #[derive(Default)]
 pub struct Guest {
     pub hostname: Option<String>,
     pub addresses: Vec<String>,
-    pub provisioners: String,
+    pub provisioners: Vec<Provisioner>,
+}
+
+/// The options of a shell or file provisioner; null where they could not be evaluated.
+#[derive(Default)]
+pub struct Provisioner {
+    pub options: BTreeMap<String, Value>,
+    /// The line in which its inline script begins.
+    pub line: usize,
 }
 
 /// One Ansible provisioner.
@@ -33,13 +49,31 @@ pub struct Project {
     pub ansible: BTreeMap<String, Value>,
     pub playbooks: Vec<Playbook>,
     scope: Scope,
+    /// The first line of each here-document and text that was assigned to a variable.
+    lines: BTreeMap<String, usize>,
+    /// The parameters and the body of each method.
+    methods: BTreeMap<String, (String, Rc<[Statement]>)>,
+    calls: usize,
 }
 
 #[derive(Default)]
 struct Statement {
     code: String,
     here_document: String,
-    block: Vec<Statement>,
+    block: Rc<[Statement]>,
+    /// Where its here-document begins, or else its last line.
+    line: usize,
+}
+
+impl Statement {
+    /// The value of one of its expressions, which may stand for its here-document.
+    fn value(&self, expression: &str, scope: &mut Scope) -> Option<Value> {
+        match expression.trim().strip_prefix("<<") {
+            Some(marker) if marker.contains('\'') => Some(self.here_document.as_str().into()),
+            Some(_) => Some(unescaped(&scope.interpolate(&self.here_document)).into()),
+            None => scope.value(expression),
+        }
+    }
 }
 
 fn is_in_name(c: char) -> bool {
@@ -64,11 +98,17 @@ fn block_call(code: &str) -> Option<(&str, &str)> {
 }
 
 /// The statements up to the end of a block.
-fn statements(lines: &mut std::str::Lines<'_>, depth: usize) -> Option<Vec<Statement>> {
+fn statements<'a>(
+    lines: &mut impl Iterator<Item = (&'a str, usize)>,
+    depth: usize,
+) -> Option<Vec<Statement>> {
     let (mut all, mut next, mut open) = (Vec::new(), Statement::default(), 0);
-    while let Some(line) = lines.next() {
+    while let Some((line, number)) = lines.next() {
+        if next.here_document.is_empty() {
+            next.line = number;
+        }
         if line.starts_with("=begin") {
-            lines.find(|line| line.starts_with("=end"))?;
+            lines.find(|(line, _)| line.starts_with("=end"))?;
             continue;
         }
         let comment = unquoted(line).find(|(_, c, _)| *c == '#');
@@ -77,7 +117,11 @@ fn statements(lines: &mut std::str::Lines<'_>, depth: usize) -> Option<Vec<State
         let marker = split(line, "<<")
             .map(|(_, rest)| keyword(rest.trim_start_matches(['-', '~', '"', '\''])));
         if let Some(marker) = marker.filter(|marker| !marker.is_empty() && !line.contains("<< ")) {
-            let body = lines.by_ref().take_while(|line| line.trim() != marker);
+            next.line = number + 1;
+            let body = lines
+                .by_ref()
+                .map(|(line, _)| line)
+                .take_while(|line| line.trim() != marker);
             next.here_document
                 .extend(body.flat_map(|line| [line, "\n"]));
         }
@@ -98,7 +142,8 @@ fn statements(lines: &mut std::str::Lines<'_>, depth: usize) -> Option<Vec<State
                 "if unless case while until for def begin class module",
             ) && !line.ends_with(" end")
         {
-            next.block = statements(lines, Some(depth + 1).filter(|depth| *depth < MAX_DEPTH)?)?;
+            next.block =
+                statements(lines, Some(depth + 1).filter(|depth| *depth < MAX_DEPTH)?)?.into();
         }
         all.push(std::mem::take(&mut next));
         open = 0;
@@ -108,11 +153,16 @@ fn statements(lines: &mut std::str::Lines<'_>, depth: usize) -> Option<Vec<State
 
 /// The arguments of a call of this method.
 fn arguments<'a>(code: &'a str, method: &str) -> Option<Vec<&'a str>> {
-    let rest = split(code, method)?.1;
+    Some(listed(split(code, method)?.1))
+}
+
+/// The entries of a list that may be in parentheses.
+fn listed(text: &str) -> Vec<&str> {
+    let rest = text.trim();
     let inside = rest
         .strip_prefix('(')
         .and_then(|rest| rest.strip_suffix(')'));
-    Some(entries(inside.unwrap_or(rest)))
+    entries(inside.unwrap_or(rest))
 }
 
 fn is_host_name(name: &str) -> bool {
@@ -124,12 +174,15 @@ fn is_host_name(name: &str) -> bool {
 
 impl Project {
     /// None if the machines cannot be determined.
-    pub fn read(text: &str) -> Option<Project> {
-        let mut project = Project::default();
-        project.run(&statements(&mut text.lines(), 0)?, None, true)?;
+    pub fn read(text: &str, scope: Scope) -> Option<Project> {
+        let mut project = Project {
+            scope,
+            ..Project::default()
+        };
+        project.run(&statements(&mut text.lines().zip(1..), 0)?, None, true)?;
         if project.guests.is_empty() {
             let only = std::mem::take(&mut project.shared);
-            project.guests.insert("vagrant".to_owned(), only);
+            project.guests.insert(UNNAMED.to_owned(), only);
         }
         Some(project)
     }
@@ -138,8 +191,12 @@ impl Project {
         for one in block {
             self.scope.spend(one.code.len() + one.here_document.len())?;
             let (code, parameters) = block_call(&one.code).unwrap_or((&one.code, ""));
-            let is_certain =
-                is_certain && split(code, " if ").or(split(code, " unless ")).is_none();
+            let (code, holds) = self.without_modifier(code);
+            if holds == Some(false) {
+                continue;
+            }
+            let is_certain = is_certain && holds.is_some();
+            let rest = &code[keyword(code).len()..];
             if is_among(keyword(code), "next break") {
                 return None;
             } else if let Some(given) = arguments(code, ".vm.define") {
@@ -152,20 +209,27 @@ impl Project {
                 self.bind(variable, Some(name.as_str().into()));
                 self.guests.entry(name.clone()).or_default();
                 self.run(&one.block, Some(&name), true)?;
-            } else if keyword(code) == "if" {
-                let has_more = one.block.iter().any(|one| keyword(&one.code) == "elsif");
-                let mut branches = one.block.split(|one| one.code == "else");
-                match self.scope.value(&code[2..]) {
-                    Some(Value::Bool(holds)) if !has_more => self.run(
-                        branches.nth(usize::from(!holds)).unwrap_or_default(),
-                        guest,
-                        is_certain,
-                    )?,
-                    _ => self.run(&one.block, guest, false)?,
+            } else if is_among(keyword(code), "if unless case") {
+                match self.branch(one) {
+                    Some(taken) => self.run(taken, guest, is_certain)?,
+                    None => self.run(&one.block, guest, false)?,
                 }
+            } else if keyword(code) == "def" {
+                let (name, parameters) = rest.trim().split_at(keyword(rest.trim()).len());
+                self.methods.insert(
+                    name.to_owned(),
+                    (parameters.to_owned(), Rc::clone(&one.block)),
+                );
+            } else if let Some((parameters, body)) = self.methods.get(keyword(code)).cloned() {
+                self.calls = Some(self.calls + 1).filter(|calls| *calls <= MAX_CALLS)?;
+                self.pass(&parameters, rest)?;
+                self.run(&body, guest, is_certain)?;
+                self.calls -= 1;
             } else if one.block.is_empty() {
-                self.apply(one, guest, is_certain);
-            } else if let Some(Value::Array(values)) = self.scope.value(code) {
+                self.apply(code, one, guest, is_certain);
+            } else if let Some((parameters, Value::Array(values))) =
+                self.iteration(code, parameters)
+            {
                 for value in values {
                     self.bind(parameters, Some(value));
                     self.run(&one.block, guest, is_certain)?;
@@ -178,9 +242,72 @@ impl Project {
                         ..Playbook::default()
                     });
                 }
+                if code.contains(".vm.provision") && !code.contains("ansible") {
+                    self.apply(code, one, guest, is_certain);
+                }
                 let runs_once = code.contains(".vm.") || keyword(code) == "Vagrant";
                 self.run(&one.block, guest, is_certain && runs_once)?;
             }
+        }
+        Some(())
+    }
+
+    /// A statement without its trailing `if` or `unless`, and whether it runs.
+    fn without_modifier<'a>(&mut self, code: &'a str) -> (&'a str, Option<bool>) {
+        match (split(code, " if "), split(code, " unless ")) {
+            (Some((code, test)), _) => (code, self.scope.holds(test)),
+            (_, Some((code, test))) => (code, self.scope.holds(test).map(|holds| !holds)),
+            _ => (code, Some(true)),
+        }
+    }
+
+    /// The statements that an `if`, `unless` or `case` runs.
+    fn branch<'a>(&mut self, choice: &'a Statement) -> Option<&'a [Statement]> {
+        self.scope.spend(choice.block.len())?;
+        let is_head = |one: &Statement| is_among(keyword(&one.code), "elsif else when");
+        let heads = [choice]
+            .into_iter()
+            .chain(choice.block.iter().filter(|one| is_head(one)));
+        for (head, body) in heads.zip(choice.block.split(is_head)) {
+            let (word, test) = head
+                .code
+                .trim_end_matches(" then")
+                .split_at_checked(keyword(&head.code).len())?;
+            let holds = match word {
+                "case" => false,
+                "else" => true,
+                "when" => {
+                    let subject = self.scope.value(choice.code.strip_prefix("case")?)?;
+                    let values = self.scope.value(test)?;
+                    data::list(&values).contains(&subject)
+                }
+                _ => self.scope.holds(test)? != (word == "unless"),
+            };
+            if holds {
+                return Some(body);
+            }
+        }
+        Some(&[])
+    }
+
+    /// The variables and the values of a loop.
+    fn iteration<'a>(&mut self, code: &'a str, parameters: &'a str) -> Option<(&'a str, Value)> {
+        let parts = code
+            .strip_prefix("for ")
+            .and_then(|rest| split(rest, " in "));
+        let (names, values) = parts.unwrap_or((parameters, code));
+        Some((names, self.scope.value(values)?))
+    }
+
+    /// Gives the parameters of a method their arguments or defaults.
+    fn pass(&mut self, parameters: &str, given: &str) -> Option<()> {
+        self.scope.spend(parameters.len())?;
+        let values = Vec::from_iter(listed(given).into_iter().map(|one| self.scope.value(one)));
+        let mut values = values.into_iter();
+        for parameter in listed(parameters) {
+            let (name, default) = split(parameter, "=").unwrap_or((parameter, ""));
+            let value = values.next().unwrap_or_else(|| self.scope.value(default));
+            self.bind(name, value);
         }
         Some(())
     }
@@ -203,8 +330,8 @@ impl Project {
         }
     }
 
-    fn apply(&mut self, statement: &Statement, guest: Option<&str>, is_certain: bool) {
-        let (code, scope) = (statement.code.as_str(), &mut self.scope);
+    fn apply(&mut self, code: &str, statement: &Statement, guest: Option<&str>, is_certain: bool) {
+        let scope = &mut self.scope;
         let guest = guest
             .and_then(|name| self.guests.get_mut(name))
             .unwrap_or(&mut self.shared);
@@ -238,27 +365,41 @@ impl Project {
                 }
                 _ => playbook.guest = None,
             }
-        } else if code.contains(".vm.provision") || is_among(property, "path inline args source") {
+        } else if code.contains(".vm.provision") || is_among(property, OPTIONS) {
             self.has_open_provisioner |= !is_certain || code.contains("never");
-            guest.provisioners +=
-                &scope.interpolate(&format!("{code}\n{}", statement.here_document));
-            for entry in entries(code) {
-                let text = entry
-                    .rsplit([' ', '>'])
-                    .next()
-                    .and_then(|last| scope.text(last));
-                guest.provisioners.extend(text.map(|text| text + "\n"));
-            }
-        } else if rest.starts_with('=') {
-            let value = match statement.here_document.as_str() {
-                "" => scope.value(expression),
-                text => Some(scope.interpolate(text).into()),
+            let given = arguments(code, ".vm.provision");
+            guest
+                .provisioners
+                .extend(given.is_some().then(Provisioner::default));
+            let options = given.map_or(vec![(property, expression)], |all| {
+                all.into_iter().filter_map(pair).collect()
+            });
+            let Some(provisioner) = guest.provisioners.last_mut() else {
+                return;
             };
+            for (key, expression) in options {
+                if key == "inline" {
+                    provisioner.line =
+                        *self.lines.get(expression.trim()).unwrap_or(&statement.line);
+                }
+                provisioner.options.insert(
+                    key.to_owned(),
+                    statement.value(expression, scope).unwrap_or_default(),
+                );
+            }
+        } else if rest.starts_with('=')
+            || rest.starts_with("||=") && !scope.variables.contains_key(variable)
+        {
+            let value = statement.value(expression, scope);
+            self.lines.insert(variable.to_owned(), statement.line);
+            self.bind(variable, value.filter(|_| is_certain));
+        } else if rest.starts_with("+=") {
+            let value = scope.value(&format!("{variable} + ({expression})"));
             self.bind(variable, value.filter(|_| is_certain));
         } else if let Some(added) = rest.strip_prefix(".push").or(rest.strip_prefix("<<")) {
             let value = scope.value(&format!("{variable} + [{added}]"));
             self.bind(variable, value.filter(|_| is_certain));
-        } else {
+        } else if variable != "ENV" {
             // Any other statement may change the variable that it begins with.
             scope.variables.remove(variable);
         }

@@ -1,5 +1,6 @@
 //! The Ruby expressions that name and number machines. Any other has no value.
 
+use regex::RegexBuilder;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -8,6 +9,11 @@ pub const MAX_VALUES: usize = 256;
 pub const MAX_DEPTH: usize = 24;
 /// The limit on the bytes of all statements and values that are evaluated.
 const MAX_WORK: usize = 4 << 20;
+/// The bytes of a compiled regular expression.
+const MAX_PATTERN: usize = 64 << 10;
+
+/// Is interpolated for an unknown value. The shell and the readers take it for a variable.
+pub const UNKNOWN: &str = "${UNKNOWN}";
 
 /// The characters outside quotes, each with its position and the number of brackets open before it.
 pub fn unquoted(text: &str) -> impl Iterator<Item = (usize, char, i32)> {
@@ -53,9 +59,23 @@ pub fn pair(entry: &str) -> Option<(&str, &str)> {
     Some((key.trim_matches([':', '"', '\'']), value))
 }
 
-fn printed(value: &Value) -> Option<String> {
+pub fn printed(value: &Value) -> Option<String> {
     let number = value.as_i64().map(|number| number.to_string());
-    number.or(value.as_str().map(str::to_owned))
+    number
+        .or(value.as_str().map(str::to_owned))
+        .or(value.as_bool().map(|truth| truth.to_string()))
+}
+
+/// A text without the backslashes that only Ruby sees. `\n` stays, so that lines keep their numbers.
+pub fn unescaped(text: &str) -> String {
+    let parts = text.split("\\\\").map(|part| {
+        ["\\$", "\\#", "\\{", "\\}"]
+            .iter()
+            .fold(part.to_owned(), |part, escape| {
+                part.replace(escape, &escape[1..])
+            })
+    });
+    Vec::from_iter(parts).join("\\")
 }
 
 fn range(first: i64, last: i64) -> Option<Value> {
@@ -76,6 +96,8 @@ fn formatted(pattern: &str, values: &[Value]) -> Option<Value> {
 
 fn operation(left: &Value, operator: &str, right: &Value) -> Option<Value> {
     Some(match (left, operator, right) {
+        (Value::String(a), "==" | "!=", _) if a.contains(UNKNOWN) => return None,
+        (Value::Bool(a), "&&", Value::Bool(b)) => (*a && *b).into(),
         (_, "==", _) => (left == right).into(),
         (_, "!=", _) => (left != right).into(),
         (Value::String(a), "+", Value::String(b)) => format!("{a}{b}").into(),
@@ -85,6 +107,10 @@ fn operation(left: &Value, operator: &str, right: &Value) -> Option<Value> {
         _ => match (left.as_i64()?, operator, right.as_i64()?) {
             (a, "...", b) => range(a, b.checked_sub(1)?)?,
             (a, "..", b) => range(a, b)?,
+            (a, "<=", b) => (a <= b).into(),
+            (a, ">=", b) => (a >= b).into(),
+            (a, "<", b) => (a < b).into(),
+            (a, ">", b) => (a > b).into(),
             (a, "+", b) => a.checked_add(b)?.into(),
             (a, "-", b) => a.checked_sub(b)?.into(),
             (a, "*", b) => a.checked_mul(b)?.into(),
@@ -97,6 +123,8 @@ fn operation(left: &Value, operator: &str, right: &Value) -> Option<Value> {
 pub struct Scope {
     /// Null stands for an unknown value.
     pub variables: BTreeMap<String, Value>,
+    /// The YAML and JSON files that may be loaded, by name.
+    pub files: BTreeMap<String, Value>,
     work: usize,
     depth: usize,
 }
@@ -119,17 +147,27 @@ impl Scope {
         (value.is_string() || json.matches(['[', '{']).count() <= MAX_VALUES).then_some(value)
     }
 
+    /// Whether a condition holds. A key that a hash or the environment lacks is nil.
+    pub fn holds(&mut self, test: &str) -> Option<bool> {
+        if let Some(value) = self.value(test) {
+            return Some(value != false);
+        }
+        let (owner, key) = split(test.trim().strip_suffix(']')?, "[")?;
+        let key = self.text(key)?;
+        (!self.value(owner)?.as_object()?.contains_key(&key)).then_some(false)
+    }
+
     pub fn text(&mut self, expression: &str) -> Option<String> {
         printed(&self.value(expression)?)
     }
 
-    /// Fills in each `#{...}`, with `?` if its value is unknown.
+    /// Fills in each `#{...}`, with [`UNKNOWN`] if its value is unknown.
     pub fn interpolate(&mut self, text: &str) -> String {
         let mut parts = text.split("#{");
         let mut filled = parts.next().unwrap_or_default().to_owned();
         for part in parts {
             let (expression, rest) = part.split_once('}').unwrap_or(("", part));
-            filled.extend([self.text(expression).as_deref().unwrap_or("?"), rest]);
+            filled.extend([self.text(expression).as_deref().unwrap_or(UNKNOWN), rest]);
         }
         filled
     }
@@ -145,7 +183,27 @@ impl Scope {
         {
             return Some(words.get(1..)?.split_whitespace().collect());
         }
-        for operator in ["==", "!=", "...", "..", "+", "-", "%", "*"] {
+        if let Some((test, branches)) = split(text, " ? ") {
+            let (yes, no) = split(branches, " : ")?;
+            let chosen = if self.holds(test)? { yes } else { no };
+            return self.value(chosen);
+        }
+        if let Some((first, default)) = split(text, "||") {
+            let chosen = if self.holds(first)? { first } else { default };
+            return self.value(chosen);
+        }
+        if let Some((subject, pattern)) = split(text, "=~") {
+            self.spend(MAX_PATTERN / 8)?;
+            let pattern = pattern.strip_prefix('/')?.strip_suffix('/')?;
+            let regex = RegexBuilder::new(pattern)
+                .size_limit(MAX_PATTERN)
+                .build()
+                .ok()?;
+            return Some(regex.is_match(&self.text(subject)?).into());
+        }
+        for operator in [
+            "&&", "==", "!=", "<=", ">=", "<", ">", "...", "..", "+", "-", "%", "*",
+        ] {
             if let Some((left, right)) = split(text, operator).filter(|(left, _)| !left.is_empty())
             {
                 return operation(&self.value(left)?, operator, &self.value(right)?);
@@ -159,6 +217,14 @@ impl Scope {
             let key = self.text(inside)?;
             return self.value(owner)?.pointer(&format!("/{key}")).cloned();
         }
+        if text.starts_with("YAML.") || text.starts_with("JSON.") {
+            let last = text.trim_end_matches(')').rsplit(['(', ' ']).next()?;
+            let path = self.text(last).unwrap_or_else(|| text.to_owned());
+            return path
+                .split(['/', '"', '\''])
+                .find_map(|name| self.files.get(name))
+                .cloned();
+        }
         if let Some((owner, method)) = split(text, ".") {
             let owner = self.value(owner)?;
             return self.call(owner, method);
@@ -166,14 +232,24 @@ impl Scope {
         let inside = text.get(1..text.len().saturating_sub(1));
         match text.chars().next()? {
             '(' => self.value(inside?),
-            '"' => Some(self.interpolate(inside?).into()),
+            '"' => Some(
+                unescaped(&self.interpolate(inside?))
+                    .replace("\\\"", "\"")
+                    .into(),
+            ),
+            '%' => Some(
+                self.interpolate(inside?.trim_start_matches('Q').strip_prefix(['(', '{'])?)
+                    .into(),
+            ),
             '\'' => Some(inside?.into()),
             ':' => Some(self.interpolate(text[1..].trim_matches(['"', '\''])).into()),
             '{' => {
                 let pairs = entries(inside?).into_iter().filter_map(pair);
                 Some(
                     pairs
-                        .map(|(key, value)| (key, self.value(value).unwrap_or_default()))
+                        .map(|(key, value)| {
+                            (self.interpolate(key), self.value(value).unwrap_or_default())
+                        })
                         .collect(),
                 )
             }
@@ -195,7 +271,45 @@ impl Scope {
     /// A method that iterates gives the list of what its block receives.
     fn call(&mut self, owner: Value, method: &str) -> Option<Value> {
         let both = |a: Value, b: Value| Value::from(vec![a, b]);
+        let (method, argument) =
+            method.split_at(method.find(['(', ' ', '{']).unwrap_or(method.len()));
         match (method, owner) {
+            ("to_i", owner) => printed(&owner)?.parse::<i64>().ok().map(Value::from),
+            ("length" | "size" | "count", Value::Array(all)) if argument.is_empty() => {
+                Some(all.len().into())
+            }
+            ("length" | "size", Value::Object(all)) => Some(all.len().into()),
+            ("first", Value::Array(all)) if argument.is_empty() => all.first().cloned(),
+            ("last", Value::Array(all)) if argument.is_empty() => all.last().cloned(),
+            ("keys" | "each_key", Value::Object(all)) => Some(all.keys().cloned().collect()),
+            ("values" | "each_value", Value::Object(all)) => Some(all.values().cloned().collect()),
+            ("include?", Value::String(text)) => Some(text.contains(&self.text(argument)?).into()),
+            ("include?", Value::Array(all)) => Some(all.contains(&self.value(argument)?).into()),
+            ("start_with?", Value::String(text)) => {
+                Some(text.starts_with(&self.text(argument)?).into())
+            }
+            ("fetch", Value::Object(all)) => {
+                let given = self.value(argument)?;
+                all.get(given.get(0).unwrap_or(&given).as_str()?)
+                    .or(given.get(1))
+                    .cloned()
+            }
+            ("join", Value::Array(all)) => {
+                let separator = self.text(argument)?;
+                self.spend(separator.len().saturating_mul(all.len()))?;
+                Some(
+                    all.iter()
+                        .map(printed)
+                        .collect::<Option<Vec<_>>>()?
+                        .join(&separator)
+                        .into(),
+                )
+            }
+            ("map" | "collect", Value::Array(all)) => self.map(all, argument),
+            ("each_with_index", owner @ Value::Object(_)) => {
+                let pairs = self.call(owner, "each")?;
+                self.call(pairs, method)
+            }
             ("to_s" | "to_sym", owner) => printed(&owner).map(Value::from),
             ("times", owner) => range(0, owner.as_i64()?.checked_sub(1)?),
             ("each" | "each_pair", Value::Object(all)) => Some(
@@ -210,10 +324,27 @@ impl Scope {
                     .collect(),
             ),
             ("each" | "freeze" | "to_a", owner) => Some(owner),
-            (_, owner) => range(
-                owner.as_i64()?,
-                self.value(method.strip_prefix("upto")?)?.as_i64()?,
-            ),
+            ("upto", owner) => range(owner.as_i64()?, self.value(argument)?.as_i64()?),
+            _ => None,
         }
+    }
+
+    /// The results of a block `{ |name| expression }`.
+    fn map(&mut self, all: Vec<Value>, block: &str) -> Option<Value> {
+        let (name, expression) = block
+            .strip_suffix('}')?
+            .split_once('|')?
+            .1
+            .split_once('|')?;
+        let outer = self.variables.remove(name).unwrap_or_default();
+        let results = all
+            .into_iter()
+            .map(|one| {
+                self.variables.insert(name.to_owned(), one);
+                self.value(expression)
+            })
+            .collect();
+        self.variables.insert(name.to_owned(), outer);
+        results
     }
 }

@@ -62,6 +62,11 @@ fn templates_that_lack_values_or_exceed_limits_are_guesses() {
         (
             "statement",
             "{% if 1 | own_filter %}1{% endif %}",
+            "template-incomplete",
+        ),
+        (
+            "loop",
+            "{% for i in 1 | own_filter %}1{% endfor %}",
             "unread-template",
         ),
         ("doubling", doubling, "unread-template"),
@@ -272,4 +277,38 @@ fn variables_come_from_the_groups_and_provisioners_of_vagrant() {
         settings(&case, "priority"),
         ["vip.j2:5=110", "vip.j2:5=120"]
     );
+}
+
+#[test]
+fn templates_build_lists_compare_versions_and_edit_long_texts() {
+    for (index, priority) in [
+  "{% set all = [] %}{% for one in [4, 2] %}{% set _ = all.append(one) %}{% endfor %}{{ all | join }}",
+  "{{ 42 if '10.2' is version('9.6', '>=') else 1 }}",
+  "{{ ('x' * 900) | regex_replace('x+', '42') }}",
+ ].into_iter().enumerate() {
+  let case = with_template(&format!("ansible-idiom-{index}"), &router(priority));
+  assert_eq!(settings(&case, "priority")[0], "vip.j2:4=42", "{priority}");
+ }
+}
+
+#[test]
+fn a_role_without_an_inventory_gets_typical_groups() {
+    let case = Case::of(
+        "ansible-role",
+        &[
+            (
+                "tasks/main.yml",
+                "- name: configure\n  template: src=redis.j2 dest=/etc/redis/redis.conf\n",
+            ),
+            (
+                "templates/redis.j2",
+                "port 6379\nappendonly yes\n{% if inventory_hostname in groups['replica'] %}\nreplicaof {{ groups.master[0] }} 6379\n{% endif %}\n",
+            ),
+        ],
+    );
+    assert_eq!(
+        case.running("redis_server"),
+        ["master_1", "replica_1", "replica_2"]
+    );
+    assert!(case.guesses().contains(&"inventory-assumed"));
 }

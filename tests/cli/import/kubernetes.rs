@@ -84,7 +84,10 @@ fn a_stateful_set_gets_the_protocol_of_its_daemon() {
     for (kind, container) in [
         ("etcd", "image: etcd"),
         ("consul", "image: consul, args: [agent, -server]"),
-        ("failover_manager", "image: mariadb"),
+        (
+            "failover_manager",
+            "image: mariadb, args: [--master-host=db-0]",
+        ),
         (
             "group_replication",
             "image: mysql, args: [--group-replication-start-on-boot]",
@@ -93,7 +96,7 @@ fn a_stateful_set_gets_the_protocol_of_its_daemon() {
             "repmgr",
             "image: repmgr, env: [{name: NUM_SYNCHRONOUS_REPLICAS, value: '1'}]",
         ),
-        ("rabbitmq", "image: rabbitmq"),
+        ("rabbitmq", "image: rabbitmq, args: [join_cluster]"),
         (
             "redis_cluster",
             "image: redis, args: [--cluster-enabled, 'yes']",
@@ -170,7 +173,7 @@ fn control_planes_come_from_the_balancer_or_the_static_pods() {
     assert!(two.findings().contains(&"Q2030"));
     let three = Case::stored("kubeadm-etc");
     assert_eq!(three.running("etcd"), ["cp_a", "cp_b", "cp_c"]);
-    assert_eq!(three.guesses(), ["kubernetes-workers"]);
+    assert_eq!(three.guesses(), ["kubernetes-no-workers"]);
     assert_eq!(three.findings(), [""; 0]);
     let one = Case::stored("kubeadm");
     assert_eq!(one.running("etcd"), ["cp1"]);
@@ -178,7 +181,7 @@ fn control_planes_come_from_the_balancer_or_the_static_pods() {
 }
 
 fn with_claims(class: &str) -> String {
-    stateful("db", 3, "image: zookeeper")
+    stateful("db", 3, "image: zookeeper, args: [--servers=3]")
         + &format!("  volumeClaimTemplates: [{{spec: {{storageClassName: {class}}}}}]\n")
 }
 
@@ -329,5 +332,151 @@ fn switches_add_the_pooler_and_backups_of_zalando() {
         let case = Case::of(&format!("zalando-{is_on}"), &[("a.yaml", text)]);
         assert_eq!(case.text().contains("db_connectionpooler"), is_on);
         assert_eq!(case.findings().contains(&"Q2072"), !is_on);
+    }
+}
+
+#[test]
+fn a_readme_says_which_nodes_there_are() {
+    for (index, (readme, members)) in [
+        (
+            "Run `minikube start`.",
+            ["node1", "node1_pod2", "node1_pod3"],
+        ),
+        (
+            "k3d cluster create \\\n --agents 1",
+            ["node1", "node1_pod2", "node2"],
+        ),
+        (
+            "eksctl create cluster --nodes=$N",
+            ["worker", "worker1", "worker2"],
+        ),
+        (
+            "a Ready master 1d v1.30\nb Ready <none> 1d v1.30\nc Ready <none> 1d v1.30",
+            ["b", "b_pod2", "c"],
+        ),
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        let case = Case::of(
+            &format!("hinted-{index}"),
+            &[("README.md", readme), ("a.yaml", &with_claims("disks"))],
+        );
+        assert_eq!(case.running("zookeeper"), members);
+        assert_eq!(
+            case.guesses().contains(&"kubernetes-nodes-hinted"),
+            index != 2
+        );
+        assert_eq!(
+            case.with(&["--members=worker=x,y,z"]).running("zookeeper"),
+            ["x", "y", "z"]
+        );
+    }
+}
+
+#[test]
+fn pods_that_nothing_joins_are_standalone() {
+    for (readme, members) in [("", 0), ("rabbitmqctl join_cluster rabbit@db-0", 3)] {
+        let case = Case::of(
+            &format!("standalone-{members}"),
+            &[
+                ("README.md", readme),
+                ("a.yaml", &stateful("db", 3, "image: rabbitmq")),
+            ],
+        );
+        assert_eq!(case.running("rabbitmq").len(), members);
+        assert_eq!(
+            case.guesses().contains(&"kubernetes-standalone"),
+            members == 0
+        );
+    }
+}
+
+#[test]
+fn a_service_needs_its_proxy_its_shards_and_its_nfs_server() {
+    let shards = ["a", "b"].map(|set| {
+        stateful(
+            set,
+            3,
+            &format!("image: mongo, args: [--shardsvr, --replSet={set}]"),
+        )
+    });
+    let text = shards.concat() + &stateful("mongos", 1, "image: mongo") + &with_claims("nfs");
+    let services = &Case::of("pods-tiers", &[("a.yaml", text)]).scenario()["service"];
+    for (service, part) in [
+        ("mongodb_sharded", "a.writable"),
+        ("mongodb_sharded", "b.writable"),
+        ("mongodb_sharded", "kubernetes.mongos"),
+        ("db", "proc.nfs_volumes"),
+    ] {
+        assert!(
+            services[service]["up"].to_string().contains(part),
+            "{services}"
+        );
+    }
+}
+
+#[test]
+fn further_operators_give_their_members() {
+    for (group, kind, spec, process, count) in [
+        (
+            "databases.spotahome.com",
+            "RedisFailover",
+            "sentinel: {replicas: 5}",
+            "redis_sentinel",
+            5,
+        ),
+        (
+            "redis.redis.opstreelabs.in",
+            "RedisReplication",
+            "clusterSize: 2, sentinel: {size: 3}",
+            "redis_server",
+            2,
+        ),
+        (
+            "redis.redis.opstreelabs.in",
+            "RedisCluster",
+            "clusterSize: 3",
+            "redis_server",
+            6,
+        ),
+        (
+            "zookeeper.pravega.io",
+            "ZookeeperCluster",
+            "replicas: 5",
+            "zookeeper",
+            5,
+        ),
+        (
+            "etcd.database.coreos.com",
+            "EtcdCluster",
+            "size: 5",
+            "etcd",
+            5,
+        ),
+        (
+            "mysql.presslabs.org",
+            "MysqlCluster",
+            "replicas: 2",
+            "mysql",
+            2,
+        ),
+        ("stackgres.io", "SGCluster", "instances: 2", "patroni", 2),
+        (
+            "kafka.strimzi.io",
+            "KafkaConnect",
+            "replicas: 2",
+            "pods/db",
+            3,
+        ),
+    ] {
+        let text = format!(
+            "apiVersion: {group}/v1\nkind: {kind}\nmetadata: {{name: db}}\nspec: {{{spec}}}\n"
+        );
+        assert_eq!(
+            Case::of(kind, &[("a.yaml", text)]).running(process).len(),
+            count,
+            "{kind}"
+        );
     }
 }

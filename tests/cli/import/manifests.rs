@@ -148,7 +148,7 @@ fn the_static_pods_of_one_folder_share_a_node() {
     let case = Case::of("static-folder", &files);
     assert_eq!(
         case.guesses(),
-        ["kubernetes-control-plane", "kubernetes-workers"]
+        ["kubernetes-control-plane", "kubernetes-no-workers"]
     );
 }
 

@@ -45,6 +45,14 @@ fn each_machine_of_a_loop_runs_the_file_that_its_script_copies() {
         ("2.times do |i|", "\"elm%d\" % (i + 1)"),
         ("%w[elm1 elm2].each do |name|", "name"),
         (
+            "for i in 1..(ENV['N'] || 2).to_i",
+            "i > 1 ? 'elm2' : 'elm1'",
+        ),
+        (
+            "all = (1..2).map { |i| \"elm#{i}\" }\nall.each do |name|",
+            "name",
+        ),
+        (
             "all = [\n{ :id => 'elm1' },\n{ id: 'elm2' },\n]\nall.each do |n|",
             "n[:id]",
         ),
@@ -80,4 +88,33 @@ fn machines_that_are_unknown_or_not_modelled_are_a_guess() {
         );
         assert!(case.guesses().contains(&guess), "{name}");
     }
+}
+
+#[test]
+fn a_script_takes_the_branch_of_each_machines_arguments() {
+    let case = Case::stored("vagrant-arguments");
+    assert_eq!(case.running("keepalived"), ["lb1", "lb2"]);
+    assert_eq!(
+        super::recognition::settings(&case, "priority"),
+        ["setup.sh:12=150", "setup.sh:12=90"]
+    );
+    assert_eq!(case.guesses(), ["vagrant-machines"]);
+}
+
+#[test]
+fn each_of_several_vagrantfiles_edits_its_own_copy() {
+    let machine = |rank: u8| {
+        format!(
+            "Vagrant.configure('2') do |c|\nc.vm.network 'private_network', ip: '192.0.2.{rank}'\nc.vm.provision 'shell', args: '{rank}', inline: 'sed s/RANK/$1/ ../keepalived.conf > /etc/keepalived/keepalived.conf'\nend\n"
+        )
+    };
+    let case = Case::of(
+        "vagrant-edits",
+        &[
+            ("ash/Vagrantfile", machine(7)),
+            ("elm/Vagrantfile", machine(8)),
+            ("keepalived.conf", super::recognition::router("RANK")),
+        ],
+    );
+    assert!(case.text().contains("ash = 7, elm = 8"), "{}", case.text());
 }

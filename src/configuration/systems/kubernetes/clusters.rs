@@ -19,8 +19,27 @@ const ROLES: &str = "master primary leader source slave slaves replica replicas 
 const MANAGERS: &str = "orchestrator maxscale pgpool mha xenon failover";
 /// Systems that other systems depend on, and that therefore get their protocol even with one member.
 const STORES: &str = "zookeeper etcd consul";
+/// Settings of a replica set that is part of a sharded cluster.
+const SHARDS: &[&str] = &["shardsvr", "configsvr", "citus_group"];
 /// Systems that are hardly ever run as one pod.
 const GROUPS: &str = "galera group_replication patroni repmgr redis_cluster";
+
+/// Proxies, the port by which HAProxy does the same, and the systems behind them.
+const PROXIES: [(&str, &str, &str); 5] = [
+    (
+        "proxysql maxscale mysqlrouter router",
+        " 3306 ",
+        "mysql galera group_replication orchestrator",
+    ),
+    (
+        "pgpool pgbouncer pgcat odyssey",
+        " 5432 ",
+        "postgresql patroni repmgr cloudnativepg",
+    ),
+    ("predixy", " 6379 ", "redis redis_sentinel redis_cluster"),
+    ("amqproxy", " 5672 ", "rabbitmq"),
+    ("mongos", " 27017 ", "mongodb"),
+];
 
 /// What the names of the workloads of one cluster have in common.
 fn stem(workload: &Workload<'_>) -> String {
@@ -143,6 +162,10 @@ pub(super) fn gather(
         }
         for mut one in group {
             one.facts.note("member", true);
+            if one.settings.mentions(SHARDS) {
+                one.facts
+                    .note("shard_of", format!("{}-sharded", one.system));
+            }
             cluster.items.push(one.facts);
         }
         found.push(cluster);
@@ -183,14 +206,10 @@ fn join_single_pods(groups: &mut Vec<Vec<Workload<'_>>>, doubts: &mut Doubts) {
     }
 }
 
-/// Records the workloads that may stand in front of a system, whose service does not depend on them.
-pub(super) fn report_proxies(
-    workloads: &[Workload<'_>],
-    objects: &Objects<'_>,
-    doubts: &mut Doubts,
-) {
+/// Notes as `proxy` the systems, if known, in front of which a workload may stand.
+pub(super) fn mark_proxies(workloads: &mut [Workload<'_>], objects: &Objects<'_>) {
     let (others, members): (Vec<_>, Vec<_>) =
-        workloads.iter().partition(|one| one.system.is_empty());
+        workloads.iter_mut().partition(|one| one.system.is_empty());
     let names = members.iter().flat_map(|one| {
         words(&one.facts.name)
             .take(1)
@@ -204,20 +223,50 @@ pub(super) fn report_proxies(
         let Some(pod) = one.template.and_then(|template| template.get("spec")) else {
             continue;
         };
-        let is = |list: fn(&Containers) -> &str| {
-            let texts = pod
-                .all("containers")
+        let called = Vec::from_iter(
+            pod.all("containers")
                 .map(image_name)
-                .chain([one.facts.name.as_str()]);
-            texts.flat_map(words).any(|word| import::lists(list, word))
-        };
-        let leads_there = || {
-            let mut settings = Settings::default();
-            settings.add_pod(pod, one.object, objects);
-            settings.is_partial && !one.facts.has("add_on") || settings.mentions(&names)
-        };
-        if is(|lists| &lists.proxies) || is(|lists| &lists.web_proxies) && leads_there() {
-            doubts.assume_about("proxy-not-modelled", &one.facts.name);
+                .chain([one.facts.name.as_str()]),
+        )
+        .join(" ");
+        let is =
+            |list: fn(&Containers) -> &str| words(&called).any(|word| import::lists(list, word));
+        let mut settings = Settings::default();
+        settings.add_pod(pod, one.object, objects);
+        let leads_there =
+            settings.is_partial && !one.facts.has("add_on") || settings.mentions(&names);
+        if is(|lists| &lists.proxies) || is(|lists| &lists.web_proxies) && leads_there {
+            let fronted = PROXIES.iter().filter(|(proxies, port, _)| {
+                has_word(&called, proxies)
+                    || has_word(&called, "haproxy") && settings.mentions(&[port])
+            });
+            one.facts.note(
+                "proxy",
+                Vec::from_iter(fronted.map(|(.., systems)| *systems)).join(" "),
+            );
+        }
+    }
+}
+
+/// Puts each proxy in front of the only cluster whose protocol it speaks. Any other is a guess.
+pub(super) fn link_proxies(facts: &mut [Item], doubts: &mut Doubts) {
+    let (clusters, others): (Vec<_>, Vec<_>) =
+        facts.iter_mut().partition(|one| one.key == "cluster");
+    for proxy in others.into_iter().filter(|one| one.has("proxy")) {
+        let fitting = clusters
+            .iter()
+            .filter(|one| is_among(one.word("system"), proxy.word("proxy")));
+        let mut services = Vec::from_iter(fitting.map(|one| {
+            one.field("workload.shard_of")
+                .map_or(&one.name, |whole| &whole.value)
+        }));
+        services.dedup();
+        match services[..] {
+            [service] if !proxy.has("add_on") => {
+                proxy.note("proxy_of", service);
+                doubts.assume_about("kubernetes-proxy", &proxy.name);
+            }
+            _ => doubts.assume_about("proxy-not-modelled", &proxy.name),
         }
     }
 }
@@ -258,8 +307,10 @@ fn is_cluster(group: &mut [Workload<'_>], doubts: &mut Doubts) -> bool {
     if let [only] = group
         && only.facts.has("official_image")
         && !only.settings.is_partial
+        && !only.facts.has("joined_by_hand")
     {
         only.facts.note("not_joined", true);
+        return false;
     }
     let is_meant = count(group, "replica") > 0
         || group
@@ -339,7 +390,7 @@ fn describe(group: &[Workload<'_>], objects: &Objects<'_>, doubts: &mut Doubts) 
     if count(group, "arbiter") > 0 || mentions(&["arbiteronly true", "rs_addarb"]) {
         cluster.note("has_arbiter", true);
     }
-    if mentions(&["shardsvr", "configsvr", "citus_group"]) {
+    if mentions(SHARDS) {
         doubts.assume_about("kubernetes-shards", &cluster.name);
     }
     match system {

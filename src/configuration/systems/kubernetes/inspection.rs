@@ -6,7 +6,7 @@ use super::objects::{
     Fields, Objects, as_written, bytes, line_at, selects, share_namespace, short,
 };
 use super::pods::{self, Pod};
-use super::{references, schema};
+use super::{policies, references, schema};
 use crate::configuration::declared::{Declared, Field, Group};
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
@@ -78,6 +78,11 @@ pub(super) fn declare(
             let files = Vec::from_iter(own.map(|(_, file)| Arc::clone(file)));
             root.items.extend(texts(&pod, &files, &mut text_room));
             if let Some((workload, cluster)) = summary {
+                root.items.extend(
+                    cluster.and_then(|one| {
+                        policies::blocked_peers(object, one.word("system"), objects)
+                    }),
+                );
                 let key = (
                     cluster.is_none(),
                     object.word("metadata.namespace"),

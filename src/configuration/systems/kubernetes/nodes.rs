@@ -164,6 +164,7 @@ impl Nodes {
             }
         }
         nodes.find_control(draft);
+        let hinted = facts.iter().find_map(|fact| fact.text("hinted_in"));
         let is_known = !nodes.workers.is_empty();
         for name in workloads
             .iter()
@@ -177,6 +178,10 @@ impl Nodes {
         dedup(&mut nodes.workers);
         if let Some(stated) = draft.stated_members("worker", &nodes.workers) {
             nodes.workers = stated;
+        } else if let Some(file) = hinted {
+            draft.assume_about("kubernetes-nodes-hinted", file);
+        } else if !is_known && workloads.is_empty() && needed == 0 {
+            draft.assume_that("kubernetes-no-workers");
         } else if !is_known {
             for _ in nodes.workers.len()..needed.max(USUAL) {
                 let machine = draft.machines.invent("worker");
@@ -194,7 +199,10 @@ impl Nodes {
             ]
             .contains(&"zone")
         };
-        if !is_known && zones.is_empty() && workloads.iter().any(uses_zones) {
+        if (!is_known || hinted.is_some() && nodes.is_managed())
+            && zones.is_empty()
+            && workloads.iter().any(uses_zones)
+        {
             draft.assume_that("kubernetes-zones");
             zones.extend((1..=USUAL).map(|number| draft.name(&format!("zone{number}"))));
         }

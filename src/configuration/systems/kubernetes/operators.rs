@@ -81,6 +81,39 @@ pub(super) fn read<'a>(
         ),
         (_, "PerconaServerMongoDB") => resource.percona_mongodb(),
         ("kafka.strimzi.io", "Kafka") => resource.strimzi(),
+        ("kafka.strimzi.io", "KafkaConnect" | "KafkaBridge" | "KafkaMirrorMaker2") => {
+            _ = resource.pods("Deployment", "", spec, "replicas", 1)
+        }
+        (_, "ZookeeperCluster") if !spec.has("servers") => resource
+            .members("", spec, "replicas", 3)
+            .join("zookeeper", "data"),
+        ("etcd.database.coreos.com", "EtcdCluster") => {
+            resource.members("", spec, "size", 3).join("etcd", "data")
+        }
+        ("mysql.presslabs.org", "MysqlCluster") => resource
+            .members("mysql", spec, "replicas", 1)
+            .join("orchestrator", "data"),
+        ("stackgres.io", "SGCluster") => resource
+            .members("", spec, "instances", 1)
+            .join("patroni", "data"),
+        ("databases.spotahome.com", "RedisFailover") => {
+            for (key, role) in [("redis", "data"), ("sentinel", "sentinel")] {
+                let section = spec.get(key).unwrap_or(spec);
+                let pods = resource.members(key, section, "replicas", 3);
+                pods.join("redis_sentinel", role);
+                section
+                    .all("customConfig")
+                    .for_each(|line| pods.settings.add_all(Some(line)));
+            }
+        }
+        ("redis.redis.opstreelabs.in", "RedisReplication") => resource.opstree_replication(),
+        ("redis.redis.opstreelabs.in", "RedisCluster") => {
+            for role in ["leader", "follower"] {
+                resource
+                    .members(role, spec, "clusterSize", 3)
+                    .join("redis_cluster", "data");
+            }
+        }
         (_, "RabbitmqCluster") => {
             let nodes = resource.members("server", spec, "replicas", 1);
             nodes.join("rabbitmq", "data");
@@ -161,7 +194,11 @@ impl<'a> Resource<'a, '_> {
         }
         // Percona's operators for MySQL and MongoDB require one pod per node by default.
         let key = section.word("affinity.antiAffinityTopologyKey");
-        if count == "size" && key != "none" && !section.has("affinity.advanced") {
+        if self.object.word("kind").starts_with("Percona")
+            && count == "size"
+            && key != "none"
+            && !section.has("affinity.advanced")
+        {
             keep_apart(facts, true, key);
         }
         let paths = [
@@ -244,6 +281,33 @@ impl<'a> Resource<'a, '_> {
             default,
         );
         proxy.facts.note("proxy_of", &proxy.cluster);
+    }
+
+    fn opstree_replication(&mut self) {
+        let (object, spec) = (self.object, self.spec);
+        let mut sentinels = self
+            .objects
+            .near("RedisSentinel", object)
+            .into_iter()
+            .filter_map(|one| one.get("spec"));
+        let sentinel = sentinels
+            .find(|one| one.word("redisSentinelConfig.redisReplicationName") == object.id());
+        let Some((section, count)) = sentinel
+            .zip(Some("clusterSize"))
+            .or(spec.field("sentinel").zip(Some("size")))
+        else {
+            self.doubts
+                .assume_about("kubernetes-manager", short(object.id()));
+            return self
+                .members("", spec, "clusterSize", 1)
+                .join("redis", "data");
+        };
+        self.members("", spec, "clusterSize", 1)
+            .join("redis_sentinel", "data");
+        let pods = self.members("sentinel", section, count, 3);
+        pods.join("redis_sentinel", "sentinel");
+        pods.settings
+            .add_all(section.field("redisSentinelConfig.quorum"));
     }
 
     fn cloudnativepg(&mut self) {

@@ -18,6 +18,8 @@ const MAX_MEMBERS: usize = 32;
 const MAX_SERVICES: usize = 15;
 /// The signals of the protocol, after which no workload can be named.
 const SIGNALS: &str = "api reachable controller ready cordoned drained stranded out_of_service";
+/// The process of the server of NFS volumes.
+const STORAGE: &str = "nfs_volumes";
 const TOLERATION: [&str; 3] = [
     "apiServer",
     "extraArgs",
@@ -105,17 +107,15 @@ fn write_cluster(
     let needed = apart
         .chain(clusters.iter().map(|one| width(one)))
         .max()
-        .unwrap_or(0);
+        // A toleration only shows its effect on pods, for which workers are then assumed.
+        .unwrap_or(usize::from(setting(draft.site, &TOLERATION).is_some()));
     let nodes = Nodes::find(draft, facts, &all, needed.min(MAX_MEMBERS));
     for one in all.iter().filter(|one| one.word("eligible_nodes") == "0") {
         doubts.assume_about("kubernetes-no-node", &one.name);
     }
-    for one in all.iter().filter(|one| one.word("nfs") == "true") {
-        doubts.assume_about("kubernetes-nfs", &one.name);
-    }
     let platform = draft.name("kubernetes");
     let mut protocol = control_plane::write(draft, &platform, &nodes, facts);
-    if all.is_empty() {
+    if all.is_empty() && !nodes.workers.is_empty() {
         draft.assume_that("kubernetes-workload");
         protocol.put("workload.pods.replicas", "2", "assumed");
         protocol.time("workload.pods.toleration", setting(draft.site, &TOLERATION));
@@ -133,7 +133,14 @@ fn write_cluster(
         written: BTreeMap::new(),
     };
     for cluster in clusters {
-        let own = writer.write(cluster);
+        let mut own = writer.write(cluster);
+        let store = clusters
+            .iter()
+            .filter(|one| one.name == cluster.word("store"));
+        for one in store.chain([cluster]).flat_map(|one| one.all("workload")) {
+            own.iter_mut()
+                .for_each(|(_, up)| require_storage(writer.draft, one, up, writer.doubts));
+        }
         if let Some(whole) = cluster.field("workload.shard_of") {
             own.into_iter()
                 .for_each(|(_, up)| require(&mut services, &whole.value, up));
@@ -145,6 +152,7 @@ fn write_cluster(
         }
     }
     let mut names: Vec<String> = Vec::new();
+    let mut proxies: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for workload in workloads {
         let name = free_name(&workload.name, "pods", |name| {
             is_among(name, SIGNALS) || names.iter().any(|one| one == name)
@@ -157,6 +165,7 @@ fn write_cluster(
             doubts,
         );
         let mut up = format!("any({platform}.{name})");
+        require_storage(draft, workload, &mut up, doubts);
         // A pooler is a second way to its database, which keeps its own service.
         if let Some(cluster) = workload.text("pools") {
             match services.iter().find(|(name, _)| name == cluster) {
@@ -170,10 +179,14 @@ fn write_cluster(
             .text("proxy_of")
             .filter(|cluster| services.iter().any(|(name, _)| name == cluster))
         {
+            Some(cluster) if workload.has("proxy") => proxies.entry(cluster).or_default().push(up),
             Some(cluster) => require(&mut services, cluster, up),
             None => services.push((workload.name.clone(), up)),
         }
         names.push(name);
+    }
+    for (cluster, ways) in proxies {
+        require(&mut services, cluster, format!("({})", ways.join(" or ")));
     }
     if services.len() > 1 {
         draft.assume_that("kubernetes-dependencies");
@@ -218,6 +231,24 @@ fn note_single_endpoint(draft: &mut Draft<'_>, control: &[usize]) {
     }
 }
 
+/// Makes a condition depend on the NFS server, if a workload has its volumes there.
+fn require_storage(draft: &mut Draft<'_>, workload: &Item, up: &mut String, doubts: &mut Doubts) {
+    if workload.word("nfs") != "true" {
+        return;
+    }
+    doubts.assume_about("kubernetes-nfs", &workload.name);
+    if draft.processes.iter().all(|one| one.name != STORAGE) {
+        let servers = draft
+            .stated_members("nfs", &[])
+            .unwrap_or_else(|| vec![draft.machines.invent("nfs")]);
+        draft.process(STORAGE, &servers);
+    }
+    let condition = format!(" and any(proc.{STORAGE})");
+    if !up.contains(&condition) {
+        up.push_str(&condition);
+    }
+}
+
 /// Adds a condition to a service, which is created if it is missing.
 fn require(services: &mut Vec<(String, String)>, service: &str, condition: String) {
     match services.iter_mut().find(|(name, _)| name == service) {
@@ -248,11 +279,20 @@ fn write_workload(
     } else {
         workload.replicas()
     };
-    if pods > 1 && (kind == "StatefulSet" || workload.has("system")) {
+    if workload.has("not_joined") {
+        doubts.assume_about("kubernetes-standalone", &workload.name);
+    } else if pods > 1 && (kind == "StatefulSet" || workload.has("system")) {
         doubts.assume_about("kubernetes-any-pod", &workload.name);
     }
     let shown = format!("pods/{}", workload.name);
-    let role = format!("{} of {pods}", workload.text("system").unwrap_or(kind));
+    let what = workload
+        .text("system")
+        .or(workload.has("bare_pod").then_some("Pod"))
+        .unwrap_or(kind);
+    let role = match workload.has("not_joined") {
+        true => format!("{pods} standalone {what}"),
+        false => format!("{what} of {pods}"),
+    };
     for node in &eligible {
         draft.role(*node, &shown, &role);
         if nodes.guessed.contains(node) {

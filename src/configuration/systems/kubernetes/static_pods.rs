@@ -16,7 +16,8 @@ const FLAGS: &str = "initial-cluster pre-vote strict-reconfig-check node-evictio
     disable-force-detach-on-timeout leader-elect force-new-cluster unsafe-no-fsync \
     quota-backend-bytes listen-peer-urls listen-client-urls bind-address secure-port \
     service-cluster-ip-range cluster-cidr encryption-provider-config etcd-prefix \
-    etcd-compaction-interval";
+    etcd-compaction-interval etcd-servers service-account-issuer controllers max-requests-inflight \
+    max-mutating-requests-inflight node-cidr-mask-size node-cidr-mask-size-ipv4";
 
 fn nested(path: &str, items: Vec<Item>, object: &Item) -> Vec<Item> {
     path.rsplit('.').fold(items, |items, key| {
@@ -112,11 +113,18 @@ fn pod(object: &Item) -> Option<Vec<Item>> {
             }
         }
     }
+    if let Some(item) = object.field("spec.hostNetwork") {
+        pod.set("hostNetwork", &item.value, &item.place);
+    }
     if let Some(node) = object.field("spec.nodeName") {
         pod.set("node", &node.value, &node.place);
     }
     if let Some((_, tag)) = container.word("image").split_once("kube-apiserver:") {
-        items.push(Item::at("kubernetesVersion", tag, &container.place));
+        items.push(Item::at(
+            "kubernetesVersion",
+            tag,
+            &container.get("image")?.place,
+        ));
     }
     if let Some(image) = container.get("image").filter(|_| component == "etcd") {
         pod.set("image", &image.value, &image.place);

@@ -4,7 +4,8 @@ use super::daemons::has_word;
 use super::objects::{Doubts, Fields, Objects, is_production, short};
 use super::workloads::{self, Workload};
 use super::{
-    balancers, clusters, inspection, kustomize, nodes, operators, pods, scheduling, static_pods,
+    balancers, clusters, inspection, kustomize, nodes, operators, pods, provisioning, scheduling,
+    static_pods,
 };
 use crate::configuration::declared::Field;
 use crate::configuration::formats::kubernetes::FORMAT;
@@ -58,7 +59,9 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
     let mut facts = machines(&objects, &mut doubts);
     let mut found = read_workloads(&all[applied], &objects, &mut doubts);
     let adopted = adopt_files(intake, &mut files, &mut found, &mut doubts);
+    let instructions = provisioning::instructions(intake);
     for workload in &mut found {
+        workloads::add_instructions(workload, &instructions);
         workloads::classify(workload, &objects);
         workloads::locate(workload, &objects);
     }
@@ -68,8 +71,9 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
             doubts.assume_about("kubernetes-no-replicas", &one.facts.name);
         }
     }
-    clusters::report_proxies(&found, &objects, &mut doubts);
+    clusters::mark_proxies(&mut found, &objects);
     facts.extend(clusters::gather(found, &objects, &mut doubts));
+    clusters::link_proxies(&mut facts, &mut doubts);
     intake.declared = inspection::declare(&all, &objects, &facts, &adopted);
     let invalid = invalid
         .into_iter()
@@ -77,6 +81,7 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
     intake.declared.objects.extend(invalid);
     balancers::read_init(intake);
     nodes::survey(intake, &mut facts);
+    provisioning::add_nodes(intake, &instructions, &objects, &mut facts);
     for (key, names) in doubts.joined() {
         intake.assume_about(key, names);
     }

@@ -5,7 +5,9 @@ use super::objects::{Doubts, Fields, Objects, label, selects, share_namespace, s
 use super::settings::Settings;
 use super::{risks, scheduling, volumes};
 use crate::configuration::item::Item;
+use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::is_among;
+use std::sync::Arc;
 
 /// The most pods that the model takes for one workload.
 const MAX_REPLICAS: usize = 10_000;
@@ -190,6 +192,35 @@ pub(super) fn read<'a>(object: &'a Item, objects: &Objects<'_>) -> Option<Worklo
     Some(workload)
 }
 
+/// Notes what the commands of a README or script do to the pods of a daemon after their start.
+pub(super) fn add_instructions(workload: &mut Workload<'_>, instructions: &[Arc<Source>]) {
+    // Other daemons cannot be joined without a setting.
+    let Some(daemon) = workload
+        .daemon
+        .filter(|one| is_among(one.name, "mysql postgresql redis rabbitmq"))
+    else {
+        return;
+    };
+    for text in instructions.iter().map(|source| &source.text) {
+        if daemon
+            .joins
+            .iter()
+            .chain(&["addInstance"])
+            .any(|word| text.contains(word) || text.contains(&word.to_uppercase()))
+        {
+            workload.facts.note("joined_by_hand", true);
+        }
+        if let Some(count) = text
+            .split_once("--cluster-replicas ")
+            .and_then(|(_, rest)| rest.get(..1))
+        {
+            workload
+                .settings
+                .add("cluster_replicas", count, &workload.object.place);
+        }
+    }
+}
+
 /// Finds the system and roles of a workload with a daemon, once its image's files are in its settings.
 pub(super) fn classify(workload: &mut Workload<'_>, objects: &Objects<'_>) -> Option<()> {
     let (object, pod) = (workload.object, workload.template?.get("spec")?);
@@ -342,6 +373,13 @@ pub(super) fn report_unread(object: &Item, objects: &Objects<'_>, doubts: &mut D
         || kind.ends_with("Cluster")
         || object.has("spec.source.chart");
     let is_part = kind == "KafkaTopic"
+        || objects
+            .named(
+                "RedisReplication",
+                object.word("spec.redisSentinelConfig.redisReplicationName"),
+                object,
+            )
+            .is_some()
         || kind == "KafkaNodePool"
             && label(object, "strimzi.io/cluster")
                 .is_some_and(|name| objects.named("Kafka", name, object).is_some());

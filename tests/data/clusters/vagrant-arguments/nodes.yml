@@ -1,0 +1,3 @@
+- {name: lb1, ip: 192.0.2.1}
+- {name: lb2, ip: 192.0.2.2}
+- {name: client, ip: 192.0.2.3}
