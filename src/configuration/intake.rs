@@ -61,6 +61,14 @@ pub(crate) struct Intake<'a> {
 }
 
 impl Intake<'_> {
+    /// Whether only its folder suggests the host of a file.
+    pub fn is_unassigned(&self, file: &File) -> bool {
+        let host = &file.root.place.source.host;
+        self.tree.hosts.get(file.path()) == Some(host)
+            && !self.hints.named_hosts.contains(host)
+            && !file.root.is_in_container
+    }
+
     /// Records one assumption about all of these, if there are any.
     pub fn assume_about_all(&mut self, key: &'static str, names: BTreeSet<String>) {
         if !names.is_empty() {

@@ -6,6 +6,7 @@ mod balancers;
 mod case;
 mod compose;
 mod conflicts;
+mod coordination;
 mod disclosure;
 mod docker;
 mod ensembles;

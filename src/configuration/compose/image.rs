@@ -1,6 +1,7 @@
 //! What a Dockerfile puts into an image.
 
 use super::project::path_in;
+use super::usage::Usage;
 use crate::configuration::container::{split, words_of};
 use crate::configuration::formats::compose;
 use crate::configuration::intake::{Tree, folder, joined};
@@ -27,8 +28,14 @@ pub struct Image {
     pub directory: Option<String>,
 }
 
-/// The image of a service, if it or another service builds it, or a folder with its name has a Dockerfile.
-pub fn of(tree: &Tree<'_>, dockerfiles: &[&str], service: &Item, all: &[Item]) -> Image {
+/// The image of a service, if a service, script or README builds it, or a folder with its name has a Dockerfile.
+pub fn of(
+    tree: &Tree<'_>,
+    usage: &Usage,
+    dockerfiles: &[&str],
+    service: &Item,
+    all: &[Item],
+) -> Image {
     let name = service.text("image");
     let builders = all
         .iter()
@@ -37,6 +44,13 @@ pub fn of(tree: &Tree<'_>, dockerfiles: &[&str], service: &Item, all: &[Item]) -
         .into_iter()
         .chain(builders)
         .find_map(|one| one.get("build"));
+    if let Some((context, path)) = name
+        .filter(|_| build.is_none())
+        .and_then(|name| usage.build(name))
+        && let Some(source) = tree.read(&service.place.source.host, path)
+    {
+        return read(&source, context, None);
+    }
     let (context, file) = match build {
         Some(build) => (
             path_in(build, build.text("context").unwrap_or(&build.value)),

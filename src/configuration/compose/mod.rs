@@ -6,6 +6,7 @@ mod project;
 mod run;
 mod service;
 mod storage;
+mod usage;
 
 pub(super) use service::daemon_files;
 
@@ -25,14 +26,8 @@ use project::Project;
 use service::Member;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
+use usage::DEFAULTS;
 
-/// The files that Compose looks for, in its order.
-const DEFAULTS: [&str; 4] = [
-    "compose.yaml",
-    "compose.yml",
-    "docker-compose.yml",
-    "docker-compose.yaml",
-];
 /// Compose files that are resolved. Each is compared with all others.
 const MAX_PROJECTS: usize = 100;
 
@@ -64,7 +59,7 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
                 .iter()
                 .any(|one| one.project.parts.contains(&source.path))
         {
-            let project = project::load(intake, source, None);
+            let project = project::load(intake, source, None, &mounts.usage.starts(&source.path));
             stacks.retain(|one| !project.parts.contains(one.path()));
             stacks.push(Stack::new(project, &mut mounts));
         }
@@ -114,7 +109,7 @@ fn add_scripts(
         for services in run::projects(intake, shape).into_iter().take(MAX_PROJECTS) {
             let source = services[0].place.source.clone();
             found.push(Stack::new(
-                project::load(intake, &source, Some(services)),
+                project::load(intake, &source, Some(services), &[]),
                 mounts,
             ));
         }
@@ -235,6 +230,22 @@ impl Stack {
             .any(|name| other.daemons.contains_key(name))
     }
 
+    /// Whether the settings of its daemons name a container of the other.
+    fn refers_to(&self, other: &Stack) -> bool {
+        let names = other
+            .members
+            .iter()
+            .flat_map(|one| compose::names(&one.item));
+        let (names, mut found) = (BTreeSet::from_iter(names), false);
+        for file in self.files() {
+            file.root.walk(&mut |_, item| {
+                let mut words = item.value.split([',', ':', '/', '@', ' ']);
+                found |= words.any(|word| names.contains(word));
+            });
+        }
+        found
+    }
+
     fn has_external_network(&self) -> bool {
         let mut networks = self
             .project
@@ -283,7 +294,8 @@ impl Stack {
         let is_numbered = pattern(self) == pattern(other);
         let repeats = !is_numbered && !names(self).is_disjoint(&names(other));
         if !self.shares_daemon(other) {
-            return is_beside && (repeats || is_default && !self.daemons.is_empty());
+            let is_linked = self.refers_to(other) || other.refers_to(self);
+            return is_beside && (repeats || is_default && !self.daemons.is_empty() && !is_linked);
         }
         self.is_closed()
             || other.is_closed()
@@ -330,6 +342,9 @@ impl Stack {
         }
         for name in project.samples.iter().filter(|_| !self.daemons.is_empty()) {
             intake.assume_about("compose-sample", name);
+        }
+        for name in &project.commands {
+            intake.assume_about("compose-command", name);
         }
         for name in &self.missing {
             intake.assume_about("compose-missing-file", name);

@@ -2,6 +2,7 @@
 
 use super::image::Image;
 use super::project::{Project, path_in, size};
+use super::usage::Usage;
 use crate::configuration::container::{Container, embedded, words_of};
 use crate::configuration::edits::{self, Editor};
 use crate::configuration::file::File;
@@ -55,6 +56,7 @@ pub struct Mounts<'a> {
     pub visible: BTreeSet<String>,
     /// The paths of files that a script edits in a way that is not known.
     pub doubtful: BTreeSet<String>,
+    pub usage: Usage,
     room: usize,
     room_for_edits: usize,
 }
@@ -83,6 +85,7 @@ impl<'a> Mounts<'a> {
             texts: BTreeMap::new(),
             visible: BTreeSet::new(),
             doubtful: BTreeSet::new(),
+            usage: Usage::read(intake.tree),
             room: MAX_BYTES,
             room_for_edits: edits::MAX_BYTES,
         }
@@ -98,7 +101,7 @@ impl<'a> Mounts<'a> {
         let spellings = ["Dockerfile", "DockerFile", "dockerfile", "Containerfile"];
         let dockerfiles = spellings.iter().filter_map(|name| self.by_name.get(name));
         let dockerfiles = Vec::from_iter(dockerfiles.flatten().copied());
-        let image = super::image::of(self.intake.tree, &dockerfiles, service, all);
+        let image = super::image::of(self.intake.tree, &self.usage, &dockerfiles, service, all);
         self.fits(image.dockerfile.as_ref().map_or(0, |one| one.text.len()));
         image
     }

@@ -1,8 +1,9 @@
 //! A Compose file as `docker compose config` resolves it: variables, `include`, `extends` and the
 //! override file.
 
+use super::usage::Start;
 use crate::configuration::formats::compose::{self, MAX_SERVICES};
-use crate::configuration::intake::{Intake, folder, joined};
+use crate::configuration::intake::{Intake, folder, joined, label};
 use crate::configuration::item::Item;
 use crate::configuration::source::{Problem, Source, file_name};
 use crate::configuration::syntax::variables::Substitution;
@@ -46,6 +47,8 @@ pub struct Project {
     pub missing: BTreeMap<String, String>,
     /// The names of samples that were read in place of environment files.
     pub samples: BTreeSet<String>,
+    /// The names of the scripts and READMEs whose commands add files or replicas.
+    pub commands: BTreeSet<String>,
     /// Whether a limit was reached.
     pub is_cut: bool,
 }
@@ -60,7 +63,12 @@ struct Loader<'a> {
 }
 
 /// Resolves a Compose file, or the `services` that a script starts.
-pub fn load(intake: &Intake<'_>, source: &Arc<Source>, services: Option<Vec<Item>>) -> Project {
+pub fn load(
+    intake: &Intake<'_>,
+    source: &Arc<Source>,
+    services: Option<Vec<Item>>,
+    starts: &[&Start],
+) -> Project {
     let mut loader = Loader {
         intake,
         project: Project {
@@ -73,6 +81,7 @@ pub fn load(intake: &Intake<'_>, source: &Arc<Source>, services: Option<Vec<Item
             profiles: None,
             missing: BTreeMap::new(),
             samples: BTreeSet::new(),
+            commands: BTreeSet::new(),
             is_cut: false,
         },
         variables: BTreeMap::new(),
@@ -95,14 +104,21 @@ pub fn load(intake: &Intake<'_>, source: &Arc<Source>, services: Option<Vec<Item
         overrides = ["yml", "yaml"]
             .map(|end| format!("{stem}.override.{end}"))
             .into();
+        // Further files are optional if some command does without them.
+        let fewest = starts.iter().min_by_key(|one| one.files.len());
+        if let Some(start) = fewest.filter(|one| one.files.len() > 1) {
+            overrides.clone_from(&start.files);
+            loader.project.commands.insert(label(&start.origin));
+        }
     }
     for path in overrides.iter().filter(|path| **path != source.path) {
         loader.add(path, 0);
     }
     let mut services = std::mem::take(&mut loader.project.services);
-    services
-        .iter_mut()
-        .for_each(|service| loader.environment(service));
+    for service in &mut services {
+        loader.environment(service);
+        loader.project.commands.extend(scale(service, starts));
+    }
     loader.documents.remove(&source.path);
     loader.project.parts.extend(loader.documents.into_keys());
     Project {
@@ -113,6 +129,21 @@ pub fn load(intake: &Intake<'_>, source: &Arc<Source>, services: Option<Vec<Item
         is_cut: loader.room == 0,
         ..loader.project
     }
+}
+
+/// Gives a service without a number of replicas that of the first command with one, and names its file.
+fn scale(service: &mut Item, starts: &[&Start]) -> Option<String> {
+    let (start, count) = starts
+        .iter()
+        .find_map(|one| Some((one, one.scales.get(&service.name)?)))?;
+    let fixed = [&["container_name"][..], &["scale"], &["deploy", "replicas"]];
+    if fixed.iter().any(|path| service.below(path).is_some()) {
+        return None;
+    }
+    service
+        .items
+        .push(Item::at("scale", &count.to_string(), &service.place));
+    Some(label(&start.origin))
 }
 
 /// The environment of this process is never read: it is not that of the cluster's host.

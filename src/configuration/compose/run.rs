@@ -6,7 +6,7 @@ use crate::configuration::intake::{Intake, folder, is_in_etc};
 use crate::configuration::item::Item;
 use crate::configuration::scripts::code_blocks;
 use crate::configuration::source::{Source, file_name};
-use crate::configuration::syntax::shape::{Shape, is_among};
+use crate::configuration::syntax::shape::{Shape, extension, is_among};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -28,7 +28,15 @@ pub fn projects(intake: &Intake<'_>, shape: Shape) -> Vec<Vec<Item>> {
         let is_readme = source.name().to_lowercase().starts_with("readme");
         is_readme.then(|| Source::new(&source.host, &source.path, code_blocks(&source.text)))
     });
-    let all = Vec::from_iter(scripts.flat_map(|one| services(&one)).take(MAX_SERVICES));
+    let mut all = Vec::from_iter(scripts.flat_map(|one| services(&one)).take(MAX_SERVICES));
+    // Scripts for Windows repeat those for the shell.
+    let is_windows = |one: &Item| is_among(extension(path(one)), "bat cmd ps1");
+    let names = Vec::from_iter(
+        all.iter()
+            .filter(|one| !is_windows(one))
+            .map(|one| one.name.clone()),
+    );
+    all.retain(|one| !is_windows(one) || !names.contains(&one.name));
     let mut groups: BTreeMap<&str, Vec<Item>> = BTreeMap::new();
     for service in &all {
         let source = &service.place.source;

@@ -15,6 +15,9 @@ pub const FORMAT: Format = Format {
     times: &[],
 };
 
+/// The options of one `consul agent` in a script, until it is known whether they add an agent.
+pub const COMMAND: Format = Format::derived("consul-command", "Consul agent options");
+
 fn items(source: &Arc<Source>) -> Vec<Item> {
     literals::document(&source.text, &source.whole())
 }

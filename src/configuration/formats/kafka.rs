@@ -30,7 +30,8 @@ pub const FORMAT: Format = Format {
     ],
 };
 
-/// Has a `topic` for each topic, with `partitions`, `replication.factor` and its own settings.
+/// Has a `topic` for each topic, with `partitions`, `replication.factor` and its own settings, and
+/// `under-replicated` at the first partition that has a replica out of sync.
 pub const TOPICS: Format = Format {
     name: "kafka-setup",
     says: "Kafka topics",
@@ -70,5 +71,23 @@ fn described(source: &Arc<Source>) -> Reading {
         );
         Some(item("topic", "").named(field("Topic:")?).with(settings))
     });
-    (topics.collect(), Vec::new())
+    let partitions = lines.iter().filter_map(|line| {
+        let text = line.rest(0, source);
+        let count = |key: &str| {
+            let list = text
+                .split_once(key)?
+                .1
+                .split_whitespace()
+                .next()
+                .unwrap_or_default();
+            Some(
+                list.split(',')
+                    .filter(|id| id.parse::<u32>().is_ok())
+                    .count(),
+            )
+        };
+        (count("Isr:")? < count("Replicas:")?)
+            .then(|| Item::new("under-replicated", "true", source, line.span()))
+    });
+    (topics.chain(partitions.take(1)).collect(), Vec::new())
 }

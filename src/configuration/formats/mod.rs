@@ -19,6 +19,7 @@ pub(super) mod kubernetes;
 pub(super) mod maxscale;
 pub(super) mod mongodb;
 pub(super) mod mysql;
+pub(super) mod nomad;
 pub(super) mod orchestrator;
 pub(super) mod pacemaker;
 pub(super) mod patroni;
@@ -36,6 +37,7 @@ pub(super) mod sbd;
 pub(super) mod slurm;
 pub(super) mod systemd;
 pub(super) mod twemproxy;
+pub(super) mod vault;
 pub(super) mod zookeeper;
 
 use super::amount::Unit;
@@ -66,7 +68,7 @@ pub struct Format {
 }
 
 /// The first that fits is the one, so those that are sure come first.
-pub const FORMATS: [&Format; 53] = [
+pub const FORMATS: [&Format; 55] = [
     &kubeadm::FORMAT,
     &kubernetes::FORMAT,
     &pacemaker::CIB,
@@ -84,6 +86,8 @@ pub const FORMATS: [&Format; 53] = [
     &twemproxy::FORMAT,
     &rabbitmq::FORMAT,
     &rabbitmq::DEFINITIONS,
+    &vault::FORMAT,
+    &nomad::FORMAT,
     &consul::FORMAT,
     &corosync::FORMAT,
     &sbd::FORMAT,

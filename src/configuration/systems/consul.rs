@@ -3,14 +3,18 @@
 use super::descriptor::{Program, Role, System};
 use super::ensemble::{self, Doubt, Instance, MAX_MEMBERS, Member, endpoint, entries, is_literal};
 use super::launch;
-use crate::configuration::container::Container;
-use crate::configuration::draft::{Backend, Draft, Part, quoted};
-use crate::configuration::formats::consul::FORMAT;
+use crate::configuration::container::{Container, commands_in};
+use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
+use crate::configuration::formats::consul::{COMMAND, FORMAT};
+use crate::configuration::intake::{Intake, label};
 use crate::configuration::item::Item;
 use crate::configuration::machines::is_self;
 use crate::configuration::site::{File, Host};
+use crate::configuration::source::Source;
 use crate::configuration::syntax::literals;
+use crate::configuration::syntax::shape::Shape;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 const NAME: &str = "consul";
 const OWN_NAMES: [&str; 3] = ["node_name", "advertise_addr", "bind_addr"];
@@ -20,6 +24,8 @@ pub const SYSTEM: System = System {
     own_names,
     instance,
     from_container,
+    from_script,
+    refine,
     programs: &[Program {
         units: &["consul"],
         start: "3s",
@@ -120,6 +126,140 @@ fn from_container(container: &Container) -> Vec<File> {
     vec![launch::daemon_file(container, &FORMAT, items)]
 }
 
+/// The agent that a command outside a container starts, also from within `su -c "..."`.
+fn started(command: &[Item]) -> Option<File> {
+    let words = Vec::from_iter(
+        command
+            .iter()
+            .flat_map(|item| item.words().map(|word| Item::at("", word, &item.place))),
+    );
+    let at = words.windows(2).position(|pair| {
+        launch::is_program(&pair[0], &[NAME, "consul.exe"]) && pair[1].value == "agent"
+    })?;
+    if words[..at].iter().any(|word| {
+        launch::is_program(
+            word,
+            &[
+                "echo",
+                "docker",
+                "podman",
+                "CMD",
+                "ENTRYPOINT",
+                "pkill",
+                "pgrep",
+            ],
+        )
+    }) {
+        return None;
+    }
+    let mut items = Vec::new();
+    for mut option in launch::options(&words[at..]) {
+        // The line may have the gossip key.
+        option.place = option.place.source.unquoted(option.place.line());
+        let item = |key: &str| Item::at(key, &option.value, &option.place);
+        match option.key.as_str() {
+            "dev" => return None,
+            "bind" | "advertise" => items.push(item(&format!("{}_addr", option.key))),
+            "http-port" => {
+                items.push(Item::at("ports", "", &option.place).with(vec![item("http")]))
+            }
+            _ => items.extend(settings(&option)),
+        }
+    }
+    launch::setup_file(&COMMAND, items).pop()
+}
+
+fn from_script(script: &Arc<Source>) -> Vec<File> {
+    if !script.text.contains(" agent") || matches!(script.shape(), Shape::Document | Shape::Compose)
+    {
+        return Vec::new();
+    }
+    commands_in(script)
+        .iter()
+        .filter_map(|words| started(words))
+        .take(MAX_MEMBERS)
+        .collect()
+}
+
+/// Makes agents of the commands in scripts and units, unless files or containers describe them.
+fn refine(intake: &mut Intake<'_>) {
+    let mut commands = Vec::from_iter(
+        intake
+            .files
+            .extract_if(.., |file| file.format.name == COMMAND.name),
+    );
+    let files = Vec::from_iter(intake.files.iter().filter(|file| file.format.name == NAME));
+    if files.is_empty() {
+        let sections = intake.files.iter().flat_map(|file| &file.root.items);
+        commands.extend(
+            sections.filter_map(|one| started(std::slice::from_ref(one.get("ExecStart")?))),
+        );
+    }
+    let is_server = |file: &File| file.root.get("server").is_some_and(Item::is_on);
+    let is_described = files
+        .iter()
+        .any(|file| is_server(file) || file.root.is_in_container);
+    let has_hosts = commands.iter().any(|file| !intake.is_unassigned(file));
+    let is_placed = files.iter().all(|file| !intake.is_unassigned(file));
+    let mut seen = BTreeSet::new();
+    commands.retain_mut(|file| {
+        file.format = &FORMAT;
+        match intake.is_unassigned(file) {
+            true => {
+                !is_described
+                    && !has_hosts
+                    && instance(file).map_or(is_server(file), |name| seen.insert(name))
+            }
+            false => !file.root.is_in_container && (is_placed || !is_described),
+        }
+    });
+    let loose = commands.iter().filter(|file| intake.is_unassigned(file));
+    let names = loose.map(|file| label(file.path())).collect();
+    intake.assume_about_all("consul-commands", names);
+    intake.files.extend(commands);
+}
+
+/// The name and unfinished table of the Raft of a program that uses the same library as Consul.
+pub fn raft_of(draft: &mut Draft<'_>, process: &str, machines: &[usize]) -> (String, Protocol) {
+    let name = draft.name(&format!("{process}_raft"));
+    let mut protocol = draft.protocol(&name, NAME, machines);
+    protocol.put("process", quoted(process), "");
+    draft.assume_about("consul-raft", process);
+    (name, protocol)
+}
+
+/// The machines of such a program's servers, with those that only their join addresses show.
+pub fn with_peers<'a>(
+    draft: &mut Draft<'a>,
+    servers: &[Instance<'a>],
+    joins: &[&'a str],
+) -> Vec<usize> {
+    let hosts = joins
+        .iter()
+        .map(|one| endpoint(one).0)
+        .filter(|one| is_literal(one) && !is_self(one));
+    let mut members = ensemble::limited(
+        draft,
+        BTreeSet::from_iter(hosts)
+            .into_iter()
+            .map(|one| Member::listed(None, one)),
+    );
+    if members.len() <= servers.len() || servers.iter().any(Instance::is_container) {
+        members.clear();
+    }
+    let is_empty = members.is_empty();
+    let mut others = ensemble::pair(draft, &mut members, servers);
+    // A server that lists only its peers has an address of its own; a template has none.
+    others.retain(|one| {
+        is_empty
+            || !draft
+                .machines
+                .is_placeholder(draft.machines.of_host(one.host))
+    });
+    members.extend(others.iter().map(|one| Member::of(one, "")));
+    ensemble::place(draft, &members, servers.first().map_or(0, |one| one.host))
+}
+
 fn names(file: &File) -> impl Iterator<Item = &str> {
     OWN_NAMES
         .iter()
@@ -214,6 +354,11 @@ fn find_servers<'a>(
         .collect();
     let in_containers = servers.iter().any(Instance::is_container);
     let has_more = listed.len() > servers.len();
+    let is_closed = servers.len() > 1
+        && listed.len() == servers.len()
+        && listed
+            .iter()
+            .all(|one| ensemble::known(draft, one.address).is_some());
     if !in_containers && expected.map_or(has_more, |count| servers.len() < count) {
         if listed.len() >= expected.unwrap_or(0) {
             ensemble::pair(draft, &mut listed, servers);
@@ -229,12 +374,13 @@ fn find_servers<'a>(
     }
     let mut found = ensemble::place(draft, &members, agents[0].host);
     let doubt = match expected {
-        _ if counts.len() > 1 => Some(Doubt::Contradictory),
-        Some(count) if found.len() < count && in_containers => Some(Doubt::Contradictory),
+        _ if counts.len() > 1 => Some(Doubt::Count),
+        Some(count) if found.len() < count && in_containers => Some(Doubt::Count),
         _ if found.len() > 1 && joins.is_empty() => Some(Doubt::Unlisted),
         _ if in_containers => None,
         Some(count) if servers.len() >= count => has_more.then_some(Doubt::Unlisted),
         Some(count) if found.len() == count => None,
+        None if is_closed => None,
         _ => Some(Doubt::Unlisted),
     };
     while !in_containers && found.len() < expected.unwrap_or(0) {

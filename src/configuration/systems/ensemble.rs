@@ -332,6 +332,8 @@ pub fn place(draft: &mut Draft<'_>, members: &[Member<'_>], origin: usize) -> Ve
 pub enum Doubt {
     Unlisted,
     Contradictory,
+    /// The number of members that they wait for is not that of those found.
+    Count,
 }
 
 /// Runs a process on the members that the user states, or else on those found, and returns them.
@@ -346,6 +348,7 @@ pub fn settle(
     if let Some(doubt) = doubt.filter(|_| stated.is_none()) {
         match doubt {
             Doubt::Unlisted => draft.assume_about("ensemble-unlisted", label),
+            Doubt::Count => draft.assume_about("ensemble-count", label),
             Doubt::Contradictory => draft.assume_about("ensemble-contradictory", label),
         }
         found

@@ -24,6 +24,7 @@ mod maxscale;
 mod mongodb;
 mod mysql;
 mod mysqlrouter;
+mod nomad;
 mod orchestrator;
 mod pacemaker;
 mod patroni;
@@ -39,6 +40,7 @@ mod replicated;
 mod services;
 mod slurm;
 mod storage;
+mod vault;
 mod zookeeper;
 
 use super::container::Container;
@@ -67,6 +69,8 @@ const SYSTEMS: &[&System] = &[
     &zookeeper::SYSTEM,
     &kafka::SYSTEM,
     &consul::SYSTEM,
+    &vault::SYSTEM,
+    &nomad::SYSTEM,
     &etcd::SYSTEM,
     &patroni::SYSTEM,
     &postgresql::SYSTEM,

@@ -49,6 +49,34 @@ const VARIABLES: [(&str, &str); 17] = [
     ("ZOOKEEPER_PEER_TYPE", "peerType"),
 ];
 
+/// The servers that an image of one's own is given in some variable or argument: as `server.N=` entries,
+/// or as a list of hosts that includes the container.
+fn custom_servers(container: &Container) -> Vec<Item> {
+    let given = || container.environment.iter().chain(&container.command);
+    let lines = given().flat_map(|item| {
+        let pairs = item
+            .value
+            .split([' ', '\n', ','])
+            .filter_map(|word| word.split_once('='));
+        pairs.map(|(key, address)| numbered(Item::at(key, address, &item.place)))
+    });
+    let lines =
+        Vec::from_iter(lines.filter(|one| one.is("server") && one.name.parse::<u64>().is_ok()));
+    let is_own =
+        |host: &str| host == container.name || container.value("HOSTNAME").as_deref() == Some(host);
+    let is_list = |item: &&Item| {
+        item.value.contains(',') && !item.is("no_proxy") && entries(&item.value).any(is_own)
+    };
+    match given().find(is_list).filter(|_| lines.is_empty()) {
+        Some(list) => (entries(&list.value).zip(1_usize..))
+            .map(|(host, id)| {
+                Item::at("server", &format!("{host}:2888:3888"), &list.place).named(&id.to_string())
+            })
+            .collect(),
+        None => lines,
+    }
+}
+
 fn from_container(container: &Container) -> Vec<File> {
     let is_image = container.image_name().ends_with(NAME);
     let programs = ["zkServer", "zookeeper-server-start", "start-zookeeper"];
@@ -56,7 +84,9 @@ fn from_container(container: &Container) -> Vec<File> {
         .iter()
         .any(|name| container.variable(name).is_some());
     let mut items = launch::variables(container, &VARIABLES);
+    let custom = custom_servers(container);
     if !(has_id
+        || container.image_name().contains(NAME) && !custom.is_empty()
         || is_image && !items.is_empty()
         || launch::daemon_options(container, &programs, is_image).is_some())
     {
@@ -96,6 +126,9 @@ fn from_container(container: &Container) -> Vec<File> {
             .strip_prefix("ZOOKEEPER_SERVER_")
             .filter(|id| id.parse::<u64>().is_ok());
         items.extend(id.map(|id| Item::at("server", &variable.value, &variable.place).named(id)));
+    }
+    if !has_file && !items.iter().any(|item| item.is("server")) {
+        items.extend(custom);
     }
     vec![launch::daemon_file(container, &FORMAT, items)]
 }
@@ -162,6 +195,21 @@ fn write(draft: &mut Draft<'_>) {
     }
 }
 
+/// Whether several brokers, and no others, use one server on their own machine.
+fn is_only_local(draft: &Draft<'_>) -> bool {
+    let lists = Vec::from_iter(
+        draft
+            .site
+            .files()
+            .filter_map(|file| file.root.text("zookeeper.connect")),
+    );
+    lists.len() > 1
+        && draft.site.with("kafka").count() == 1
+        && lists
+            .iter()
+            .all(|list| !list.contains(',') && is_self(list))
+}
+
 fn write_ensemble<'a>(draft: &mut Draft<'a>, label: &str, cluster: &[Instance<'a>]) {
     let first = &cluster[0];
     let mut lines: Vec<&Item> = cluster.iter().flat_map(|one| one.all("server")).collect();
@@ -183,7 +231,7 @@ fn write_ensemble<'a>(draft: &mut Draft<'a>, label: &str, cluster: &[Instance<'a
     let doubt = if members.is_empty() {
         members.push(Member::of(first, ""));
         // A setup script may add the servers to the file.
-        (!first.is_container() || first.get("dynamicConfigFile").is_some())
+        (!first.is_container() && !is_only_local(draft) || first.get("dynamicConfigFile").is_some())
             .then_some(Doubt::Unlisted)
     } else {
         let is_wrong = cluster.iter().any(is_short)

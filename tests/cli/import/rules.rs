@@ -80,11 +80,7 @@ services:
 fn vault_with_json_settings_is_not_dropped_silently() {
     let files = "=== consul.hcl\nserver = true\nbootstrap_expect = 3\n\
         === vault.hcl\n{ \"disable_mlock\": true, \"backend\": { \"consul\": {} } }\n";
-    assert!(
-        case_of("vault-json", files)
-            .guesses()
-            .contains(&"unread-no-reader")
-    );
+    assert_eq!(case_of("vault-json", files).running("vault").len(), 1);
 }
 
 #[test]

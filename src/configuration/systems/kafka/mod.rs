@@ -1,5 +1,6 @@
 //! Kafka: its controllers or its ZooKeeper, its brokers, and one service for each kind of topic.
 
+mod repository;
 mod setup;
 
 use super::descriptor::{Program, System};
@@ -31,6 +32,7 @@ pub const SYSTEM: System = System {
     instance,
     from_container: setup::from_container,
     from_script: setup::from_script,
+    refine: repository::refine,
     programs: &[Program {
         units: &["kafka", "confluent-kafka", "confluent-server"],
         start: "10s",
@@ -91,6 +93,18 @@ fn has_role(node: &Instance<'_>, role: &str) -> bool {
 
 /// The protocol of the ensemble of a broker in ZooKeeper mode.
 fn store(draft: &mut Draft<'_>, node: &Instance<'_>) -> Option<String> {
+    if ["zookeeper.connect", "process.roles", VOTERS, BOOTSTRAP]
+        .iter()
+        .all(|key| node.get(key).is_none())
+    {
+        let store = draft
+            .backends
+            .iter()
+            .find(|one| one.process == "zookeeper")?;
+        let name = store.writes.trim_end_matches(".writable").to_owned();
+        draft.assume_that("kafka-without-quorum");
+        return Some(name);
+    }
     let connect = node
         .get("zookeeper.connect")
         .filter(|_| node.get("process.roles").is_none())?;
@@ -280,12 +294,28 @@ fn write_cluster<'a>(draft: &mut Draft<'a>, label: &str, cluster: &[Instance<'a>
     let is_partial = found.len() < needed
         || found.len() == 1 && !first.is_container()
         || is_combined && members.iter().any(|one| one.instance.is_none());
+    let is_stated = draft
+        .hints
+        .is_some_and(|hints| hints.members.contains_key(label));
+    let likely = (!is_stated)
+        .then(|| repository::likely_brokers(draft, cluster, &found, store.as_deref()))
+        .flatten();
+    for machine in likely.iter().flatten() {
+        draft.mark_guessed(*machine, NAME);
+    }
+    for list in cluster
+        .iter()
+        .filter_map(|one| one.get("zookeeper.connect"))
+        .filter(|_| likely.is_some())
+    {
+        list.used(format!("process.{NAME}.on"));
+    }
     let brokers = ensemble::settle(
         draft,
         label,
         NAME,
-        &found,
-        is_partial.then_some(Doubt::Unlisted),
+        likely.as_ref().unwrap_or(&found),
+        (is_partial && likely.is_none()).then_some(Doubt::Unlisted),
     );
     brokers
         .iter()
@@ -385,6 +415,14 @@ impl<'a> Brokers<'a, '_> {
             .or(self.settings.get(default))
     }
 
+    /// Whether a topic is created on first use, and accepts writes with one replica.
+    fn creates_usable_topics(&self) -> bool {
+        self.settings
+            .get("auto.create.topics.enable")
+            .is_none_or(Item::is_on)
+            && count(self.settings.get("min.insync.replicas")).unwrap_or(1) == 1
+    }
+
     fn write_topics(&self, draft: &mut Draft<'a>, label: &str) {
         let brokers = self.machines.len();
         let listed = draft
@@ -393,7 +431,7 @@ impl<'a> Brokers<'a, '_> {
             .iter()
             .flat_map(|host| host.items("kafka-setup"));
         let mut topics: Vec<Option<&Item>> = listed
-            .filter(|topic| !topic.name.starts_with('_'))
+            .filter(|topic| topic.is("topic") && !topic.name.starts_with('_'))
             .map(Some)
             .collect();
         if topics.is_empty() {
@@ -403,11 +441,15 @@ impl<'a> Brokers<'a, '_> {
         for topic in topics {
             let stated = self.setting(topic, "replication.factor");
             let known = count(stated).or((topic.is_some() && stated.is_none()).then_some(1));
+            let is_automatic = topic.is_none() && stated.is_none() && self.creates_usable_topics();
             let factor = known
+                .or(is_automatic.then_some(1))
                 .or(count(self.settings.get(OFFSETS)))
                 .unwrap_or(3)
                 .min(brokers);
-            if known.map_or(brokers > 1, |known| topic.is_some() && known > brokers) {
+            if is_automatic && brokers > 1 {
+                draft.assume_that("kafka-default-factor");
+            } else if known.map_or(brokers > 1, |known| topic.is_some() && known > brokers) {
                 draft.assume_about("kafka-replication-factor", factor);
             }
             let in_sync = count(self.setting(topic, "min.insync.replicas"))

@@ -19,7 +19,7 @@ const SETTINGS: &str = "node.id broker.id process.roles controller.quorum.voters
     controller.listener.names listener.security.protocol.map security.inter.broker.protocol \
     advertised.port log.retention.hours log.retention.minutes log.retention.ms \
     log.retention.bytes log.cleaner.enable log.cleanup.policy message.max.bytes \
-    offsets.retention.minutes broker.rack";
+    offsets.retention.minutes broker.rack inter.broker.protocol.version";
 const TOOL: [&str; 1] = ["kafka-topics"];
 
 pub fn from_container(container: &Container) -> Vec<File> {
@@ -44,6 +44,12 @@ pub fn from_container(container: &Container) -> Vec<File> {
 fn broker(container: &Container) -> Option<File> {
     let image = container.image_name();
     let is_image = image.ends_with("kafka")
+        || ["kafka", "broker"]
+            .iter()
+            .any(|word| image.contains(word) || container.name.contains(word))
+            && container
+                .first_variable(&["BROKER_ID", "KAFKA_BROKER_ID"])
+                .is_some_and(|id| id.number().is_some())
         || ["cp-server", "kafka-native", "confluent-local"].contains(&image);
     let options = launch::daemon_options(container, &["kafka-server-start"], is_image);
     let keys = || {

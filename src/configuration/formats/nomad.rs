@@ -1,0 +1,32 @@
+//! The configuration of a Nomad agent, in HCL or JSON.
+
+use super::{Format, Looks};
+use crate::configuration::item::Item;
+use crate::configuration::source::Source;
+use crate::configuration::syntax::literals;
+
+pub const FORMAT: Format = Format {
+    name: "nomad",
+    says: "Nomad agent configuration",
+    is,
+    read: |source| {
+        (
+            literals::document(&source.text, &source.whole()),
+            Vec::new(),
+        )
+    },
+    apart: false,
+    times: &[],
+};
+
+fn is(looks: &Looks<'_>) -> bool {
+    let is_role = |item: &Item| {
+        (item.is("server") || item.is("client")) && item.get("enabled").is_some_and(Item::is_on)
+    };
+    let is_marked = looks.path.contains("nomad") || looks.text.contains("bootstrap_expect");
+    (looks.name.ends_with(".hcl") || looks.name.ends_with(".json") && is_marked)
+        && (FORMAT.read)(&Source::new("", looks.path, looks.text.to_owned()))
+            .0
+            .iter()
+            .any(is_role)
+}

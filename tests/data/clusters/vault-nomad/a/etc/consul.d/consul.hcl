@@ -1,0 +1,3 @@
+server = true
+bootstrap_expect = 3
+retry_join = ["a", "b", "c"]

@@ -1,0 +1,5 @@
+server {
+  enabled = true
+  bootstrap_expect = 3
+  encrypt = "hunter2"
+}
