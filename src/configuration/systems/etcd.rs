@@ -173,6 +173,35 @@ fn release(site: &Site) -> Option<(String, &Item)> {
         })
 }
 
+/// The servers that Patroni lists, if etcd's own lists are only variables.
+fn client_list(draft: &mut Draft<'_>) -> Vec<usize> {
+    let site = draft.site;
+    let is_blank =
+        |host: &Host| setting(host, "initial-cluster").is_some() && listed(host).is_empty();
+    let (hosts, files): (Vec<usize>, Vec<&Host>) = site.with("etcd").unzip();
+    let store = site.hosts.iter().find_map(|host| {
+        host.setting("patroni", &["etcd3"])
+            .or(host.setting("patroni", &["etcd"]))
+    });
+    let lists = store.into_iter().flat_map(|one| one.all("hosts"));
+    let addresses = Vec::from_iter(
+        lists
+            .flat_map(|list| list.value.split(','))
+            .take(MAX_MEMBERS),
+    );
+    if hosts.is_empty() || addresses.len() <= hosts.len() || !files.into_iter().all(is_blank) {
+        return Vec::new();
+    }
+    let machines = draft.instances_at(&addresses, hosts[0]);
+    for (host, machine) in hosts.iter().zip(&machines) {
+        let own = draft.machines.of_host(*host);
+        if !machines.contains(&own) {
+            draft.machines.absorb(*machine, own);
+        }
+    }
+    machines
+}
+
 /// Writes each cluster. Members whose lists overlap are one.
 fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
@@ -183,6 +212,7 @@ fn write(draft: &mut Draft<'_>) {
                 .is_some();
         has_files && setting(host, "proxy").is_none_or(|item| item.value == "off")
     };
+    let listed_by_client = client_list(draft);
     let (mut groups, mut unlisted, mut hosts) = (Vec::new(), Vec::new(), Vec::new());
     for (at, host) in site
         .hosts
@@ -233,7 +263,7 @@ fn write(draft: &mut Draft<'_>) {
             .iter()
             .any(|(host, one)| unlisted.contains(one) && may_have_peers(host));
     if groups.is_empty() {
-        connect(&mut groups, unlisted.clone());
+        connect(&mut groups, [listed_by_client, unlisted.clone()].concat());
     }
     match groups
         .first()
@@ -288,6 +318,13 @@ pub fn write_store<'a>(
         if program == "etcd" { "raft" } else { program },
         &machines,
     );
+    if program == "raft" {
+        protocol.put(
+            "process",
+            quoted(program),
+            "Patroni's own Raft, as a separate process",
+        );
+    }
     protocol.time("election_timeout", flag("election-timeout"));
     protocol.time("heartbeat_interval", flag("heartbeat-interval"));
     if let Some(item) = flag("pre-vote") {

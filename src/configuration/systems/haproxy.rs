@@ -397,17 +397,21 @@ impl<'a> Pool<'a> {
         work.process == "patroni" && self.asks(&["/health", "/liveness", "/readiness", "/patroni"])
     }
 
-    /// Can a connection that is meant for PostgreSQL's primary reach a replica?
-    fn mixes_roles(&self, servers: &Servers, work: &Backend) -> bool {
+    fn is_for_reads(&self) -> bool {
         let name = self.name.to_lowercase();
         let words = ["read", "replica", "slave", "standby"];
-        let is_for_reads = words.iter().any(|word| name.contains(word)) && !name.contains("write");
+        words.iter().any(|word| name.contains(word)) && !name.contains("write")
+            || name.split(['_', '-']).any(|word| word == "ro")
+    }
+
+    /// Can a connection that is meant for PostgreSQL's primary reach a replica?
+    fn mixes_roles(&self, servers: &Servers, work: &Backend) -> bool {
         let finds_primary =
             self.check().is_some() && self.asks_for_role() && !self.asks_any_member(work);
         work.name == "postgresql"
             && work.reads.is_some()
             && servers.all.len() > 1
-            && !(is_for_reads || finds_primary || self.asks_for_copies())
+            && !(self.is_for_reads() || finds_primary || self.asks_for_copies())
     }
 
     /// Does the check pass where Patroni denies being the leader?
@@ -594,7 +598,7 @@ fn write_check(protocol: &mut Protocol, pool: &Pool<'_>, work: &Backend) {
 
 /// What a pool offers to users.
 fn offered(pool: &Pool<'_>, work: &Backend, name: &str, machines: &[usize]) -> Proxy {
-    let of_copies = pool.asks_for_copies();
+    let of_copies = pool.asks_for_copies() || work.name == "postgresql" && pool.is_for_reads();
     let process = format!("proc.{}", work.process);
     let (writes, reads) = match of_copies {
         true => (work.reads.clone().unwrap_or(process), None),

@@ -399,3 +399,79 @@ fn the_virtual_ip_of_pgpool_needs_a_quorum() {
         );
     }
 }
+
+#[test]
+fn patroni_with_its_own_raft_gives_a_valid_scenario() {
+    let text = "scope: s\nname: a\nrestapi: {}\nraft:\n  self_addr: a:2222\n  partner_addrs: ['b:2222', 'c:2222']\n";
+    let case = Case::of("patroni-raft", &[("patroni.yml", text)]);
+    assert_eq!(case.running("patroni"), ["a", "b", "c"]);
+}
+
+#[test]
+fn templates_of_patroni_and_etcd_complete_each_other() {
+    let case = Case::of(
+        "patroni-template",
+        &[
+            (
+                "patroni.yml",
+                "scope: s\nname: ${NAME}\nrestapi: {}\netcd3:\n  host: localhost:2379\n",
+            ),
+            (
+                "etcd.conf",
+                "ETCD_NAME=a\nETCD_INITIAL_CLUSTER=a=http://a:2380,b=http://b:2380,c=http://c:2380\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("patroni"), ["a", "b", "c"]);
+    let case = members_with(
+        "etcd-template",
+        3,
+        &[(
+            "etcd.conf",
+            "ETCD_NAME=$NAME\nETCD_INITIAL_CLUSTER=$PEERS\n",
+        )],
+    );
+    assert_eq!(case.running("etcd"), ["pg1", "pg2", "pg3"]);
+}
+
+#[test]
+fn haproxy_lists_the_servers_without_patroni() {
+    let text = balancer(5432).replace("8008", "23267")
+        + "listen reads\n  bind :5001\n  server pg2 10.0.0.2:5432 check\n";
+    let case = Case::of(
+        "balanced-standbys",
+        &[
+            ("lb1/etc/haproxy.cfg", text.as_str()),
+            (
+                "pg2/etc/postgresql.conf",
+                "primary_conninfo = 'host=10.0.0.1'\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("postgres"), ["pg1", "pg2", "pg3"]);
+    assert!(case.running("patroni").is_empty());
+    assert!(
+        case.scenario()["service"]["reads"]["up"]
+            .to_string()
+            .contains("readable")
+    );
+}
+
+#[test]
+fn a_status_table_gives_a_template_its_servers_and_witness() {
+    let case = Case::of(
+        "repmgr-table",
+        &[
+            (
+                "repmgr.conf",
+                "node_id=1\nconninfo='host=<ip>'\nfailover=automatic\n",
+            ),
+            (
+                "README.md",
+                "1 | a | primary | * running |\n2 | b | standby | running |\n3 | c | witness | * running |\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("postgres"), ["a", "b"]);
+    assert_eq!(case.running("repmgrd"), ["a", "b", "c"]);
+}

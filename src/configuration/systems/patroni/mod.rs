@@ -6,7 +6,7 @@ use super::{etcd, postgresql};
 use crate::configuration::amount;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
-use crate::configuration::machines::{is_distinctive, port_of};
+use crate::configuration::machines::{is_address, is_distinctive, port_of};
 use crate::configuration::site::{File, Host};
 use std::collections::BTreeMap;
 
@@ -73,12 +73,15 @@ fn write(draft: &mut Draft<'_>) {
     if !is_only {
         draft.assume_about("patroni-scopes", clusters.len());
     }
+    let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
+    let asks_rest_api = sections
+        .flat_map(|one| &one.items)
+        .any(|line| line.text("port") == Some("8008") || line.value.contains("port 8008"));
     let has_other_manager = site
         .with("repmgr")
-        .chain(
-            site.with("postgresql")
-                .filter(|(_, host)| host.files.iter().any(|file| file.root.is_in_container)),
-        )
+        .chain(site.with("postgresql").filter(|(_, host)| {
+            !asks_rest_api || host.files.iter().any(|file| file.root.is_in_container)
+        }))
         .next()
         .is_some();
     if clusters.is_empty()
@@ -132,7 +135,7 @@ fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> 
         .filter(|at| !is_container(at) && !has_address(at))
         .collect();
     let mut named = if is_only {
-        servers(draft, &unnamed)
+        postgresql::evidence::balanced_servers(draft, &unnamed)
     } else {
         Vec::new()
     };
@@ -190,6 +193,17 @@ fn guess_members(draft: &mut Draft<'_>, host: usize, own: usize) -> Vec<usize> {
         .map(|one| one.machines.clone())
         .unwrap_or_else(|| asked_servers(draft, section, &[host]));
     let names = own_names(draft.host(host));
+    // A member that asks etcd on its own machine runs beside one of its servers.
+    if section.starts_with("etcd")
+        && store.len() > 1
+        && !draft.takes_part(own)
+        && !names.iter().any(|name| is_address(name))
+        && asked_servers(draft, section, &[host])
+            .iter()
+            .all(|one| *one == own)
+    {
+        draft.machines.absorb(store[0], own);
+    }
     let machines = match postgresql::evidence::members(draft, host, &names, &store) {
         Some((machines, kind)) => {
             draft.assume_about("patroni-members-from", kind);
@@ -592,35 +606,6 @@ fn write_priorities(draft: &mut Draft<'_>, protocol: &mut Protocol, members: &[u
             protocol.from(&format!("tags.{tag}"), table, item);
         }
     }
-}
-
-/// HAProxy's database servers. The `unnamed` hosts state no address, and are among them.
-fn servers(draft: &mut Draft<'_>, unnamed: &[usize]) -> Vec<usize> {
-    let site = draft.site;
-    let mut found = Vec::new();
-    for (place, host) in site.with("haproxy") {
-        let servers = host
-            .items("haproxy")
-            .flat_map(|section| section.all("server"));
-        let servers = servers.filter(|server| {
-            let host = draft
-                .machines
-                .find(&server.value)
-                .and_then(|one| draft.machines.get(one).host);
-            let has = |format| host.is_some_and(|at| site.hosts[at].of(format).next().is_some());
-            (matches!(port_of(&server.value), Some(5432 | 6432))
-                || server.text("port") == Some("8008"))
-                && (has("patroni") || !has("pgbouncer") && !has("pgpool"))
-        });
-        let mut seen = std::collections::BTreeSet::new();
-        let addresses: Vec<&str> = servers
-            .map(|server| server.value.as_str())
-            .filter(|one| seen.insert(*one))
-            .collect();
-        draft.machines.meet_all(&addresses, unnamed);
-        found.extend(addresses.iter().map(|who| draft.machines.meet(who, place)));
-    }
-    found
 }
 
 fn instance(file: &File) -> Option<String> {

@@ -4,8 +4,10 @@ use super::{evidence, pgpool};
 use crate::configuration::draft::Draft;
 use crate::configuration::formats::postgresql::WITNESS;
 use crate::configuration::item::Item;
+use crate::configuration::machines::dedup;
 use crate::configuration::partners::connect;
 use crate::configuration::site::Host;
+use crate::configuration::systems::shares_disks;
 
 /// A primary and its standbys.
 pub struct Cluster {
@@ -150,6 +152,22 @@ pub fn find(draft: &mut Draft<'_>) -> Vec<Cluster> {
         .map(|(at, _)| (at, pgpool::servers(draft, at, &plain)))
         .collect();
     let (mut groups, mut standbys, mut managed) = (Vec::new(), Vec::new(), Vec::new());
+    let servers = Vec::from_iter(
+        plain
+            .iter()
+            .copied()
+            .filter(|at| !is_witness(&site.hosts[*at])),
+    );
+    if proxies.is_empty() && !servers.is_empty() && !shares_disks(site) {
+        let mut listed = evidence::balanced_servers(draft, &servers);
+        dedup(&mut listed);
+        if servers
+            .iter()
+            .all(|at| listed.contains(&draft.machines.of_host(*at)))
+        {
+            connect(&mut groups, listed);
+        }
+    }
     let own: Vec<(usize, usize)> = hosts
         .iter()
         .map(|at| (*at, draft.running(*at, "postgres")[0]))
@@ -190,9 +208,13 @@ pub fn find(draft: &mut Draft<'_>) -> Vec<Cluster> {
         connect(&mut groups, servers.clone());
     }
     // A README or a script on the host may clone the standbys, without saying which they are.
-    let origins = evidence::named(draft, "origin");
+    let mut origins = evidence::named(draft, "origin");
+    origins.retain(|origin| {
+        own.iter()
+            .any(|(at, one)| one == origin && !has_standby_name(&site.hosts[*at]))
+    });
     if sources.is_empty()
-        && let Some(&(origin, source)) = own.iter().find(|(_, one)| origins.first() == Some(one))
+        && let Some(&(origin, source)) = own.iter().find(|(_, one)| origins == [*one])
     {
         let stem = |at: usize| evidence::stem(&site.hosts[at].name);
         let copies = own.iter().filter(|(at, _)| {
@@ -246,7 +268,11 @@ pub fn find(draft: &mut Draft<'_>) -> Vec<Cluster> {
                     !site.hosts[at].name.contains("master")
                         && !site.hosts[at].name.contains("primary")
                 }),
-                host_of(one),
+                proxies
+                    .first()
+                    .and_then(|(_, servers)| servers.iter().position(|it| it == one))
+                    .unwrap_or(usize::MAX),
+                host_of(one).unwrap_or(usize::MAX),
             )
         });
         let follows = |one: &usize| {

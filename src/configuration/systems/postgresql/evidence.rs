@@ -4,7 +4,7 @@ use crate::configuration::draft::Draft;
 use crate::configuration::formats::postgresql::EVIDENCE;
 use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
-use crate::configuration::machines::{bare, dedup, is_address, is_self};
+use crate::configuration::machines::{bare, dedup, is_address, is_self, port_of};
 use crate::configuration::site::{File, Site};
 use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::{Shape, is_among};
@@ -126,6 +126,13 @@ pub(super) fn named(draft: &Draft<'_>, key: &str) -> Vec<usize> {
     found
 }
 
+/// The witnesses that hints name, also those without files.
+pub(super) fn witnesses(draft: &mut Draft<'_>, host: usize) -> Vec<usize> {
+    let first = hints(draft.site, "witness")
+        .find(|item| !is_among(&item.value, "true false yes no on off 0 1"));
+    Vec::from_iter(first.map(|item| draft.machines.meet(&item.value, host)))
+}
+
 /// A name without its number.
 pub(super) fn stem(name: &str) -> String {
     bare(name).replace(|letter: char| !letter.is_alphabetic(), "")
@@ -209,4 +216,33 @@ pub fn members(
         return Some((found, kind));
     }
     (store.len() > 1 && store.contains(&own)).then(|| (store.to_vec(), "DCS"))
+}
+
+/// HAProxy's database servers. The `unnamed` hosts state no address, and are among them.
+pub fn balanced_servers(draft: &mut Draft<'_>, unnamed: &[usize]) -> Vec<usize> {
+    let site = draft.site;
+    let mut found = Vec::new();
+    for (place, host) in site.with("haproxy") {
+        let servers = host
+            .items("haproxy")
+            .flat_map(|section| section.all("server"));
+        let servers = servers.filter(|server| {
+            let host = draft
+                .machines
+                .find(&server.value)
+                .and_then(|one| draft.machines.get(one).host);
+            let has = |format| host.is_some_and(|at| site.hosts[at].of(format).next().is_some());
+            (matches!(port_of(&server.value), Some(5432 | 6432))
+                || server.text("port") == Some("8008"))
+                && (has("patroni") || !has("pgbouncer") && !has("pgpool"))
+        });
+        let mut seen = BTreeSet::new();
+        let addresses: Vec<&str> = servers
+            .map(|server| server.value.as_str())
+            .filter(|one| seen.insert(*one))
+            .collect();
+        draft.machines.meet_all(&addresses, unnamed);
+        found.extend(addresses.iter().map(|who| draft.machines.meet(who, place)));
+    }
+    found
 }

@@ -83,7 +83,7 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
     let Cluster {
         mut machines,
         hosts,
-        witnesses,
+        mut witnesses,
         is_certain,
         proxy,
     } = cluster;
@@ -127,6 +127,9 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
         {
             draft.assume_about("postgresql-members-from", kind);
             machines = found;
+            if witnesses.is_empty() {
+                witnesses = evidence::witnesses(draft, host);
+            }
             machines.retain(|one| !witnesses.contains(one));
             machines
                 .iter()

@@ -8,6 +8,7 @@ use crate::configuration::machines::{bare, dedup, is_self, port_of};
 use crate::configuration::site::{File, Host, Site};
 use crate::configuration::systems::descriptor::{Program, System};
 use crate::configuration::systems::entries::require;
+use std::collections::BTreeSet;
 
 const NAME: &str = "pgbouncer";
 const RUNNING: &str = "proc.pgbouncer";
@@ -15,6 +16,7 @@ const RUNNING: &str = "proc.pgbouncer";
 const MAX_DATABASES: usize = 64;
 
 pub const SYSTEM: System = System {
+    prepare,
     write,
     finish,
     from_container,
@@ -214,6 +216,32 @@ fn database(draft: &Draft<'_>) -> Option<usize> {
         .backends
         .iter()
         .position(|one| ["patroni", "postgres"].contains(&one.process.as_str()))
+}
+
+/// Gives HAProxy's servers on PgBouncer's port to as many hosts that run only the pooler.
+fn prepare(draft: &mut Draft<'_>) {
+    let site = draft.site;
+    let is_dedicated = |host: &Host| {
+        ["patroni", "postgresql", "repmgr"]
+            .iter()
+            .all(|format| host.of(format).next().is_none())
+    };
+    let hosts = Vec::from_iter(
+        site.with(NAME)
+            .filter(|(_, host)| is_dedicated(host))
+            .map(|(place, _)| place),
+    );
+    let servers = balancer_lines(site, "server").map(|(_, _, server)| server.value.as_str());
+    let addresses = Vec::from_iter(BTreeSet::from_iter(
+        servers.filter(|one| port_of(one) == Some(6432)),
+    ));
+    let is_remote = poolers(draft)
+        .iter()
+        .flat_map(|one| &one.targets)
+        .all(|(host, _)| !is_self(host));
+    if is_remote && hosts.len() > 1 && hosts.len() == addresses.len() {
+        draft.machines.meet_all(&addresses, &hosts);
+    }
 }
 
 /// Tells HAProxy where it runs, and which of its servers are poolers.
@@ -474,8 +502,12 @@ fn behind_balancer(draft: &mut Draft<'_>, index: usize, own: &[(&Pooler<'_>, Rou
             assume_redirection(draft, own);
             format!("any({})", proxy.writes)
         });
+        let signal = match own.first() {
+            Some((_, Route::Proxy(next))) => draft.proxies[*next].writes.clone(),
+            _ => signal.clone(),
+        };
         let proxy = &mut draft.proxies[at];
-        (proxy.writes, proxy.needs) = (signal.clone(), Some(needs));
+        (proxy.writes, proxy.needs) = (signal, Some(needs));
         draft.assume_that("pgbouncer-on-path");
     }
     draft.backends.retain(|one| one.process != NAME);
