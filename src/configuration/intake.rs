@@ -13,7 +13,7 @@ use std::sync::Arc;
 /// An assumption names this many things, and counts the others.
 const MAX_NAMED: usize = 5;
 /// Parts of file names that are no parts of domains.
-const SUFFIXES: &str = "auto bak base bash cfg cnf conf dist env erb example hcl ini j2 jinja jinja2 js json md old orig properties \
+const SUFFIXES: &str = "auto bak base bash cf cfg cnf conf dist env erb example hcl ini j2 jinja jinja2 js json md old orig properties \
     res sample service sh sql template tf tmpl toml tpl txt xml yaml yml";
 
 /// All files below the given paths, also those in no known format. Nothing outside it is read.

@@ -111,7 +111,7 @@ pub(super) fn report_unassigned(intake: &mut Intake<'_>) {
     let files = intake
         .files
         .iter()
-        .filter(|file| !is_among(file.format.name, OF_HOST));
+        .filter(|file| !is_among(file.format.name, OF_HOST) && !file.root.is_in_container);
     let sources = files.map(|file| &file.root.place.source).filter(|source| {
         source.installed_path() != source.path
             && intake.tree.hosts.get(&source.path) == Some(&source.host)

@@ -84,12 +84,22 @@ pub(super) fn fill(intake: &mut Intake<'_>) {
 pub(super) fn read_samples(intake: &mut Intake<'_>) {
     let tree = intake.tree;
     // What the commands of a script imply has no text of its own.
-    if intake.files.iter().any(|file| {
-        is_of_daemon(file) && !matches!(file.root.place.source.shape(), Shape::Script | Shape::Code)
-    }) {
+    let is_real = |file: &File| {
+        target(file.path()).is_none()
+            && !matches!(file.root.place.source.shape(), Shape::Script | Shape::Code)
+    };
+    if intake
+        .files
+        .iter()
+        .any(|file| is_of_daemon(file) && is_real(file))
+    {
         return;
     }
-    let samples = tree.hosts.iter().filter(|(path, _)| !is_in_etc(path));
+    let read = BTreeSet::from_iter(intake.files.iter().map(File::path));
+    let samples = tree
+        .hosts
+        .iter()
+        .filter(|(path, _)| !is_in_etc(path) && !read.contains(path.as_str()));
     let files = Vec::from_iter(samples.filter_map(|(path, host)| {
         let (target, source) = (target(path)?, tree.read(host, path)?);
         edits::filled(&Vec::from_iter(source.text.lines()), path, target, host).filter(is_of_daemon)

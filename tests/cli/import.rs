@@ -9,6 +9,8 @@ mod conflicts;
 mod coordination;
 mod disclosure;
 mod docker;
+mod drift;
+mod edits;
 mod ensembles;
 mod guesses;
 mod includes;

@@ -6,6 +6,7 @@ mod addresses;
 mod agree;
 mod certainty;
 mod context;
+mod drift;
 mod identity;
 pub(super) mod keywords;
 mod language;
@@ -108,6 +109,7 @@ pub(crate) fn findings_with(
     found.extend(keywords::findings(site));
     found.extend(addresses::findings(site));
     add_rule_findings(&mut found, site, rules, hints, setup)?;
+    found.extend(drift::findings(site, rules, &found));
     found.sort_by(|a, b| {
         let key = |one: &Finding| {
             (

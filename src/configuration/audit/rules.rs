@@ -140,6 +140,33 @@ struct File {
     define: BTreeMap<String, String>,
     #[serde(default)]
     format: BTreeMap<String, Daemon>,
+    drift: Option<Drift>,
+}
+
+/// The code of a setting that one host has differently from its peers.
+pub(super) const DRIFT: &str = "Q0004";
+const DRIFT_TEXT: &str = "configuration drift: one host has a setting differently from all its peers, which may show only after a failover";
+
+/// What is not compared between peers; see `[drift]` in `models/common/audit.toml`.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Drift {
+    pub ignored_formats: String,
+    ignored_parts: String,
+    ignored_endings: String,
+}
+
+impl Drift {
+    /// Both are in lower case, with `_` between their words.
+    pub fn ignores(&self, path: &str, key: &str) -> bool {
+        self.ignored_parts
+            .split_whitespace()
+            .any(|part| path.contains(part))
+            || self
+                .ignored_endings
+                .split_whitespace()
+                .any(|end| key.ends_with(end))
+    }
 }
 
 /// How a daemon reads the files of a format.
@@ -218,6 +245,7 @@ pub struct Rules {
     daemons: BTreeMap<String, Daemon>,
     /// The codes of mistakes that keep a daemon from starting or from reaching another.
     fatal: BTreeSet<String>,
+    pub(super) drift: Drift,
 }
 
 impl Rules {
@@ -269,12 +297,14 @@ impl Rules {
             stories: BTreeMap::new(),
             daemons: BTreeMap::new(),
             fatal: BTreeSet::new(),
+            drift: Drift::default(),
         };
         for file in files {
             let fatal = file.rule.iter().filter(|one| one.fatal);
             all.fatal.extend(fatal.map(|one| one.code.clone()));
             all.rules
                 .extend(file.rule.into_iter().map(|one| rule(one, &file.define)));
+            all.drift = file.drift.unwrap_or(all.drift);
             all.daemons.extend(file.format);
             all.agreements.extend(file.agreement);
             all.stories.extend(file.story);
@@ -400,6 +430,13 @@ impl Rules {
             source: &trap.source,
         });
         let mut all: Vec<Summary<'_>> = of_readers.into();
+        all.push(Summary {
+            code: DRIFT,
+            severity: Severity::Note,
+            text: DRIFT_TEXT.to_owned(),
+            write: String::new(),
+            source: "a comparison of the hosts' files (docs/audit.md)",
+        });
         all.extend(of_rules.chain(of_agreements).chain(of_traps));
         all.extend(model_rules::ALL.map(|rule| Summary {
             code: rule.code,
@@ -431,6 +468,9 @@ impl Rules {
             return Some(format!(
                 "{BROKEN}, error or warning\n\nA file is truncated or has a line that cannot be parsed.\nIt is an error if the daemon is known to refuse it, and the file is not a template.\n"
             ));
+        }
+        if code.eq_ignore_ascii_case(DRIFT) {
+            return Some(format!("{DRIFT}, note\n\n{DRIFT_TEXT}\n"));
         }
         if code.eq_ignore_ascii_case(MISSPELT) {
             return Some(format!(
