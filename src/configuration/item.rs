@@ -91,6 +91,15 @@ impl Item {
         self.items.iter().rfind(|item| item.is(key))
     }
 
+    /// The outermost items with this key, at any depth.
+    pub(crate) fn descendants(&self, key: &str) -> Vec<&Item> {
+        let found = self.items.iter().flat_map(|item| match item.is(key) {
+            true => vec![item],
+            false => item.descendants(key),
+        });
+        found.collect()
+    }
+
     /// The item that a path of keys leads to.
     pub fn below(&self, path: &[&str]) -> Option<&Item> {
         path.iter().try_fold(self, |item, key| item.get(key))

@@ -111,6 +111,7 @@ pub(crate) struct Placement {
     pub auxiliary: String,
     pub main_sections: String,
     pub by_port: String,
+    pub by_site: String,
     pub daemons: String,
     pub folders: String,
     pub roles: String,

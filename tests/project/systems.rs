@@ -132,7 +132,9 @@ fn systems_named(code: &str) -> Vec<&'static str> {
 fn is_registration(line: &str) -> bool {
     let line = line.trim();
     let is_entry = line.starts_with('&') || line.starts_with('"') && line.contains("\" => ");
-    is_entry && line.ends_with(',') || line.starts_with("pub use ")
+    is_entry && line.ends_with(',')
+        || line.starts_with("pub use ")
+        || line.starts_with("pub(crate) use ")
 }
 
 #[test]

@@ -193,33 +193,39 @@ fn add_rule_findings(
             look.apply(format, rules, &environment, found)?;
         }
     }
-    found.extend(of_unmodelled(site, setup, rules, &around, &environment)?);
+    add_unmodelled(found, site, setup, rules, &around, &environment)?;
     found.extend(agree::findings(site, rules));
     manifests::add(found, rules, setup, &environment)
 }
 
-/// The findings in files that belong to no host. Their secrets are not known, so no line is quoted.
-fn of_unmodelled(
+/// Adds the findings in files of proxies that belong to no host. No line of any such file is quoted.
+fn add_unmodelled(
+    found: &mut Vec<Finding>,
     site: &Site,
     setup: &Setup,
     rules: &Rules,
     around: &Around,
     environment: &Environment<'static>,
-) -> Result<Vec<Finding>, String> {
-    let mut found = Vec::new();
+) -> Result<(), String> {
+    let placed = BTreeSet::from_iter(site.files().map(File::path));
     for file in setup
         .unmodelled
         .iter()
+        .filter(|file| !placed.contains(file.path()))
         .filter(|file| file.problems.is_empty() && !site.hosts.is_empty())
     {
         let files = [file];
         let look = Look::new(site, &files, vec![&file.root], around, 0);
-        look.apply(file.format.name, rules, environment, &mut found)?;
+        look.apply(file.format.name, rules, environment, found)?;
     }
-    for one in &mut found {
+    let paths = BTreeSet::from_iter(setup.unmodelled.iter().map(File::path));
+    for one in found
+        .iter_mut()
+        .filter(|one| paths.contains(one.place.source.path.as_str()))
+    {
         one.place = one.place.source.unquoted(one.place.line());
     }
-    Ok(found)
+    Ok(())
 }
 
 /// The guesses that the cluster works as intended, although its files contradict each other or have a

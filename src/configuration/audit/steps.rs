@@ -27,7 +27,7 @@ pub(crate) struct Setup {
     names: String,
     runs: Runs,
     pub(super) declared: Declared,
-    /// The files of daemons that have rules but no model.
+    /// The files of proxies, which are audited even if the scenario leaves them out.
     pub(super) unmodelled: Vec<File>,
     /// The variables to which an environment file gives a value.
     pub(super) variables: BTreeSet<String>,
@@ -54,7 +54,9 @@ impl Setup {
                 room -= source.text.len();
                 settings.push((source.clone(), shape));
             }
-            let format = crate::configuration::formats::proxies::recognise(&source, shape);
+            let format = matches!(shape, Shape::Lines | Shape::Yaml)
+                .then(|| crate::configuration::formats::proxy_format(&source))
+                .flatten();
             unmodelled.extend(format.map(|format| File::read_as(format, &source)));
             if matches!(shape, Shape::Lines | Shape::Template) {
                 let pairs = source

@@ -7,6 +7,7 @@ pub(super) mod compose;
 pub(super) mod consul;
 pub(super) mod corosync;
 pub(super) mod drbd;
+pub(super) mod envoy;
 pub(super) mod etcd;
 pub(super) mod galera;
 pub(super) mod gluster;
@@ -19,6 +20,7 @@ pub(super) mod kubernetes;
 pub(super) mod maxscale;
 pub(super) mod mongodb;
 pub(super) mod mysql;
+pub(super) mod nginx;
 pub(super) mod nomad;
 pub(super) mod orchestrator;
 pub(super) mod pacemaker;
@@ -26,8 +28,6 @@ pub(super) mod patroni;
 pub(super) mod plain;
 pub(super) mod postgresql;
 pub(super) mod prometheus;
-#[cfg(feature = "files")]
-pub(super) mod proxies;
 pub(super) mod proxmox;
 pub(super) mod proxysql;
 pub(super) mod rabbitmq;
@@ -68,7 +68,7 @@ pub struct Format {
 }
 
 /// The first that fits is the one, so those that are sure come first.
-pub const FORMATS: [&Format; 55] = [
+pub const FORMATS: [&Format; 57] = [
     &kubeadm::FORMAT,
     &kubernetes::FORMAT,
     &pacemaker::CIB,
@@ -104,6 +104,8 @@ pub const FORMATS: [&Format; 55] = [
     &pacemaker::STATUS,
     &pacemaker::PCS_COMMANDS,
     &pacemaker::CRM,
+    &nginx::FORMAT,
+    &envoy::FORMAT,
     &haproxy::FORMAT,
     &redis::SENTINEL,
     &redis::REDIS,
@@ -253,4 +255,6 @@ fn mark_times(items: &mut [Item], times: &[(&str, Unit)]) {
 
 pub use haproxy::inherited;
 pub use mysql::SERVER as SERVER_GROUPS;
+#[cfg(feature = "files")]
+pub(crate) use nginx::proxy_format;
 pub use slurm::hosts as hosts_of_slurm;

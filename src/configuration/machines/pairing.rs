@@ -52,6 +52,10 @@ impl Machines {
             !is_self(who) && self.find(who).is_none_or(is_free) && keys.insert(self.key(who))
         });
         silent.retain(|one| !open.iter().any(|who| self.is_neighbour(*one, who)));
+        // A second network explains other addresses only if the list has one for every member.
+        if !may_replace && silent.len() != open.len() && open.iter().all(|who| is_address(who)) {
+            silent.retain(|one| !self.all[*one].known_as.iter().any(|name| is_address(name)));
+        }
         silent.sort_by_key(|one| self.is_placeholder(*one));
         // The order is of no consequence if nothing else refers to these machines.
         let is_certain = may_replace

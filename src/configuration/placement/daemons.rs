@@ -128,7 +128,12 @@ impl Daemon {
 
     /// Whether the files of both cannot be parts of one configuration.
     fn excludes(&self, other: &Daemon) -> bool {
-        let is_drop_in = |one: &Daemon| one.folders.last().is_some_and(|name| name.ends_with(".d"));
+        let is_drop_in = |one: &Daemon| {
+            one.folders.last().is_some_and(|name| name.ends_with(".d"))
+                || placement(|lists| &lists.by_site, one.format.name)
+                    && self.file_name != other.file_name
+                    && !is_like_machine(&one.label)
+        };
         let is_repeated = (self.label != other.label || self.file_name == other.file_name)
             && !is_drop_in(self)
             && !is_drop_in(other)

@@ -2,6 +2,7 @@
 
 mod image;
 pub(super) mod members;
+pub(super) mod others;
 
 use super::descriptor::{Aliases, Program, Role, System};
 use super::keepalived;
@@ -92,25 +93,28 @@ fn write(draft: &mut Draft<'_>) {
     }
 }
 
+/// The machines of a balancer, if the user or Pacemaker decides them.
+fn managed_machines(draft: &mut Draft<'_>, daemon: &str, found: &[usize]) -> Option<Vec<usize>> {
+    draft.stated_members(daemon, found).or_else(|| {
+        let mut resources = draft
+            .site
+            .hosts
+            .iter()
+            .flat_map(|host| host.items("pacemaker"));
+        resources.find(|item| item.key == "primitive" && item.value.contains(daemon))?;
+        let cluster = draft.processes.iter().find(|one| one.name == "pacemaker")?;
+        Some(cluster.machines.iter().copied().collect())
+    })
+}
+
 /// The machines that run the files of these hosts.
 fn balancers(draft: &mut Draft<'_>, hosts: &[usize]) -> Vec<usize> {
     let mut machines: Vec<usize> = Vec::new();
     for host in hosts {
         machines.extend(draft.running(*host, "haproxy"));
     }
-    if let Some(stated) = draft.stated_members("haproxy", &machines) {
-        return stated;
-    }
-    let mut resources = draft
-        .site
-        .hosts
-        .iter()
-        .flat_map(|host| host.items("pacemaker"));
-    let is_managed =
-        resources.any(|item| item.key == "primitive" && item.value.contains("haproxy"));
-    let cluster = draft.processes.iter().find(|one| one.name == "pacemaker");
-    if let Some(cluster) = cluster.filter(|_| is_managed) {
-        return cluster.machines.iter().copied().collect();
+    if let Some(managed) = managed_machines(draft, "haproxy", &machines) {
+        return managed;
     }
     let host = draft.host(hosts[0]);
     if host.of("keepalived").next().is_some() {
@@ -274,10 +278,21 @@ fn pools(host: &Host) -> Vec<Pool<'_>> {
             });
         }
     }
+    if !found.iter().all(Pool::is_sample) {
+        found.retain(|pool| !pool.is_sample());
+    }
     found
 }
 
 impl<'a> Pool<'a> {
+    /// Whether it is left over from the file that Red Hat's package installs.
+    fn is_sample(&self) -> bool {
+        matches!(
+            (&*self.name, &*self.servers[0].value, self.servers.len()),
+            ("static", "127.0.0.1:4331", 1) | ("app", "127.0.0.1:5001", 4)
+        )
+    }
+
     /// An `option`, unless `no option` is nearer.
     fn option(&self, name: &str) -> Option<&'a Item> {
         for scope in &self.scopes {

@@ -9,6 +9,7 @@ mod descriptor;
 mod drbd;
 mod ensemble;
 mod entries;
+mod envoy;
 mod etcd;
 mod galera;
 mod gluster;
@@ -24,6 +25,7 @@ mod maxscale;
 mod mongodb;
 mod mysql;
 mod mysqlrouter;
+mod nginx;
 mod nomad;
 mod orchestrator;
 mod pacemaker;
@@ -82,6 +84,8 @@ const SYSTEMS: &[&System] = &[
     &proxmox::SYSTEM,
     &corosync::SYSTEM,
     &pacemaker::SYSTEM,
+    &nginx::SYSTEM,
+    &envoy::SYSTEM,
     &haproxy::SYSTEM,
     &keepalived::SYSTEM,
     &heartbeat::SYSTEM,

@@ -12,12 +12,6 @@ pub const SYSTEM: System = System {
     },
     programs: &[
         Program {
-            units: &["nginx"],
-            start: "200ms",
-            role: Role::WebServer,
-            ..Program::named("nginx")
-        },
-        Program {
             units: &["apache2", "httpd"],
             restart: "on-abort",
             start: "500ms",

@@ -3,6 +3,7 @@
 use super::descriptor::Role;
 use super::{has_role, processes, programs};
 use crate::configuration::draft::{Backend, Draft};
+use crate::configuration::machines::{is_self, port_of};
 
 /// The process of what no file tells anything about: one on each machine, whatever its ports.
 const ANYTHING: &str = "application";
@@ -59,9 +60,48 @@ fn known(draft: &Draft<'_>, name: &str, port: u16, machines: &[usize]) -> Option
         .cloned()
 }
 
+/// Another balancer that listens on this port of all these machines, with what it leads to.
+fn next_balancer(draft: &Draft<'_>, name: &str, port: u16, machines: &[usize]) -> Option<Backend> {
+    let proxy = draft.proxies.iter().find(|one| {
+        machines.iter().all(|at| one.machines.contains(at))
+            && one
+                .binds
+                .iter()
+                .any(|bind| is_self(bind) && port_of(bind) == Some(port))
+    })?;
+    let process = [Role::Balancer, Role::WebServer]
+        .into_iter()
+        .find_map(|role| {
+            draft.processes.iter().find(|one| {
+                has_role(&one.name, role)
+                    && proxy.machines.iter().all(|at| one.machines.contains(at))
+            })
+        })?;
+    let others = proxy.needs.iter().map(|needs| format!(" and {needs}"));
+    Some(Backend {
+        needs: Some(format!(
+            "any({}){}",
+            proxy.writes,
+            String::from_iter(others)
+        )),
+        ..Backend::new(
+            name,
+            port,
+            machines.to_vec(),
+            &process.name,
+            format!("{}.serving", proxy.balancer),
+        )
+    })
+}
+
 /// What answers on a port of these machines.
 pub fn behind(draft: &mut Draft<'_>, name: &str, port: u16, machines: &[usize]) -> Backend {
     let known = known(draft, name, port, machines);
+    if known.as_ref().is_none_or(|one| one.port != port)
+        && let Some(balancer) = next_balancer(draft, name, port, machines)
+    {
+        return balancer;
+    }
     let on_port = || {
         draft
             .backends

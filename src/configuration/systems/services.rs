@@ -1,7 +1,7 @@
 //! What users want: what is behind an address, behind a balancer, or simply there.
 
 use super::descriptor::Role;
-use super::{has_role, processes, storage};
+use super::{has_role, processes, programs, storage};
 use crate::configuration::draft::{Draft, Part, Proxy, Table, quoted};
 use crate::configuration::machines::{bare, free_name, is_self};
 use std::collections::BTreeSet;
@@ -33,7 +33,11 @@ pub fn write(draft: &mut Draft<'_>) {
     let proxies = std::mem::take(&mut draft.proxies);
     let mut found: Vec<Service> = Vec::new();
     let mut used = BTreeSet::new();
-    for proxy in &proxies {
+    let is_inner = |proxy: &Proxy| {
+        let serving = format!(" & {}.serving", proxy.balancer);
+        proxies.iter().any(|one| one.writes.ends_with(&serving))
+    };
+    for proxy in proxies.iter().filter(|one| !is_inner(one)) {
         let entrance = entrance(draft, proxy, &mut used);
         let needs = proxy
             .needs
@@ -111,6 +115,12 @@ pub fn write(draft: &mut Draft<'_>) {
             Some(name) if has_others && !has_role(&name, Role::Balancer) => {
                 draft.assume_about("process-behind-virtual-ip", name);
             }
+            Some(name)
+                if programs().any(|one| one.process == name && one.port.is_some())
+                    && draft.backends.is_empty() =>
+            {
+                draft.assume_about("server-behind-virtual-ip", name);
+            }
             Some(_) => {}
         }
         let up = format!("any({} & {behind}net.clients)", address.signal);
@@ -180,6 +190,10 @@ fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -
         used.insert(address.signal.clone());
         return format!("any({} & {serving})", address.signal);
     }
+    if let Some(signal) = address_of_host(draft, proxy).filter(|_| open) {
+        used.insert(signal.clone());
+        return format!("any({signal} & node.running & net.clients) and any({serving})");
+    }
     if proxy.machines.len() > 1 && !draft.addresses.is_empty() {
         let names = draft.nodes(&proxy.machines).join(", ");
         draft.assume_about("balancers-without-address", names);
@@ -187,4 +201,24 @@ fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -
         draft.assume_that("clients-find-load-balancer");
     }
     format!("any({serving})")
+}
+
+/// The virtual IP that other containers put on the host through which a balancer's containers are reached.
+fn address_of_host(draft: &mut Draft<'_>, proxy: &Proxy) -> Option<String> {
+    let site = draft.site;
+    let (mut on_host, mut exposed) = (BTreeSet::new(), BTreeSet::new());
+    for (host, service) in site.started() {
+        let machine = draft.container(service, host);
+        let shares_network = service.text("network_mode") == Some("host");
+        on_host.extend(shares_network.then_some((host, machine)));
+        if proxy.machines.contains(&machine) && (shares_network || service.get("ports").is_some()) {
+            exposed.insert(host);
+        }
+    }
+    let address = draft.addresses.iter().find(|one| {
+        on_host
+            .iter()
+            .any(|(host, machine)| exposed.contains(host) && one.machines.contains(machine))
+    });
+    address.map(|one| one.signal.clone())
 }

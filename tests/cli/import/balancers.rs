@@ -403,3 +403,115 @@ fn a_maxscale_server_may_have_an_alias_for_a_second_monitor() {
         }
     }
 }
+
+fn services(case: &Case) -> Vec<String> {
+    let scenario = case.scenario();
+    let all = scenario["service"].as_object().expect("services").values();
+    all.map(|one| one["up"].to_string()).collect()
+}
+
+#[test]
+fn the_sites_of_nginx_run_behind_the_virtual_ip() {
+    let case = Case::stored("nginx-pair");
+    assert_eq!(case.running("nginx"), ["backup", "master"]);
+    assert_eq!(case.running("application"), ["app1", "app2", "app3"]);
+    assert!(case.guesses().is_empty(), "{:?}", case.guesses());
+    let pool = &case.scenario()["protocol"]["nginx_shop"];
+    assert_eq!(pool["backup"], "{app3}");
+    assert_eq!(pool["check"]["downinter"], "20s");
+    assert_eq!(services(&case).len(), 2);
+    assert!(services(&case).iter().all(|up| up.contains("vip & nginx_")));
+    assert!(!succeeds(&["import", &case.path, "--format=json"]).contains("hunter2"));
+}
+
+#[test]
+fn envoy_has_its_endpoints_priorities_and_checks() {
+    let case = Case::stored("envoy");
+    let pool = &case.scenario()["protocol"]["envoy_shop"];
+    assert_eq!(pool["servers"], "{app1, app2}");
+    assert_eq!(pool["backup"], "{app2}");
+    assert_eq!(pool["check"]["inter"], "7s");
+    assert_eq!(case.guesses(), ["proxy-machine"]);
+    assert!(case.with(&["--members=envoy=2"]).guesses().is_empty());
+}
+
+#[test]
+fn two_tiers_of_balancers_are_one_service_without_the_samples() {
+    let pool = |address: &str, server: &str| {
+        format!("virtual_server {address} {{\n real_server {server} 80 {{\n weight 1\n }}\n}}\n")
+    };
+    let director =
+        router("") + &pool("192.0.2.9 80", "proxy") + &pool("10.10.10.2 1358", "192.168.200.2");
+    let proxy = format!("{PROXY}backend static\n server static 127.0.0.1:4331 check\n");
+    let case = Case::of(
+        "two-tiers",
+        &[
+            ("lvs/etc/keepalived.conf", director),
+            ("proxy/etc/haproxy.cfg", proxy),
+        ],
+    );
+    assert_eq!(case.running("application"), ["a", "b"]);
+    let all = services(&case);
+    assert!(
+        all.len() == 1 && all[0].contains("lvs1.pool & haproxy.serving) and any(haproxy.pool"),
+        "{all:?}"
+    );
+}
+
+#[test]
+fn a_virtual_ip_on_the_host_leads_to_published_ports() {
+    for (mode, count) in [("host", 1), ("bridge", 2)] {
+        let compose = format!(
+            "services:\n  vrrp:\n    image: keepalived\n    network_mode: {mode}\n    volumes: ['./keepalived.conf:/etc/keepalived.conf']\n  front:\n    image: haproxy\n    ports: ['80:80']\n    volumes: ['./haproxy.cfg:/etc/haproxy.cfg']\n"
+        );
+        let files = [
+            ("compose.yml", compose),
+            ("keepalived.conf", router("")),
+            ("haproxy.cfg", PROXY.to_owned()),
+        ];
+        assert_eq!(
+            services(&Case::of(&format!("vip-on-{mode}"), &files)).len(),
+            count
+        );
+    }
+}
+
+#[test]
+fn scripts_show_what_a_virtual_ip_serves() {
+    let text = format!(
+        "vrrp_script c {{\n script /opt/c.sh\n}}\n{}",
+        router("track_script { c }")
+    );
+    for (name, script, process, guess) in [
+        (
+            "setup.sh",
+            "yum install -y keepalived httpd",
+            "apache2",
+            "keepalived-serves-installed",
+        ),
+        (
+            "c.sh",
+            "CLIENT=\"psql -At\"",
+            "postgres",
+            "server-behind-virtual-ip",
+        ),
+    ] {
+        let case = Case::of(guess, &[("keepalived.conf", &*text), (name, script)]);
+        assert!(services(&case)[0].contains(&format!("vip & proc.{process}")));
+        assert!(case.guesses().contains(&guess));
+    }
+}
+
+#[test]
+fn members_with_other_addresses_are_not_the_servers_of_a_shorter_list() {
+    let mut files = Vec::from_iter((1..4).map(|n| {
+        (format!("db{n}/etc/my.cnf"), format!("[mysqld]\nwsrep_on=ON\nwsrep_node_address=10.0.0.{n}\nwsrep_cluster_address=gcomm://10.0.0.1,10.0.0.2,10.0.0.3\n"))
+    }));
+    files.push((
+        "lb/etc/haproxy.cfg".to_owned(),
+        PROXY.replace(":81", ":3306"),
+    ));
+    let case = Case::of("other-addresses", &files);
+    assert!(case.guesses().contains(&"backend-not-member"));
+    assert_eq!(case.machines().len(), 6);
+}

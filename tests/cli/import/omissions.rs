@@ -19,18 +19,18 @@ fn workload(name: &str, image: &str, replicas: usize, argument: &str) -> String 
 #[test]
 fn a_proxy_that_lists_all_members_is_their_entry() {
     let compose = etcd_with(
-        "    image: nginx\n    volumes:\n    - C:\\My files\\front.conf:/etc/nginx/nginx.conf:ro\n",
+        "    image: caddy\n    volumes:\n    - C:\\My files\\front.conf:/etc/caddy/Caddyfile:ro\n",
     );
-    let upstream = "upstream all { server a:2379; server b:2379; server c:2379; }\n";
+    let upstream = "reverse_proxy a:2379 b:2379 c:2379\n";
     let case = Case::of(
         "entry",
         &[("compose.yml", &*compose), ("front.conf", upstream)],
     );
-    assert_eq!(case.running("nginx"), ["front"]);
+    assert_eq!(case.running("caddy"), ["front"]);
     assert!(
         case.scenario()["service"]["etcd"]["up"]
             .to_string()
-            .contains("proc.nginx")
+            .contains("proc.caddy")
     );
 }
 

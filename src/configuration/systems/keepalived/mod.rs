@@ -5,6 +5,7 @@ mod image;
 mod peers;
 mod probes;
 mod scripts;
+mod served;
 mod servers;
 
 pub use peers::with_absent_peers;
@@ -20,7 +21,10 @@ use std::net::IpAddr;
 
 pub const SYSTEM: System = System {
     prepare: peers::exchange_addresses,
-    site_wide: probes::attach,
+    site_wide: |intake| {
+        served::attach(intake);
+        probes::attach(intake)
+    },
     write,
     own_names,
     instance,
@@ -142,6 +146,9 @@ fn write(draft: &mut Draft<'_>) {
         });
     }
     servers::write(draft);
+    for router in &routers {
+        served::write(draft, router.members[0].section, &router.machines);
+    }
 }
 
 /// The instances of all hosts, by the number that they have in common.

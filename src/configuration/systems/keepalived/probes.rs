@@ -93,7 +93,11 @@ fn facts(script: &Arc<Source>) -> Vec<(&'static str, String)> {
     let flags = flags.into_iter().filter(|(_, is_set)| *is_set);
     flags
         .map(|(key, _)| (key, "true".to_owned()))
-        .chain(tested(script).map(|value| (TESTED, value)))
+        .chain(
+            tested(script)
+                .or_else(|| client_in(&lines))
+                .map(|value| (TESTED, value)),
+        )
         .collect()
 }
 
@@ -114,6 +118,16 @@ fn lacks_variable(lines: &[&str]) -> bool {
         .iter()
         .any(|word| set.contains(word))
         && used.any(|name| name.contains('_') && name.chars().all(is_part) && !set.contains(name))
+}
+
+/// What a client tests that is run through a variable or inside quotes.
+fn client_in(lines: &[&str]) -> Option<String> {
+    let mut words = lines
+        .iter()
+        .flat_map(|line| line.split([' ', '/', '=', '"', '\'', '`', '(']));
+    let (_, daemon) =
+        words.find_map(|word| CLIENTS.iter().find(|(clients, _)| is_among(word, clients)))?;
+    Some((*daemon).to_owned())
 }
 
 /// The first test of a script. Only a port or a known name is kept, because scripts hold passwords.

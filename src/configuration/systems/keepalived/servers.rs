@@ -4,6 +4,7 @@
 use crate::configuration::draft::{Draft, Part, Proxy, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::dedup;
+use crate::configuration::site::Site;
 use crate::configuration::systems::pools::{self, behind};
 
 /// Instances of the model at most.
@@ -24,7 +25,7 @@ pub fn write(draft: &mut Draft<'_>) {
         .items("keepalived")
         .filter(|item| item.key == "virtual_server");
     let pools: Vec<&Item> = pools
-        .filter(|pool| pool.get("real_server").is_some())
+        .filter(|pool| pool.get("real_server").is_some() && !is_sample(site, pool))
         .collect();
     if pools.is_empty() {
         return;
@@ -42,6 +43,20 @@ pub fn write(draft: &mut Draft<'_>) {
     for pool in pools.into_iter().take(MOST) {
         write_pool(draft, pool, first, &machines);
     }
+}
+
+/// Whether it is left over from the sample file, on an address that no router holds.
+fn is_sample(site: &Site, pool: &Item) -> bool {
+    let samples = ["192.168.200.100 443", "10.10.10.2 1358", "10.10.10.3 1358"];
+    samples.contains(&pool.name.as_str())
+        && site
+            .hosts
+            .iter()
+            .any(|host| host.setting("keepalived", &["vrrp_instance"]).is_some())
+        && !pool
+            .name
+            .split(' ')
+            .any(|word| super::is_virtual(site, word))
 }
 
 fn write_pool(draft: &mut Draft<'_>, pool: &Item, host: usize, machines: &[usize]) {
@@ -145,6 +160,9 @@ fn write_pool(draft: &mut Draft<'_>, pool: &Item, host: usize, machines: &[usize
             .collect(),
         writes: format!("{name}.pool & {}", work.writes),
         reads: None,
-        needs,
+        needs: needs
+            .into_iter()
+            .chain(work.needs)
+            .reduce(|a, b| format!("{a} and {b}")),
     });
 }

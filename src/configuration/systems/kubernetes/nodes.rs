@@ -64,7 +64,10 @@ pub(super) fn instance(file: &File) -> Option<String> {
 /// The longest list of API servers that a load balancer has.
 pub(super) fn balanced<'a>(files: impl IntoIterator<Item = &'a File>) -> Vec<&'a str> {
     let server = |item: &'a Item| match item.key.as_str() {
-        "server" if port_of(&item.value) == Some(API_PORT) => Some(item.value.as_str()),
+        "server" => item
+            .words()
+            .next()
+            .filter(|one| port_of(one) == Some(API_PORT)),
         "real_server" => {
             let mut words = item.name.split([' ', ':']).chain(item.words());
             let address = words.next()?;
@@ -72,7 +75,12 @@ pub(super) fn balanced<'a>(files: impl IntoIterator<Item = &'a File>) -> Vec<&'a
         }
         _ => None,
     };
-    let sections = files.into_iter().flat_map(|file| &file.root.items);
+    let sections = files.into_iter().flat_map(|file| {
+        file.root
+            .items
+            .iter()
+            .chain(file.root.descendants("upstream"))
+    });
     let lists = sections.map(|section| Vec::from_iter(section.items.iter().filter_map(server)));
     lists.max_by_key(Vec::len).unwrap_or_default()
 }
