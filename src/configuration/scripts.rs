@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// Files that one script may write.
 const MAX_WRITTEN: usize = 200;
 /// Formats that describe a host, and so add no member to any cluster.
-pub(super) const OF_HOST: &str = "exports interfaces hosts fstab sysctl systemd";
+pub(super) const OF_HOST: &str = "exports firewall interfaces hosts fstab sysctl systemd";
 
 /// Adds what the scripts in the tree say, except those that a playbook has already assigned to hosts.
 pub(super) fn read(intake: &mut Intake<'_>, deployed: &BTreeSet<String>) {

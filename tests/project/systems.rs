@@ -24,9 +24,10 @@ const DATA_FILES: [&str; 11] = [
 const COMMON_FILES: [&str; 3] = ["cost.toml", "machines.jinja", "three-tier.template.jinja"];
 
 /// Formats of the platform that every system runs on, which shared code may know.
-const PLATFORM: [&str; 7] = [
+const PLATFORM: [&str; 8] = [
     "compose",
     "exports",
+    "firewall",
     "fstab",
     "hosts",
     "interfaces",

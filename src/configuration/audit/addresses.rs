@@ -72,3 +72,45 @@ fn mistyped(text: &str) -> Option<&str> {
         (is_private && is_wrong).then_some(host)
     })
 }
+
+/// Those of `PROTOCOL` or `PORT/PROTOCOL` that the rules of a firewall drop, from each of `peers` or,
+/// without any, from everywhere.
+pub(super) fn blocked(
+    mut traffic: Vec<String>,
+    rules: Vec<String>,
+    peers: Vec<String>,
+) -> Vec<String> {
+    const MAX_CHECKED: usize = 64;
+    traffic.truncate(MAX_CHECKED);
+    traffic.retain(|one| {
+        let first = rules
+            .iter()
+            .find(|rule| *rule != "default" && applies(rule, one, &peers));
+        first.map_or_else(
+            || rules.iter().any(|rule| rule == "default"),
+            |rule| rule.starts_with("drop"),
+        )
+    });
+    traffic
+}
+
+fn applies(rule: &str, traffic: &str, peers: &[String]) -> bool {
+    let (port, protocol) = traffic.split_once('/').unwrap_or(("", traffic));
+    let mut lists = rule.split(' ').skip(1);
+    let mut next_has = |fits: &dyn Fn(&str) -> bool| {
+        lists
+            .next()
+            .is_none_or(|list| list.is_empty() || list.split(',').any(fits))
+    };
+    let number = |text: &str| text.parse::<u16>().ok();
+    next_has(&|one| one == protocol)
+        && next_has(&|range| {
+            let (low, high) = range.split_once([':', '-']).unwrap_or((range, range));
+            (number(low)..=number(high)).contains(&number(port))
+        })
+        && next_has(&|source| {
+            let length = if source.contains('/') { "" } else { "/32" };
+            peers.is_empty()
+                || outside(peers.to_vec(), vec![format!("{source}{length}")]).len() < peers.len()
+        })
+}

@@ -166,6 +166,7 @@ fn add_rule_findings(
     environment.add_global("setup", setup.text());
     environment.add_global("variables", Value::from_iter(setup.variables.clone()));
     environment.add_global("all_text", setup.all_text());
+    environment.add_filter("blocked", addresses::blocked);
     environment.add_filter("outside", addresses::outside);
     setup.add_filter(&mut environment);
     let around = Around::of(site, rules);

@@ -9,6 +9,7 @@ pub(super) mod corosync;
 pub(super) mod drbd;
 pub(super) mod envoy;
 pub(super) mod etcd;
+pub(super) mod firewall;
 pub(super) mod galera;
 pub(super) mod gluster;
 pub(super) mod haproxy;
@@ -68,11 +69,12 @@ pub struct Format {
 }
 
 /// The first that fits is the one, so those that are sure come first.
-pub const FORMATS: [&Format; 57] = [
+pub const FORMATS: [&Format; 58] = [
     &kubeadm::FORMAT,
     &kubernetes::FORMAT,
     &pacemaker::CIB,
     &pacemaker::PCS_CONFIG,
+    &firewall::FORMAT,
     &keepalived::FORMAT,
     &redis_nodes::FORMAT,
     &gluster::FORMAT,

@@ -1,9 +1,10 @@
 //! Load balancers and virtual IPs: their scripts, stated facts and limits.
 
 use super::case::Case;
-use super::rules::case_of;
+use super::rules::{case_of, files_of};
 use crate::support::program::{folder, run, succeeds};
-use quorate::configuration::audit::Rules;
+use quorate::configuration::audit::{Rules, findings};
+use quorate::configuration::site::Site;
 
 const PROXY: &str =
     "listen web\n bind :80\n server a 192.0.2.1:81 check\n server b 192.0.2.2:81 check\n";
@@ -514,4 +515,66 @@ fn members_with_other_addresses_are_not_the_servers_of_a_shorter_list() {
     let case = Case::of("other-addresses", &files);
     assert!(case.guesses().contains(&"backend-not-member"));
     assert_eq!(case.machines().len(), 6);
+}
+
+#[test]
+fn a_firewall_is_reported_only_if_it_certainly_drops_vrrp() {
+    let iptables = |rule: &str| {
+        (
+            "iptables/rules.v4",
+            format!("*filter\n:INPUT DROP [0:0]\n-A INPUT -i lo -j ACCEPT\n{rule}\nCOMMIT\n"),
+        )
+    };
+    let nft = |rule: &str| {
+        (
+            "nftables.conf",
+            format!(
+                "table inet f {{\nchain i {{\ntype filter hook input priority 0; policy drop;\nct state established accept\n{rule}\n}}\n}}\n"
+            ),
+        )
+    };
+    let zone = |rule: &str| ("firewalld/zones/public.xml", format!("<zone>{rule}</zone>"));
+    let cases = [
+        (iptables("-A INPUT -p 113 -j ACCEPT"), true),
+        (
+            iptables("-A INPUT -j REJECT\n-A INPUT -p vrrp -j ACCEPT"),
+            true,
+        ),
+        (iptables("-A INPUT -s 192.0.3.0/24 -p 112 -j ACCEPT"), true),
+        (iptables("-A INPUT -s 192.0.2.2 -p 112 -j ACCEPT"), false),
+        (
+            iptables("-A INPUT -i eth0 -j DROP\n-A INPUT -i eth1 -j ACCEPT"),
+            false,
+        ),
+        (
+            iptables("-A INPUT -j HA\n-A INPUT -j DROP\n-A HA -p vrrp -j ACCEPT"),
+            false,
+        ),
+        (
+            nft("tcp dport { 22, 100-200 } accept comment \"vrrp\""),
+            true,
+        ),
+        (nft("ip protocol { icmp, vrrp } accept"), false),
+        (nft("include \"more.nft\""), false),
+        (zone("<service name='ssh'/>"), true),
+        (zone("<service name='own'/>"), false),
+        (
+            zone("<rule><protocol value='vrrp'/><accept/></rule>"),
+            false,
+        ),
+    ];
+    let rules = Rules::built_in().expect("rules");
+    for ((path, text), is_blocked) in cases {
+        let hosts = "192.0.2.1 a\n192.0.2.2 b\n";
+        let all = format!(
+            "=== a/etc/hosts\n{hosts}=== b/etc/hosts\n{hosts}=== a/etc/keepalived.conf\n{}=== a/etc/{path}\n{text}",
+            router("")
+        );
+        let found = findings(&Site::new(files_of("", &all)), &rules).expect("findings");
+        assert_eq!(
+            found.iter().any(|one| one.code == "Q3526"),
+            is_blocked,
+            "{text}"
+        );
+    }
 }

@@ -6,7 +6,7 @@ use quorate::configuration::site::{File, Site};
 use quorate::configuration::source::Source;
 
 /// The files of an example: `=== HOST/FILE` begins one of several.
-fn files_of(format: &str, example: &str) -> Vec<File> {
+pub(super) fn files_of(format: &str, example: &str) -> Vec<File> {
     let mut files = Vec::new();
     let text = match example.starts_with("=== ") {
         true => example.to_owned(),
