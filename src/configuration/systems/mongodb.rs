@@ -373,7 +373,14 @@ impl<'a> Set<'a> {
             .collect();
         // Members that are variables are paired in order, and lists end with the arbiter.
         self.servers.sort_by_key(|one| is_like_arbiter(draft, one));
-        let rest = ensemble::pair(draft, &mut self.members, &self.servers);
+        // The only file is that of the member on which `rs.add()` completes an odd number.
+        let is_initiator = whole.is_empty()
+            && self.members.len().is_multiple_of(2)
+            && matches!(&self.servers[..], [one] if draft.machines.is_placeholder(draft.machines.of_host(one.host)));
+        let rest = match is_initiator {
+            true => self.servers.clone(),
+            false => ensemble::pair(draft, &mut self.members, &self.servers),
+        };
         if rest.is_empty() && self.servers.len() > 1 {
             self.drop_examples(draft);
         }

@@ -229,3 +229,15 @@ fn rabbitmq_nodes_are_those_that_join() {
     );
     assert_eq!(case.running("rabbitmq"), ["server_1", "server_2"]);
 }
+
+#[test]
+fn the_member_that_adds_the_others_is_counted() {
+    let case = Case::of(
+        "mongod-initiator",
+        &[
+            ("mongod.conf", "replSet=rs\n"),
+            ("add.js", "rs.add('b')\nrs.addArb('c')\n"),
+        ],
+    );
+    assert_eq!(case.running("mongod"), ["b", "c", "server"]);
+}
