@@ -1,15 +1,16 @@
 //! MariaDB Galera.
 
 use super::descriptor::{Script, System};
+use super::maxscale::MAX_MONITORS;
 use super::mysql::members::{self, Cluster};
-use super::mysql::options::{candidates, is_set, option, port};
-use super::mysql::routed;
+use super::mysql::options::{candidates, facts, is_set, option, port};
+use super::mysql::{names, routed};
 use super::processes;
 use crate::configuration::container::Container;
 use crate::configuration::draft::{Backend, Draft, Part, Table, quoted};
 use crate::configuration::formats::galera::GARB;
 use crate::configuration::item::Item;
-use crate::configuration::site::{File, Host};
+use crate::configuration::site::{File, Host, Site};
 
 pub const SYSTEM: System = System {
     write,
@@ -36,7 +37,11 @@ fn is_member(host: &Host) -> bool {
     let is_off = option(host, "wsrep_on").is_some() && !is_set(host, "wsrep_on");
     let address = option(host, "wsrep_cluster_address");
     let provider = option(host, "wsrep_provider").filter(|item| item.value != "none");
-    !is_off && (address.is_some() || provider.is_some() || is_set(host, "wsrep_on"))
+    !is_off
+        && (address.is_some()
+            || provider.is_some()
+            || is_set(host, "wsrep_new_cluster")
+            || is_set(host, "wsrep_on"))
 }
 
 /// An arbitrator that is started by a command, or by its own image.
@@ -70,31 +75,84 @@ fn write(draft: &mut Draft<'_>) {
             }
         });
     let mut clusters = members::clusters(draft, views.collect());
-    let peers = routed::cluster(site, "mysql_galera_hostgroups", "galeramon");
-    match &mut clusters[..] {
-        [] if !peers.is_empty() => clusters.push(Cluster {
+    let mut peers = routed::cluster(site, "mysql_galera_hostgroups", "galeramon");
+    if let [one] = &mut clusters[..] {
+        one.complete(draft, peers.clone());
+    }
+    let monitored = monitored(site);
+    if clusters.is_empty() {
+        if peers.is_empty() && is_suggested(site) {
+            draft.assume_that("galera-implied");
+            peers = routed::servers(site);
+        }
+        let mut lists = Vec::from_iter(
+            monitored
+                .iter()
+                .map(|list| Vec::from_iter(list.iter().map(String::as_str))),
+        );
+        lists.extend((lists.is_empty() && !peers.is_empty()).then_some(peers));
+        let hosts = if lists.len() == 1 {
+            candidates(site)
+        } else {
+            Vec::new()
+        };
+        let views = lists.into_iter().map(|peers| Cluster {
             name: None,
-            hosts: candidates(site),
+            hosts: hosts.clone(),
             peers,
-        }),
-        [one] => one.complete(draft, peers),
-        _ => {}
+        });
+        for cluster in members::clusters(draft, views.collect()) {
+            write_cluster(draft, &cluster, &arbitrators(draft));
+        }
     }
     let units = site.hosts.iter().flat_map(|host| host.items("systemd"));
     let mut commands = units.filter_map(|section| section.text("ExecStart"));
     if site.with("garb").next().is_none() && commands.any(|command| command.contains("garbd")) {
         draft.assume_about("unread-system", "garbd");
     }
-    for (index, cluster) in clusters.iter().enumerate() {
-        let arbitrators = site
-            .with("garb")
-            .filter(|(_, host)| index == 0 && !is_member(host));
-        write_cluster(
-            draft,
-            cluster,
-            &Vec::from_iter(arbitrators.map(|(host, _)| host)),
-        );
+    for cluster in &clusters {
+        write_cluster(draft, cluster, &arbitrators(draft));
     }
+}
+
+/// The hosts of garbd. All belong to the first cluster.
+fn arbitrators(draft: &Draft<'_>) -> Vec<usize> {
+    let is_first = routed::databases(draft).is_empty();
+    let hosts = draft
+        .site
+        .with("garb")
+        .filter(|(_, host)| is_first && !is_member(host));
+    hosts.map(|(index, _)| index).collect()
+}
+
+/// The servers of each Galera monitor of MaxScale.
+fn monitored(site: &Site) -> Vec<Vec<String>> {
+    let lists = site.with("maxscale").take(1).flat_map(|(_, host)| {
+        routed::sections(host, "monitor")
+            .filter(|one| one.text("module") == Some("galeramon"))
+            .map(move |one| routed::endpoints(&routed::listed(host, one.get("servers"))))
+    });
+    lists
+        .take(MAX_MONITORS)
+        .filter(|list| !list.is_empty())
+        .collect()
+}
+
+/// Whether a proxy's pool or check script is named after Galera, and nothing else describes its servers.
+fn is_suggested(site: &Site) -> bool {
+    let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
+    let scripts = routed::rows(site, "scheduler")
+        .into_iter()
+        .filter_map(|row| row.text("filename"));
+    let mut labels = sections.map(|one| one.name.as_str()).chain(scripts);
+    labels.any(|label| names::has_word(label, "galera pxc xtradb"))
+        && routed::servers(site).len() > 1
+        && site
+            .with("mysql")
+            .chain(site.with("pacemaker"))
+            .next()
+            .is_none()
+        && facts(site, "source").next().is_none()
 }
 
 fn write_cluster(draft: &mut Draft<'_>, cluster: &Cluster<'_>, arbitrators: &[usize]) {

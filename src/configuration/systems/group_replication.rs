@@ -33,6 +33,20 @@ fn metadata_cache(site: &Site) -> Option<&Item> {
     })
 }
 
+/// Whether several servers load the plugin, and no command sets up another kind of replication.
+fn is_prepared(site: &Site) -> bool {
+    let loads = |host: &&Host| {
+        let mut options = host.items("mysql").flat_map(|group| &group.items);
+        options
+            .any(|item| item.key.starts_with("plugin") && item.value.contains("group_replication"))
+    };
+    site.hosts.iter().filter(loads).count() > 1
+        && facts(site, "source")
+            .chain(facts(site, "replica_set"))
+            .next()
+            .is_none()
+}
+
 /// The members that scripts and proxies name: the longest of their lists.
 fn named_members(site: &Site) -> Vec<&str> {
     let mut seen = BTreeSet::new();
@@ -89,7 +103,7 @@ fn write(draft: &mut Draft<'_>) {
         return draft.assume_that("group-not-started");
     }
     let is_implied = groups.is_empty();
-    if is_implied && is_set_up && routed::databases(draft).is_empty() {
+    if is_implied && (is_set_up || is_prepared(site)) && routed::databases(draft).is_empty() {
         groups.push(Cluster {
             hosts: candidates(site),
             ..Cluster::default()

@@ -31,7 +31,7 @@ const CONDITIONS: [&str; 4] = [
 ];
 
 /// The limit on the monitors that are read.
-const MAX_MONITORS: usize = 64;
+pub(super) const MAX_MONITORS: usize = 64;
 
 /// The replication that `mariadbmon` looks after.
 fn replication(draft: &mut Draft<'_>, host: usize, monitor: &Item, topology: &Topology) -> Backend {
@@ -198,14 +198,7 @@ fn databases(
     if !is_only || known.len() == peers.len() {
         hosts.retain(|host| known.contains(&draft.machines.of_host(*host)));
     }
-    let endpoint = |server: &&Item| {
-        Some(format!(
-            "{}:{}",
-            server.text("address")?,
-            server.text("port").unwrap_or("3306")
-        ))
-    };
-    let endpoints: Vec<String> = servers.iter().filter_map(endpoint).collect();
+    let endpoints = routed::endpoints(servers);
     let peers = endpoints.iter().map(String::as_str).collect();
     let (mut machines, _) = Cluster {
         name: None,

@@ -61,11 +61,11 @@ fn a_replica_of_galera_is_no_member_and_no_service() {
         "galera-follower",
         &[
             ("a/etc/my.cnf", format!("{GALERA}a,b,c").as_str()),
-            ("d/etc/my.cnf", "[mysqld]\nserver_id=9\nread_only=1"),
+            ("copy/etc/my.cnf", "[mysqld]\nserver_id=9\nread_only=1"),
         ],
     );
     assert_eq!(case.running("mariadb"), ["a", "b", "c"]);
-    assert_eq!(case.running("mysql_replica"), ["d"]);
+    assert_eq!(case.running("mysql_replica"), ["copy"]);
     assert_eq!(case.scenario()["service"].as_object().unwrap().len(), 1);
 }
 
@@ -155,4 +155,56 @@ fn the_entrypoint_of_a_custom_image_makes_members() {
 fn persisted_variables_override_option_files() {
     let case = Case::stored("mysql-persisted");
     assert_eq!(case.scenario()["protocol"]["group"]["autorejoin_tries"], 7);
+}
+
+#[test]
+fn proxies_alone_show_galera() {
+    let pool = haproxy(3306, &["a", "b", "c"]).replace("database", "galera");
+    let monitor = "[a]\ntype=server\naddress=<IP>\n[b]\ntype=server\naddress=<IP>\n[c]\ntype=server\naddress=<IP>\n\
+        [watch]\ntype=monitor\nmodule=galeramon\nservers=a,b,c";
+    for (name, text) in [("haproxy.cfg", pool.as_str()), ("maxscale.cnf", monitor)] {
+        let case = Case::of(&format!("galera-by-{name}"), &[(name, text)]);
+        assert_eq!(
+            case.scenario()["protocol"]["galera"]["on"],
+            json!(["a", "b", "c"])
+        );
+    }
+}
+
+#[test]
+fn a_plugin_or_a_list_makes_containers_members() {
+    for (name, flag) in [
+        ("group", "plugin-load=group_replication.so"),
+        ("galera", "wsrep-cluster-address=gcomm://a"),
+    ] {
+        let [b, c] = ["b", "c"].map(|one| format!("{one}: image: mysql, command: '--{flag}'"));
+        let case = compose(&format!("bare-{name}"), &[SERVERS[0], &b, &c], &[]);
+        assert_eq!(
+            case.scenario()["protocol"][name]["on"],
+            json!(["a", "b", "c"])
+        );
+    }
+}
+
+#[test]
+fn the_peer_of_a_virtual_ip_runs_the_same_daemon() {
+    let vrrp = "vrrp_instance V {\n virtual_router_id 1\n virtual_ipaddress {\n 192.0.2.9\n }\n}";
+    for (process, path, text) in [
+        (
+            "mariadb",
+            "a/etc/my.cnf",
+            "[mysqld]\nserver_id=1\nauto_increment_increment=2",
+        ),
+        (
+            "maxscale",
+            "a/etc/maxscale.cnf",
+            "[db]\ntype=server\naddress=db",
+        ),
+    ] {
+        let case = Case::of(
+            &format!("peer-of-{process}"),
+            &[(path, text), ("a/etc/keepalived.conf", vrrp)],
+        );
+        assert_eq!(case.running(process), ["a", "backup"]);
+    }
 }

@@ -5,6 +5,7 @@ use super::routed;
 use crate::configuration::draft::Draft;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_address, is_self};
+use crate::configuration::site::Host;
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::BTreeSet;
 
@@ -115,7 +116,19 @@ impl<'a> Cluster<'a> {
             .iter()
             .all(|host| contained(draft.host(*host)).is_some());
         let is_complete = self.is_in_containers(draft);
-        if !is_complete {
+        if is_complete {
+            // A listed container may get all its options from its image.
+            let is_bare =
+                |host: &Host| contained(host).is_some() && host.of("mysql").next().is_none();
+            let listed = peers.iter().filter_map(|who| draft.machines.find(who));
+            machines.extend(listed.filter(|one| {
+                draft
+                    .machines
+                    .get(*one)
+                    .host
+                    .is_some_and(|host| is_bare(draft.host(host)))
+            }));
+        } else {
             draft.machines.meet_all(&peers, &self.hosts);
             machines.extend(draft.instances_at(&peers, self.hosts.first().copied().unwrap_or(0)));
         }

@@ -64,12 +64,16 @@ pub fn candidates(site: &Site) -> Vec<usize> {
         host.of("mysql")
             .all(|file| file.root.place.source.installed_path() != file.path())
     };
+    // Files that no container mounts may already stand for these containers.
+    let has_loose = site
+        .hosts
+        .iter()
+        .any(|host| contained(host).is_none() && is_server(host) && !is_written(host));
     let fits = |host: &Host| match contained(host) {
         Some(_) => {
             is_server(host)
                 || !is_enough
-                || names::is_replica(&host.name)
-                || names::is_primary(&host.name)
+                || !has_loose && (names::is_replica(&host.name) || names::is_primary(&host.name))
         }
         None => is_server(host) && !(containers > 1 && is_written(host)),
     };

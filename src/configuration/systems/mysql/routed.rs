@@ -66,6 +66,22 @@ pub fn addresses<'a>(servers: impl IntoIterator<Item = &'a Item>) -> Vec<&'a str
     all
 }
 
+/// `ADDRESS:PORT` of each server of MaxScale, or its name where several have the same blank to fill in.
+pub fn endpoints(servers: &[&Item]) -> Vec<String> {
+    let endpoint = |server: &&Item| {
+        let address = server.text("address")?;
+        let is_blank = !is_host(address) || address.to_lowercase().ends_with(".x");
+        let alike = servers.iter().filter(|one| {
+            one.text("address") == Some(address) && one.text("port") == server.text("port")
+        });
+        Some(match is_blank && alike.count() > 1 {
+            true => server.name.clone(),
+            false => format!("{address}:{}", server.text("port").unwrap_or("3306")),
+        })
+    };
+    servers.iter().filter_map(endpoint).collect()
+}
+
 /// The addresses in ProxySQL's writer host group: the one that a table names, or else the lowest.
 pub fn writers(site: &Site) -> Vec<&str> {
     let group = |server: &&Item| {

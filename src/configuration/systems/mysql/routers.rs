@@ -5,6 +5,7 @@ use crate::configuration::draft::{Backend, Draft, Proxy};
 use crate::configuration::formats::compose;
 use crate::configuration::machines::{dedup, is_self};
 use crate::configuration::syntax::tokens::is_host;
+use crate::configuration::systems::keepalived;
 use crate::data::import;
 
 /// A router and its ports for clients.
@@ -61,6 +62,13 @@ impl Router {
             } else if machines.is_empty() {
                 machines.push(draft.machines.meet(name, 0));
             }
+        }
+        if let [host] = hosts[..]
+            && machines.len() == 1
+            && site.hosts[host].of("keepalived").next().is_some()
+        {
+            machines = keepalived::with_absent_peers(draft, host, machines);
+            is_doubtful |= machines.len() > 1;
         }
         dedup(&mut machines);
         let machines = members::settled(draft, name, name, (machines, is_doubtful));

@@ -4,6 +4,7 @@ use super::options::{contained, is_set, option, port};
 use super::topology::{self, Topology, has, is_read_only};
 use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::site::{Host, Site};
+use crate::configuration::systems::keepalived;
 
 /// Whether the option files are those of one server that Pacemaker moves between its nodes.
 fn is_resource(site: &Site) -> bool {
@@ -33,8 +34,22 @@ pub fn write(draft: &mut Draft<'_>) {
     if is_resource(draft.site) {
         return;
     }
-    for topology in topology::find(draft, false) {
+    for mut topology in topology::find(draft, false) {
+        add_partner(draft, &mut topology);
         offer(draft, topology);
+    }
+}
+
+/// The other holders of its virtual IP are the partners of a lone server that replicates.
+fn add_partner(draft: &mut Draft<'_>, topology: &mut Topology) {
+    if let [only] = topology.machines[..]
+        && topology.is_incomplete
+        && let Some(host) = draft.machines.get(only).host
+        && draft.host(host).of("keepalived").next().is_some()
+    {
+        topology.machines = keepalived::with_absent_peers(draft, host, vec![only]);
+        topology.primaries = topology.machines.len();
+        topology.is_guessed = topology.primaries > 1;
     }
 }
 
