@@ -142,15 +142,23 @@ pub(super) fn read_documents(intake: &mut Intake<'_>) {
         );
         files.retain_mut(|file| {
             file.problems.clear();
-            let keys: BTreeSet<&String> = file.root.items.iter().map(|item| &item.key).collect();
             let others = intake
                 .files
                 .iter()
                 .filter(|one| one.format.name == file.format.name);
-            !keys.is_empty()
-                && !others
+            let known = BTreeSet::from_iter(
+                others
                     .flat_map(|one| &one.root.items)
-                    .any(|item| keys.contains(&item.key))
+                    .map(|item| item.key.as_str()),
+            );
+            // Scripts often form the cluster and leave its resources to the reader.
+            if file.root.get("primitive").is_some() && !known.contains("primitive") {
+                file.root
+                    .items
+                    .retain(|item| !known.contains(item.key.as_str()));
+            }
+            let items = &file.root.items;
+            !items.is_empty() && items.iter().all(|item| !known.contains(item.key.as_str()))
         });
         if !files.is_empty() {
             intake.assume_about("commands-in-document", label(path));
@@ -201,7 +209,7 @@ pub(super) fn code_blocks(document: &str) -> String {
     code
 }
 
-/// A line that calls a cluster's command-line tool, without its prompt or list marker.
+/// A line that calls a cluster's command-line tool, without its prompt or list marker. Not a sentence.
 fn cluster_command(line: &str) -> Option<&str> {
     let command = line.trim_start_matches(['#', '$', '>', '-', '*', '`', ' ']);
     let command = command.trim_end().trim_end_matches('`');
@@ -209,6 +217,7 @@ fn cluster_command(line: &str) -> Option<&str> {
     let subjects = "cluster resource property constraint stonith quorum configure volume";
     (is_among(words.next()?, "pcs crm gluster")
         && is_among(words.next()?, subjects)
+        && !words.any(|word| is_among(word, "the is will command to and"))
         && !command.contains('`'))
     .then_some(command)
 }

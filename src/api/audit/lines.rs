@@ -64,7 +64,10 @@ fn in_files(site: &Site, tables: &[String]) -> Option<Place> {
     let container = |table: &String| {
         let name = table.strip_prefix("node.")?;
         let mut services = site.started().map(|(_, one)| one);
-        services.find(|one| one.name.replace('-', "_") == name)
+        let named = used.iter().find(|(path, _)| path == table);
+        services
+            .find(|one| one.name.replace('-', "_") == name)
+            .or(named.map(|(_, item)| *item))
     };
     let item = (tables.iter().find_map(container))
         .or_else(|| tables.iter().find_map(of_service))

@@ -44,6 +44,8 @@ fn is(looks: &Looks<'_>) -> bool {
             "connection",
             "floating",
         ])
+        || looks.directive(&["common"])
+            && looks.directive(&["handlers", "startup", "disk", "syncer"])
         || looks.text.contains("drbd.d/") && looks.directive(&["include"])
 }
 

@@ -46,9 +46,19 @@ pub fn machines(draft: &mut Draft<'_>, named: &[&str]) -> Vec<usize> {
         .into_iter()
         .find(|hosts| !hosts.is_empty())
         .unwrap_or_default();
+    // Notes may set up several clusters.
+    let ambiguous = site
+        .files()
+        .filter(|file| file.root.all("nodelist").count() > 1);
+    let ambiguous = BTreeSet::from_iter(ambiguous.map(|file| file.path()));
     let list = said(draft)
         .filter(|item| item.is("nodelist"))
-        .max_by_key(|list| list.items.len());
+        .max_by_key(|list| {
+            (
+                !ambiguous.contains(list.place.source.path.as_str()),
+                list.items.len(),
+            )
+        });
     let names = list.map(members).filter(|names| !names.is_empty());
     let names = names.unwrap_or_else(|| named.to_vec());
     let is_listed = !names.is_empty() && names.iter().all(|name| !name.contains(['$', '`']));
@@ -123,16 +133,11 @@ fn complete(draft: &mut Draft<'_>, found: &mut Vec<usize>) {
 fn note_other_clusters(draft: &mut Draft<'_>, found: &[usize]) {
     let differ = |format: &str| {
         let files = draft.site.files().filter(|file| file.format.name == format);
-        let lists = files.map(|file| {
-            let nodes = file.root.all("node").map(|node| node.name.as_str());
-            BTreeSet::from_iter(
-                file.root
-                    .all("nodelist")
-                    .flat_map(members)
-                    .chain(nodes)
-                    .map(bare),
-            )
+        let lists = files.flat_map(|file| {
+            let nodes = Vec::from_iter(file.root.all("node").map(|node| node.name.as_str()));
+            file.root.all("nodelist").map(members).chain([nodes])
         });
+        let lists = lists.map(|names| BTreeSet::from_iter(names.into_iter().map(bare)));
         BTreeSet::from_iter(lists.filter(|list| !list.is_empty())).len() > 1
     };
     if differ("corosync") || differ("pacemaker") {

@@ -6,7 +6,7 @@ use crate::configuration::draft::Draft;
 use crate::configuration::formats::plain::FSTAB;
 use crate::configuration::intake::{is_in_etc, label};
 use crate::configuration::item::Item;
-use crate::configuration::machines::{bare, is_self};
+use crate::configuration::machines::{bare, is_address, is_self};
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::shape::{Shape, is_among};
@@ -78,8 +78,14 @@ pub fn nfs_server(draft: &mut Draft<'_>, setting: &Item) -> Option<String> {
         );
         return None;
     }
+    let is_unknown = is_address(name) && draft.machines.find(name).is_none();
     let machine = draft.machines.meet(name, 0);
-    setting.used("process.nfs.on");
+    let node = draft.machines.get(machine).name.clone();
+    setting.used(format!("node.{node}"));
+    if is_unknown {
+        draft.assume_about("nfs-address", node);
+        draft.mark_guessed(machine, "nfs");
+    }
     draft.role(machine, "nfs", "server");
     draft.withdraw_unread("NFS server");
     draft.assume_that("nfs-server");

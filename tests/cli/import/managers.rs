@@ -441,3 +441,57 @@ fn mounts_of_a_playbook_add_servers_and_clients() {
         "{web}"
     );
 }
+
+#[test]
+fn a_readme_completes_a_script_but_does_not_replace_its_nodes() {
+    let readme = "pcs cluster setup c x y\npcs resource create web lsb:web\npcs resource create is the command\n";
+    let case = Case::of(
+        "managers-completed",
+        &[
+            ("setup.sh", "pcs cluster setup c a b\n"),
+            ("README.md", readme),
+        ],
+    );
+    assert_eq!(case.running("pacemaker"), ["a", "b"]);
+    assert!(!case.text().contains("resource.is"));
+    assert!(
+        script("two", "pcs cluster setup d x y")
+            .guesses()
+            .contains(&"corosync-several")
+    );
+}
+
+#[test]
+fn heartbeat_moves_a_database_with_its_disk() {
+    let case = Case::of(
+        "managers-moved",
+        &[
+            ("ha.cf", "deadtime 10\nnode a b\n"),
+            ("haresources", "a 10.0.0.9 drbddisk::r mysql\n"),
+            ("my.cnf", "[mysqld]\ndatadir=/data\n"),
+            (
+                "r.res",
+                "resource r {\n on a { node-id 0; }\n on b { node-id 1; }\n}\n",
+            ),
+            (
+                "common.conf",
+                "common {\n disk { fencing resource-only; }\n}\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("mariadb"), ["a", "b"]);
+    assert!(condition(&case, "address_floating").contains("r.writable & proc.mariadb & net"));
+    assert!(case.text().contains("resource-only"));
+}
+
+#[test]
+fn an_nfs_server_is_reported_at_its_mount() {
+    let case = script("nfs", "mount 10.0.0.5:/www /www");
+    assert!(case.guesses().contains(&"nfs-address"));
+    assert!(
+        single_points(&case)
+            .iter()
+            .any(|one| one.contains("setup.sh:4"))
+    );
+    assert_eq!(case.with(&["--address=a=10.0.0.5"]).running("nfs"), ["a"]);
+}

@@ -6,16 +6,21 @@ use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::site::{Host, Site};
 use crate::configuration::systems::keepalived;
 
-/// Whether the option files are those of one server that Pacemaker moves between its nodes.
+const UNITS: [&str; 3] = ["mysql", "mysqld", "mariadb"];
+
+/// Whether the option files are those of one server that a cluster manager moves between its nodes.
 fn is_resource(site: &Site) -> bool {
     let items = || site.hosts.iter().flat_map(|host| host.items("pacemaker"));
     let resource = items().find(|item| {
         let agent = item.value.rsplit(':').next().unwrap_or_default();
-        item.key == "primitive"
-            && ["mysql", "mysqld", "mariadb"].contains(&agent.trim_end_matches(".service"))
+        item.key == "primitive" && UNITS.contains(&agent.trim_end_matches(".service"))
     });
     let mut clones = items().filter(|item| item.key == "clone" || item.key == "ms");
-    resource.is_some_and(|one| !clones.any(|clone| clone.words().any(|id| id == one.name)))
+    let groups = site.hosts.iter().flat_map(|host| host.items("heartbeat"));
+    let mut moved = groups.flat_map(|group| group.all("resource"));
+    (resource.is_some_and(|one| !clones.any(|clone| clone.words().any(|id| id == one.name)))
+        || site.with("drbd").next().is_some()
+            && moved.any(|one| UNITS.contains(&one.value.as_str())))
         && !site.hosts.iter().any(is_read_only)
         && ["mysql-setup", "proxysql"]
             .iter()

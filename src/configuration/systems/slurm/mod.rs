@@ -190,7 +190,23 @@ fn write_compute(draft: &mut Draft<'_>, protocol: &mut Protocol, name: &str, nod
         quoted(&draft.set(nodes)),
         "NodeName",
     );
-    draft.person(&format!("any({name}.down & proc.slurmd)"), name, "resume");
+    // The response time of an on-call operator would turn every rolling reboot into an outage.
+    let mut operator = Table::new("operator.resume");
+    operator
+        .put(
+            "when",
+            quoted(&format!("any({name}.down & proc.slurmd)")),
+            "",
+        )
+        .put(
+            "notices",
+            quoted("1min"),
+            "assumed: by whoever rebooted or repaired the node",
+        )
+        .put("acts", quoted("1min"), "assumed")
+        .put("protocol", quoted(name), "")
+        .put("action", quoted("resume"), "");
+    draft.add(Part::People, operator);
     draft.assume_that("slurm-jobs");
 }
 

@@ -34,7 +34,6 @@ impl Cluster<'_> {
         let (mut nodes, mut is_cut) = (Vec::new(), false);
         let lines = self.all("NodeName").filter(|line| defines_nodes(line));
         for line in lines.take(ensemble::MAX_MEMBERS) {
-            line.used("protocol.slurm.compute.on");
             let names = hosts_of_slurm(&line.name).unwrap_or_default();
             let room = MAX_COMPUTE - nodes.len();
             is_cut |= names.is_empty() || names.len() > room;
@@ -42,6 +41,13 @@ impl Cluster<'_> {
             for name in names.iter().take(room) {
                 nodes.push(self.machine(draft, if is_local { "" } else { name }));
             }
+            match nodes
+                .last()
+                .filter(|one| names.len() == 1 && **one != self.primary)
+            {
+                Some(only) => line.used(format!("node.{}", draft.machines.get(*only).name)),
+                None => line.used("protocol.slurm.compute"),
+            };
             dedup(&mut nodes);
         }
         if let Some(stated) = draft.stated_members("slurmd", &nodes) {
@@ -119,13 +125,19 @@ impl Cluster<'_> {
             let each = Vec::from_iter(hosts.map(|item| database(draft, item)));
             up = format!("{up} and ({})", each.join(" or "));
         }
+        for item in site
+            .hosts
+            .iter()
+            .filter_map(|host| host.setting("slurmdbd", &["DbdHost"]))
+        {
+            item.used("process.slurmdbd");
+        }
         draft.assume_that("slurm-accounting");
         draft.services.push(("accounting".to_owned(), up));
     }
 
     /// An unknown address may be that of the controller, if slurm.conf gives it none.
     fn accountant(&self, draft: &mut Draft<'_>, host: &Item) -> usize {
-        host.used("service.accounting.on");
         let has_address = self.all("ControlAddr").next().is_some()
             || self.all("SlurmctldHost").any(|one| one.value.contains('('));
         if is_address(&host.value) && draft.machines.find(&host.value).is_none() && !has_address {
@@ -133,7 +145,13 @@ impl Cluster<'_> {
             draft.mark_guessed(self.primary, "slurmdbd");
             draft.machines.call(self.primary, &host.value);
         }
-        self.machine(draft, &host.value)
+        let machine = self.machine(draft, &host.value);
+        host.used(if machine == self.primary {
+            "process.slurmdbd"
+        } else {
+            "service.accounting.on"
+        });
+        machine
     }
 }
 
