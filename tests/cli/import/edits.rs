@@ -3,7 +3,7 @@
 use super::case::Case;
 use serde_json::json;
 
-const ROUTER: &str = "vrrp_instance web {\n state BACKUP\n interface eth0\n virtual_router_id 7\n priority 100\n advert_int 1\n virtual_ipaddress {\n  192.0.2.100\n }\n}\n";
+const ROUTER: &str = "vrrp_instance web {\n state BACKUP\n interface eth0\n virtual_router_id 7\n priority 100\n advert_int 7\n virtual_ipaddress {\n  192.0.2.100\n }\n}\n";
 
 fn container(name: &str, script: &str) -> Case {
     let compose = "services:\n  ash:\n    image: alpine\n    command: /start.sh\n    environment: {N: 4, AUTH_PASSWORD: hunter2}\n    volumes: [./start.sh:/start.sh, ./keepalived.conf:/k/keepalived.conf]\n";
@@ -29,27 +29,27 @@ fn each_container_fills_in_a_template_with_its_own_variables() {
 #[test]
 fn an_edit_is_applied_or_is_a_guess() {
     let sed =
-        |value: &str| format!("sed -i \"s/advert_int 1/advert_int {value}/\" /k/keepalived.conf");
+        |value: &str| format!("sed -i \"s/advert_int 7/advert_int {value}/\" /k/keepalived.conf");
     for (name, script, interval, is_guess) in [
         ("known", sed("$N"), "4s", false),
         (
             "skipped",
             format!("if [ $N = 5 ]; then {}; fi", sed("2")),
-            "1s",
+            "7s",
             false,
         ),
-        ("unknown-value", sed("$(cat n)"), "1s", true),
-        ("secret", sed("$AUTH_PASSWORD"), "1s", true),
+        ("unknown-value", sed("$(cat n)"), "7s", true),
+        ("secret", sed("$AUTH_PASSWORD"), "7s", true),
         (
             "unknown-condition",
             format!("[ -f x ] && {}", sed("2")),
-            "1s",
+            "7s",
             true,
         ),
         (
             "unsupported",
             "sed -i '1,3d' /k/keepalived.conf".to_owned(),
-            "1s",
+            "7s",
             true,
         ),
     ] {
@@ -76,26 +76,26 @@ fn edits_that_multiply_a_file_stop_with_a_guess() {
 
 #[test]
 fn a_script_of_no_known_host_does_not_change_a_setting() {
-    let script = "sed -i 's/advert_int 1/advert_int 9/' /etc/keepalived/keepalived.conf\n";
+    let script = "sed -i 's/advert_int 7/advert_int 9/' /etc/keepalived/keepalived.conf\n";
     let case = Case::of(
         "edits-loose",
         &[("keepalived.conf", ROUTER), ("slow.sh", script)],
     );
     assert_eq!(
         case.scenario()["protocol"]["keepalived"]["advert_int"],
-        "1s"
+        "7s"
     );
     assert!(case.guesses().contains(&"file-edited"));
 }
 
 #[test]
 fn samples_are_read_only_without_real_files() {
-    let slow = ROUTER.replace("advert_int 1", "advert_int 9");
+    let slow = ROUTER.replace("advert_int 7", "advert_int 9");
     let files = [
         ("keepalived.conf.example", slow.as_str()),
         ("keepalived.conf", ROUTER),
     ];
-    for (count, interval) in [(1, "9s"), (2, "1s")] {
+    for (count, interval) in [(1, "9s"), (2, "7s")] {
         let case = Case::of(&format!("samples-{count}"), &files[..count]);
         assert_eq!(
             case.scenario()["protocol"]["keepalived"]["advert_int"],
