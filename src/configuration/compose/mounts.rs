@@ -278,8 +278,10 @@ impl<'a> Mounts<'a> {
                 }
             }
             if is_wanted
-                && (is_script || files.is_empty())
                 && let Some(source) = self.text(entry.path)
+                && (is_script
+                    || files.is_empty()
+                    || source.shape() == Shape::Script && source.text.starts_with("#!"))
             {
                 match read_at(&entry.target, &source, container).filter(|_| !is_script) {
                     Some(file) => files.push(file),

@@ -45,6 +45,9 @@ pub const TOPICS: Format = Format {
     times: &[],
 };
 
+/// What a script sets with `sed` in the server.properties of the distribution.
+pub const EDITS: Format = Format::derived("kafka-edits", "edits of Kafka's settings");
+
 /// The settings of a broker that a topic overrides, as far as they are modelled.
 pub const TOPIC_SETTINGS: [&str; 2] = ["min.insync.replicas", "unclean.leader.election.enable"];
 

@@ -38,12 +38,7 @@ impl Daemon {
                 .iter()
                 .filter(|file| file.format.name == self.format.name),
         );
-        let is_loose = |file: &&File| {
-            let host = &file.root.place.source.host;
-            intake.tree.hosts.get(file.path()) == Some(host)
-                && !intake.hints.named_hosts.contains(host)
-                && !is_in_etc(file.path())
-        };
+        let is_loose = |file: &&File| intake.is_unassigned(file) && !is_in_etc(file.path());
         let has_containers = intake.files.iter().any(|file| file.root.is_in_container);
         (!has_containers && own.len() <= MAX_MEMBERS && own.iter().all(is_loose)).then_some(own)
     }

@@ -323,10 +323,7 @@ fn take_edited(intake: &mut Intake<'_>, machines: &mut BTreeMap<String, Provisio
 
 /// Whether it is a daemon's file, and nothing has decided its host yet.
 fn is_open(intake: &Intake<'_>, file: &File) -> bool {
-    let host = &file.root.place.source.host;
-    intake.tree.hosts.get(file.path()) == Some(host)
-        && !intake.hints.named_hosts.contains(host)
-        && !file.root.is_in_container
+    intake.is_unassigned(file)
         && file.format.name != "compose"
         && !placement(|lists| &lists.auxiliary, file.format.name)
 }

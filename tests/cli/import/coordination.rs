@@ -143,3 +143,34 @@ fn vault_replicates_with_the_peers_that_it_joins() {
         json!(["v1", "v2", "v3"])
     );
 }
+
+#[test]
+fn machines_that_edit_the_stock_file_are_brokers() {
+    let machines =
+        thrice("c.vm.define 'n#' do |n|\nn.vm.provision 'shell', path: 'k.sh', args: '#'\nend\n");
+    let script = "sed -i \"s/broker.id=0/broker.id=$1/\" server.properties\n\
+        sed -i 's|^zookeeper.connect=.*|zookeeper.connect=n1:2181|' server.properties\n";
+    let files =
+        format!("=== Vagrantfile\nVagrant.configure(2) do |c|\n{machines}end\n=== k.sh\n{script}");
+    let case = case_of("kafka-sed", &files);
+    assert_eq!(case.running("kafka"), ["n1", "n2", "n3"]);
+    assert_eq!(case.running("zookeeper"), ["n1"]);
+}
+
+#[test]
+fn brokers_with_a_local_zookeeper_share_its_machine() {
+    let files = thrice("=== b#/server.properties\nbroker.id=#\nzookeeper.connect=localhost:2181\n");
+    let case = case_of("kafka-same-port", &files);
+    assert!(case.guesses().contains(&"kafka-one-machine"));
+    assert_eq!(
+        case.scenario()["component"][0]["nodes"],
+        json!(case.machines())
+    );
+}
+
+#[test]
+fn an_entrypoint_needs_no_extension() {
+    let files = "=== compose.yml\nservices:\n  a: {image: debian, command: /start, volumes: ['./start:/start']}\n\
+        === start\n#!/bin/sh\nexec consul agent -server -bootstrap\n";
+    assert_eq!(case_of("consul-entrypoint", files).running("consul"), ["a"]);
+}

@@ -2,16 +2,19 @@
 
 use super::{NAME, addresses, id};
 use crate::configuration::draft::Draft;
+use crate::configuration::formats::kafka::{EDITS, FORMAT};
 use crate::configuration::intake::{Intake, Tree, is_in_etc, label};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{dedup, is_distinctive, is_self, port_of};
 use crate::configuration::site::File;
 use crate::configuration::systems::ensemble::{self, Instance, endpoint, entries, is_literal};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The brokers that clients list, where these are more than have files.
 const LISTED: &str = "x-brokers";
 
 pub fn refine(intake: &mut Intake<'_>) {
+    add_edited(intake);
     let mut own = intake
         .files
         .iter()
@@ -34,6 +37,37 @@ pub fn refine(intake: &mut Intake<'_>) {
     {
         own[0].root.items.push(list);
     }
+}
+
+/// Where no broker has a file, each machine whose scripts set an id in that of the distribution is one.
+fn add_edited(intake: &mut Intake<'_>) {
+    let mut edits = Vec::from_iter(
+        intake
+            .files
+            .extract_if(.., |file| file.format.name == EDITS.name),
+    );
+    let has_files = intake.files.iter().any(|file| file.format.name == NAME);
+    edits.retain(|file| !has_files && !intake.is_unassigned(file) && !file.root.is_in_container);
+    let mut by_host: BTreeMap<String, Vec<Item>> = BTreeMap::new();
+    for file in edits {
+        by_host
+            .entry(file.root.place.source.host.clone())
+            .or_default()
+            .extend(file.root.items);
+    }
+    let mut scripts = BTreeSet::new();
+    for items in by_host.into_values() {
+        if let Some(id) = items
+            .iter()
+            .find(|item| item.is("broker.id") || item.is("node.id"))
+        {
+            scripts.insert(label(&id.place.source.path));
+            intake
+                .files
+                .push(File::derived(&FORMAT, &id.place.clone(), items));
+        }
+    }
+    intake.assume_about_all("kafka-edits", scripts);
 }
 
 /// Removes the stock file of a broker that has an edited one, and further copies of the file of the
@@ -143,6 +177,22 @@ pub fn likely_brokers(
         .iter()
         .find(|one| one.writes == writes)?
         .machines;
+    if let [server] = servers[..]
+        && is_anonymous
+        && found.len() > 1
+        && draft.inside.is_empty()
+        && cluster.iter().all(|one| {
+            one.get("zookeeper.connect")
+                .is_some_and(|list| is_self(&list.value))
+        })
+    {
+        draft.assume_that("kafka-one-machine");
+        return Some(
+            (1..=found.len())
+                .map(|number| draft.instance_on(server, &number.to_string()))
+                .collect(),
+        );
+    }
     // Machines with such names run ZooKeeper alone.
     let is_dedicated = entries(cluster[0].text("zookeeper.connect"))
         .any(|one| is_self(one) || one.contains("zk") || one.contains("zoo"));

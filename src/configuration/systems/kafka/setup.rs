@@ -1,10 +1,11 @@
 //! Brokers and topics in the variables and commands of containers, and in scripts.
 
 use crate::configuration::container::Container;
-use crate::configuration::formats::kafka::{FORMAT, TOPIC_SETTINGS, TOPICS};
+use crate::configuration::formats::kafka::{EDITS, FORMAT, TOPIC_SETTINGS, TOPICS};
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::Source;
+use crate::configuration::syntax::shape::{Shape, is_among};
 use crate::configuration::systems::ensemble::{entries, is_literal};
 use crate::configuration::systems::launch;
 use std::sync::Arc;
@@ -99,7 +100,42 @@ fn broker(container: &Container) -> Option<File> {
 }
 
 pub fn from_script(script: &Arc<Source>) -> Vec<File> {
-    launch::setup_file(&TOPICS, created(&launch::script_commands(script, &TOOL)))
+    let mut files = launch::setup_file(&TOPICS, created(&launch::script_commands(script, &TOOL)));
+    if script.shape() == Shape::Script && !script.name().contains("Dockerfile") {
+        let commands = launch::script_commands(script, &["server.properties"]);
+        let edits = commands
+            .iter()
+            .filter(|words| words.first().is_some_and(|word| word.value == "sed"));
+        files.extend(launch::setup_file(
+            &EDITS,
+            edits.flatten().filter_map(replacement).collect(),
+        ));
+    }
+    files
+}
+
+/// The setting that `s/.../KEY=VALUE/` writes.
+fn replacement(word: &Item) -> Option<Item> {
+    let separator = word
+        .value
+        .strip_prefix('s')?
+        .chars()
+        .next()
+        .filter(char::is_ascii_punctuation)?;
+    let masked = word.value.replace("\\/", "\n");
+    let line = masked
+        .split(separator)
+        .nth(2)?
+        .replace('\n', "/")
+        .replace('\\', "");
+    let (key, value) = line
+        .split_once('=')
+        .filter(|(key, _)| is_among(key, SETTINGS))?;
+    Some(Item::at(
+        key,
+        value,
+        &word.place.source.unquoted(word.place.line()),
+    ))
 }
 
 /// The topics of `kafka-topics --create`.
