@@ -54,6 +54,15 @@ impl Generated {
         self.origins.extend(lines.split('\n').map(|_| origin));
     }
 
+    /// A copy with another text for each line, which `edit` gets with its index.
+    pub fn map_lines(&self, edit: impl Fn(usize, &str) -> String) -> Generated {
+        let mut copy = Generated::new(&self.target, self.is_partial);
+        for (index, (line, origin)) in self.text.lines().zip(&self.origins).enumerate() {
+            copy.push(&edit(index, line), *origin);
+        }
+        copy
+    }
+
     /// The file on `host`, whose places point into the script or template at `path`.
     pub fn into_source(mut self, host: &str, path: &str) -> Arc<Source> {
         let mut source = Source::new(host, path, std::mem::take(&mut self.text));

@@ -204,7 +204,7 @@ fn replace(text: String, from: String, to: String) -> Result<String, Error> {
     }
 }
 
-fn compiled(pattern: &str) -> Result<Regex, Error> {
+pub fn compiled(pattern: &str) -> Result<Regex, Error> {
     let regex = RegexBuilder::new(pattern).size_limit(MAX_BYTES).build();
     regex.map_err(|_| unsupported())
 }

@@ -3,6 +3,7 @@
 mod assumed;
 mod filters;
 mod inventory;
+mod lines;
 mod plays;
 mod runs;
 mod scope;
@@ -119,6 +120,7 @@ pub(super) fn deploy(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Deployment {
         .files
         .retain(|file| !deployment.paths.contains(file.path()) && !file.path().contains("_vars/"));
     add_files(intake, plays, &hosts);
+    remove_unused_templates(intake, &deployment.paths);
     assign_by_group(intake, &project, &hosts, &deployment);
     add_addresses(intake, &source, &project.inventory, &hosts);
     if project.inventory.is_truncated || project.spend(0).is_none() {
@@ -301,6 +303,25 @@ fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) {
     });
     let names = of_daemons.map(|source| label(&source.path)).collect();
     intake.assume_about_all("unread-template", names);
+}
+
+/// Templates for other versions of a deployed daemon describe no further machine.
+fn remove_unused_templates(intake: &mut Intake<'_>, deployed: &BTreeSet<String>) {
+    let used = intake
+        .files
+        .iter()
+        .filter(|file| deployed.contains(file.path()));
+    let used = BTreeSet::from_iter(used.map(|file| file.format.name));
+    let unused = intake.files.extract_if(.., |file| {
+        file.path().contains("/templates/")
+            && !deployed.contains(file.path())
+            && used.contains(file.format.name)
+    });
+    let names = unused
+        .filter(|file| !is_among(file.format.name, scripts::OF_HOST))
+        .map(|file| label(file.path()))
+        .collect();
+    intake.assume_about_all("versions-left-out", names);
 }
 
 /// Gives the only file of a daemon to all hosts of the group that is named after its folder or the daemon.

@@ -2,6 +2,7 @@
 
 use super::data::{self, Variables};
 use super::filters::UNKNOWN;
+use super::lines;
 use super::runs::Runs;
 use super::scope::{Known, Project, STEP, Scope};
 use crate::configuration::intake::{Tree, folder, joined};
@@ -493,7 +494,23 @@ impl<'a> Plays<'a> {
         let mut content = Generated::new(&target, false);
         let known = match inline {
             Some(text) => scope.render_into(text, line_of(text, &source), &mut content),
-            None if is_template => scope.render_into(&source.text, 1, &mut content),
+            None if is_template => {
+                let find = |name: &str| {
+                    Some(
+                        self.find(
+                            Position {
+                                source: &source,
+                                ..at
+                            },
+                            "templates",
+                            name,
+                        )?
+                        .text
+                        .clone(),
+                    )
+                };
+                scope.render_with(&source.text, 1, &mut content, &find)
+            }
             None => {
                 source
                     .text
@@ -527,8 +544,8 @@ impl<'a> Plays<'a> {
         Some(())
     }
 
-    /// Lines that are put into a file of a package stand for that file. An edit of a deployed file is not
-    /// applied, and makes it uncertain.
+    /// Lines that are put into a file of a package stand for that file. An edit of a deployed file that
+    /// cannot be applied makes it uncertain.
     fn edit(&mut self, arguments: &Value, scope: &Scope, at: Position<'_>) -> Option<Known> {
         let key = (scope.host, destination(arguments, scope)?);
         if let Some(file) = self
@@ -536,7 +553,12 @@ impl<'a> Plays<'a> {
             .get_mut(&key)
             .filter(|file| file.origin != at.source.path)
         {
-            file.content.is_partial = true;
+            self.project
+                .spend(STEP * STEP + file.content.text().len())?;
+            match lines::edited(&file.content, arguments, scope) {
+                Some(content) => file.content = content,
+                None => file.content.is_partial = true,
+            }
             return None;
         }
         let text = ["line", "block", "replace"]

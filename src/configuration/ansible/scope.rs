@@ -22,8 +22,8 @@ pub const STEP: usize = 64;
 /// Surrounds the number of a line of a template in its output.
 const MARK: char = '\u{1e}';
 
-/// Last words of variables that an inventory usually sets for each host, whatever their default.
-const OF_HOST: &str = "id myid priority role ip address addr master primary";
+/// Words at the end of variables that an inventory usually sets for each host, whatever their default.
+const OF_HOST: &str = "id myid priority role ip address addr node master primary";
 /// Counts as a missing variable once a statement has failed.
 const FAILED: &str = "failed_statement";
 /// The lines of one template that may fail to evaluate.
@@ -147,7 +147,8 @@ impl Scope {
         let groups = self.project.groups_of[self.host]
             .iter()
             .map(|group| &inventory.groups[group].variables);
-        let has_default = !inventory.is_assumed || !is_among(name.rsplit('_').next()?, OF_HOST);
+        let has_default =
+            !inventory.is_assumed || !name.rsplit('_').take(2).any(|word| is_among(word, OF_HOST));
         let mut layers = (self.overrides.iter().rev().map(|layer| &**layer))
             .chain([&inventory.hosts[self.host].variables])
             .chain(groups)
@@ -203,6 +204,8 @@ impl Scope {
                 .iter()
                 .filter(|name| *name != "all")
                 .collect(),
+            Err("vars") => Value::from_object(self.clone()),
+            Ok("interfaces") => Value::from_iter(["$INTERFACE"; 3]),
             Err("hostvars") => Value::from_object(Hosts(self.clone())),
             // Paths are looked for below both.
             Err("role_path" | "playbook_dir") => ".".into(),
@@ -339,7 +342,41 @@ impl Scope {
 
     /// Renders a template that begins in line `first` of its file.
     pub fn render_into(&self, template: &str, first: usize, file: &mut Generated) -> Option<Known> {
-        let (output, known) = self.render(&numbered(template, first))?;
+        self.render_with(template, first, file, &|_| None)
+    }
+
+    /// A template with the text of those that it includes on lines of their own.
+    fn inlined(
+        &self,
+        template: &str,
+        find: &dyn Fn(&str) -> Option<String>,
+        depth: usize,
+    ) -> String {
+        let included = |line: &str| {
+            let tag = line
+                .trim()
+                .strip_prefix("{%")?
+                .strip_suffix("%}")?
+                .trim_matches(['-', ' ']);
+            let name =
+                self.evaluate(tag.strip_prefix("include ").filter(|_| depth < MAX_DEPTH)?)?;
+            Some(self.inlined(&find(name.as_str()?)?, find, depth + 1))
+        };
+        template
+            .lines()
+            .map(|line| included(line).unwrap_or_else(|| format!("{line}\n")))
+            .collect()
+    }
+
+    /// As [`Scope::render_into`]; `find` gives the text of an included template.
+    pub fn render_with(
+        &self,
+        template: &str,
+        first: usize,
+        file: &mut Generated,
+        find: &dyn Fn(&str) -> Option<String>,
+    ) -> Option<Known> {
+        let (output, known) = self.render(&self.inlined(&numbered(template, first), find, 0))?;
         let mut number = first;
         for line in output.lines() {
             number = line

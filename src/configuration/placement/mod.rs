@@ -73,7 +73,18 @@ pub(super) fn assign(intake: &mut Intake<'_>, declared: &Declared) {
         host: is_kept(&one.files[0]).then(|| one.name.clone()),
         ..Daemon::of(one, index, common)
     };
-    let parts = open.iter().enumerate().map(part).collect();
+    let mut parts = Vec::from_iter(open.iter().enumerate().map(part));
+    for (part, one) in parts.iter_mut().zip(&open) {
+        // Drop-in files that are installed on one machine configure one daemon.
+        let is_drop_in = one.files[0]
+            .root
+            .place
+            .source
+            .installed_path()
+            .contains(".d/");
+        part.instance
+            .take_if(|_| is_drop_in && declared.hosts.contains(&one.name));
+    }
     let owners = owners(intake, declared, &open, parts);
     let size = |(index, hosts): (&usize, &BTreeSet<String>)| {
         open[*index].files[0].root.place.source.text.len() * hosts.len().saturating_sub(1)

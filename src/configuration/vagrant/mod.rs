@@ -211,6 +211,7 @@ pub(super) fn assign(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Option<(Decl
     let mut machines = vagrant.provision(intake.tree).unwrap_or_default();
     let mut written = take_written(intake, &machines);
     written.extend(take_edited(intake, &mut machines));
+    written.extend(of_packages(intake, &machines, &written));
     if !vagrant.is_present
         || written.is_empty() && !intake.files.iter().any(|file| is_open(intake, file))
     {
@@ -319,6 +320,41 @@ fn take_edited(intake: &mut Intake<'_>, machines: &mut BTreeMap<String, Provisio
         all.extend(files);
     }
     all
+}
+
+/// The edited files of packages, for daemons of which there is no other file.
+fn of_packages(
+    intake: &Intake<'_>,
+    machines: &BTreeMap<String, Provisioned>,
+    written: &[File],
+) -> Vec<File> {
+    let known = BTreeSet::from_iter(
+        intake
+            .files
+            .iter()
+            .chain(written)
+            .map(|file| file.format.name),
+    );
+    let (mut files, mut formats) = (Vec::new(), BTreeMap::new());
+    let sources = Vec::from_iter(machines.iter().flat_map(|(host, done)| {
+        done.settings
+            .iter()
+            .map(|((script, _), text)| text.clone().into_source(host, script))
+    }));
+    // One script's edits may be too few to recognise the file.
+    for source in &sources {
+        formats.extend(File::read(source).map(|file| (source.installed_path(), file.format)));
+    }
+    formats.retain(|_, format| {
+        !known.contains(format.name) && !is_among(format.name, scripts::OF_HOST)
+    });
+    for source in &sources {
+        files.extend(formats.get(source.installed_path()).map(|format| File {
+            problems: Vec::new(),
+            ..File::read_as(format, source)
+        }));
+    }
+    files
 }
 
 /// Whether it is a daemon's file, and nothing has decided its host yet.

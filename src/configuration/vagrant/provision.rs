@@ -4,11 +4,12 @@ use super::project::Provisioner;
 use super::ruby::{UNKNOWN, printed};
 use crate::configuration::edits::{Edited, Editor};
 use crate::configuration::intake::{Tree, folder, joined};
-use crate::configuration::source::{Generated, Source};
+use crate::configuration::source::{Generated, Place, Source};
+use crate::configuration::syntax::sed::{Call, Edit};
 use crate::configuration::syntax::shape::{Shape, is_among};
 use crate::configuration::syntax::{data, redirects, shell};
 use serde_json::Value;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 /// The limit on the bytes of scripts and their commands, summed over all machines.
@@ -16,6 +17,8 @@ pub const MAX_BYTES: usize = 16 << 20;
 /// Scripts that run scripts.
 const MAX_DEPTH: usize = 4;
 const HARMLESS: &str = "[ [[ test grep echo exit return sleep mkdir rm chmod chown apt apt-get yum dnf wget curl service systemctl";
+/// What each command of `sed` counts as, because its pattern is compiled.
+const EDIT_BYTES: usize = 4 << 10;
 const OWN_NAME: [&str; 4] = [
     "$(hostname)",
     "`hostname`",
@@ -34,6 +37,8 @@ pub struct Provisioned {
     pub undecided: BTreeSet<String>,
     /// The files that they change.
     pub edited: Edited,
+    /// The settings that `sed` puts into other files, by script and target.
+    pub settings: BTreeMap<(String, String), Generated>,
 }
 
 pub struct Machine<'a> {
@@ -67,7 +72,9 @@ fn is_harmless(words: &[String]) -> bool {
     words
         .first()
         .is_none_or(|program| is_among(program, HARMLESS))
-        && !words.iter().any(|word| word.starts_with('>'))
+        && !words
+            .iter()
+            .any(|word| word.starts_with('>') && !word.starts_with(">&"))
 }
 
 impl Machine<'_> {
@@ -151,15 +158,44 @@ impl Machine<'_> {
             .flat_map(|(words, _)| words)
             .map(|word| word.text.len() + size_of_val(word))
             .sum::<usize>();
-        self.done.scripts.push(script);
+        self.done.scripts.push(Arc::clone(&script));
         for (command, is_intended) in commands {
+            let start = command.first().map_or(0, |word| word.span.start);
             let words = Vec::from_iter(command.into_iter().map(|word| word.text));
             if is_intended {
                 self.follow(&words, depth);
+                self.note_settings(&words, &Place::new(&script, start..start));
             } else if !is_harmless(&words) {
                 self.done.undecided.insert(path.to_owned());
             }
         }
+    }
+
+    /// Notes the whole settings that a `sed -i` writes, which are all that is known of a package's file.
+    fn note_settings(&mut self, words: &[String], place: &Place) -> Option<()> {
+        let words = Vec::from_iter(words.iter().map(String::as_str));
+        let call = Call::of(words.strip_prefix(&["sed"])?);
+        let target = *call.inputs.first().filter(|_| call.is_in_place)?;
+        for expression in &call.expressions {
+            *self.bytes += EDIT_BYTES * expression.split([';', '\n']).count();
+            (*self.bytes <= MAX_BYTES).then_some(())?;
+            let lines = Edit::all(expression, call.is_extended)?
+                .into_iter()
+                .map(|edit| edit.replacement);
+            for line in lines.filter(|line| {
+                line.starts_with(char::is_alphabetic)
+                    && line.contains(['=', ' '])
+                    && !line.contains('$')
+            }) {
+                let file = self
+                    .done
+                    .settings
+                    .entry((place.source.path.clone(), target.to_owned()));
+                file.or_insert_with(|| Generated::new(target, true))
+                    .push(&line, place.line());
+            }
+        }
+        Some(())
     }
 
     /// Notes the files that a command names, and follows the script that it runs.

@@ -312,3 +312,19 @@ fn a_role_without_an_inventory_gets_typical_groups() {
     );
     assert!(case.guesses().contains(&"inventory-assumed"));
 }
+
+#[test]
+fn a_template_is_included_and_edited_and_an_unused_one_adds_no_machine() {
+    let play = "- hosts: lb\n  tasks:\n  - template: src=vip.j2 dest=/etc/keepalived.conf\n  - replace: {path: /etc/keepalived.conf, regexp: RANK, replace: '7{{ inventory_hostname[-1] }}'}\n";
+    let case = Case::of(
+        "ansible-edits",
+        &[
+            ("inventory.yml", INVENTORY),
+            ("site.yml", play),
+            ("templates/vip.j2", "{% include 'part.j2' %}\n"),
+            ("templates/part.j2", &router("{{ 'RANK' }}")),
+            ("templates/keepalived.conf", &router("5")),
+        ],
+    );
+    assert_eq!(settings(&case, "priority"), ["vip.j2:1=71", "vip.j2:1=72"]);
+}

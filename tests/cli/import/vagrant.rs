@@ -116,5 +116,27 @@ fn each_of_several_vagrantfiles_edits_its_own_copy() {
             ("keepalived.conf", super::recognition::router("RANK")),
         ],
     );
-    assert!(case.text().contains("ash = 7, elm = 8"), "{}", case.text());
+    assert!(case.text().contains("elm = 8, ash = 7"), "{}", case.text());
+}
+
+#[test]
+fn edits_of_packages_and_drop_in_files_give_one_daemon_on_each_machine() {
+    for (process, script) in [
+        (
+            "zookeeper",
+            "sed -i 's,^dataDir.*,dataDir=/zk,;s/^clientPort.*/clientPort=2181/;s/^.server.1.*/server.1=db1:2888:3888/;s/^.server.2.*/server.2=db2:2888:3888/' /etc/zoo.cfg",
+        ),
+        (
+            "mariadb",
+            "printf '[mysqld]\\nserver-id=#{i}' > /etc/my.cnf.d/a.cnf\nprintf '[mysqld]\\nwsrep_on=ON\\nwsrep_node_name=db#{i}\\nwsrep_cluster_address=gcomm://db1,db2' > /etc/my.cnf.d/b.cnf",
+        ),
+    ] {
+        let text = format!(
+            "Vagrant.configure('2') do |c|\n(1..2).each do |i|\nc.vm.define \"db#{{i}}\" do |m|\nm.vm.provision 'shell', inline: <<-S\n{script}\nS\nend\nend\nend\n"
+        );
+        assert_eq!(
+            Case::of(&format!("vagrant-{process}"), &[("Vagrantfile", text)]).running(process),
+            ["db1", "db2"]
+        );
+    }
 }

@@ -9,6 +9,8 @@ use crate::configuration::syntax::shape::{Shape, is_among};
 use std::sync::Arc;
 
 const MAX_NODES: usize = 32;
+/// The bytes of all instructions, which are searched for each workload.
+const MAX_BYTES: usize = 1 << 20;
 /// The lines of one command.
 const MAX_LINES: usize = 40;
 const CONTROL: &str = "master kmaster control controlplane controller cp";
@@ -19,7 +21,13 @@ pub(super) fn instructions(intake: &Intake<'_>) -> Vec<Arc<Source>> {
     let all = intake.tree.sources().filter(|(source, shape)| {
         matches!(shape, Shape::Document | Shape::Script) && !is_in_etc(&source.path)
     });
-    all.map(|(source, _)| source).collect()
+    let mut bytes = 0;
+    all.map(|(source, _)| source)
+        .take_while(|source| {
+            bytes += source.text.len();
+            bytes <= MAX_BYTES
+        })
+        .collect()
 }
 
 fn node(name: &str, is_control: bool, is_worker: bool, place: &Place) -> Item {
@@ -66,6 +74,7 @@ fn created(command: &str) -> Option<(usize, usize)> {
             Some((control, count("--nodes -n", 1)?.saturating_sub(control)))
         }
         ["kind", "create", "cluster", ..]
+        | ["https://get.k3s.io", "|", "sh", "-"]
         | ["microk8s", "install" | "start", ..]
         | ["snap", "install", "microk8s", ..] => Some((1, 0)),
         ["k3d", "cluster", "create", ..] if !has("-c") => {
@@ -84,9 +93,15 @@ fn created(command: &str) -> Option<(usize, usize)> {
 /// The nodes of each command in a text that creates a cluster, unless others are added later.
 fn of_commands(source: &Arc<Source>) -> Vec<Vec<Item>> {
     let lines = Vec::from_iter(source.text.lines().map(str::trim));
-    let grows = ["add-node", "node add", "node create"]
-        .iter()
-        .any(|one| source.text.contains(one));
+    let grows = [
+        "add-node",
+        "node add",
+        "node create",
+        "K3S_URL",
+        "K3S_TOKEN",
+    ]
+    .iter()
+    .any(|one| source.text.contains(one));
     let starts = (0..lines.len()).filter(|at| !grows && !lines[*at].starts_with('#'));
     let clusters = starts.filter_map(|at| {
         let rest = &lines[at..lines.len().min(at + MAX_LINES)];
