@@ -486,7 +486,10 @@ fn heartbeat_moves_a_database_with_its_disk() {
 
 #[test]
 fn an_nfs_server_is_reported_at_its_mount() {
-    let case = script("nfs", "mount 10.0.0.5:/www /www");
+    let case = script(
+        "nfs",
+        "mount 10.0.0.5:/www /www\npcs property set stonith-enabled=false",
+    );
     assert!(case.guesses().contains(&"nfs-address"));
     assert!(
         single_points(&case)

@@ -95,7 +95,7 @@ fn templates_in_a_copied_folder_show_the_daemon() {
 }
 
 #[test]
-fn gluster_clients_that_are_left_out_are_named() {
+fn gluster_clients_are_machines_without_a_brick() {
     let mount = "a:/v /mnt glusterfs _netdev 0 0\n";
     let files = [
         (
@@ -105,9 +105,7 @@ fn gluster_clients_that_are_left_out_are_named() {
         ("a/etc/fstab", mount),
         ("desk/etc/fstab", mount),
     ];
-    assert!(
-        Case::of("mounting-clients", &files)
-            .text()
-            .contains("Gluster clients (desk)")
-    );
+    let case = Case::of("mounting-clients", &files);
+    assert_eq!(case.running("glusterfs"), ["desk"]);
+    assert_eq!(case.running("glusterfsd"), ["a", "b"]);
 }
