@@ -475,3 +475,24 @@ fn a_status_table_gives_a_template_its_servers_and_witness() {
     assert_eq!(case.running("postgres"), ["a", "b"]);
     assert_eq!(case.running("repmgrd"), ["a", "b", "c"]);
 }
+
+#[test]
+fn haproxy_leads_through_pgpool() {
+    let pgpool = "backend_hostname0 = 'a'\nbackend_hostname1 = 'b'\n";
+    let case = Case::of(
+        "balanced-pgpool",
+        &[
+            ("p1/etc/pgpool.conf", pgpool),
+            ("p2/etc/pgpool.conf", pgpool),
+            (
+                "lb/etc/haproxy.cfg",
+                "defaults\n  mode tcp\nlisten db\n  bind :5000\n  option pgsql-check\n  server p1 p1:9999 check\n  server p2 p2:9999 check\n",
+            ),
+        ],
+    );
+    let up = case.scenario()["service"]["db"]["up"].to_string();
+    assert!(
+        up.contains("pgpool.serving") && up.contains("postgresql.writable"),
+        "{up}"
+    );
+}

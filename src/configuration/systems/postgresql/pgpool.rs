@@ -5,7 +5,7 @@ use crate::configuration::draft::{Address, Backend, Draft, Part, Protocol, Proxy
 use crate::configuration::formats::postgresql::PGPOOL;
 use crate::configuration::item::Item;
 use crate::configuration::site::{File, Host};
-use crate::configuration::systems::descriptor::{Program, System};
+use crate::configuration::systems::descriptor::{Program, Role, System};
 use crate::configuration::systems::pools::behind;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,6 +16,7 @@ pub const SYSTEM: System = System {
     programs: &[Program {
         units: &["pgpool", "pgpool2"],
         start: "1s",
+        role: Role::Balancer,
         ..Program::named("pgpool")
     }],
     ..System::named("pgpool")
@@ -24,7 +25,8 @@ pub const SYSTEM: System = System {
 /// Numbered settings, such as `backend_hostname0`, are read up to this number.
 const MAX_NUMBER: usize = 128;
 /// Settings with their variables and defaults in Bitnami's image.
-const BITNAMI: [(&str, &str, &str); 4] = [
+const BITNAMI: [(&str, &str, &str); 5] = [
+    ("port", "PGPOOL_PORT_NUMBER", "5432"),
     ("health_check_period", "PGPOOL_HEALTH_CHECK_PERIOD", "30"),
     ("health_check_timeout", "PGPOOL_HEALTH_CHECK_TIMEOUT", "10"),
     (
@@ -177,7 +179,14 @@ fn write(draft: &mut Draft<'_>) {
         let needs = has_watchdog
             .then(|| write_watchdog(draft, host, &machines))
             .flatten();
+        let port = setting(host, "port").map_or("9999", |item| &item.value);
+        let mut binds = vec![format!("*:{port}")];
+        // A pool with PostgreSQL's health check counts as one on its usual port.
+        if !machines.iter().any(|one| all.contains(one)) {
+            binds.push("*:5432".to_owned());
+        }
         draft.proxies.push(Proxy {
+            binds,
             needs,
             ..Proxy::router(name, machines, work)
         });
