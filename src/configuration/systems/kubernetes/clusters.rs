@@ -310,7 +310,8 @@ fn is_cluster(group: &mut [Workload<'_>], doubts: &mut Doubts) -> bool {
         && !only.facts.has("joined_by_hand")
     {
         only.facts.note("not_joined", true);
-        return false;
+        // The audit still checks the settings of what was meant as a cluster.
+        return only.facts.word("kind") == "StatefulSet";
     }
     let is_meant = count(group, "replica") > 0
         || group

@@ -59,6 +59,10 @@ fn choose<'a>(facts: &[&'a Item], doubts: &mut Doubts) -> (Vec<&'a Item>, Vec<&'
         )
     });
     for one in all {
+        let one = one
+            .get("workload")
+            .filter(|pods| pods.has("not_joined"))
+            .unwrap_or(one);
         match one.key.as_str() {
             _ if one.has("add_on") => doubts.assume_about("kubernetes-add-ons", &one.name),
             "cluster" if clusters.len() < MAX_CLUSTERS && width(one) <= MAX_MEMBERS => {
