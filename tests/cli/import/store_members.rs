@@ -241,3 +241,15 @@ fn the_member_that_adds_the_others_is_counted() {
     );
     assert_eq!(case.running("mongod"), ["b", "c", "server"]);
 }
+
+#[test]
+fn one_container_runs_several_redis_servers() {
+    let script = "redis-server &\nredis-server --port 6380 --slaveof localhost 6379 &\nredis-server --port 6381 --slaveof localhost 6379\n";
+    let case = compose(
+        "redis-in-one",
+        &["r: image: redis, command: /up.sh, volumes: ['./up.sh:/up.sh']"],
+        &[("up.sh", script)],
+    );
+    assert_eq!(case.running("redis_server"), ["r_6379", "r_6380", "r_6381"]);
+    assert!(case.text().contains("proc.redis_server & {r_6379}"));
+}

@@ -1,13 +1,21 @@
 //! The settings of a Redis or Valkey container: its flags, the lines that its command or entrypoint
 //! writes to a file, and the variables of Bitnami's images.
 
-use super::{script, twemproxy};
+use super::{instances, script, twemproxy};
 use crate::configuration::container::{Container, words_of};
 use crate::configuration::formats::redis::{CONTAINER, OWN, REDIS, SENTINEL, SETUP};
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::file_name;
 use crate::configuration::syntax::tokens::{self, Token};
+use std::collections::BTreeSet;
+
+pub const PROGRAMS: [&str; 4] = [
+    "redis-server",
+    "valkey-server",
+    "redis-sentinel",
+    "valkey-sentinel",
+];
 
 /// The settings that the model or an audit rule needs, besides those that begin with `PREFIXES`.
 const SETTINGS: [&str; 16] = [
@@ -178,8 +186,38 @@ fn daemons(container: &Container) -> Vec<File> {
     let runs = files
         .iter()
         .map(|file| Item::at("runs", file.format.name, &container.place));
-    files.push(container.file(&CONTAINER, runs.collect()));
+    files.push(container.file(&CONTAINER, runs.chain(starts(&tokens)).collect()));
     files
+}
+
+/// A `start` with the flags of each instance, if three or more are started on different ports.
+fn starts(tokens: &[Token]) -> Vec<Item> {
+    let start = |command: &[Token]| {
+        let at = command
+            .iter()
+            .position(|token| PROGRAMS.contains(&file_name(&token.text)))?;
+        let (words, place) = (&command[at..], &command[at].place);
+        let is_sentinel = words.iter().any(|token| token.text.ends_with("-sentinel"));
+        let (format, port) = if is_sentinel {
+            (SENTINEL.name, "26379")
+        } else {
+            (REDIS.name, "6379")
+        };
+        // These override the container's file, which has the flags of all instances.
+        let mut items = vec![
+            Item::at("port", port, place),
+            Item::at("replicaof", "no one", place),
+        ];
+        items.extend(server_settings(words));
+        Some(Item::at("start", format, place).with(items))
+    };
+    let all = Vec::from_iter(tokens.split(Token::is_mark).filter_map(start));
+    let ports = BTreeSet::from_iter(all.iter().filter_map(instances::port));
+    if all.len() > 2 && ports.len() == all.len() {
+        all
+    } else {
+        Vec::new()
+    }
 }
 
 /// The words up to the next mark or flag.

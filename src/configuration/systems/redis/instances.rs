@@ -98,7 +98,14 @@ pub fn read<'a>(draft: &mut Draft<'a>, format: &'a str, default_port: u16) -> Ve
         }
         let roots: Vec<&Item> = host.of(format).map(|file| &file.root).collect();
         let has_one_port = roots.iter().filter_map(|root| port(root)).count() < 2;
+        let starts = host
+            .items(CONTAINER.name)
+            .filter(|item| item.is("start") && item.value == format);
+        let started = Vec::from_iter(
+            starts.map(|start| Vec::from_iter(roots.first().copied().into_iter().chain([start]))),
+        );
         let groups = match is_container && has_one_port {
+            _ if !started.is_empty() => started,
             true => vec![roots],
             false => roots.into_iter().map(|root| vec![root]).collect(),
         };

@@ -1,6 +1,6 @@
 //! How scripts start servers and Sentinels, and which of their files are templates.
 
-use super::container::server_settings;
+use super::container::{PROGRAMS, server_settings};
 use crate::configuration::formats::redis::{REDIS, SENTINEL};
 use crate::configuration::intake::{Intake, folder};
 use crate::configuration::item::Item;
@@ -10,12 +10,7 @@ use crate::configuration::systems::loose::Daemon;
 
 const SERVER: Daemon = Daemon {
     format: &REDIS,
-    programs: &[
-        "redis-server",
-        "valkey-server",
-        "redis-sentinel",
-        "valkey-sentinel",
-    ],
+    programs: &PROGRAMS,
     default_port: "6379",
     options: |words| options(words, false),
     is_spare,
