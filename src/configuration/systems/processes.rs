@@ -31,8 +31,11 @@ pub fn of_program(draft: &mut Draft<'_>, program: &str, machines: &[usize]) -> S
     };
     // Two programs may share the name of a unit.
     let runs = |process: &&str| draft.processes.iter().any(|one| one.name == *process);
+    let own_units = programs()
+        .find(|one| one.process == name)
+        .map_or(&[][..], |one| one.units);
     let running = programs()
-        .filter(|one| one.units.contains(&name))
+        .filter(|one| one.units.contains(&name) || own_units.contains(&one.process))
         .map(|one| one.process)
         .find(runs);
     let name = running.or(named(name)).map_or(own, str::to_owned);

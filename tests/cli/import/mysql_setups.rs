@@ -208,3 +208,32 @@ fn the_peer_of_a_virtual_ip_runs_the_same_daemon() {
         assert_eq!(case.running(process), ["a", "backup"]);
     }
 }
+
+#[test]
+fn the_port_of_another_container_names_no_source() {
+    let script = "mysql -e \"CHANGE MASTER TO MASTER_HOST='relay', MASTER_PORT=3308\"";
+    let case = compose(
+        "foreign-port",
+        &[SERVERS[0], SERVERS[1], "relay: image: debian"],
+        &[("setup.sh", script)],
+    );
+    assert!(case.guesses().contains(&"mysql-roles"));
+}
+
+#[test]
+fn a_check_script_adds_no_second_server() {
+    let vrrp = "vrrp_script db {\n script /etc/check_mysql.sh\n}\nvrrp_instance V {\n virtual_router_id 1\n\
+        virtual_ipaddress {\n 192.0.2.9\n }\n track_script {\n db\n }\n}";
+    let case = Case::of(
+        "checked-mysql",
+        &[
+            ("a/etc/my.cnf", "[mysqld]\ngtid_mode=ON"),
+            ("a/etc/keepalived.conf", vrrp),
+        ],
+    );
+    assert!(
+        case.text().contains("track_script.ok = \"proc.mysql\""),
+        "{}",
+        case.text()
+    );
+}

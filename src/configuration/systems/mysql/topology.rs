@@ -48,7 +48,9 @@ fn links(draft: &Draft<'_>, servers: &[usize]) -> Vec<Link> {
             .filter(|one| !is_self(who) && servers.contains(one))
     };
     let links = facts(draft.site, "source").take(MAX_PEERS).map(|item| {
-        let by_port = |key: &str| {
+        let by_port = |who: &str, key: &str| {
+            // An unknown address may be that of the containers' host.
+            let who = draft.machines.find(who).map_or("localhost", |_| who);
             let port = item
                 .text(key)?
                 .parse()
@@ -56,14 +58,15 @@ fn links(draft: &Draft<'_>, servers: &[usize]) -> Vec<Link> {
                 .filter(|port| *port != routed::PORT)?;
             draft
                 .machines
-                .behind_port("localhost", port)
+                .behind_port(who, port)
                 .filter(|one| servers.contains(one))
         };
-        let source = find(&item.used("protocol.database.on").value).or_else(|| by_port("port"));
+        let source =
+            find(&item.used("protocol.database.on").value).or_else(|| by_port(&item.value, "port"));
         let replica = item
             .all("on")
             .find_map(|on| find(&on.value))
-            .or_else(|| by_port("on_port"));
+            .or_else(|| by_port(item.text("on").unwrap_or("localhost"), "on_port"));
         Link {
             replica: replica.filter(|_| replica != source),
             source,
