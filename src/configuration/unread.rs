@@ -83,6 +83,9 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
                 let key = match shape {
                     _ if sign.formats.is_empty() => "unread-no-reader",
                     Shape::Template => "unread-template",
+                    Shape::Lines if import::placement(|lists| &lists.by_site, &sign.formats) => {
+                        "unread-upstream"
+                    }
                     _ => "unread-system",
                 };
                 evidence

@@ -121,7 +121,19 @@ impl<'a> Mounts<'a> {
     /// by its end, if only one file fits best.
     fn locate(&self, item: &Item, from: &str) -> Option<String> {
         if !from.starts_with(['/', '~', '$']) {
-            return from.contains(['.', '/']).then(|| path_in(item, from));
+            let path = from.contains(['.', '/']).then(|| path_in(item, from))?;
+            // The file systems of Windows and macOS ignore case.
+            let alike = self
+                .by_name
+                .get(file_name(from))
+                .into_iter()
+                .flatten()
+                .filter(|one| one.eq_ignore_ascii_case(&path));
+            return Some(
+                alike
+                    .max_by_key(|one| **one == path)
+                    .map_or(path.clone(), |one| (*one).to_owned()),
+            );
         }
         let own = folder(&item.place.source.path);
         let fit = |path: &str| {
@@ -292,6 +304,10 @@ impl<'a> Mounts<'a> {
                 let system = import::system_in(&[file.format.name]);
                 // One image or folder may serve several daemons, of which the command starts one.
                 let is_foreign = container.is_other_than(file.format.name)
+                    && !(rank > 1
+                        && container
+                            .programs()
+                            .any(|one| import::lists(|lists| &lists.companions, one)))
                     && !import::lists(|lists| &lists.companions, file.format.name)
                     && (import::system_in(&[&program]).is_some() || !entry.is_single);
                 let is_meant = words_of(&description)

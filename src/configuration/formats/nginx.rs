@@ -55,8 +55,14 @@ fn items(statements: &[Statement], source: &Arc<Source>) -> Vec<Item> {
         let (key, rest) = (statement.word(0), statement.rest(1, source));
         let new = |value| Item::new(key, value, source, statement.span());
         match &statement.block {
-            Some(block) if key == "upstream" => new("").named(rest).with(items(block, source)),
-            Some(block) if is_among(key, CONTEXTS) => new(rest).with(items(block, source)),
+            Some(block) if key == "upstream" => {
+                // Findings about the scenario point here, and the line may go on with any directive.
+                let place = source.unquoted(new("").place.line());
+                Item::at(key, "", &place)
+                    .named(rest)
+                    .with(items(block, source))
+            }
+            Some(block) if is_among(key, CONTEXTS) => new("").with(items(block, source)),
             _ => new(rest),
         }
     };

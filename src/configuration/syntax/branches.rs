@@ -117,7 +117,7 @@ fn is_known(word: &str) -> bool {
 fn is_comparison(test: &[&str]) -> bool {
     let has = |words: &[&str]| test.iter().any(|word| words.contains(word));
     test.is_empty()
-        || has(&["=", "==", "!=", "=~", "-eq", "-ne", "-gt", "hostname"]) && !has(&["$?"])
+        || has(&["=", "==", "!=", "=~", "-eq", "-ne", "-gt", "hostname"]) && !has(&["$?", "$#"])
 }
 
 fn holds(test: &[&str]) -> Option<bool> {

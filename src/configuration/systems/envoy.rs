@@ -74,9 +74,7 @@ fn endpoints(cluster: &Item) -> Vec<Server<'_>> {
 
 fn write_checks(protocol: &mut Protocol, cluster: &Upstream<'_>) {
     let section = cluster.section;
-    protocol
-        .put("retries", "0", "")
-        .time("timeout.connect", section.get("connect_timeout"));
+    protocol.time("timeout.connect", section.get("connect_timeout"));
     let check = section.get("health_checks");
     if check.is_none_or(|one| one.get("tcp_health_check").is_some()) {
         protocol.put("check.layer", quoted("tcp"), "");

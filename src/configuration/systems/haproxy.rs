@@ -1,5 +1,6 @@
 //! HAProxy: an instance of the model for each set of servers that is looked at in the same way.
 
+mod generated;
 mod image;
 pub(super) mod members;
 pub(super) mod others;
@@ -88,8 +89,13 @@ fn write(draft: &mut Draft<'_>) {
             None => groups.push((names, vec![place])),
         }
     }
-    for (_, hosts) in groups.into_iter().filter(|(names, _)| !names.is_empty()) {
-        write_balancers(draft, &hosts);
+    let is_alone = groups.len() == 1;
+    for (names, hosts) in groups {
+        if !names.is_empty() {
+            write_balancers(draft, &hosts);
+        } else if is_alone {
+            generated::write(draft, &hosts);
+        }
     }
 }
 
@@ -142,10 +148,12 @@ fn balancers(draft: &mut Draft<'_>, hosts: &[usize]) -> Vec<usize> {
         }
     } else if let [only] = machines[..]
         && draft.machines.is_placeholder(only)
-        && !pools(host)
+        && pools(host)
             .iter()
             .flat_map(|pool| &pool.servers)
-            .all(|server| is_self(&server.value))
+            .map(|server| is_self(&server.value))
+            .min()
+            != Some(true)
     {
         draft.assume_that("haproxy-machine");
         draft.mark_guessed(only, "haproxy");
@@ -187,7 +195,10 @@ fn write_balancers(draft: &mut Draft<'_>, hosts: &[usize]) {
             break;
         }
         let name = same.clone().unwrap_or_else(|| {
-            let is_first = draft.proxies.is_empty();
+            let is_first = !draft
+                .proxies
+                .iter()
+                .any(|one| one.balancer.starts_with("haproxy"));
             draft.name(&if is_first {
                 "haproxy".to_owned()
             } else {
@@ -244,6 +255,16 @@ fn differing_pool(draft: &Draft<'_>, hosts: &[usize]) -> Option<String> {
 
 /// Sections with servers that users can reach.
 fn pools(host: &Host) -> Vec<Pool<'_>> {
+    let mut found = sections(host);
+    found.retain(|pool| !pool.servers.is_empty());
+    if !found.iter().all(Pool::is_sample) {
+        found.retain(|pool| !pool.is_sample());
+    }
+    found
+}
+
+/// Sections that can have servers.
+fn sections(host: &Host) -> Vec<Pool<'_>> {
     let mut found = Vec::new();
     for sections in host.of("haproxy").map(|file| &file.root.items) {
         let kinds = ["listen", "backend"];
@@ -253,9 +274,6 @@ fn pools(host: &Host) -> Vec<Pool<'_>> {
         {
             let is_on = |server: &&Item| server.get("disabled").is_none();
             let servers: Vec<&Item> = section.all("server").filter(is_on).collect();
-            if servers.is_empty() {
-                continue;
-            }
             let leads_here = |front: &&Item| {
                 let words = ["default_backend", "use_backend"];
                 words
@@ -277,9 +295,6 @@ fn pools(host: &Host) -> Vec<Pool<'_>> {
                 binds: binds.collect(),
             });
         }
-    }
-    if !found.iter().all(Pool::is_sample) {
-        found.retain(|pool| !pool.is_sample());
     }
     found
 }
@@ -329,7 +344,10 @@ impl<'a> Pool<'a> {
 
     /// What the first server says of itself, or `default-server` of all.
     fn of_first(&self, key: &str) -> Option<&'a Item> {
-        self.servers[0].get(key).or_else(|| self.of_all(key))
+        self.servers
+            .first()
+            .and_then(|one| one.get(key))
+            .or_else(|| self.of_all(key))
     }
 
     /// What any server says, or `default-server`.
@@ -561,7 +579,8 @@ fn write_pool(protocol: &mut Protocol, pool: &Pool<'_>, servers: &Servers, work:
 
 fn write_check(protocol: &mut Protocol, pool: &Pool<'_>, work: &Backend) {
     let process = format!("proc.{}", work.process);
-    let Some(check) = pool.of_any("check") else {
+    let generated = pool.servers.is_empty().then_some(pool.section);
+    let Some(check) = pool.of_any("check").or(generated) else {
         protocol.put("check.ok", quoted(&process), "");
         protocol.put(
             "check.inter",

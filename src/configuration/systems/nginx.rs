@@ -4,7 +4,7 @@ use super::descriptor::{Program, Role, System};
 use super::haproxy::others::{Balancer, Server, Upstream};
 use crate::configuration::amount::{self, Unit};
 use crate::configuration::draft::{Protocol, quoted};
-use crate::configuration::intake::Intake;
+use crate::configuration::intake::{Intake, is_in_etc};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{is_self, port_of, whole};
 use crate::configuration::site::{File, Host};
@@ -31,7 +31,7 @@ const BALANCER: Balancer = Balancer {
 /// The `listen` lines that are read of one `server` block.
 const MAX_BINDS: usize = 8;
 
-/// Drops disabled sites, and files without a choice of servers, which only accompany an application.
+/// Drops disabled sites, files without a choice of servers, and loose ones that HAProxy has replaced.
 fn remove_unused(intake: &mut Intake<'_>) -> Vec<File> {
     let tree = intake.tree;
     let is_replaced = |file: &File| {
@@ -44,11 +44,20 @@ fn remove_unused(intake: &mut Intake<'_>) -> Vec<File> {
     };
     let has = |format: &str| intake.files.iter().any(|file| file.format.name == format);
     let is_entry = has("keepalived") && !has("haproxy");
+    let pools = intake
+        .files
+        .iter()
+        .filter(|file| file.format.name == "haproxy");
+    let lines = pools.flat_map(|file| file.root.descendants("server"));
+    let balanced = BTreeSet::from_iter(lines.map(|line| line.value.clone()));
+    let is_plain = !has("compose");
     let balances = |file: &File| {
         let sections = file.root.descendants("upstream");
-        sections
-            .iter()
-            .any(|one| servers(one).len() > usize::from(!is_entry))
+        let may_be_leftover = is_plain && !is_in_etc(file.root.place.source.installed_path());
+        sections.into_iter().map(servers).any(|all| {
+            all.len() > usize::from(!is_entry)
+                && !(may_be_leftover && all.iter().all(|one| balanced.contains(&one.address)))
+        })
     };
     intake
         .files
@@ -141,11 +150,6 @@ fn write_checks(protocol: &mut Protocol, upstream: &Upstream<'_>) {
         .and_then(|text| amount::seconds(text, Unit::Seconds));
     let pause = amount::written(pause.unwrap_or(10.0).max(1.0));
     protocol
-        .put(
-            "redispatch",
-            "true",
-            "assumed: the default of proxy_next_upstream",
-        )
         .put("check.layer", quoted("tcp"), "")
         .put(
             "check.inter",

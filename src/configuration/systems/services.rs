@@ -26,6 +26,29 @@ impl Service {
             also: Vec::new(),
         }
     }
+
+    /// What a balancer offers to those who reach it.
+    fn through(proxy: &Proxy, entrance: &str) -> Service {
+        let needs = proxy
+            .needs
+            .as_ref()
+            .map_or(String::new(), |needs| format!(" and {needs}"));
+        let up = |behind: &str| format!("{entrance} and any({behind}){needs}");
+        Service::new(
+            &proxy.name,
+            up(&proxy.writes),
+            proxy.reads.as_deref().map(up),
+        )
+    }
+}
+
+/// Whether a balancer may listen on every address of its machines.
+fn is_open(proxy: &Proxy) -> bool {
+    proxy.binds.is_empty()
+        || proxy
+            .binds
+            .iter()
+            .any(|bind| is_self(bind) || bind.contains('$'))
 }
 
 /// Writes the services, and the processes that all of this needs.
@@ -38,17 +61,7 @@ pub fn write(draft: &mut Draft<'_>) {
         proxies.iter().any(|one| one.writes.ends_with(&serving))
     };
     for proxy in proxies.iter().filter(|one| !is_inner(one)) {
-        let entrance = entrance(draft, proxy, &mut used);
-        let needs = proxy
-            .needs
-            .as_ref()
-            .map_or(String::new(), |needs| format!(" and {needs}"));
-        let up = |behind: &str| format!("{entrance} and any({behind}){needs}");
-        let service = Service::new(
-            &proxy.name,
-            up(&proxy.writes),
-            proxy.reads.as_deref().map(up),
-        );
+        let service = Service::through(proxy, &entrance(draft, proxy, &mut used));
         // Several doors to the same servers are one service.
         match found.iter_mut().find(|one| one.up == service.up) {
             Some(known) => known.also.push(proxy.name.clone()),
@@ -96,6 +109,18 @@ pub fn write(draft: &mut Draft<'_>) {
     found.extend(others.map(|(name, up)| Service::new(&name, up, None)));
     for address in &draft.addresses.clone() {
         if used.contains(&address.signal) {
+            continue;
+        }
+        // A balancer that listens everywhere serves each further address of its machines too.
+        let fits = |one: &&Proxy| {
+            is_open(one) && address.machines.iter().all(|at| one.machines.contains(at))
+        };
+        if let Some(proxy) = proxies.iter().find(fits) {
+            let entrance = format!(
+                "any({} & {}.serving & net.clients)",
+                address.signal, proxy.balancer
+            );
+            found.push(Service::through(proxy, &entrance));
             continue;
         }
         // What serves behind an address that nothing else explains.
@@ -176,11 +201,7 @@ fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -
             .iter()
             .any(|machine| machines.contains(machine))
     };
-    let open = proxy
-        .binds
-        .iter()
-        .any(|bind| is_self(bind) || bind.contains('$'))
-        || proxy.binds.is_empty();
+    let open = is_open(proxy);
     let mut addresses = draft.addresses.iter().filter(|one| is_here(&one.machines));
     let exact = addresses
         .clone()

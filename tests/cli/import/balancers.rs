@@ -578,3 +578,71 @@ fn a_firewall_is_reported_only_if_it_certainly_drops_vrrp() {
         );
     }
 }
+
+#[test]
+fn a_file_without_servers_leads_to_the_system_on_its_port() {
+    let files = "=== galera.cnf\n[mysqld]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://a,b,c\n\
+        === haproxy.cfg\nlisten db\n bind :3306\n mode tcp\n balance source\n";
+    let case = case_of("added-servers", files);
+    assert_eq!(
+        case.scenario()["protocol"]["haproxy"]["servers"],
+        "{a, b, c}"
+    );
+    assert!(case.guesses().contains(&"haproxy-servers-added"));
+}
+
+#[test]
+fn an_upstream_that_haproxy_also_has_adds_no_machine() {
+    let upstream =
+        "upstream old { server 192.0.2.1:81; server 192.0.2.2:81; }\nserver { proxy_pass old; }\n";
+    let case = Case::of(
+        "replaced-upstream",
+        &[("haproxy.cfg", PROXY), ("old.conf", upstream)],
+    );
+    assert_eq!(case.machines().len(), 3);
+    assert!(case.guesses().contains(&"unread-upstream"));
+}
+
+#[test]
+fn a_container_of_keepalived_may_run_haproxy_too() {
+    for (name, mounts) in [
+        ("case", "'./conf/web.cfg:/web.cfg'"),
+        ("script", "'./Conf:/conf', './start.sh:/start.sh'"),
+    ] {
+        let files = format!(
+            "=== compose.yml\nservices:\n  keepalived:\n    image: own\n    command: sh -c '/start.sh; keepalived -n'\n    volumes: [{mounts}]\n=== start.sh\nhaproxy -f /conf/web.cfg\n=== Conf/web.cfg\n{PROXY}"
+        );
+        let case = case_of(&format!("two-daemons-{name}"), &files);
+        assert_eq!(case.running("haproxy"), ["keepalived"]);
+        assert!(case.guesses().contains(&"unread-system"));
+    }
+}
+
+#[test]
+fn each_virtual_ip_of_a_balancer_needs_its_servers() {
+    let second = router("")
+        .replace("id 7", "id 8")
+        .replace("2.9", "2.8")
+        .replace(" A ", " B ");
+    let files = [
+        ("keepalived.conf", router("") + &second),
+        ("haproxy.cfg", PROXY.to_owned()),
+    ];
+    let all = services(&Case::of("two-addresses", &files));
+    assert!(
+        all.len() == 2 && all.iter().all(|up| up.contains("haproxy.pool")),
+        "{all:?}"
+    );
+}
+
+#[test]
+fn counting_arguments_selects_no_machine() {
+    let guests = ["lb1", "lb2"].map(|name| format!("config.vm.define '{name}' do |m|\nm.vm.provision 'shell', path: 'a.sh', args: '1'\nend\n")).concat();
+    let files = format!(
+        "=== Vagrantfile\nVagrant.configure('2') do |config|\n{guests}end\n=== a.sh\nif [ \"$#\" -ne 1 ]; then\nexit 1\nfi\ncat >/etc/haproxy/haproxy.cfg <<E\n{PROXY}E\n"
+    );
+    assert_eq!(
+        case_of("argument-count", &files).running("haproxy"),
+        ["lb1", "lb2"]
+    );
+}

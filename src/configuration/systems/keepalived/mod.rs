@@ -12,6 +12,7 @@ pub use peers::with_absent_peers;
 
 use super::descriptor::{Program, Role, System};
 use crate::configuration::draft::{Address, Draft, Part, Protocol, quoted};
+use crate::configuration::formats::compose;
 use crate::configuration::item::Item;
 use crate::configuration::machines::bare;
 use crate::configuration::partners::together;
@@ -146,8 +147,23 @@ fn write(draft: &mut Draft<'_>) {
         });
     }
     servers::write(draft);
+    report_unread(draft);
     for router in &routers {
         served::write(draft, router.members[0].section, &router.machines);
+    }
+}
+
+/// Names the containers of keepalived that are in the scenario only for another daemon.
+fn report_unread(draft: &mut Draft<'_>) {
+    let site = draft.site;
+    for (host, service) in site
+        .started()
+        .filter(|(_, one)| compose::system(one) == Some("keepalived"))
+    {
+        let machine = draft.container(service, host);
+        if draft.takes_part(machine) && site.with("keepalived").next().is_none() {
+            draft.assume_about("unread-system", "Keepalived");
+        }
     }
 }
 
