@@ -4,7 +4,7 @@ use super::rules::DRIFT;
 use super::{Finding, Rules, Severity, context};
 use crate::configuration::container::words_of;
 use crate::configuration::disclosure;
-use crate::configuration::intake::{abridged, folder};
+use crate::configuration::intake::{abridged, folder, is_in_etc};
 use crate::configuration::item::Item;
 use crate::configuration::secret::is_secret;
 use crate::configuration::site::{File, Site};
@@ -54,8 +54,12 @@ pub(super) fn findings(site: &Site, rules: &Rules, known: &[Finding]) -> Vec<Fin
             continue;
         }
         let drop_ins = Some(file_name(folder(file.path()))).filter(|name| name.ends_with(".d"));
+        // A repository may name each file after its machine. Instances on one machine differ in their ports.
+        let name =
+            (is_in_etc(file.path()) || file.format.name == "systemd" || source.host.contains('@'))
+                .then(|| source.name());
         let groups = by_name
-            .entry((file.format.name, drop_ins, source.name()))
+            .entry((file.format.name, drop_ins, name))
             .or_default();
         let member = Member::of(file, rules, &hosts);
         match groups.iter().position(|group| group[0].resembles(&member)) {
