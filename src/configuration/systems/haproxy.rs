@@ -129,22 +129,9 @@ fn balancers(draft: &mut Draft<'_>, hosts: &[usize]) -> Vec<usize> {
         if let Some(peer) = draft.stand_in.filter(|peer| machines.contains(peer)) {
             draft.mark_guessed(peer, "haproxy");
         }
-        let site = draft.site;
-        let lists = host
-            .items("keepalived")
-            .filter_map(|item| item.get("virtual_ipaddress"));
-        let address = lists
-            .flat_map(|list| &list.items)
-            .find_map(|line| line.words().next());
-        for peer in address
-            .into_iter()
-            .flat_map(|one| keepalived::holders(site, one))
-        {
-            let machine = draft.machines.of_host(peer);
-            if site.hosts[peer].of("haproxy").next().is_none() && !machines.contains(&machine) {
-                let name = draft.machines.get(machine).name.clone();
-                draft.assume_about("haproxy-not-on-peer", name);
-            }
+        for machine in keepalived::peers_without(draft, hosts[0], "haproxy", &machines) {
+            let name = draft.machines.get(machine).name.clone();
+            draft.assume_about("haproxy-not-on-peer", name);
         }
     } else if let [only] = machines[..]
         && draft.machines.is_placeholder(only)

@@ -646,3 +646,18 @@ fn counting_arguments_selects_no_machine() {
         ["lb1", "lb2"]
     );
 }
+
+#[test]
+fn a_router_without_the_file_of_nginx_is_a_guess() {
+    let files = [
+        ("lb1/keepalived.conf", router("priority 101")),
+        ("lb2/keepalived.conf", router("priority 100")),
+        (
+            "lb1/nginx.conf",
+            "upstream app { server a; server b; }\n".to_owned(),
+        ),
+    ];
+    let case = Case::of("nginx-on-peer", &files);
+    assert_eq!(case.running("nginx"), ["lb1", "lb2"]);
+    assert_eq!(case.guesses(), ["proxy-on-peer"]);
+}

@@ -87,6 +87,11 @@ impl Balancer {
             return managed;
         }
         if draft.host(hosts[0]).of("keepalived").next().is_some() {
+            for peer in keepalived::peers_without(draft, hosts[0], self.daemon, &machines) {
+                draft.assume_about("proxy-on-peer", self.daemon);
+                draft.mark_guessed(peer, self.daemon);
+                machines.push(peer);
+            }
             return keepalived::with_absent_peers(draft, hosts[0], machines);
         }
         if let [only] = machines[..]

@@ -319,6 +319,23 @@ pub fn holders(site: &Site, who: &str) -> impl Iterator<Item = usize> {
     })
 }
 
+/// The machines that share a host's virtual IP, have no file of a daemon, and are not `known` to run it.
+pub fn peers_without(draft: &Draft<'_>, host: usize, daemon: &str, known: &[usize]) -> Vec<usize> {
+    let lists = draft
+        .host(host)
+        .items("keepalived")
+        .filter_map(|item| item.get("virtual_ipaddress"));
+    let address = lists
+        .flat_map(|list| &list.items)
+        .find_map(|line| line.words().next());
+    let peers = address.into_iter().flat_map(|one| holders(draft.site, one));
+    peers
+        .filter(|peer| draft.host(*peer).of(daemon).next().is_none())
+        .map(|peer| draft.machines.of_host(peer))
+        .filter(|machine| !known.contains(machine))
+        .collect()
+}
+
 fn addresses(router: &Router<'_>) -> Vec<String> {
     let lists = router.members[0].section.all("virtual_ipaddress");
     let lines = lists.flat_map(|list| &list.items);
