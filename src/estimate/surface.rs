@@ -29,6 +29,9 @@ const EXACT_THRESHOLD: f64 = 4.0;
 /// A residual variance below this needs no further term: about 0.1% of error.
 const NEGLIGIBLE_DISPERSION: f64 = 1e-6;
 const MAX_TERMS: usize = 40;
+/// Each slope of a noisy part after the first needs this many positive values. More slopes could
+/// separate these from the zeros, and would then grow without bound.
+const POSITIVE_PER_TERM: usize = 3;
 
 /// Responses at points of the input space.
 pub(crate) struct Observations {
@@ -123,7 +126,7 @@ impl Part {
             has_constant_error: observations.is_exact && values.iter().all(|value| *value > 0.0),
         };
         let mut fit = Fit::constant(&design);
-        while fit.terms.len() < MAX_TERMS.min(values.len() / 2)
+        while fit.terms.len() < max_terms(values, observations.is_exact)
             && fit.dispersion > NEGLIGIBLE_DISPERSION
             && let Some(term) = best_term(&fit, &design, observations.is_exact)
         {
@@ -149,6 +152,16 @@ impl Part {
         let mean = regression::mean(&self.terms, coefficients, scores);
         let calibration = self.calibration.as_ref();
         self.scale * calibration.map_or(mean, |link| link.apply(mean))
+    }
+}
+
+/// The most terms that these values can support, with the constant.
+fn max_terms(values: &[f64], is_exact: bool) -> usize {
+    let most = MAX_TERMS.min(values.len() / 2);
+    let positive = values.iter().filter(|value| **value > 0.0).count();
+    match is_exact {
+        true => most,
+        false => most.min(2 + positive / POSITIVE_PER_TERM),
     }
 }
 
@@ -259,6 +272,32 @@ mod tests {
         let errors = (0..REPLICATES).map(|r| (surface.replicate(r, &z) / surface.value(&z)).ln());
         let error = (errors.map(|e| e * e).sum::<f64>() / REPLICATES as f64).sqrt();
         assert!((0.02..0.12).contains(&error), "{error}");
+    }
+
+    #[test]
+    fn a_few_outages_do_not_give_an_unbounded_response() {
+        let mut random = rand_xoshiro::Xoshiro256PlusPlus::seed_from_u64(1);
+        let mut normals = |count| -> Vec<f64> {
+            rand_distr::StandardNormal
+                .sample_iter(&mut random)
+                .take(count)
+                .collect()
+        };
+        let cases = Vec::from_iter((0..200).map(|_| normals(25)));
+        for round in 0..300 {
+            let mut values = Vec::from_iter(normals(3 + round % 3).iter().map(|z| (1.4 * z).exp()));
+            let total: f64 = values.iter().sum();
+            values.resize(32, 0.0);
+            let observations = Observations {
+                numbers: (0..32).collect(),
+                points: (0..32).map(|_| normals(25)).collect(),
+                parts: vec![values],
+                is_exact: false,
+            };
+            let surface = Surface::fit(&observations, &[0.8; 25]);
+            let absurd = cases.iter().filter(|z| surface.value(z) > 100.0 * total);
+            assert!(absurd.count() < cases.len() / 20, "round {round}");
+        }
     }
 
     #[test]
