@@ -7,7 +7,7 @@ use super::hints::Hints;
 use super::intake::{Intake, Tree};
 use super::placement;
 use super::site::{File, Site};
-use super::{ansible, includes, scripts, templates, unread, vagrant};
+use super::{ansible, documents, includes, scripts, templates, unread, vagrant};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -40,6 +40,7 @@ pub(crate) fn site(
     templates::fill(&mut intake);
     if site_wide.iter().all(|file| file.root.items.is_empty()) {
         templates::read_samples(&mut intake);
+        documents::read_quoted(&mut intake);
         scripts::read_documents(&mut intake);
         super::systems::refine(&mut intake);
     }

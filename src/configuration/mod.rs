@@ -16,6 +16,7 @@ mod declared;
 pub(crate) mod disclosure;
 #[cfg(feature = "files")]
 pub(crate) mod discovery;
+mod documents;
 pub mod draft;
 mod edits;
 mod file;

@@ -186,14 +186,18 @@ fn unmarked_command(line: &str) -> Option<&str> {
     (is_call || is_client).then_some(command)
 }
 
+/// Whether a line of Markdown opens or closes a code block.
+pub(super) fn is_fence(line: &str) -> bool {
+    let line = line.trim_start();
+    line.starts_with("~~~") || line.starts_with("```") && line.matches("```").count() == 1
+}
+
 /// The fenced and indented lines of a document, with empty lines in place of the others.
 pub(super) fn code_blocks(document: &str) -> String {
     let (mut code, mut is_fenced) = (String::new(), false);
     for line in document.lines() {
         let trimmed = line.trim_start();
-        if trimmed.starts_with("~~~")
-            || trimmed.starts_with("```") && line.matches("```").count() == 1
-        {
+        if is_fence(line) {
             is_fenced = !is_fenced;
         } else if let Some(command) = cluster_command(trimmed) {
             code.push_str(command);

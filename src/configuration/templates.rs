@@ -16,7 +16,7 @@ fn target(path: &str) -> Option<&str> {
     is_among(suffix, SUFFIXES).then_some(target)
 }
 
-fn is_of_daemon(file: &File) -> bool {
+pub(super) fn is_of_daemon(file: &File) -> bool {
     !placement(|lists| &lists.auxiliary, file.format.name)
 }
 

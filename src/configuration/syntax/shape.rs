@@ -73,10 +73,6 @@ pub(crate) fn of<'a>(path: &str, text: &'a str) -> (Shape, HashSet<&'a str>) {
         false => yaml_keys(text, is_among(extension(path), "yml yaml")),
     };
     let mentions = |words: &[&str]| words.iter().any(|word| text.contains(word));
-    let is_command = |line: &&str| {
-        let mut words = line.split_whitespace().skip_while(|word| *word == "$");
-        words.next().is_some_and(|word| is_among(word, COMMANDS)) && words.next() != Some("=")
-    };
     let shape = match &keys {
         Some(keys)
             if keys.is_empty()
@@ -104,12 +100,20 @@ pub(crate) fn of<'a>(path: &str, text: &'a str) -> (Shape, HashSet<&'a str>) {
         Some(_) => Shape::Yaml,
         None if first.starts_with('<') => Shape::Xml,
         // A unit may continue a command over several lines.
-        None if !first.starts_with('[') && content(text).filter(is_command).count() > 1 => {
+        None if !first.starts_with('[')
+            && content(text).filter(|line| is_command(line)).count() > 1 =>
+        {
             Shape::Script
         }
         None => Shape::Lines,
     };
     (shape, keys.unwrap_or_default())
+}
+
+/// Whether a line is a common shell command.
+pub(crate) fn is_command(line: &str) -> bool {
+    let mut words = line.split_whitespace().skip_while(|word| *word == "$");
+    words.next().is_some_and(|word| is_among(word, COMMANDS)) && words.next() != Some("=")
 }
 
 /// The shape that the name of a file or its `#!` line states.

@@ -1,4 +1,4 @@
-//! Files that scripts edit, and projects that only have samples.
+//! Files that scripts edit, and projects that only have samples or documents.
 
 use super::case::Case;
 use serde_json::json;
@@ -103,4 +103,30 @@ fn samples_are_read_only_without_real_files() {
         );
         assert_eq!(case.guesses().contains(&"samples-read"), count == 1);
     }
+}
+
+#[test]
+fn code_blocks_are_read_only_without_real_files() {
+    let block = |priority| {
+        format!(
+            "```\nvi keepalived.conf\n{}```\n",
+            ROUTER.replace("priority 100", priority)
+        )
+    };
+    let notes = format!(
+        "First:\n{}Second:\n{}",
+        block("priority 150"),
+        block("priority 90")
+    );
+    let files = [("README.md", notes.as_str()), ("keepalived.conf", ROUTER)];
+    let case = Case::of("quoted-alone", &files[..1]);
+    assert_eq!(case.machines().len(), 2);
+    assert!(case.text().contains("= 150") && case.text().contains("= 90"));
+    assert!(case.text().contains("README.md:8"));
+    assert!(case.guesses().contains(&"files-in-document"));
+    assert!(
+        !Case::of("quoted-beside", &files)
+            .text()
+            .contains("README.md")
+    );
 }

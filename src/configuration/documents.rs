@@ -1,0 +1,87 @@
+//! Configuration files that exist only as code blocks in Markdown.
+
+use super::file::File;
+use super::intake::{Intake, is_in_etc, label};
+use super::source::{Generated, Source};
+use super::syntax::shape::{Shape, extension, is_among, is_command};
+use super::templates::is_of_daemon;
+use super::{scripts, systems};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// Documents with more files than this describe more than one cluster, and are not read.
+const MAX_FILES: usize = 32;
+/// A block with fewer settings only illustrates them.
+const MIN_SETTINGS: usize = 4;
+
+/// Reads the files that documents quote, as a guess, if there is no other file of a daemon.
+pub(super) fn read_quoted(intake: &mut Intake<'_>) {
+    if intake.files.iter().any(is_of_daemon) {
+        return;
+    }
+    let tree = intake.tree;
+    let documents = tree
+        .hosts
+        .iter()
+        .filter(|(path, _)| is_among(extension(path), "md markdown") && !is_in_etc(path));
+    let mut seen = BTreeSet::new();
+    let files = documents
+        .filter_map(|(path, host)| tree.read(host, path))
+        .flat_map(|one| quoted(&one))
+        .filter(|file| seen.insert((file.format.name, file.root.place.source.text.clone())));
+    let files = Vec::from_iter(files.take(MAX_FILES + 1));
+    if files.len() <= MAX_FILES {
+        intake.assume_about_all(
+            "files-in-document",
+            files.iter().map(|file| label(file.path())).collect(),
+        );
+        intake.files.extend(files);
+    }
+}
+
+/// The files that the commands of a document write, and its blocks that are files themselves.
+fn quoted(document: &Source) -> Vec<File> {
+    let code = Source::new(
+        &document.host,
+        &document.path,
+        scripts::code_blocks(&document.text),
+    );
+    let mut files = scripts::written(&code);
+    let blocks = blocks(document)
+        .into_iter()
+        .filter(|block| !block.text.contains("<<"));
+    files.extend(
+        blocks
+            .filter_map(|block| File::read(&block))
+            .filter(|file| file.problems.is_empty()),
+    );
+    files.extend(systems::from_script(&code));
+    files.retain(|file| {
+        let mut settings = 0;
+        file.root.walk(&mut |_, _| settings += 1);
+        // The steps that read containers and manifests are over.
+        let is_plain = !matches!(
+            file.root.place.source.shape(),
+            Shape::Compose | Shape::Manifest
+        );
+        settings >= MIN_SETTINGS && is_plain && is_of_daemon(file)
+    });
+    files
+}
+
+/// The fenced blocks without their shell commands. Each may be only a part of its file.
+fn blocks(document: &Source) -> Vec<Arc<Source>> {
+    let (mut all, mut open) = (Vec::new(), None::<Generated>);
+    for (index, line) in document.text.lines().enumerate() {
+        let has_prompt = line.starts_with('[') && (line.contains("]#") || line.contains("]$"));
+        if scripts::is_fence(line) {
+            match open.take() {
+                Some(block) => all.push(block.into_source(&document.host, &document.path)),
+                None => open = Some(Generated::new("block", true)),
+            }
+        } else if let Some(block) = open.as_mut().filter(|_| !has_prompt && !is_command(line)) {
+            block.push(line, index + 1);
+        }
+    }
+    all
+}
