@@ -1,6 +1,7 @@
 //! Compose projects: which of them run, on which hosts, and whose each mounted file is.
 
 mod image;
+mod leftovers;
 mod mounts;
 mod project;
 mod run;
@@ -13,7 +14,7 @@ pub(super) use service::daemon_files;
 use super::container::words_of;
 use super::file::File;
 use super::formats::compose::{self, SERVICE};
-use super::intake::{Intake, folder, is_in_etc, label};
+use super::intake::{Intake, folder, label};
 use super::item::Item;
 use super::machines::is_self;
 use super::syntax::shape::Shape;
@@ -521,61 +522,9 @@ fn set_aside(intake: &mut Intake<'_>, stacks: &[Stack], visible: &BTreeSet<Strin
             intake.files.push(file);
         }
     }
-    unused.extend(remove_leftovers(intake, stacks));
+    unused.extend(leftovers::remove(intake, stacks));
     intake.assume_about_all("compose-unused-files", unused);
     intake.assume_about_all("compose-spare-files", spare);
-}
-
-/// Handles the files in the folder of a cluster whose system no container runs. A lone file is a
-/// leftover, and its name is returned. Several files, or that of a balancer, stay as a guess.
-fn remove_leftovers(intake: &mut Intake<'_>, stacks: &[Stack]) -> Vec<String> {
-    let mut running = BTreeSet::new();
-    for stack in stacks {
-        running.extend(
-            stack
-                .members
-                .iter()
-                .filter_map(|one| compose::system(&one.item)),
-        );
-        running.extend(
-            stack
-                .daemons
-                .keys()
-                .filter_map(|name| import::system_in(&[name])),
-        );
-    }
-    let mut by_system: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for file in &intake.files {
-        if let Some(system) = import::system_in(&[file.format.name])
-            && !running.contains(system)
-            && !is_in_etc(file.path())
-            && !intake
-                .hints
-                .named_hosts
-                .contains(&file.root.place.source.host)
-            && file.root.place.span.is_empty()
-            && stacks
-                .iter()
-                .any(|one| one.is_redundant() && one.is_above(file.path()))
-        {
-            by_system
-                .entry(system)
-                .or_default()
-                .push(file.path().to_owned());
-        }
-    }
-    let (mut leftovers, mut outside) = (Vec::new(), BTreeSet::new());
-    for (system, paths) in by_system {
-        match &paths[..] {
-            [path] if !import::lists(|lists| &lists.balancers, system) => {
-                intake.files.retain(|file| file.path() != path);
-                leftovers.push(label(path));
-            }
-            _ => outside.extend(paths.iter().map(|path| label(path))),
-        }
-    }
-    intake.assume_about_all("compose-outside-files", outside);
-    leftovers
 }
 
 /// The name of the host of one of several projects: what tells its path from the others.

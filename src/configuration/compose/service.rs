@@ -17,6 +17,9 @@ pub const MAX_REPLICAS: usize = 64;
 /// The variables of one container. Each lookup compares all of them.
 const MAX_VARIABLES: usize = 2000;
 
+/// The services among which the owner of shared variables is sought.
+const MAX_OWNERS: usize = 64;
+
 /// One container: its settings in the Compose file, and the files of its daemons.
 pub struct Member {
     pub item: Item,
@@ -84,6 +87,9 @@ pub fn members(
         let mut container = container(&item);
         mounts.fill(&mut container, project, &item, &image);
         let mut derived = derive(&mut container);
+        derived.retain(|file| {
+            !only_shares_variables(&container, &item, file.format.name, &project.services)
+        });
         if is_job || is_auxiliary(&container, &item) {
             item.items.push(Item::at(AUXILIARY, "true", &item.place));
             // What it does to the cluster counts, but not what its image would otherwise run.
@@ -106,6 +112,56 @@ pub fn members(
         found.push(Member { item, files });
     }
     found
+}
+
+/// Whether anything but its variables suggests that a container runs a daemon.
+fn mentions(container: &Container, daemon: &str) -> bool {
+    let system = import::system_in(&[daemon]);
+    let names = [container.image_name(), &container.name]
+        .into_iter()
+        .chain(container.programs());
+    let mut words = names.flat_map(|name| name.split(|c: char| !c.is_alphabetic()));
+    words.any(|word| word.contains(daemon) || import::system_in(&[word]) == system)
+        || container
+            .files
+            .iter()
+            .any(|file| file.format.name == daemon)
+        || container
+            .scripts
+            .iter()
+            .any(|one| one.text.contains(daemon))
+}
+
+/// Whether a container has the variables of a daemon that it does not run, as from a common `.env`:
+/// its image is that of another system, or a server with another image has all of them too.
+fn only_shares_variables(own: &Container, service: &Item, daemon: &str, all: &[Item]) -> bool {
+    let prefix = format!("{}_", daemon.to_uppercase());
+    let variables = |one: &Container| -> BTreeSet<(String, String)> {
+        let items = one
+            .environment
+            .iter()
+            .filter(|item| item.key.starts_with(&prefix));
+        items
+            .map(|item| (item.key.clone(), item.value.clone()))
+            .collect()
+    };
+    let shared = variables(own);
+    if shared.is_empty() || mentions(own, daemon) {
+        return false;
+    }
+    let is_other_system = service.get("build").or(service.get(BASE_IMAGE)).is_none()
+        && import::system_in(&[own.image_name().trim_start_matches("cp-")]).is_some()
+        && !import::lists(|lists| &lists.companions, daemon);
+    let is_owner = |other: &Item| {
+        let server = container(other);
+        ["image", "build"]
+            .iter()
+            .any(|key| other.text(key) != service.text(key))
+            && mentions(&server, daemon)
+            && !is_auxiliary(&server, other)
+            && shared.is_subset(&variables(&server))
+    };
+    is_other_system || all.iter().take(MAX_OWNERS).any(is_owner)
 }
 
 /// The files of the daemons of a service that mounts these files, and its scripts.

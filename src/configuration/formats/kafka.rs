@@ -51,46 +51,58 @@ pub const EDITS: Format = Format::derived("kafka-edits", "edits of Kafka's setti
 /// The settings of a broker that a topic overrides, as far as they are modelled.
 pub const TOPIC_SETTINGS: [&str; 2] = ["min.insync.replicas", "unclean.leader.election.enable"];
 
+/// The word after a label, in a line of `kafka-topics --describe`.
+fn field<'a>(line: &'a str, label: &str) -> Option<&'a str> {
+    let rest = line.split_once(label)?.1;
+    Some(rest.split_whitespace().next().unwrap_or_default())
+}
+
+/// The ids of the brokers in such a field.
+fn brokers<'a>(line: &'a str, label: &str) -> Option<Vec<&'a str>> {
+    let ids = field(line, label)?.split(',');
+    Some(ids.filter(|id| id.parse::<u32>().is_ok()).collect())
+}
+
 fn described(source: &Arc<Source>) -> Reading {
-    let lines = statements(source, &Dialect::PLAIN).0;
-    let topics = lines.iter().filter_map(|line| {
-        let text = line.rest(0, source);
-        let field = |key: &str| {
-            text.split_once(key)?
-                .1
-                .trim_start()
-                .split([' ', '\t', ','])
-                .next()
-        };
+    let (mut items, mut overrides, mut lagging) = (Vec::new(), Vec::new(), None);
+    for line in &statements(source, &Dialect::PLAIN).0 {
+        let text: &str = &line.rest(0, source);
         let item = |key: &str, value: &str| Item::new(key, value, source, line.span());
-        let mut settings = vec![
-            item("replication.factor", field("ReplicationFactor:")?),
-            item("partitions", field("PartitionCount:")?),
-        ];
-        settings.extend(
-            TOPIC_SETTINGS
-                .iter()
-                .filter_map(|key| Some(item(key, field(&format!("{key}="))?))),
-        );
-        Some(item("topic", "").named(field("Topic:")?).with(settings))
-    });
-    let partitions = lines.iter().filter_map(|line| {
-        let text = line.rest(0, source);
-        let count = |key: &str| {
-            let list = text
-                .split_once(key)?
-                .1
-                .split_whitespace()
-                .next()
-                .unwrap_or_default();
-            Some(
-                list.split(',')
-                    .filter(|id| id.parse::<u32>().is_ok())
-                    .count(),
-            )
+        let setting =
+            |key: &str, label: &str| Some(item(key, field(text, label)?.split(',').next()?));
+        let Some(name) = field(text, "Topic:") else {
+            continue;
         };
-        (count("Isr:")? < count("Replicas:")?)
-            .then(|| Item::new("under-replicated", "true", source, line.span()))
-    });
-    (topics.chain(partitions.take(1)).collect(), Vec::new())
+        if let Some(factor) = setting("replication.factor", "ReplicationFactor:")
+            && let Some(count) = setting("partitions", "PartitionCount:")
+        {
+            overrides = Vec::from_iter(
+                TOPIC_SETTINGS
+                    .iter()
+                    .filter_map(|key| setting(key, &format!("{key}="))),
+            );
+            items.push(
+                item("topic", "")
+                    .named(name)
+                    .with([vec![factor, count], overrides.clone()].concat()),
+            );
+        } else if let Some(replicas) = brokers(text, "Replicas:") {
+            if brokers(text, "Isr:").is_some_and(|in_sync| in_sync.len() < replicas.len()) {
+                lagging.get_or_insert_with(|| item("under-replicated", "true"));
+            }
+            let mut settings = vec![item("of", name), item("replicas", &replicas.join(" "))];
+            settings.extend(
+                overrides
+                    .iter()
+                    .filter_map(|one| Some(item(&one.key, &one.number()?.to_string()))),
+            );
+            items.push(
+                item("partition", "")
+                    .named(&items.len().to_string())
+                    .with(settings),
+            );
+        }
+    }
+    items.extend(lagging);
+    (items, Vec::new())
 }

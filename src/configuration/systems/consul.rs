@@ -49,7 +49,7 @@ fn settings(option: &Item) -> Vec<Item> {
         "node" => ("node_name", option.value.as_str()),
         "dc" => ("datacenter", option.value.as_str()),
         "join" => ("start_join", option.value.as_str()),
-        key @ ("bootstrap-expect" | "retry-join" | "datacenter" | "data-dir") => {
+        key @ ("bootstrap-expect" | "retry-join" | "datacenter" | "data-dir" | "encrypt") => {
             (key, option.value.as_str())
         }
         _ => return Vec::new(),
@@ -66,6 +66,10 @@ fn from_container(container: &Container) -> Vec<File> {
         "consul-enterprise",
     ]
     .contains(&image);
+    let is_official = matches!(
+        container.image.split(':').next(),
+        Some("consul" | "hashicorp/consul")
+    );
     let is_called = launch::commands(container, &[NAME]).iter().any(|words| {
         words
             .windows(2)
@@ -102,7 +106,7 @@ fn from_container(container: &Container) -> Vec<File> {
         }
     } else if image == "consul-server" {
         items.push(switch("server", true));
-    } else if container.command.is_empty() && container.files.is_empty() {
+    } else if container.command.is_empty() && (container.files.is_empty() || is_official) {
         // The default command of the official image.
         items.push(switch("dev", true));
     }

@@ -5,6 +5,7 @@ use super::programs;
 use crate::configuration::amount;
 use crate::configuration::draft::{Draft, Part, Process, Table, list, quoted};
 use crate::configuration::formats::compose;
+use crate::configuration::intake::label;
 use crate::configuration::item::Item;
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::file_name;
@@ -157,13 +158,25 @@ fn restart(word: &str) -> &'static str {
     }
 }
 
-/// The service of a Compose file that runs a process.
+/// Of the services of a Compose file that run a process, the one with the weakest restart policy.
+/// A process has one policy, so a difference is a guess.
 fn container<'a>(draft: &mut Draft<'a>, process: &Process) -> Option<(&'a Host, &'a Item)> {
     let (site, system) = (draft.site, import::system_in(&[&process.name]));
-    let (host, service) = site.started().find(|(host, service)| {
+    let services = site.started().filter(|(host, service)| {
         let fits = service.get(compose::HOST).is_none()
             || system.is_some() && compose::system(service) == system;
         fits && process.machines.contains(&draft.container(service, *host))
-    })?;
-    Some((&site.hosts[host], service))
+    });
+    let services = Vec::from_iter(services.map(|(host, service)| (&site.hosts[host], service)));
+    let strength = |(host, service): &(&Host, &Item)| {
+        restart_policy(host, service).map(|policy| restart_word(policy) == "always")
+    };
+    let weakest = services.iter().copied().min_by_key(strength)?;
+    if services
+        .iter()
+        .any(|one| strength(one) != strength(&weakest))
+    {
+        draft.assume_about("container-restart-differs", label(&weakest.1.name));
+    }
+    Some(weakest)
 }

@@ -232,3 +232,56 @@ fn different_routers_and_routes_are_guesses() {
         }
     }
 }
+
+#[test]
+fn a_service_that_is_commented_out_does_not_run() {
+    let (path, text) = (
+        "etc/haproxy/haproxy.cfg",
+        "listen db\n  bind :5432\n  server a a:5432 check\n",
+    );
+    assert!(
+        beside_cluster("compose-etc", path, text)
+            .guesses()
+            .contains(&"compose-outside-files")
+    );
+    let compose = format!("{PRIMARY}  b: {STANDBY}\n# lb:\n#   image: haproxy:2\n");
+    let case = Case::of(
+        "compose-disabled",
+        &[("compose.yml", compose.as_str()), (path, text)],
+    );
+    assert_eq!(case.machines(), ["a", "b"]);
+    assert!(case.guesses().contains(&"compose-unused-files"));
+}
+
+#[test]
+fn shared_variables_make_no_members() {
+    let services = [
+        ("z", "zookeeper"),
+        ("a", "bitnami/kafka:3.5"),
+        ("b", "bitnami/kafka:3.5"),
+        ("web", "shop"),
+    ]
+    .map(|(name, image)| format!("  {name}: {{image: '{image}', env_file: .env}}\n"));
+    let compose = format!("services:\n{}", services.concat());
+    let variables = "KAFKA_CFG_ZOOKEEPER_CONNECT=z:2181\nKAFKA_CFG_LISTENERS=PLAINTEXT://:9092\n";
+    let case = Case::of(
+        "compose-common-env",
+        &[("compose.yml", compose.as_str()), (".env", variables)],
+    );
+    assert_eq!(case.running("kafka"), ["a", "b"]);
+}
+
+#[test]
+fn one_container_that_differs_is_reported() {
+    let services = [("a", "always", "hunter2"), ("b", "no", "hunter2"), ("c", "always", "hunter3")].map(|(name, policy, key)| {
+        format!("  {name}:\n    image: consul:1.15\n    restart: '{policy}'\n    command: agent -server -retry-join=a -encrypt={key}\n")
+    });
+    let case = Case::of(
+        "compose-odd-one",
+        &[("compose.yml", format!("services:\n{}", services.concat()))],
+    );
+    assert_eq!(case.scenario()["process"]["consul"]["restart"], "no");
+    assert!(case.guesses().contains(&"container-restart-differs"));
+    assert!(case.findings().contains(&"Q1227") && case.findings().contains(&"Q3347"));
+    assert!(!case.json.to_string().contains("hunter"));
+}

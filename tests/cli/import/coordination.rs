@@ -174,3 +174,35 @@ fn an_entrypoint_needs_no_extension() {
         === start\n#!/bin/sh\nexec consul agent -server -bootstrap\n";
     assert_eq!(case_of("consul-entrypoint", files).running("consul"), ["a"]);
 }
+
+#[test]
+fn replicas_are_where_the_description_of_their_topic_shows_them() {
+    let mut files = Vec::from_iter((1..=3).map(|id| {
+        (
+            format!("k{id}/etc/kafka/server.properties"),
+            format!("broker.id={id}\nzookeeper.connect=z:2181\nmin.insync.replicas=3\n"),
+        )
+    }));
+    let topics = "Topic: t PartitionCount: 1 ReplicationFactor: 2\n Topic: t Partition: 0 Leader: 3 Replicas: 3,2 Isr: 3,2\n";
+    files.push(("k1/topics.txt".to_owned(), topics.to_owned()));
+    let case = Case::of("kafka-placement", &files);
+    assert_eq!(
+        case.scenario()["protocol"]["topic"]["on"],
+        serde_json::json!(["k3", "k2"])
+    );
+    assert!(case.guesses().contains(&"kafka-too-few-replicas"));
+}
+
+#[test]
+fn the_consul_image_runs_in_development_mode_despite_mounted_settings() {
+    let compose =
+        "services:\n  a: {image: hashicorp/consul, volumes: ['./a.hcl:/consul/config/a.hcl']}\n";
+    let case = Case::of(
+        "consul-default-command",
+        &[
+            ("compose.yml", compose),
+            ("a.hcl", "server = true\ndatacenter = \"dc1\"\n"),
+        ],
+    );
+    assert!(case.findings().contains(&"Q1476"));
+}

@@ -341,6 +341,10 @@ fn write_cluster<'a>(draft: &mut Draft<'a>, label: &str, cluster: &[Instance<'a>
     if let Some(controller) = controller.filter(|_| !brokers.is_empty()) {
         Brokers {
             settings: first,
+            by_id: (members.iter().zip(&machines))
+                .filter(|(_, machine)| brokers.contains(machine))
+                .filter_map(|(one, machine)| Some((one.instance.as_ref()?.id?, *machine)))
+                .collect(),
             machines: brokers,
             controller,
             uses_zookeeper,
@@ -398,6 +402,7 @@ fn count(item: Option<&Item>) -> Option<usize> {
 
 struct Brokers<'a, 'b> {
     settings: &'b Instance<'a>,
+    by_id: BTreeMap<&'a str, usize>,
     machines: Vec<usize>,
     controller: String,
     uses_zookeeper: bool,
@@ -421,6 +426,42 @@ impl<'a> Brokers<'a, '_> {
             .get("auto.create.topics.enable")
             .is_none_or(Item::is_on)
             && count(self.settings.get("min.insync.replicas")).unwrap_or(1) == 1
+    }
+
+    /// The distinct placements of the partitions of these topics, each with its preferred leader
+    /// first. None if all brokers hold them, or if they are unknown or too many.
+    fn described_replicas(
+        &self,
+        draft: &Draft<'_>,
+        topics: &[Option<&Item>],
+        factor: usize,
+    ) -> Option<Vec<Vec<usize>>> {
+        let names = BTreeSet::from_iter(topics.iter().flatten().map(|one| one.name.as_str()));
+        let items = draft
+            .site
+            .hosts
+            .iter()
+            .flat_map(|host| host.items("kafka-setup"));
+        let (mut placements, mut described) = (BTreeMap::new(), BTreeSet::new());
+        for partition in items.filter(|one| one.text("of").is_some_and(|name| names.contains(name)))
+        {
+            let ids = partition.get("replicas")?.words();
+            let replicas: Vec<usize> = ids
+                .map(|id| self.by_id.get(id).copied())
+                .collect::<Option<_>>()?;
+            let set = BTreeSet::from_iter(replicas.iter().copied());
+            if set.len() != factor || replicas.len() != factor {
+                return None;
+            }
+            described.extend(partition.text("of"));
+            placements
+                .entry((*replicas.first()?, set))
+                .or_insert(replicas);
+        }
+        (described == names
+            && factor < self.machines.len()
+            && (1..=MAX_MODELLED).contains(&placements.len()))
+        .then(|| placements.into_values().collect())
     }
 
     fn write_topics(&self, draft: &mut Draft<'a>, label: &str) {
@@ -452,9 +493,11 @@ impl<'a> Brokers<'a, '_> {
             } else if known.map_or(brokers > 1, |known| topic.is_some() && known > brokers) {
                 draft.assume_about("kafka-replication-factor", factor);
             }
-            let in_sync = count(self.setting(topic, "min.insync.replicas"))
-                .unwrap_or(1)
-                .min(factor);
+            let required = count(self.setting(topic, "min.insync.replicas")).unwrap_or(1);
+            if known.is_some_and(|known| required > known) {
+                draft.assume_that("kafka-too-few-replicas");
+            }
+            let in_sync = required.min(factor);
             // Partitions on the same brokers fail together.
             let partitions = count(self.setting(topic, "partitions"))
                 .filter(|_| factor < brokers)
@@ -467,7 +510,8 @@ impl<'a> Brokers<'a, '_> {
                     partitions,
                     self.setting(topic, UNCLEAN).is_some_and(Item::is_on),
                 ))
-                .or_insert(topic);
+                .or_insert_with(Vec::new)
+                .push(topic);
         }
         draft.assume_that("kafka-partitions");
         if self.uses_zookeeper {
@@ -476,19 +520,24 @@ impl<'a> Brokers<'a, '_> {
         if kinds.len() > MAX_MODELLED || kinds.keys().any(|kind| kind.2 > MAX_MODELLED) {
             draft.assume_about("kafka-topics-left-out", MAX_MODELLED);
         }
-        for (&(factor, in_sync, partitions, _), topic) in kinds.iter().take(MAX_MODELLED) {
-            let partition = |first: usize| {
-                let replicas: Vec<usize> = self
-                    .machines
-                    .iter()
-                    .copied()
-                    .cycle()
-                    .skip(first)
-                    .take(factor)
-                    .collect();
-                self.write_partition(draft, *topic, &replicas, in_sync)
+        for (&(factor, in_sync, partitions, _), alike) in kinds.iter().take(MAX_MODELLED) {
+            let topic = alike[0];
+            let in_turn = |first| {
+                Vec::from_iter(
+                    self.machines
+                        .iter()
+                        .copied()
+                        .cycle()
+                        .skip(first)
+                        .take(factor),
+                )
             };
-            let names: Vec<String> = (0..partitions.min(MAX_MODELLED)).map(partition).collect();
+            let names: Vec<String> = self
+                .described_replicas(draft, alike, factor)
+                .unwrap_or_else(|| (0..partitions.min(MAX_MODELLED)).map(in_turn).collect())
+                .iter()
+                .map(|replicas| self.write_partition(draft, topic, replicas, in_sync))
+                .collect();
             let service = topic
                 .filter(|_| kinds.len() > 1)
                 .map_or(label.to_owned(), |topic| format!("{label}_{}", topic.name));
