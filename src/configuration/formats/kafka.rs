@@ -66,7 +66,7 @@ fn brokers<'a>(line: &'a str, label: &str) -> Option<Vec<&'a str>> {
 fn described(source: &Arc<Source>) -> Reading {
     let (mut items, mut overrides, mut lagging) = (Vec::new(), Vec::new(), None);
     for line in &statements(source, &Dialect::PLAIN).0 {
-        let text: &str = &line.rest(0, source);
+        let text = line.rest(0, source);
         let item = |key: &str, value: &str| Item::new(key, value, source, line.span());
         let setting =
             |key: &str, label: &str| Some(item(key, field(text, label)?.split(',').next()?));
