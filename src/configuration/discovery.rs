@@ -7,7 +7,7 @@ use super::hints::{Hint, Hints};
 use super::intake::{Tree, folder, is_in_etc, joined};
 use super::site::{File, Site};
 use super::source::Source;
-use super::syntax::shape::{extension, is_among};
+use super::syntax::shape::{extension, is_among, is_backup};
 use super::{assemble, formats};
 use crate::diagnostic::Diagnostic;
 use crate::scenario::encoding;
@@ -44,8 +44,6 @@ const FOREIGN_FOLDERS: &str = ".git .hg .svn .github .circleci .idea .vscode .gr
 /// Files that nobody expects to be read, and that are skipped without a note.
 const MEDIA: &str = "png jpg jpeg gif svg webp bmp ico drawio excalidraw pdf doc docx ppt pptx xls xlsx mp4 mov \
     ttf otf eot woff woff2 class jar pyc so dll exe deb rpm jks p12 gpg lock DS_Store";
-/// Last words in the names of backups.
-const BACKUPS: &str = "bak bk bkp old orig original save swp disabled rpmnew rpmsave rpmorig";
 const SAMPLES: &str = "sample example dist template";
 const CONFIGURATIONS: &str = "conf cnf cfg res ini yml yaml json hcl properties service";
 
@@ -53,12 +51,6 @@ const CONFIGURATIONS: &str = "conf cnf cfg res ini yml yaml json hcl properties 
 fn is_left_over(path: &Path) -> bool {
     let whole = path.to_string_lossy();
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let is_backup = |text: &str| {
-        let last = text
-            .trim_end_matches(|c: char| !c.is_alphabetic())
-            .rsplit_once(['.', '-', '_']);
-        last.is_some_and(|(_, word)| is_among(word, BACKUPS))
-    };
     let is_drop_in = folder(&whole).ends_with(".d");
     if is_among(extension(&name), CONFIGURATIONS) {
         // A daemon reads `x-old.conf` too, if it reads the whole folder.
@@ -80,7 +72,6 @@ fn is_left_over(path: &Path) -> bool {
     is_variant
         || is_backup(&name)
         || is_among(extension(&name), SAMPLES)
-        || name.ends_with('~')
         || name.contains(".dpkg-")
         || name.contains(".ucf-")
 }

@@ -6,7 +6,7 @@ use crate::configuration::declared::Declared;
 use crate::configuration::file::File;
 use crate::configuration::script_index::ScriptIndex;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::Shape;
+use crate::configuration::syntax::shape::{Shape, is_backup};
 use minijinja::{Environment, Value, context};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -161,7 +161,9 @@ impl Setup {
     ) -> Result<Vec<Finding>, String> {
         let mut files = Vec::new();
         for (source, shape) in self.files.iter().flatten().chain(&self.settings) {
-            if *shape != Shape::Document {
+            // A script without an extension may be called `remove-old`.
+            let is_copy = source.name().contains('.') && is_backup(source.name());
+            if *shape != Shape::Document && !is_copy {
                 let steps = steps(source, *shape);
                 let around = context! {
                     script => Vec::from_iter(steps.iter().map(|(_, step)| step.as_str())).join("\n"),

@@ -55,6 +55,17 @@ pub(crate) fn is_among(word: &str, list: &str) -> bool {
         .any(|one| one.eq_ignore_ascii_case(word))
 }
 
+/// Last words in the names of backups.
+const BACKUPS: &str = "bak bk bkp old orig original save swp disabled rpmnew rpmsave rpmorig";
+
+/// Whether a name ends like that of a backup.
+pub(crate) fn is_backup(name: &str) -> bool {
+    let last = name
+        .trim_end_matches(|c: char| !c.is_alphabetic())
+        .rsplit_once(['.', '-', '_']);
+    last.is_some_and(|(_, word)| is_among(word, BACKUPS)) || name.ends_with('~')
+}
+
 /// What follows the last dot in the name of a file.
 pub(crate) fn extension(path: &str) -> &str {
     let last = path.rsplit_once('.').map_or("", |(_, last)| last);

@@ -496,3 +496,140 @@ fn haproxy_leads_through_pgpool() {
         "{up}"
     );
 }
+
+fn consul_member(name: &str) -> String {
+    format!(
+        "scope: s\nname: {name}\nrestapi: {{listen: ':8008'}}\nconsul: {{host: 'localhost:8500'}}\n"
+    )
+}
+
+#[test]
+fn saved_status_and_host_names_complete_a_patroni_cluster() {
+    let case = Case::of(
+        "patroni-saved-status",
+        &[
+            ("a/etc/patroni.yml", consul_member("a").as_str()),
+            ("b/etc/patroni.yml", consul_member("b").as_str()),
+            (
+                "a/etc/hosts",
+                "10.0.1.1 consul1\n10.0.1.2 consul2\n10.0.1.3 consul3\n10.0.1.4 consul-client\n",
+            ),
+            (
+                "status.txt",
+                "| a | 10.0.0.1 | Leader | running |\n| b | 10.0.0.2 | Replica | streaming |\n| c | 10.0.0.3 | Replica | stopped |\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("patroni"), ["a", "b", "c"]);
+    assert_eq!(case.running("consul"), ["consul1", "consul2", "consul3"]);
+    for guess in ["members-from-status", "patroni-store-by-name"] {
+        assert!(case.guesses().contains(&guess));
+        let settled = case.with(&["--members", "patroni=a,b", "--members", "consul=3"]);
+        assert!(!settled.guesses().contains(&guess));
+    }
+}
+
+#[test]
+fn an_application_with_the_variables_of_patroni_is_no_member() {
+    let case = Case::of(
+        "patroni-shared-variables",
+        &[
+            (".env", "PATRONI_SCOPE=s\n"),
+            (
+                "compose.yml",
+                "services:\n  a: {image: patroni, env_file: .env}\n  b: {image: patroni, env_file: .env}\n  app: {build: app, env_file: .env}\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("patroni"), ["a", "b"]);
+}
+
+#[test]
+fn repmgr_does_not_promote_a_node_with_manual_failover() {
+    let files = [(1, "manual"), (2, "automatic"), (3, "manual")].map(|(id, mode)| {
+        (
+            format!("n{id}/etc/repmgr.conf"),
+            format!("node_id={id}\nconninfo='host=n{id}'\nfailover={mode}\n"),
+        )
+    });
+    let case = Case::of("repmgr-partly-manual", &files);
+    assert_eq!(
+        case.scenario()["protocol"]["postgresql"]["priority"],
+        serde_json::json!({"n1": 0, "n3": 0})
+    );
+}
+
+#[test]
+fn the_user_of_a_command_is_not_the_witness() {
+    let case = Case::of(
+        "repmgr-witness-user",
+        &[
+            ("a/etc/repmgr.conf", "node_id=1\nconninfo='host=a'\n"),
+            ("b/etc/repmgr.conf", "node_id=2\nconninfo='host=b'\n"),
+            ("c/etc/repmgr.conf", "node_id=3\nconninfo='host=c'\n"),
+            ("setup.sh", "ssh -l postgres c repmgr witness register\n"),
+        ],
+    );
+    assert_eq!(case.running("postgres"), ["a", "b"]);
+}
+
+#[test]
+fn a_failover_script_does_not_name_the_primary_and_true_promotes_nothing() {
+    let case = Case::of(
+        "pgpool-idle-command",
+        &[
+            (
+                "lb/etc/pgpool.conf",
+                "backend_hostname0 = 'a'\nbackend_hostname1 = 'b'\nfailover_command = '/bin/true'\n",
+            ),
+            ("a/etc/postgresql.conf", "wal_level = replica\n"),
+            ("b/etc/postgresql.conf", "wal_level = replica\n"),
+            (
+                "swap.sh",
+                "psql -h b -c 'select pg_promote()'\npg_basebackup -h b -R\n",
+            ),
+        ],
+    );
+    let protocol = &case.scenario()["protocol"]["postgresql"];
+    assert_eq!(protocol["on"][0], "a");
+    assert!(protocol["managers"].is_null());
+}
+
+#[test]
+fn poolers_behind_haproxy_stay_on_the_path_if_they_name_one_server() {
+    let pooler = "[databases]\nshop = host=a\n[pgbouncer]\nlisten_addr = *\nlisten_port = 6432\n";
+    let case = Case::of(
+        "pgbouncer-pinned",
+        &[
+            ("a/etc/patroni.yml", consul_member("a").as_str()),
+            ("b/etc/patroni.yml", consul_member("b").as_str()),
+            ("a/etc/pgbouncer.ini", pooler),
+            ("b/etc/pgbouncer.ini", pooler),
+            (
+                "lb/etc/haproxy.cfg",
+                "defaults\n  mode tcp\nlisten db\n  bind :5000\n  option httpchk GET /primary\n  server a a:6432 check port 8008\n  server b b:6432 check port 8008\n",
+            ),
+        ],
+    );
+    assert!(
+        case.scenario()["service"]["db"]["up"]
+            .to_string()
+            .contains("proc.pgbouncer")
+    );
+    assert!(case.guesses().contains(&"fatal-mistake"));
+}
+
+#[test]
+fn the_backup_of_a_playbook_is_not_audited() {
+    let play = "- hosts: all\n  tasks:\n    - name: Empty\n      file: path=/var/lib/pgsql/data state=absent\n    - name: Clone\n      command: repmgr standby clone\n";
+    for (name, is_audited) in [("site.yml", true), ("site.yml_bk", false)] {
+        let case = Case::of(
+            &format!("playbook-copy-{is_audited}"),
+            &[
+                ("repmgr.conf", "node_id=1\nconninfo='host=a'\n"),
+                (name, play),
+            ],
+        );
+        assert_eq!(case.findings().contains(&"Q1828"), is_audited);
+    }
+}

@@ -155,6 +155,11 @@ fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> 
     if is_only && let Some(stated) = draft.stated_members("patroni", &machines) {
         return stated;
     }
+    for at in container::bystanders(site, hosts) {
+        let own = draft.running(at, "patroni");
+        machines.retain(|one| !own.contains(one));
+        draft.assume_about("patroni-shared-variables", &site.hosts[at].name);
+    }
     for at in hosts {
         let name = &site.hosts[*at].name;
         if site
@@ -178,6 +183,9 @@ fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> 
         draft.assume_that("patroni-alone");
     } else if machines.len() == 1 && is_only {
         return guess_members(draft, hosts[0], machines[0]);
+    } else if is_only && postgresql::evidence::add_listed(draft, &mut machines, hosts[0], "patroni")
+    {
+        draft.assume_about("members-from-status", "patroni");
     }
     machines
 }
@@ -415,8 +423,17 @@ fn write_store(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> String 
         draft.assume_that("patroni-store");
         return "net.clients".to_owned();
     } else if stated.is_none() && asked.is_empty() {
-        draft.assume_about("patroni-store-unknown", program);
-        return "net.clients".to_owned();
+        if let Some(host) = hosts.first() {
+            asked = postgresql::evidence::named_after(draft, program, *host);
+        }
+        if asked.is_empty() {
+            draft.assume_about("patroni-store-unknown", program);
+            return "net.clients".to_owned();
+        }
+        draft.assume_about("patroni-store-by-name", program);
+        for one in &asked {
+            draft.mark_guessed(*one, program);
+        }
     } else if stated.is_none() && program != "raft" && (asked.len() < 3 || program == "consul") {
         draft.assume_about("patroni-store-members", program);
         asked

@@ -7,13 +7,15 @@ use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, dedup, is_address, is_self, port_of};
 use crate::configuration::site::{File, Site};
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::{Shape, is_among};
+use crate::configuration::syntax::shape::{Shape, is_among, is_backup};
 use crate::configuration::systems::launch;
 use std::collections::BTreeSet;
 
 /// The limit on the hints that are kept, and on the members that are taken from them.
 const MAX_HINTS: usize = 256;
 const MAX_MEMBERS: usize = 9;
+/// The states of a member in a status table.
+const STATES: &str = "running streaming starting stopped crashed failed unreachable";
 
 /// The hints in all files, as `listed`, `replicates`, `origin` and `witness`.
 pub(super) fn collect(intake: &Intake<'_>) -> Vec<File> {
@@ -24,6 +26,11 @@ pub(super) fn collect(intake: &Intake<'_>) -> Vec<File> {
     };
     let (mut items, mut seen) = (Vec::new(), BTreeSet::new());
     for (source, shape) in intake.tree.sources() {
+        // A script that promotes a server describes the roles after a failover.
+        if is_backup(source.name()) || shape == Shape::Script && source.text.contains("pg_promote(")
+        {
+            continue;
+        }
         for (index, line) in source.text.lines().enumerate() {
             if let Some((key, value)) = hint(&source, shape, line.trim())
                 && items.len() < MAX_HINTS
@@ -41,7 +48,7 @@ pub(super) fn collect(intake: &Intake<'_>) -> Vec<File> {
 }
 
 fn hint(source: &Source, shape: Shape, line: &str) -> Option<(&'static str, String)> {
-    if shape == Shape::Document
+    if matches!(shape, Shape::Document | Shape::Lines)
         && let Some(row) = status_row(line)
     {
         return Some(row);
@@ -54,8 +61,10 @@ fn hint(source: &Source, shape: Shape, line: &str) -> Option<(&'static str, Stri
     let words = lower.split([' ', '\t', '=', '"', '\'']);
     let words = Vec::from_iter(words.filter(|word| !["", "-", "export"].contains(word)));
     let after = |keys: &str| {
-        let rest = words.iter().skip_while(|word| !is_among(word, keys));
-        rest.skip(1).find(|word| !word.starts_with('-')).copied()
+        let mut rest = words.windows(2).skip_while(|pair| !is_among(pair[0], keys));
+        let operand =
+            rest.find(|pair| !pair[1].starts_with('-') && !is_among(pair[0], "-u --user -l -p"))?;
+        operand[1].rsplit('@').next()
     };
     let (key, value) = match words[..] {
         ["host" | "hostssl", "replication", _, address, ..] if shape != Shape::Document => {
@@ -93,7 +102,7 @@ fn status_row(line: &str) -> Option<(&'static str, String)> {
     let cells = Vec::from_iter(line.split_once('|')?.1.split('|').map(str::trim));
     let state = cells
         .iter()
-        .position(|cell| ["running", "* running", "streaming"].contains(cell))?;
+        .position(|cell| is_among(cell.trim_start_matches(['*', '-', '?', '!', ' ']), STATES))?;
     let (key, names) = match cells[..state] {
         [.., name, "witness"] => ("witness", vec![name]),
         [.., name, "primary" | "standby"] => ("listed", vec![name]),
@@ -131,6 +140,58 @@ pub(super) fn witnesses(draft: &mut Draft<'_>, host: usize) -> Vec<usize> {
     let first = hints(draft.site, "witness")
         .find(|item| !is_among(&item.value, "true false yes no on off 0 1"));
     Vec::from_iter(first.map(|item| draft.machines.meet(&item.value, host)))
+}
+
+/// Adds the members without files, if a status table lists them beside all of `machines`.
+pub fn add_listed(
+    draft: &mut Draft<'_>,
+    machines: &mut Vec<usize>,
+    host: usize,
+    process: &'static str,
+) -> bool {
+    let site = draft.site;
+    let rows = Vec::from_iter(hints(site, "listed").map(|row| Vec::from_iter(row.words())));
+    let find = |row: &Vec<&str>| row.iter().find_map(|name| draft.machines.find(name));
+    let listed = Vec::from_iter(rows.iter().map(find));
+    // A Compose file is a complete list.
+    if rows.len() > MAX_MEMBERS
+        || site.started().next().is_some()
+        || !machines.iter().all(|one| listed.contains(&Some(*one)))
+    {
+        return false;
+    }
+    let count = machines.len();
+    for (row, known) in rows.iter().zip(listed) {
+        let (Some(name), Some(address)) = (row.first(), row.last()) else {
+            continue;
+        };
+        if known.is_some_and(|one| machines.contains(&one)) {
+            continue;
+        }
+        let machine = draft.machines.introduce(name, address, host);
+        draft.mark_guessed(machine, process);
+        machines.push(machine);
+    }
+    dedup(machines);
+    machines.len() > count
+}
+
+/// The machines of a host list or inventory that are named after a program, except its clients.
+pub fn named_after(draft: &mut Draft<'_>, program: &str, host: usize) -> Vec<usize> {
+    let site = draft.site;
+    let entries = site.hosts.iter().flat_map(|one| one.items("hosts"));
+    let servers = entries.filter_map(|entry| {
+        let name = entry.words().next()?;
+        let stem = stem(name.split('.').next()?);
+        let is_server = stem.trim_end_matches("server").ends_with(program);
+        (is_server && !is_self(&entry.name)).then_some((name, entry.name.as_str()))
+    });
+    let servers = BTreeSet::from_iter(servers).into_iter().take(MAX_MEMBERS);
+    let mut found = Vec::from_iter(
+        servers.map(|(name, address)| draft.machines.introduce(name, address, host)),
+    );
+    dedup(&mut found);
+    found
 }
 
 /// A name without its number.

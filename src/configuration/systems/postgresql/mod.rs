@@ -141,6 +141,10 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
             draft.mark_guessed(replica, "postgres");
             machines.push(replica);
         }
+    } else if let Some(host) = hosts.first()
+        && evidence::add_listed(draft, &mut machines, *host, "postgres")
+    {
+        draft.assume_about("members-from-status", "postgresql");
     } else if !is_certain {
         draft.assume_that("postgresql-first-is-primary");
         machines
@@ -178,7 +182,10 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
         .iter()
         .for_each(|one| draft.role(*one, "repmgrd", "witness"));
     let name = draft.name("postgresql");
-    let automatic = repmgr("failover").filter(|item| item.value == "automatic");
+    let automatic = hosts
+        .iter()
+        .filter_map(|host| site.hosts[*host].setting("repmgr", &["failover"]))
+        .find(|item| item.value == "automatic");
     let mut protocol = draft.protocol(
         &name,
         if automatic.is_some() {

@@ -310,11 +310,19 @@ fn finish(draft: &mut Draft<'_>) {
     }
     let (local, remote): (Vec<_>, Vec<_>) =
         direct.iter().partition(|(_, route)| *route == Route::Local);
-    // Poolers on all servers may name the current primary, for which that is its own address.
-    if remote
+    let is_listed = |(one, _): &(&Pooler<'_>, Route)| {
+        work.machines.contains(&one.machine)
+            && balancer_lines(draft.site, "server")
+                .any(|(_, _, server)| port_of(&server.value) == Some(one.port))
+    };
+    if direct.iter().all(is_listed) {
+        assume_redirection(draft, &direct);
+        beside_servers(draft, index, &direct);
+    } else if remote
         .iter()
         .any(|(one, _): &(&Pooler<'_>, Route)| work.machines.contains(&one.machine))
     {
+        // Poolers on all servers may name the current primary, for which that is its own address.
         as_entry(draft, index, &direct);
     } else {
         beside_servers(draft, index, &local);

@@ -97,7 +97,11 @@ pub fn servers(draft: &mut Draft<'_>, place: usize, databases: &[usize]) -> Vec<
 pub fn promotion(host: &Host) -> Option<&Item> {
     let is_allowed =
         setting(host, "backend_flag0").is_none_or(|flag| !flag.value.contains("DISALLOW"));
-    setting(host, "failover_command").filter(|item| is_allowed && !item.value.starts_with("echo"))
+    let acts = |item: &Item| {
+        let program = item.words().next().and_then(|path| path.rsplit('/').next());
+        program.is_some_and(|name| !["echo", "true", "logger"].contains(&name))
+    };
+    setting(host, "failover_command").filter(|item| is_allowed && acts(item))
 }
 
 /// Writes the health check under a model's keys for its interval, timeout and number of failures.

@@ -71,6 +71,20 @@ pub(super) fn settings(
         protocol.flag(witness, said(witness));
     }
 
+    let is_manual = |at: &&usize| {
+        let own = |key: &str| site.hosts[**at].setting("repmgr", &[key]);
+        own("failover").map_or(own("conninfo").is_some(), |item| item.value == "manual")
+    };
+    let manual = hosts
+        .iter()
+        .filter(is_manual)
+        .map(|at| draft.machines.of_host(*at));
+    let manual = Vec::from_iter(manual.filter(|one| servers.contains(one)));
+    if !manual.is_empty() {
+        let names = draft.nodes(&manual).join(", ");
+        draft.assume_about("repmgr-partly-manual", names);
+    }
+
     let by_node = |key: &str| -> Vec<(usize, &Item)> {
         let found = site.with("repmgr").filter_map(|(place, host)| {
             let item = host.setting("repmgr", &[key])?;
@@ -95,10 +109,10 @@ pub(super) fn settings(
     });
     let priorities = priorities.iter().filter_map(|(machine, item)| {
         let priority = (item.number()? as i32).max(0);
-        servers
-            .contains(machine)
+        (servers.contains(machine) && !manual.contains(machine))
             .then(|| (*machine, priority.to_string()))
     });
+    let priorities = priorities.chain(manual.iter().map(|one| (*one, "0".to_owned())));
     for (key, values) in [
         ("locations", Vec::from_iter(locations)),
         ("priority", Vec::from_iter(priorities)),
