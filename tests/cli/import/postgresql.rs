@@ -633,3 +633,20 @@ fn the_backup_of_a_playbook_is_not_audited() {
         assert_eq!(case.findings().contains(&"Q1828"), is_audited);
     }
 }
+
+#[test]
+fn debians_default_start_mode_matters_only_if_the_unit_is_enabled() {
+    let member = consul_member("a") + "postgresql: {data_dir: /var/lib/postgresql/15/main}\n";
+    for state in ["enabled", "disabled"] {
+        let units = format!("postgresql.service {state} enabled\n");
+        let case = Case::of(
+            &format!("postgresql-unit-{state}"),
+            &[
+                ("a/etc/patroni.yml", member.as_str()),
+                ("a/etc/postgresql/15/main/start.conf", "auto\n"),
+                ("a/units.txt", units.as_str()),
+            ],
+        );
+        assert_eq!(case.findings().contains(&"Q3068"), state == "enabled");
+    }
+}
