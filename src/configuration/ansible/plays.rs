@@ -4,7 +4,7 @@ use super::data::{self, Variables};
 use super::filters::UNKNOWN;
 use super::lines;
 use super::runs::Runs;
-use super::scope::{Known, Project, STEP, Scope};
+use super::scope::{Known, Project, STEP, Scope, copy_into};
 use crate::configuration::intake::{Tree, folder, joined};
 use crate::configuration::machines::is_self;
 use crate::configuration::source::{Generated, Place, Source, file_name};
@@ -511,14 +511,7 @@ impl<'a> Plays<'a> {
                 };
                 scope.render_with(&source.text, 1, &mut content, &find)
             }
-            None => {
-                source
-                    .text
-                    .lines()
-                    .zip(1..)
-                    .for_each(|(line, number)| content.push(line, number));
-                Some(Known::All)
-            }
+            None => Some(copy_into(&source.text, &mut content)),
         };
         let origin = source.path.clone();
         let Some(known) = known else {

@@ -5,7 +5,7 @@ use super::filters::{self, Bounded, UNKNOWN};
 use super::inventory::Inventory;
 use crate::configuration::secret::has_secret;
 use crate::configuration::source::Generated;
-use crate::configuration::syntax::shape::is_among;
+use crate::configuration::syntax::shape::{has_deployment_variable, is_among};
 use minijinja::value::{Enumerator, Object, Serde};
 use minijinja::{Environment, ErrorKind, Value, context};
 use serde_json::Value as Data;
@@ -36,6 +36,19 @@ pub enum Known {
     /// Which settings it has, but not all their values.
     Settings,
     Part,
+}
+
+/// Copies a file. `copy` renders nothing, so a line with a variable has no usable value and is left out.
+pub fn copy_into(text: &str, content: &mut Generated) -> Known {
+    let mut known = Known::All;
+    for (line, number) in text.lines().zip(1..) {
+        if has_deployment_variable(line) && !line.trim_start().starts_with(['#', ';']) {
+            known = Known::Part;
+        } else {
+            content.push(line, number);
+        }
+    }
+    known
 }
 
 /// What all plays share.

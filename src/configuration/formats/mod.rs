@@ -69,7 +69,7 @@ pub struct Format {
 }
 
 /// The first that fits is the one, so those that are sure come first.
-pub const FORMATS: [&Format; 58] = [
+pub const FORMATS: [&Format; 59] = [
     &kubeadm::FORMAT,
     &kubernetes::FORMAT,
     &pacemaker::CIB,
@@ -113,6 +113,7 @@ pub const FORMATS: [&Format; 58] = [
     &redis::REDIS,
     &mysql::ROUTER,
     &mysql::FORMAT,
+    &mysql::SETUP,
     &orchestrator::FORMAT,
     &systemd::FORMAT,
     &slurm::SLURMDBD,

@@ -47,10 +47,12 @@ pub const ROUTER: Format = Format {
     times: &[("ttl", Unit::Seconds)],
 };
 
-/// What commands in scripts say about the whole cluster.
+/// What commands in scripts, or the saved output of `SHOW REPLICA STATUS`, say about the whole cluster.
 pub const SETUP: Format = Format {
+    is: is_status,
+    read: read_status,
     times: super::proxysql::FORMAT.times,
-    ..Format::derived("mysql-setup", "MySQL setup commands")
+    ..Format::derived("mysql-setup", "MySQL setup commands or replica status")
 };
 /// Marks a container that `runs` a server, with or without options.
 pub const CONTAINER: Format = Format::derived("mysql-container", "MariaDB or MySQL container");
@@ -88,6 +90,34 @@ fn is(looks: &Looks<'_>) -> bool {
         ])
         || looks.directive(&["!includedir", "!include"])
         || looks.text.contains("\n[client") && looks.name.ends_with(".cnf")
+}
+
+/// Notes that also have the commands are read as a script.
+fn is_status(looks: &Looks<'_>) -> bool {
+    (looks.all(&["Master_Host", "Slave_IO_Running"])
+        || looks.all(&["Source_Host", "Replica_IO_Running"]))
+        && !looks.text.to_ascii_lowercase().contains("change ")
+}
+
+/// The source of each row. Other fields are skipped, because error messages quote statements.
+fn read_status(source: &Arc<Source>) -> Reading {
+    let (mut rows, mut start) = (Vec::<Item>::new(), 0);
+    for line in source.text.split_inclusive('\n') {
+        let (field, value) = line.trim().split_once(": ").unwrap_or_default();
+        let item = |key, value| Item::new(key, value, source, start..start + line.trim_end().len());
+        match (field.split_once('_'), rows.last_mut()) {
+            (Some(("Master" | "Source", "Host")), _) => {
+                rows.push(item("source", value).with(vec![item("saved_on", &source.host)]));
+            }
+            (Some(("Master" | "Source", "Port")), Some(row)) => row.items.push(item("port", value)),
+            (Some((_, "IO_Running" | "SQL_Running")), Some(row)) if value != "Yes" => {
+                row.items.push(item("stopped", "yes"))
+            }
+            _ => {}
+        }
+        start += line.len();
+    }
+    (rows, Vec::new())
 }
 
 /// The variables of all sections of mysqld-auto.cnf, as a group of options.

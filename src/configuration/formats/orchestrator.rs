@@ -1,8 +1,14 @@
 //! orchestrator.conf.json.
 
-use super::Format;
+use super::{Format, Reading};
 use crate::configuration::amount::Unit;
+use crate::configuration::item::Item;
+use crate::configuration::source::Source;
 use crate::configuration::syntax::yaml;
+use std::sync::Arc;
+
+/// The clusters that fail over automatically.
+pub(crate) const FILTERS: &str = "RecoverMasterClusterFilters";
 
 pub const FORMAT: Format = Format {
     name: "orchestrator",
@@ -11,10 +17,10 @@ pub const FORMAT: Format = Format {
         looks.key(&[
             "MySQLTopologyUser",
             "MySQLTopologyCredentialsConfigFile",
-            "RecoverMasterClusterFilters",
+            FILTERS,
         ])
     },
-    read: yaml::read,
+    read,
     apart: true,
     times: &[
         ("InstancePollSeconds", Unit::Seconds),
@@ -23,3 +29,14 @@ pub const FORMAT: Format = Format {
         ("FailMasterPromotionOnLagMinutes", Unit::Minutes),
     ],
 };
+
+/// An empty list of filters gets an item too, so that a finding can show its line.
+fn read(source: &Arc<Source>) -> Reading {
+    let (mut items, problems) = yaml::read(source);
+    if !items.iter().any(|item| item.is(FILTERS))
+        && let Some(at) = source.text.find(FILTERS)
+    {
+        items.push(Item::new(FILTERS, "", source, at..at + FILTERS.len()));
+    }
+    (items, problems)
+}

@@ -183,18 +183,23 @@ fn has_placeholder(text: &str) -> bool {
 /// Some daemons expand `{{ }}` themselves, so a placeholder alone makes no template.
 fn is_template(path: &str, text: &str) -> bool {
     let is_certain = |line: &str| {
-        let variables = [
-            ".Values.",
-            ".Release.",
-            "hostvars[",
-            "ansible_",
-            "inventory_hostname",
-        ];
         ["{%", "{{", "<%"].iter().any(|mark| line.starts_with(mark))
-            || (line.split_once("{{"))
-                .is_some_and(|(_, rest)| variables.iter().any(|one| rest.contains(one)))
+            || has_deployment_variable(line)
     };
     path.contains("templates/") && has_placeholder(text) || content(text).any(is_certain)
+}
+
+/// Whether a line uses a variable that Ansible or Helm defines.
+pub(crate) fn has_deployment_variable(line: &str) -> bool {
+    let variables = [
+        ".Values.",
+        ".Release.",
+        "hostvars[",
+        "ansible_",
+        "inventory_hostname",
+    ];
+    line.split_once("{{")
+        .is_some_and(|(_, rest)| variables.iter().any(|one| rest.contains(one)))
 }
 
 /// The keys of the least indented lines, if nearly all of these are YAML. No parser is used, because a

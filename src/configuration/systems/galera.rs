@@ -3,7 +3,7 @@
 use super::descriptor::{Script, System};
 use super::maxscale::MAX_MONITORS;
 use super::mysql::members::{self, Cluster};
-use super::mysql::options::{candidates, facts, is_set, option, port};
+use super::mysql::options::{candidates, facts, is_server, is_set, option, port};
 use super::mysql::{names, routed};
 use super::processes;
 use crate::configuration::container::Container;
@@ -96,6 +96,9 @@ fn write(draft: &mut Draft<'_>) {
         } else {
             Vec::new()
         };
+        if hosts.iter().any(|host| is_server(&site.hosts[*host])) {
+            draft.assume_that("galera-without-options");
+        }
         let views = lists.into_iter().map(|peers| Cluster {
             name: None,
             hosts: hosts.clone(),

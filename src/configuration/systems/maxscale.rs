@@ -345,12 +345,13 @@ fn write(draft: &mut Draft<'_>) {
     routed::check_alike(
         draft,
         "maxscale",
-        &["server", "monitor"],
+        &["server", "monitor", "service"],
         &[
             "address",
             "port",
             "module",
             "servers",
+            "targets",
             "auto_failover",
             "auto_rejoin",
             "cooperative_monitoring_locks",

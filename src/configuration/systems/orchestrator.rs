@@ -5,11 +5,14 @@ use super::mysql::members::{self, Cluster, MAX_PEERS};
 use super::mysql::options::option;
 use super::mysql::{managed, topology};
 use crate::configuration::draft::{Draft, Part, quoted};
+use crate::configuration::formats::orchestrator::FILTERS;
 use crate::configuration::item::Item;
 use crate::configuration::machines::is_distinctive;
 use crate::configuration::site::Host;
 
 const NAME: &str = "orchestrator";
+/// The process of the MySQL server with Orchestrator's own data.
+const DATABASE: &str = "orchestrator_db";
 
 pub const SYSTEM: System = System {
     write,
@@ -68,6 +71,12 @@ fn managers(draft: &mut Draft<'_>, hosts: Vec<usize>, first: &Host) -> String {
     };
     let machines = members::settled(draft, NAME, NAME, found);
     draft.process(NAME, &machines);
+    if let Some(machine) = topology::manager_database(draft) {
+        draft.process(DATABASE, &[machine]);
+        let name = draft.nodes(&[machine]).concat();
+        draft.assume_about("orchestrator-database", name);
+        return format!("proc.{NAME}");
+    }
     if !is_raft {
         draft.assume_that("orchestrator-backend");
         return format!("proc.{NAME}");
@@ -95,11 +104,15 @@ fn write(draft: &mut Draft<'_>) {
         host,
     );
     // The sample configuration has a pattern that matches no cluster.
-    let is_filter = |item: &&Item| {
-        item.is("RecoverMasterClusterFilters")
-            && !["", "_master_pattern_"].contains(&item.value.as_str())
-    };
+    let is_filter =
+        |item: &&Item| item.is(FILTERS) && !["", "_master_pattern_"].contains(&item.value.as_str());
     let filter = host.items(NAME).find(is_filter);
+    if site
+        .with(NAME)
+        .any(|(_, other)| other.items(NAME).any(|item| is_filter(&item)) != filter.is_some())
+    {
+        draft.assume_that("orchestrator-filters-differ");
+    }
     if filter.is_some_and(|item| !["*", ".*"].contains(&item.value.as_str())) {
         draft.assume_that("orchestrator-filter");
     }

@@ -44,7 +44,11 @@ fn from_container(container: &Container) -> Vec<File> {
 fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
     let hosts: Vec<usize> = site.with("proxysql").map(|(index, _)| index).collect();
-    let rows = routed::rows(site, "mysql_servers");
+    let mut rows = routed::rows(site, "mysql_servers");
+    rows.retain(|row| {
+        !row.text("status")
+            .is_some_and(|status| status.to_lowercase().starts_with("offline"))
+    });
     let first = hosts.first().copied().unwrap_or(0);
     let variable = |name| {
         site.hosts
@@ -77,6 +81,7 @@ fn write(draft: &mut Draft<'_>) {
             "address",
             "hostname",
             "port",
+            "status",
             "hostgroup",
             "hostgroup_id",
             "writer_hostgroup",

@@ -237,3 +237,107 @@ fn a_check_script_adds_no_second_server() {
         case.text()
     );
 }
+
+#[test]
+fn saved_status_outweighs_a_writable_replica() {
+    let case = Case::stored("mysql-status");
+    assert_needs(&case, "proc.mariadb & {a}");
+    assert!(!case.guesses().contains(&"mysql-roles"));
+}
+
+#[test]
+fn an_unrelated_database_is_no_replica() {
+    let services = [
+        "master: image: mysql",
+        "slave: image: mysql",
+        "wiki: image: mysql",
+    ];
+    let case = compose("unrelated-database", &services, &[]);
+    assert_eq!(case.running("mysql"), ["master", "slave"]);
+    assert!(case.guesses().contains(&"mysql-unrelated"));
+    let stated = case.with(&["--members=mysql=master,slave,wiki"]);
+    assert_eq!(stated.running("mysql").len(), 3);
+}
+
+#[test]
+fn the_database_of_orchestrator_is_no_replica() {
+    let others = [
+        "store: image: mysql",
+        "manager: image: orchestrator, volumes: ['./o.json:/etc/orchestrator.conf.json']",
+    ];
+    let settings =
+        "{\n\"MySQLOrchestratorHost\": \"store\",\n\"RecoverMasterClusterFilters\": [\"*\"]\n}";
+    let case = compose(
+        "orchestrator-database",
+        &[SERVERS, others].concat(),
+        &[("o.json", settings)],
+    );
+    assert_eq!(case.running("mysql"), ["a", "b"]);
+    assert_eq!(case.running("orchestrator_db"), ["store"]);
+    assert!(case.guesses().contains(&"orchestrator-database"));
+}
+
+#[test]
+fn differences_between_proxies_and_their_servers_are_guesses() {
+    let maxscale = |servers: &str| {
+        format!(
+            "[a]\ntype=server\naddress=a\n[b]\ntype=server\naddress=b\n\
+             [watch]\ntype=monitor\nmodule=galeramon\nservers=a,b\n\
+             [route]\ntype=service\nrouter=readwritesplit\nservers={servers}\n"
+        )
+    };
+    for (servers, differs) in [("b, a", false), ("a", true)] {
+        let files = [
+            ("a/etc/my.cnf", "[mysqld]\nserver_id=1".to_owned()),
+            ("p1/etc/maxscale.cnf", maxscale("a,b")),
+            ("p2/etc/maxscale.cnf", maxscale(servers)),
+        ];
+        let case = Case::of(&format!("services-differ-{differs}"), &files);
+        assert_eq!(case.guesses().contains(&"mysql-proxies-differ"), differs);
+        assert!(case.guesses().contains(&"galera-without-options"));
+    }
+}
+
+#[test]
+fn proxysql_does_not_use_an_offline_server() {
+    let servers = "mysql_servers=({address=\"a\"},{address=\"b\",status=\"OFFLINE_HARD\"})";
+    let case = Case::of(
+        "offline-server",
+        &[
+            ("a/etc/my.cnf", format!("{GALERA}a,b,c").as_str()),
+            ("p/etc/proxysql.cnf", servers),
+        ],
+    );
+    assert_eq!(case.scenario()["protocol"]["proxysql"]["servers"], "{a}");
+}
+
+#[test]
+fn an_image_named_after_innodb_runs_a_server() {
+    let services = [
+        "a: image: x/innodb-cluster, environment: [GROUP_NAME=g]",
+        "b: image: x/innodb-cluster, environment: [GROUP_NAME=g, 'GROUP_SEEDS=a:6606']",
+        "router: image: x/innodb-cluster",
+    ];
+    assert_eq!(
+        compose("innodb-image", &services, &[]).running("mysql"),
+        ["a", "b"]
+    );
+}
+
+#[test]
+fn a_copied_file_is_read_despite_an_unrendered_variable() {
+    let options = format!("{GALERA}a,b,c\n") + "wsrep_node_name={{ ansible_hostname }}\n";
+    let case = Case::of(
+        "copied-variable",
+        &[
+            ("inventory", "[db]\na\nb\nc\n"),
+            (
+                "site.yml",
+                "- hosts: db\n  tasks:\n  - copy: src=my.cnf dest=/etc/my.cnf\n",
+            ),
+            ("files/my.cnf", options.as_str()),
+        ],
+    );
+    assert_eq!(case.running("mariadb"), ["a", "b", "c"]);
+    assert!(case.guesses().contains(&"template-incomplete"));
+}

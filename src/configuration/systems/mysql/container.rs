@@ -81,10 +81,10 @@ fn runs_server(container: &Container) -> bool {
         .iter()
         .any(|file| file.format.name == FORMAT.name);
     let is_server = has_options
-        || has_image(container, &["mysql", "mariadb", "percona"])
+        || has_image(container, &["mysql", "mariadb", "percona", "innodb"])
         || has_image(container, &GALERA_IMAGES)
         || names::has_word(&container.name, "mysql mariadb galera")
-            && variable(container, &["SERVER_ID"]).is_some()
+            && variable(container, &["SERVER_ID", "GROUP_NAME", "GROUP_SEEDS"]).is_some()
         || scripted_start(container).is_some();
     container.programs().any(|name| SERVERS.contains(&name))
         || is_server

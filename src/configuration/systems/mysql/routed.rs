@@ -225,10 +225,12 @@ pub fn check_ports(draft: &mut Draft<'_>, servers: &[&Item], modelled: usize) {
 /// Warns if the instances of a proxy, which are modelled alike, differ in these keys of these sections.
 pub fn check_alike(draft: &mut Draft<'_>, format: &str, sections: &[&str], keys: &[&str]) {
     let site = draft.site;
+    let entries =
+        |list: &str| BTreeSet::from_iter(list.split(',').map(|one| one.trim().to_owned()));
     let variants = site.with(format).map(|(_, host)| {
         host.items(format)
             .filter(|item| sections.iter().any(|key| item.is(key)))
-            .map(|item| Vec::from_iter(keys.iter().map(|key| item.text(key))))
+            .map(|item| Vec::from_iter(keys.iter().map(|key| item.text(key).map(entries))))
             .collect::<BTreeSet<_>>()
     });
     if BTreeSet::from_iter(variants).len() > 1 {

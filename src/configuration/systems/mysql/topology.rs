@@ -30,6 +30,12 @@ struct Link {
     source: Option<usize>,
 }
 
+impl Link {
+    fn joins(&self, machine: usize) -> bool {
+        [self.replica, self.source].contains(&Some(machine))
+    }
+}
+
 /// Whether the files of a machine pass a test.
 pub fn has(draft: &Draft<'_>, machine: usize, test: impl Fn(&Host) -> bool) -> bool {
     let mut hosts = draft.site.hosts.iter().enumerate();
@@ -65,6 +71,7 @@ fn links(draft: &Draft<'_>, servers: &[usize]) -> Vec<Link> {
             find(&item.used("protocol.database.on").value).or_else(|| by_port(&item.value, "port"));
         let replica = item
             .all("on")
+            .chain(item.get("saved_on"))
             .find_map(|on| find(&on.value))
             .or_else(|| by_port(item.text("on").unwrap_or("localhost"), "on_port"));
         Link {
@@ -140,9 +147,10 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
             .flat_map(|link| [link.replica, link.source])
             .flatten(),
     );
+    let store = manager_database(draft);
     let servers: Vec<usize> = servers
         .into_iter()
-        .filter(|one| !taken.contains(one) && !is_follower(draft, *one))
+        .filter(|one| !taken.contains(one) && !is_follower(draft, *one) && Some(*one) != store)
         .collect();
     if (is_expected || !servers.is_empty())
         && let Some(stated) = draft.stated_members("mysql", &servers)
@@ -166,8 +174,38 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
     }
     separate(servers, &links)
         .into_iter()
-        .map(|machines| Topology::of(draft, machines))
+        .map(|machines| {
+            let mut topology = Topology::of(draft, machines);
+            if !is_managed {
+                topology.remove_unrelated(draft, &links);
+            }
+            topology
+        })
         .collect()
+}
+
+/// The server on which Orchestrator keeps its own data, unless it replicates or runs Orchestrator too.
+pub fn manager_database(draft: &Draft<'_>) -> Option<usize> {
+    let (index, host) = draft.site.with("orchestrator").next()?;
+    let setting = |key: &str| host.setting("orchestrator", &[key]);
+    let is_shared = !setting("RaftEnabled").is_some_and(|item| item.is_on())
+        && setting("BackendDB").is_none_or(|item| !item.value.contains("sqlite"));
+    let address =
+        setting("MySQLOrchestratorHost").filter(|item| is_shared && !is_self(&item.value))?;
+    let machine = draft.machines.find(&address.value)?;
+    let is_standalone = |host: &Host| {
+        (contained(host).is_some() || is_server(host))
+            && !names::is_primary(&host.name)
+            && option(host, "server_id")
+                .or(option(host, "wsrep_cluster_address"))
+                .is_none()
+    };
+    (machine != draft.machines.of_host(index)
+        && has(draft, machine, is_standalone)
+        && !links(draft, &[machine])
+            .iter()
+            .any(|link| link.joins(machine)))
+    .then_some(machine)
 }
 
 fn has_replica_container(site: &Site) -> bool {
@@ -297,7 +335,9 @@ impl Topology {
             // Sources that all follow another form a ring.
             () if roots.is_empty() && sources.len() > 1 => (sources, false),
             () if interleaved.len() > 1 => (interleaved, false),
-            () if writable.len() == 1 => (writable, false),
+            () if writable.len() == 1 => {
+                (writable.clone(), routed.len() == 1 && routed != writable)
+            }
             () if routed.len() == 1 => (routed, false),
             () if roots.len() > 1 => (roots, true),
             () if !named.is_empty() => (named, machines.len() > 1),
@@ -322,6 +362,42 @@ impl Topology {
             primaries: primaries.len(),
             is_guessed,
             is_incomplete,
+        }
+    }
+
+    /// Where names or commands identify the replicas, leaves out the servers with no sign of being one.
+    fn remove_unrelated(&mut self, draft: &mut Draft<'_>, links: &[Link]) {
+        let name = |one: usize| draft.machines.get(one).name.as_str();
+        let are_identified = self
+            .machines
+            .iter()
+            .any(|one| names::is_replica(name(*one)))
+            || !links.is_empty() && links.iter().all(|link| link.replica.is_some());
+        let mut listed = routed::servers(draft.site);
+        listed.extend(
+            facts(draft.site, "added")
+                .take(MAX_PEERS)
+                .map(|item| item.value.as_str()),
+        );
+        let is_plain = |host: &Host| {
+            !is_read_only(host)
+                && option(host, "relay_log").is_none()
+                && host.of("keepalived").next().is_none()
+        };
+        let is_unrelated = |one: &mut usize| {
+            are_identified
+                && has(draft, *one, is_plain)
+                && !names::is_replica(name(*one))
+                && !names::is_primary(name(*one))
+                && !links.iter().any(|link| link.joins(*one))
+                && !listed
+                    .iter()
+                    .any(|who| draft.machines.is_known_as(*one, who))
+        };
+        let unrelated = self.machines.extract_if(self.primaries.., is_unrelated);
+        let unrelated = Vec::from_iter(unrelated.map(name)).join(", ");
+        if !unrelated.is_empty() {
+            draft.assume_about("mysql-unrelated", unrelated);
         }
     }
 
