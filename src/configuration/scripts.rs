@@ -151,6 +151,15 @@ pub(super) fn read_documents(intake: &mut Intake<'_>) {
                     .flat_map(|one| &one.root.items)
                     .map(|item| item.key.as_str()),
             );
+            // A status adds nothing to the resources that another file configures.
+            if file.format.name.ends_with("-status")
+                && intake
+                    .files
+                    .iter()
+                    .any(|one| one.root.get("primitive").is_some())
+            {
+                return false;
+            }
             // Scripts often form the cluster and leave its resources to the reader.
             if file.root.get("primitive").is_some() && !known.contains("primitive") {
                 file.root

@@ -96,7 +96,7 @@ pub const EXPORTS: Format = Format {
     times: &[],
 };
 
-/// `/srv 10.0.0.0/24(rw,fsid=1)`, with the options of all its clients.
+/// `/srv 10.0.0.0/24(rw,fsid=1)`, with its clients and the options of them all.
 fn exports(source: &Arc<Source>) -> Reading {
     let item = |line: &statements::Statement| {
         let lists = line
@@ -107,9 +107,15 @@ fn exports(source: &Arc<Source>) -> Reading {
             let (key, value) = option.split_once('=').unwrap_or((option, "yes"));
             Item::new(key, value, source, line.span())
         });
+        let clients = line
+            .words
+            .iter()
+            .skip(1)
+            .filter_map(|word| word.text.split('(').next());
+        let clients = clients.map(|client| Item::new("client", client, source, line.span()));
         Item::new("export", "", source, line.span())
             .named(line.word(0))
-            .with(options.collect())
+            .with(options.chain(clients).collect())
     };
     let lines = statements::statements(
         source,

@@ -125,6 +125,13 @@ fn ceph(source: &Arc<Source>) -> Reading {
             ));
         }
     }
+    ceph.items.extend(sections.iter().filter_map(|one| {
+        Some(Item::at(
+            "monitor",
+            one.key.strip_prefix("mon.")?,
+            &one.place,
+        ))
+    }));
     (vec![ceph], problems)
 }
 

@@ -1,6 +1,7 @@
 //! Matches the instances of a daemon that have files with the members that those files list.
 
 use crate::configuration::draft::{Draft, Protocol, quoted};
+use crate::configuration::intake;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_self};
 use crate::configuration::site::{File, Host};
@@ -235,6 +236,15 @@ pub fn assume_member(draft: &mut Draft<'_>, instance: &Instance<'_>, setting: &s
 pub fn known(draft: &Draft<'_>, address: &str) -> Option<usize> {
     let host = Some(endpoint(address).0).filter(|host| !is_self(host))?;
     draft.machines.find(host)
+}
+
+/// Records an assumption about a setting, which it names by file and line.
+pub fn assume_at_line(draft: &mut Draft<'_>, key: &'static str, setting: &Item) {
+    let place = &setting.place;
+    draft.assume_about(
+        key,
+        format!("{}:{}", intake::label(&place.source.path), place.line()),
+    );
 }
 
 /// Gives listed members their instances, by the best evidence first. Returns the other instances.

@@ -1,7 +1,7 @@
 //! Volumes of GlusterFS: one instance for each set of bricks with the same files.
 
 use super::descriptor::{Program, System};
-use super::storage;
+use super::{ensemble, storage};
 use crate::configuration::draft::{Draft, Part, quoted};
 use crate::configuration::formats::gluster::FORMAT;
 use crate::configuration::item::Item;
@@ -94,6 +94,9 @@ fn server(draft: &mut Draft<'_>, brick: &Item, host: usize) -> usize {
 }
 
 fn write_volume(draft: &mut Draft<'_>, volume: &Item, pool: &[usize], host: usize) {
+    if let Some(change) = volume.get("unapplied") {
+        ensemble::assume_at_line(draft, "change-not-applied", change);
+    }
     let bricks = Vec::from_iter(bricks(volume));
     let dispersed = volume.text("disperse").and_then(|text| {
         let (data, spare) = text.split_once('+')?;
@@ -248,11 +251,36 @@ fn from_script(script: &Arc<Source>) -> Vec<File> {
                     volume.items.push(Item::at(key, value, &place));
                 }
             }
+            [verb, name, rest @ ..] if verb.ends_with("-brick") => {
+                if let Some(volume) = volumes.iter_mut().rfind(|one| one.name == *name)
+                    && (*verb != "add-brick" || add_replicas(volume, rest, &place).is_none())
+                {
+                    volume.items.push(Item::at("unapplied", "", &place));
+                }
+            }
             _ => {}
         }
     }
     let place = volumes.first().map(|volume| volume.place.clone());
     Vec::from_iter(place.map(|place| File::derived(&FORMAT, &place, volumes)))
+}
+
+/// Applies `add-brick` if it leaves one replica set.
+fn add_replicas(volume: &mut Item, words: &[&str], place: &Place) -> Option<()> {
+    let old = bricks(volume).map(|brick| brick.value.as_str());
+    let words = Vec::from_iter(old.chain(words.iter().copied()));
+    let mut grown = created(&volume.name, &words, place)?;
+    let copies: u8 = grown.text("replica")?.parse().ok()?;
+    if bricks(&grown).count() != usize::from(copies) || words.iter().any(|word| word.contains('$'))
+    {
+        return None;
+    }
+    let options = volume.items.drain(..);
+    grown
+        .items
+        .extend(options.filter(|one| !["brick", "arbiter", "replica"].contains(&one.key.as_str())));
+    *volume = grown;
+    Some(())
 }
 
 /// A volume as `gluster volume info` would show it; none if the command names no brick.

@@ -180,6 +180,10 @@ impl<'a> Cluster<'a> {
         let mut monitors = Vec::from_iter(self.nodes(draft, Some(&listed.join(","))).into_keys());
         // Monitors often listen on a network whose addresses no other file has.
         if monitors.len() < listed.len().max(1) {
+            let named = Vec::from_iter(ceph.all("monitor").map(|one| one.value.as_str()));
+            monitors = Vec::from_iter(self.nodes(draft, Some(&named.join(","))).into_keys());
+        }
+        if monitors.len() < listed.len().max(1) {
             monitors.clone_from(&self.machines);
             monitors.truncate(if listed.is_empty() { 3 } else { listed.len() });
         }
@@ -220,8 +224,13 @@ impl<'a> Cluster<'a> {
         let stores = disks.filter_map(|disk| self.get("storage", &disk.value));
         let each = BTreeSet::from_iter(stores.filter_map(|store| match store.text("type")? {
             "nfs" => storage::nfs_server(draft, store.get("server")?),
-            "rbd" if store.get("monhost").is_none() => ceph.map(str::to_owned),
-            _ => None,
+            "rbd" if store.get("monhost").is_none() && ceph.is_some() => ceph.map(str::to_owned),
+            _ => {
+                if store.get("shared").is_some_and(Item::is_on) {
+                    ensemble::assume_at_line(draft, "storage-external", store);
+                }
+                None
+            }
         }));
         (!each.is_empty()).then(|| Vec::from_iter(each).join(" and "))
     }

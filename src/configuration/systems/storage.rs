@@ -4,14 +4,14 @@ use super::descriptor::{Role, System};
 use super::{ensemble, has_role};
 use crate::configuration::draft::Draft;
 use crate::configuration::formats::plain::FSTAB;
-use crate::configuration::intake::{is_in_etc, label};
+use crate::configuration::intake::is_in_etc;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_address, is_self};
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::shape::{Shape, is_among};
 use crate::configuration::syntax::shell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub const SYSTEM: System = System {
@@ -23,15 +23,20 @@ pub const SYSTEM: System = System {
 const MAX_MOUNTS: usize = 16;
 /// Words in the paths of mounts that no service waits for.
 const INCIDENTAL: &str = "backup backups archive archives dump dumps iso repo log logs";
+/// Network file systems whose servers are not simulated.
+const UNMODELLED: &str = "lustre beegfs gpfs ceph cifs";
 
 fn part<'a>(mount: &'a Item, key: &str) -> &'a str {
     mount.text(key).unwrap_or_default()
 }
 
-/// The NFS and Gluster mounts of a host.
+/// The network file systems that a host mounts by itself.
 pub fn mounts(host: &Host) -> impl Iterator<Item = &Item> {
     let is_remote = |mount: &&Item| {
-        is_among(part(mount, "type"), "nfs nfs4 glusterfs") && part(mount, "what").contains(':')
+        let (kind, options) = (part(mount, "type"), part(mount, "options"));
+        let is_modelled = is_among(kind, "nfs nfs4 glusterfs") && part(mount, "what").contains(':');
+        (is_modelled || is_among(kind, UNMODELLED))
+            && (!options.contains("noauto") || options.contains("automount"))
     };
     host.items("fstab").filter(is_remote).take(MAX_MOUNTS)
 }
@@ -72,10 +77,7 @@ pub fn nfs_server(draft: &mut Draft<'_>, setting: &Item) -> Option<String> {
     // A server that is missing among copies of hosts is often a redundant appliance.
     let path = &setting.place.source.path;
     if !is_shown && (is_in_etc(path) || !ensemble::is_literal(name) || name.contains(".efs.")) {
-        draft.assume_about(
-            "nfs-external",
-            format!("{}:{}", label(path), setting.place.line()),
-        );
+        ensemble::assume_at_line(draft, "nfs-external", setting);
         return None;
     }
     let is_unknown = is_address(name) && draft.machines.find(name).is_none();
@@ -101,6 +103,10 @@ pub fn available(draft: &mut Draft<'_>, mount: &Item) -> Option<String> {
     if part(mount, "type").starts_with("nfs") {
         return nfs_server(draft, source);
     }
+    if is_among(part(mount, "type"), UNMODELLED) {
+        ensemble::assume_at_line(draft, "storage-external", source);
+        return None;
+    }
     let volume = source
         .value
         .rsplit(':')
@@ -110,7 +116,8 @@ pub fn available(draft: &mut Draft<'_>, mount: &Item) -> Option<String> {
     draft.volumes.get(volume).cloned()
 }
 
-/// The conditions of the `wanted` mount points that all these machines have, as far as files show.
+/// The conditions of the `wanted` mount points that at least half of these machines have.
+/// A host that lacks a mount by mistake must not free the service from its server.
 pub fn mounted_by(
     draft: &mut Draft<'_>,
     machines: &[usize],
@@ -121,28 +128,33 @@ pub fn mounted_by(
     let hosts = Vec::from_iter(site.with("fstab").filter(|(place, host)| {
         host.name.is_empty() || machines.contains(&draft.machines.of_host(*place))
     }));
-    let is_common = |mount: &&Item| {
-        let (path, server) = (
-            part(mount, "where"),
-            ensemble::known(draft, part(mount, "what")),
-        );
-        wanted(path)
-            && hosts.iter().all(|(place, host)| {
-                server == Some(draft.machines.of_host(*place))
-                    || mounts(host).any(|one| part(one, "where") == path)
-            })
-    };
-    let fullest = hosts.iter().max_by_key(|(_, host)| mounts(host).count());
-    let common = Vec::from_iter(
-        fullest
-            .into_iter()
-            .flat_map(|(_, host)| mounts(host))
-            .filter(is_common),
-    );
-    common
-        .into_iter()
-        .filter_map(|mount| available(draft, mount))
-        .collect()
+    let mut by_path: BTreeMap<&str, Vec<(usize, &Item)>> = BTreeMap::new();
+    for (place, host) in &hosts {
+        for mount in mounts(host).filter(|one| wanted(part(one, "where"))) {
+            let path = part(mount, "where").trim_end_matches('/');
+            by_path.entry(path).or_default().push((*place, mount));
+        }
+    }
+    let mut needed = BTreeSet::new();
+    for copies in by_path.values() {
+        let (_, first) = copies[0];
+        let server = ensemble::known(draft, part(first, "what"));
+        let places = BTreeSet::from_iter(copies.iter().map(|(place, _)| *place));
+        let lacks = |place: usize| {
+            !places.contains(&place) && server != Some(draft.machines.of_host(place))
+        };
+        let lacking = hosts.iter().filter(|(place, _)| lacks(*place)).count();
+        if lacking > places.len() {
+            continue;
+        }
+        let sources = BTreeMap::from_iter(copies.iter().map(|(_, one)| (part(one, "what"), *one)));
+        let each = BTreeSet::from_iter(sources.values().filter_map(|one| available(draft, one)));
+        if each.len() > 1 || lacking > 0 && !each.is_empty() {
+            ensemble::assume_at_line(draft, "mounts-differ", first);
+        }
+        needed.extend(each);
+    }
+    needed
 }
 
 /// Whether a mount point may hold the data of a service.
@@ -152,7 +164,7 @@ pub fn is_essential(path: &str) -> bool {
         .any(|word| is_among(word, INCIDENTAL))
 }
 
-/// Adds to the condition of a service what its web servers or managed nodes all mount.
+/// Adds to the condition of a service what its web servers or managed nodes mount.
 pub fn with_mounts(draft: &mut Draft<'_>, up: String) -> String {
     let signals = Vec::from_iter(
         up.split([' ', '(', ')'])

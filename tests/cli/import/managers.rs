@@ -498,3 +498,106 @@ fn an_nfs_server_is_reported_at_its_mount() {
     );
     assert_eq!(case.with(&["--address=a=10.0.0.5"]).running("nfs"), ["a"]);
 }
+
+#[test]
+fn only_open_nodes_take_jobs() {
+    for (index, lines) in [
+        "PartitionName=p Nodes=n1\nPartitionName=q Nodes=ALL State=DOWN",
+        "NodeSet=s Nodes=n1\nPartitionName=p Nodes=s",
+        "DownNodes=n2 State=DOWN\nReturnToService=2",
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        let text = format!("SlurmctldHost=h\nNodeName=n[1-2]\nNodeName=n3 State=DRAIN\n{lines}\n");
+        let case = Case::of(&format!("managers-open-{index}"), &[("slurm.conf", text)]);
+        assert!(condition(&case, "jobs").contains("{n1}"), "{lines}");
+        assert_eq!(
+            case.text().contains("operator.resume"),
+            !lines.contains("ReturnToService")
+        );
+    }
+}
+
+#[test]
+fn a_wrong_mount_does_not_remove_the_server() {
+    let slurm = "SlurmctldHost=a\nSlurmctldHost=b\nStateSaveLocation=/var/s\n";
+    for (code, mount) in [
+        ("Q0934", "/dev/sda / xfs rw 0 0\n"),
+        ("Q3666", "g:/s /var/s nfs hard 0 0\n"),
+    ] {
+        let case = Case::of(
+            &format!("managers-mount-{code}"),
+            &[
+                ("a/etc/slurm.conf", slurm),
+                ("b/etc/slurm.conf", slurm),
+                ("a/etc/fstab", "f:/s /var/s nfs hard 0 0\n"),
+                ("b/etc/fstab", mount),
+                ("f/etc/exports", "/s *(rw)\n"),
+                ("g/etc/exports", "/s *(rw)\n"),
+            ],
+        );
+        assert!(condition(&case, "jobs").contains("{f}"));
+        assert!(case.guesses().contains(&"mounts-differ"));
+        assert!(case.findings().contains(&code), "{code}");
+    }
+}
+
+#[test]
+fn a_change_that_is_not_undone_is_a_guess() {
+    for (index, (change, undo)) in [
+        ("node standby b", "node unstandby --all"),
+        ("resource ban ip b", "resource clear ip"),
+        ("resource disable ip", "resource enable ip"),
+        (
+            "property set maintenance-mode=true",
+            "property set maintenance-mode=false",
+        ),
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        let left = script(&format!("left-{index}"), &format!("pcs {change}"));
+        let undone = script(
+            &format!("undone-{index}"),
+            &format!("pcs {change}\npcs {undo}"),
+        );
+        assert!(left.guesses().contains(&"change-not-applied"), "{change}");
+        assert!(!undone.guesses().contains(&"change-not-applied"), "{undo}");
+    }
+}
+
+#[test]
+fn an_added_brick_is_a_replica_and_a_removed_one_a_guess() {
+    let text = "gluster volume create v replica 2 a:/b b:/b\ngluster volume add-brick v replica 3 c:/b\n\
+        gluster volume remove-brick v replica 2 a:/b force\n";
+    let case = Case::of("managers-bricks", &[("setup.sh", text)]);
+    assert_eq!(case.running("glusterfsd"), ["a", "b", "c"]);
+    assert!(case.text().contains("The change at setup.sh:3"));
+}
+
+#[test]
+fn ceph_has_named_monitors_or_is_external() {
+    let files = [
+        ("ha/groups.cfg", "group: g\n nodes a,b,c\n"),
+        ("ha/resources.cfg", "vm: 100\n"),
+        (
+            "storage.cfg",
+            "rbd: own\n content images\n\nrbd: far\n monhost m\n",
+        ),
+        (
+            "ceph.conf",
+            "[global]\nmon_host = 10.9.0.3\n[mon.c]\npublic_addr = 10.9.0.3\n",
+        ),
+        (
+            "nodes/a/qemu-server/100.conf",
+            "scsi0: own:d\nscsi1: far:d\n",
+        ),
+    ];
+    let case = Case::of(
+        "managers-monitors",
+        &files.map(|(path, text)| (format!("a/etc/pve/{path}"), text)),
+    );
+    assert!(condition(&case, "vm100").contains("{c}"));
+    assert!(case.guesses().contains(&"storage-external"));
+}

@@ -215,8 +215,32 @@ impl Command<'_> {
         found
     }
 
+    /// Marks a change that may be just a failover test, until a later command undoes it.
+    fn track_unapplied(&self, items: &mut Vec<Item>) {
+        let mut undo = |verbs: &str, target: &str| {
+            items.retain(|one| {
+                one.key != "unapplied"
+                    || !is_among(&one.value, verbs)
+                    || !target.is_empty() && one.name != target
+            });
+        };
+        match [self.word(0), self.word(1), self.word(2)] {
+            ["node" | "cluster", "unstandby", node] => undo("standby", node),
+            ["resource", "clear", id] => undo("ban", id),
+            ["resource", "manage", id] => undo("unmanage", id),
+            ["resource" | "stonith", "enable" | "create", id] => undo("disable delete remove", id),
+            ["node" | "cluster", verb @ "standby", target]
+            | ["cluster", verb @ "node", target @ ("add" | "remove" | "delete")]
+            | ["resource" | "stonith", verb @ ("ban" | "unmanage" | "disable" | "delete" | "remove"), target]
+                // A script that has set nothing up is one for maintenance or removal.
+                if !items.is_empty() => items.push(self.item("unapplied", verb, target)),
+            _ => {}
+        }
+    }
+
     /// Adds what the command creates, or changes what an earlier one has created.
     fn apply(&self, items: &mut Vec<Item>) {
+        self.track_unapplied(items);
         let settings = |from| definition(self.rest(from), self.source).0;
         match [self.word(0), self.word(1), self.word(2)] {
             ["resource" | "stonith", "update", id] => amend(items, id, settings(3)),

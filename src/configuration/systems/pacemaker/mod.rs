@@ -6,7 +6,7 @@ mod resources;
 mod services;
 
 use super::descriptor::{Program, Role, System};
-use super::{corosync, drbd};
+use super::{corosync, drbd, ensemble};
 use crate::configuration::draft::{Draft, Part, Protocol, Table, list, quoted};
 use crate::configuration::intake::label;
 use crate::configuration::item::Item;
@@ -73,13 +73,16 @@ fn write(draft: &mut Draft<'_>) {
         return;
     }
     let nodes = items.iter().filter(|item| item.key == "node");
-    let nodes: Vec<&str> = nodes.map(|item| item.used("node").name.as_str()).collect();
+    let nodes: Vec<&str> = nodes
+        .map(|item| item.used("protocol.pacemaker.on").name.as_str())
+        .collect();
     let machines = corosync::machines(draft, &nodes);
     let membership = corosync::write(draft, &machines);
     let daemons = ["haproxy", "keepalived", "corosync", "pacemaker"];
     let others = daemons
         .into_iter()
         .filter(|name| site.with(name).next().is_some());
+    note_suspended(draft, &items);
     let configuration = Configuration::new(items, &others.collect::<Vec<_>>());
     if configuration.resources().next().is_none() {
         draft.assume_that("pacemaker-no-resources");
@@ -113,6 +116,34 @@ fn write(draft: &mut Draft<'_>) {
     writer.write_fencing(draft);
     writer.write_people(draft);
     writer.write_services(draft);
+}
+
+fn is_stopped(item: &Item) -> bool {
+    item.one("meta", "target-role")
+        .is_some_and(|role| role.value.eq_ignore_ascii_case("stopped"))
+}
+
+/// Warns of what takes a node or resource out of service, which the scenario does not simulate.
+fn note_suspended(draft: &mut Draft<'_>, items: &[&Item]) {
+    let is_on = |item: &Item, key, name| item.one(key, name).is_some_and(Item::is_on);
+    let change = items.iter().find(|item| match item.key.as_str() {
+        "unapplied" => true,
+        "node" => is_on(item, "attributes", "standby") || is_on(item, "attributes", "maintenance"),
+        "group" | "clone" | "ms" if is_stopped(item) => true,
+        _ => item
+            .one("meta", "is-managed")
+            .is_some_and(|one| !one.is_on()),
+    });
+    let maintenance = items.iter().rfind(|item| item.name == "maintenance-mode");
+    if let Some(item) = maintenance.filter(|item| item.is_on()).or(change) {
+        ensemble::assume_at_line(draft, "change-not-applied", item);
+    }
+    if let Some(item) = items
+        .iter()
+        .find(|item| item.key == "primitive" && is_stopped(item))
+    {
+        ensemble::assume_at_line(draft, "pacemaker-stopped", item);
+    }
 }
 
 /// Adds the nodes and resources that only a saved status shows.
@@ -173,10 +204,7 @@ impl<'a> Configuration<'a> {
     /// `others` are names of processes that the scenario has as well.
     fn new(mut items: Vec<&'a Item>, others: &[&str]) -> Configuration<'a> {
         // What is switched off has no part in anything.
-        items.retain(|item| {
-            let role = item.one("meta", "target-role");
-            item.key != "primitive" || role.is_none_or(|role| role.value != "Stopped")
-        });
+        items.retain(|item| item.key != "primitive" || !is_stopped(item));
         let mut names: BTreeMap<&str, String> = BTreeMap::new();
         let is_named = |item: &&&Item| match item.key.as_str() {
             "primitive" => !is_fence_device(item),

@@ -153,7 +153,11 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     let holds_state = |path: &str| Path::new(state).starts_with(path);
     let mut mounts = storage::mounted_by(draft, &machines, holds_state);
     if !compute.is_empty() {
-        write_compute(draft, &mut protocol, &name, &compute);
+        write_compute(draft, &mut protocol, &compute);
+        if last("ReturnToService").is_none_or(|item| item.value != "2") {
+            draft.person(&format!("any({name}.down & proc.slurmd)"), &name, "resume");
+            draft.assume_that("slurm-resume");
+        }
         up.push(match usable == compute {
             true => format!("any({name}.compute)"),
             false => format!("any({name}.compute & {})", draft.set(&usable)),
@@ -180,7 +184,7 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     cluster.write_accounting(draft);
 }
 
-fn write_compute(draft: &mut Draft<'_>, protocol: &mut Protocol, name: &str, nodes: &[usize]) {
+fn write_compute(draft: &mut Draft<'_>, protocol: &mut Protocol, nodes: &[usize]) {
     draft.process("slurmd", nodes);
     for node in nodes {
         draft.role(*node, "slurmd", "compute");
@@ -190,23 +194,6 @@ fn write_compute(draft: &mut Draft<'_>, protocol: &mut Protocol, name: &str, nod
         quoted(&draft.set(nodes)),
         "NodeName",
     );
-    // The response time of an on-call operator would turn every rolling reboot into an outage.
-    let mut operator = Table::new("operator.resume");
-    operator
-        .put(
-            "when",
-            quoted(&format!("any({name}.down & proc.slurmd)")),
-            "",
-        )
-        .put(
-            "notices",
-            quoted("1min"),
-            "assumed: by whoever rebooted or repaired the node",
-        )
-        .put("acts", quoted("1min"), "assumed")
-        .put("protocol", quoted(name), "")
-        .put("action", quoted("resume"), "");
-    draft.add(Part::People, operator);
     draft.assume_that("slurm-jobs");
 }
 

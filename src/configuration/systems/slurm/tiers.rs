@@ -4,8 +4,9 @@ use crate::configuration::draft::Draft;
 use crate::configuration::formats::hosts_of_slurm;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{dedup, is_address, is_self};
+use crate::configuration::syntax::shape::is_among;
 use crate::configuration::systems::{ensemble, storage};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// More compute nodes hardly change the chance that one of them works.
 const MAX_COMPUTE: usize = 32;
@@ -29,7 +30,7 @@ impl Cluster<'_> {
         }
     }
 
-    /// The compute nodes, and those of them that are in a partition.
+    /// The compute nodes, and those of them that take jobs.
     pub fn compute_nodes(&self, draft: &mut Draft<'_>) -> (Vec<usize>, Vec<usize>) {
         let (mut nodes, mut is_cut) = (Vec::new(), false);
         let lines = self.all("NodeName").filter(|line| defines_nodes(line));
@@ -59,26 +60,44 @@ impl Cluster<'_> {
             draft.assume_about("slurm-compute-limit", nodes.len());
         }
         let mut usable = nodes.clone();
-        if let Some(listed) = self.in_partitions(draft)
-            && nodes.iter().any(|one| listed.contains(one))
-        {
+        if let Some(listed) = self.in_partitions(draft) {
             usable.retain(|one| listed.contains(one));
+        }
+        let down = self
+            .all("NodeName")
+            .filter(|line| is_closed(line))
+            .chain(self.all("DownNodes"));
+        let down = known(draft, down.map(|line| line.name.as_str()));
+        usable.retain(|one| !down.contains(one));
+        if usable.is_empty() && !nodes.is_empty() {
+            draft.assume_that("slurm-no-usable-node");
+            usable.clone_from(&nodes);
         }
         (nodes, usable)
     }
 
-    /// None if a partition has anything but known machines, such as `ALL` or a node set.
+    /// The nodes of the open partitions; none if that may be all nodes.
     fn in_partitions(&self, draft: &Draft<'_>) -> Option<BTreeSet<usize>> {
-        let lists = self
-            .all("PartitionName")
-            .filter_map(|one| one.text("Nodes"));
-        let mut found = BTreeSet::new();
-        for list in lists.take(ensemble::MAX_MEMBERS) {
-            for name in hosts_of_slurm(list)? {
-                found.insert(draft.machines.find(&name)?);
+        self.all("PartitionName").next()?;
+        let sets = BTreeMap::from_iter(
+            self.all("NodeSet")
+                .map(|set| (set.name.as_str(), set.text("Nodes"))),
+        );
+        let open = self.all("PartitionName").filter(|one| !is_closed(one));
+        let mut lists = Vec::new();
+        for list in open
+            .filter_map(|one| one.text("Nodes"))
+            .take(ensemble::MAX_MEMBERS)
+        {
+            lists.push(list);
+            for name in hosts_of_slurm(list).filter(|_| !list.eq_ignore_ascii_case("ALL"))? {
+                match sets.get(name.as_str()) {
+                    Some(nodes) => lists.push((*nodes)?),
+                    None => _ = draft.machines.find(&name)?,
+                }
             }
         }
-        Some(found)
+        Some(known(draft, lists.into_iter()))
     }
 
     /// Adds slurmdbd and its database as a service. Jobs run without them.
@@ -153,6 +172,23 @@ impl Cluster<'_> {
         });
         machine
     }
+}
+
+/// The known machines in lists such as `n[1-3]`.
+fn known<'a>(draft: &Draft<'_>, lists: impl Iterator<Item = &'a str>) -> BTreeSet<usize> {
+    let names = lists
+        .take(ensemble::MAX_MEMBERS)
+        .filter_map(hosts_of_slurm)
+        .flatten();
+    names
+        .filter_map(|name| draft.machines.find(&name))
+        .collect()
+}
+
+/// Whether the state of a node or partition keeps new jobs from running.
+fn is_closed(line: &Item) -> bool {
+    line.text("State")
+        .is_some_and(|state| is_among(&state.to_lowercase(), "down drain fail failing inactive"))
 }
 
 /// The lines of gres.conf begin with `NodeName` too.
