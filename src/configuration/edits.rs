@@ -5,8 +5,11 @@ use super::intake::{Intake, label};
 use super::secret::has_secret;
 use super::source::{Generated, Source, file_name};
 use super::syntax::placeholders::{as_variables, is_placeholder};
+use super::syntax::redirects;
 use super::syntax::sed::{Call, Edit};
+use super::syntax::shape::{extension, is_among};
 use super::syntax::shell::{self, LITERAL_DOLLAR};
+use super::syntax::statements::Word;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
@@ -15,7 +18,9 @@ pub(super) const MAX_BYTES: usize = 64 << 20;
 /// What a compiled pattern counts as, and a line besides its text.
 const PATTERN_BYTES: usize = 16 << 10;
 const LINE_BYTES: usize = 32;
-const PROGRAMS: [&str; 6] = ["sed", "cp", "mv", "cat", "envsubst", "tee"];
+const MAX_FOLDER: usize = 256;
+const PROGRAMS: &str = "sed cp mv cat envsubst tee echo printf cd perl crudini";
+const BACKUPS: &str = "bak backup bkp old orig";
 /// Stands for the `$` of a variable or command whose value is not known.
 const UNKNOWN: &str = "\u{4}";
 
@@ -28,6 +33,8 @@ struct WorkingCopy {
     is_changed: bool,
     /// Whether an edit may have changed a setting, and was not applied.
     is_doubtful: bool,
+    /// Whether lines were added or removed, so that `sed` numbers them differently.
+    is_renumbered: bool,
     /// The path from which the script last read it.
     read_from: Option<String>,
 }
@@ -43,6 +50,10 @@ pub(super) struct Editor<'a> {
     /// Finds the input file that a script means by a path.
     find: &'a dyn Fn(&str) -> Option<Arc<Source>>,
     room: &'a mut usize,
+    /// The paths of input files that a wildcard may match.
+    pub mounted: Vec<String>,
+    /// The target of the last `cd`.
+    folder: String,
     copies: BTreeMap<String, WorkingCopy>,
     /// The copies from which another was made after their last change.
     intermediate: BTreeSet<String>,
@@ -64,6 +75,8 @@ impl<'a> Editor<'a> {
         Editor {
             find,
             room,
+            mounted: Vec::new(),
+            folder: String::new(),
             copies: BTreeMap::new(),
             intermediate: BTreeSet::new(),
             doubtful: BTreeSet::new(),
@@ -72,15 +85,78 @@ impl<'a> Editor<'a> {
 
     /// Follows a script. If it may not run at all, it only fills in placeholders.
     pub fn run(&mut self, script: &str, variables: &HashMap<String, String>, runs: bool) {
-        let mut piped = None;
-        for (line, is_certain) in shell::reached(script, variables.clone()) {
+        let text = script
+            .split_inclusive('\n')
+            .map(shell::unambiguous)
+            .collect();
+        let lines = redirects::with_documents(&Source::new("", "", text));
+        let (mut piped, mut printed) = (None, None);
+        self.folder.clear();
+        for (line, is_certain) in shell::reached(&lines, variables.clone()) {
             let words = Vec::from_iter(line.iter().map(|word| word.text.as_str()));
             let start = words
                 .iter()
-                .position(|word| PROGRAMS.contains(&file_name(word)));
+                .position(|word| is_among(file_name(word), PROGRAMS));
             piped =
                 start.and_then(|at| self.command(&words[at..], piped.take(), runs && is_certain));
+            printed = redirects::output(&line)
+                .map(|(text, ..)| text)
+                .or(printed.filter(|_| words.contains(&"tee")));
+            self.append(&line, printed.as_deref(), runs && is_certain);
         }
+    }
+
+    /// Follows a command that appends to a copy.
+    fn append(&mut self, line: &[Word], text: Option<&str>, is_certain: bool) -> Option<()> {
+        let (path, appends) = redirects::target(line)?;
+        (appends && self.copies.contains_key(&self.key(&path))).then_some(())?;
+        let mut copy = self.read(&path)?;
+        match text.filter(|_| is_certain) {
+            Some(text) => {
+                copy.lines.extend(
+                    text.split_terminator(['\n', '\r'])
+                        .map(|line| line.replace(LITERAL_DOLLAR, "$")),
+                );
+                copy.is_changed = true;
+            }
+            None => copy.is_doubtful |= !text.is_some_and(has_secret),
+        }
+        self.write(&path, copy);
+        Some(())
+    }
+
+    /// Notes that a file is changed in a way that is not followed.
+    fn doubt(&mut self, path: &str) {
+        let origin = self.read(path).map(|copy| copy.origin.path.clone());
+        self.doubtful.extend(origin);
+    }
+
+    /// The path under which a copy is kept.
+    fn key(&self, path: &str) -> String {
+        match path.starts_with(['/', '$', '~']) {
+            true => path.to_owned(),
+            false => format!("{}{}", self.folder, path.trim_start_matches("./")),
+        }
+    }
+
+    /// The paths that a word with at most one `*` stands for.
+    fn matching(&mut self, word: &str) -> BTreeSet<String> {
+        let pattern = self.key(word);
+        let bytes = pattern.len() * (self.copies.len() + self.mounted.len());
+        let Some((start, end)) = pattern.split_once('*').filter(|_| self.fits(bytes)) else {
+            return [word.to_owned()].into();
+        };
+        let fits = |path: &&String| {
+            path.strip_prefix(start)
+                .and_then(|rest| rest.strip_suffix(end))
+                .is_some_and(|name| !name.contains('/'))
+        };
+        self.copies
+            .keys()
+            .chain(&self.mounted)
+            .filter(fits)
+            .cloned()
+            .collect()
     }
 
     /// Returns what the command prints.
@@ -98,8 +174,19 @@ impl<'a> Editor<'a> {
                 .filter(|word| !word.starts_with('-')),
         );
         let output = match (file_name(words[0]), &paths[..]) {
+            ("cd", [folder]) if folder.starts_with('/') && folder.len() <= MAX_FOLDER => {
+                self.folder = format!("{}/", folder.trim_end_matches('/'));
+                return None;
+            }
+            ("perl" | "crudini", _) if !arguments.contains(&"--get") => {
+                paths.iter().for_each(|path| self.doubt(path));
+                return None;
+            }
             ("cp" | "mv", [from, to]) => {
-                let copy = self.read(from)?;
+                let Some(copy) = self.read(from) else {
+                    self.doubt(to);
+                    return None;
+                };
                 match file_name(to).trim_matches('.').contains('.') {
                     true => self.write(to, copy),
                     false => self.write(
@@ -112,10 +199,12 @@ impl<'a> Editor<'a> {
             ("sed", _) => {
                 let call = Call::of(&arguments);
                 if call.is_in_place {
-                    for path in &call.inputs {
-                        if let Some(copy) = self.read(path) {
-                            let copy = self.sed(&call, copy, is_certain);
-                            self.write(path, copy);
+                    for word in &call.inputs {
+                        for path in self.matching(word) {
+                            if let Some(copy) = self.read(&path) {
+                                let copy = self.sed(&call, copy, is_certain);
+                                self.write(&path, copy);
+                            }
                         }
                     }
                     return None;
@@ -148,7 +237,7 @@ impl<'a> Editor<'a> {
         if *self.room == 0 {
             return None;
         }
-        let copy = match self.copies.get(path) {
+        let copy = match self.copies.get(&self.key(path)) {
             Some(copy) => copy.clone(),
             None => {
                 let origin = (self.find)(path)?;
@@ -157,6 +246,7 @@ impl<'a> Editor<'a> {
                     origin,
                     is_changed: false,
                     is_doubtful: false,
+                    is_renumbered: false,
                     read_from: None,
                 }
             }
@@ -165,7 +255,7 @@ impl<'a> Editor<'a> {
             self.doubtful.insert(copy.origin.path.clone());
         }
         Some(WorkingCopy {
-            read_from: Some(path.to_owned()),
+            read_from: Some(self.key(path)),
             ..copy
         })
     }
@@ -174,9 +264,12 @@ impl<'a> Editor<'a> {
         if copy.is_doubtful {
             self.doubtful.insert(copy.origin.path.clone());
         }
-        self.intermediate.extend(copy.read_from.clone());
-        self.intermediate.remove(path);
-        self.copies.insert(path.to_owned(), copy);
+        let path = self.key(path);
+        if !is_among(extension(&path), BACKUPS) {
+            self.intermediate.extend(copy.read_from.clone());
+        }
+        self.intermediate.remove(&path);
+        self.copies.insert(path, copy);
     }
 
     fn sed(&mut self, call: &Call<'_>, mut copy: WorkingCopy, is_certain: bool) -> WorkingCopy {
@@ -184,7 +277,8 @@ impl<'a> Editor<'a> {
             let edits = self
                 .fits(PATTERN_BYTES)
                 .then(|| Edit::all(&marked(expression), call.is_extended))
-                .flatten();
+                .flatten()
+                .filter(|_| !call.is_unsupported);
             copy.is_doubtful |= edits.is_none();
             for edit in edits.iter().flatten() {
                 match self.fits(PATTERN_BYTES + copy.size()) {
@@ -197,6 +291,7 @@ impl<'a> Editor<'a> {
     }
 
     fn edit(&mut self, edit: &Edit, copy: &mut WorkingCopy, is_certain: bool) {
+        copy.is_doubtful |= edit.number.is_some() && copy.is_renumbered;
         for (index, line) in copy.lines.iter_mut().enumerate() {
             let Some(found) = edit.find(index + 1, line) else {
                 continue;
@@ -210,6 +305,7 @@ impl<'a> Editor<'a> {
                 Some(result) => {
                     copy.is_doubtful |= !self.fits(result.len()) || !is_certain;
                     copy.is_changed |= result != *line;
+                    copy.is_renumbered |= result.is_empty() || result.contains('\n');
                     *line = result;
                 }
                 None => copy.is_doubtful |= (is_known || !is_blank) && !has_secret(line),
@@ -218,14 +314,18 @@ impl<'a> Editor<'a> {
     }
 
     /// The result, as files of `host`.
-    pub fn finish(self, host: &str) -> Edited {
+    pub fn finish(mut self, host: &str) -> Edited {
         let (mut files, mut seen) = (BTreeMap::<_, Vec<_>>::new(), BTreeSet::new());
         for (path, copy) in &self.copies {
             if copy.is_changed
                 && !self.intermediate.contains(path)
+                && !is_among(extension(path), BACKUPS)
                 && seen.insert(&copy.lines)
                 && let Some(file) = filled(&copy.lines, &copy.origin.path, path, host)
             {
+                if copy.lines.iter().any(|line| is_unfilled(line)) {
+                    self.doubtful.insert(copy.origin.path.clone());
+                }
                 files
                     .entry(copy.origin.path.clone())
                     .or_default()
@@ -286,6 +386,15 @@ pub(super) fn report(intake: &mut Intake<'_>, doubtful: &BTreeSet<String>) {
 /// Whether the text that an edit replaces is a placeholder, such as `NODE_ID`.
 fn is_blank(text: &str) -> bool {
     is_placeholder(text) || text.contains('_') && !text.contains(char::is_lowercase)
+}
+
+/// Whether a setting still has a placeholder such as `__ID__`.
+fn is_unfilled(line: &str) -> bool {
+    let setting = line.split('#').next().unwrap_or_default();
+    setting
+        .split([' ', '=', ':', '"'])
+        .any(|word| word.starts_with("__") && word.ends_with("__"))
+        && !has_secret(line)
 }
 
 /// An expression as `sed` gets it, with [`UNKNOWN`] for what the shell expands first.

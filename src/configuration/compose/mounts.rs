@@ -364,10 +364,9 @@ impl<'a> Mounts<'a> {
                 .map(|word| format!("\"{}\" ", word.value.replace('"', "\\\""))),
         );
         scripts.push(&command);
-        if !scripts
-            .iter()
-            .any(|text| words_of(text).any(|word| word == "sed"))
-        {
+        if !scripts.iter().any(|text| {
+            words_of(text).any(|word| matches!(word, "sed" | "perl" | "awk" | "crudini"))
+        }) {
             return;
         }
         let own = container
@@ -406,6 +405,9 @@ impl<'a> Mounts<'a> {
             .map(|item| (item.key.clone(), item.value.clone()))
             .collect();
         let mut editor = Editor::new(&find, &mut self.room_for_edits);
+        editor
+            .mounted
+            .extend(entries.iter().map(|entry| entry.target.clone()));
         for script in scripts {
             editor.run(script, &variables, true);
         }

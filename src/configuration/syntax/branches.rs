@@ -1,6 +1,7 @@
 //! Which branches of a shell script run. `None` stands for unknown throughout.
 
-use super::statements::{Statement, Word};
+use super::chains::LABEL;
+use super::statements::Word;
 
 /// One open `if` or `case`.
 struct Choice {
@@ -16,52 +17,113 @@ struct Choice {
     is_comparing: bool,
 }
 
-/// The choices around the current command, outermost first.
+/// What a command skips the rest of.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+pub enum Jump {
+    Iteration,
+    Loop,
+    Function,
+    Script,
+}
+
 #[derive(Default)]
-pub struct Branches(Vec<Choice>);
+pub struct Branches {
+    /// The choices around the current command, outermost first.
+    choices: Vec<Choice>,
+    /// The jump of the previous command. It counts only at the end of a branch, since an `exit`
+    /// elsewhere is usually the input of another program.
+    pending: Option<Jump>,
+    /// The jump that skips the current command, and whether it is certain.
+    taken: Option<(Jump, bool)>,
+}
 
 impl Branches {
     /// Whether the current command runs.
     pub fn runs(&self) -> Option<bool> {
-        self.0.last().map_or(Some(true), |choice| choice.runs)
+        let goes_on = self
+            .taken
+            .map_or(Some(true), |(_, is_certain)| is_certain.then_some(false));
+        both(
+            goes_on,
+            self.choices.last().map_or(Some(true), |choice| choice.runs),
+        )
+    }
+
+    /// Notes the end of an iteration, a loop or a function.
+    pub fn leave(&mut self, part: Jump) {
+        self.pending = None;
+        self.taken.take_if(|(jump, _)| *jump <= part);
+    }
+
+    /// The jump of a command. Error exits, and guards against a second run, are taken not to happen.
+    fn jump(&self, words: &[&str]) -> Option<Jump> {
+        let is_certain = self.runs() == Some(true);
+        match words {
+            _ if !self.runs().unwrap_or(self.is_comparing()) || self.taken.is_some() => None,
+            ["continue"] => Some(Jump::Iteration),
+            ["break"] => Some(Jump::Loop),
+            ["return"] | ["return", "0"] => Some(Jump::Function),
+            ["exit", "0"] => Some(Jump::Script),
+            ["exit"] if is_certain => Some(Jump::Script),
+            ["exec", program, ..]
+                if is_certain && !program.contains(['<', '>']) && !words.contains(&"$0") =>
+            {
+                Some(Jump::Script)
+            }
+            _ => None,
+        }
     }
 
     /// Follows the keywords of an expanded command. Returns how many of its words they take.
     pub fn follow(&mut self, line: &[Word]) -> usize {
         let words = Vec::from_iter(line.iter().map(|word| word.text.as_str()));
-        let start = usize::from(matches!(words[..], ["then" | "do" | "else", ..]));
-        if words.first() == Some(&"else") {
-            self.enter(Some(true));
+        if let (Some(jump), ["fi" | "else" | "elif" | "esac" | LABEL, ..]) =
+            (self.pending, &words[..])
+        {
+            self.taken = Some((jump, self.runs().is_some()));
         }
-        match &words[start..] {
+        self.pending = self.jump(&words);
+        match &words[..] {
+            ["else"] => self.enter(Some(true)),
             ["if", test @ ..] => {
                 self.open(None, holds(test).is_none() && is_comparison(test));
                 self.enter(holds(test));
             }
-            ["elif", test @ ..] => self.enter(holds(test)),
+            ["elif", test @ ..] => {
+                if let Some(choice) = self.choices.last_mut() {
+                    choice.is_comparing |= holds(test).is_none() && is_comparison(test);
+                }
+                self.enter(holds(test));
+            }
             ["case", subject, ..] => self.open(Some((*subject).to_owned()), !is_known(subject)),
-            ["fi" | "esac", ..] => _ = self.0.pop(),
-            [label, ..] if label.ends_with(')') && !label.contains('(') => {
-                let subject = self.0.last().and_then(|choice| choice.subject.as_deref());
+            ["fi" | "esac", ..] => _ = self.choices.pop(),
+            [LABEL, label, ..] => {
+                let subject = self
+                    .choices
+                    .last()
+                    .and_then(|choice| choice.subject.as_deref());
                 if let Some(matches) = subject.map(|subject| selects(label, subject)) {
                     self.enter(matches);
                 }
-                return start + 1;
             }
-            _ => return start,
+            _ => return 0,
         }
         line.len()
     }
 
     /// Whether the current command depends on a comparison with an unknown outcome.
     pub fn is_comparing(&self) -> bool {
-        self.0.last().is_some_and(|choice| choice.is_comparing)
+        self.taken.is_some()
+            || self
+                .choices
+                .last()
+                .is_some_and(|choice| choice.is_comparing)
     }
 
     fn open(&mut self, subject: Option<String>, compares: bool) {
         let is_comparing = compares || self.is_comparing();
         let is_reached = self.runs();
-        self.0.push(Choice {
+        self.choices.push(Choice {
             subject,
             is_reached,
             is_open: Some(true),
@@ -71,34 +133,10 @@ impl Branches {
     }
 
     fn enter(&mut self, holds: Option<bool>) {
-        if let Some(choice) = self.0.last_mut() {
+        if let Some(choice) = self.choices.last_mut() {
             choice.runs = both(choice.is_reached, both(choice.is_open, holds));
             choice.is_open = both(choice.is_open, holds.map(|holds| !holds));
         }
-    }
-}
-
-/// Rewrites a condition with `&&` or `||` as an unknown `if`, because commands are split at these words.
-pub fn hide_compound_condition(statement: &mut Statement) {
-    let words = &mut statement.words;
-    if !words
-        .iter()
-        .any(|word| word.text == "&&" || word.text == "||")
-    {
-        return;
-    }
-    let span = words[0].span.clone();
-    let word = |text: &str| Word {
-        text: text.to_owned(),
-        span: span.clone(),
-    };
-    match words[0].text.as_str() {
-        "if" | "elif" => words.insert(1, word(";")),
-        "[" | "[[" | "test" | "grep" => {
-            words.insert(0, word("if;"));
-            words.extend([word(";"), word("fi")]);
-        }
-        _ => {}
     }
 }
 
@@ -110,7 +148,7 @@ fn both(a: Option<bool>, b: Option<bool>) -> Option<bool> {
 }
 
 fn is_known(word: &str) -> bool {
-    !word.contains(['$', '`', '*', '?', '{'])
+    !word.contains(['$', '`', '*', '?', '{', '['])
 }
 
 /// Whether a test may compare a name or role. That of a compound condition is empty.

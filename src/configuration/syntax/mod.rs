@@ -1,6 +1,7 @@
 //! Families of syntax: how text becomes words, and words become items.
 
 mod branches;
+mod chains;
 pub(crate) mod data;
 pub mod flags;
 pub(crate) mod literals;

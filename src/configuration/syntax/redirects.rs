@@ -59,7 +59,7 @@ pub fn written(script: &Arc<Source>) -> Vec<Generated> {
 
 /// What a command prints, where that text begins, and the words that may redirect it. A line break that
 /// the script spells `\n` is a carriage return.
-fn output(words: &[Word]) -> Option<(String, usize, &[Word])> {
+pub(crate) fn output(words: &[Word]) -> Option<(String, usize, &[Word])> {
     if let Some(body) = words.iter().find(|word| word.text.starts_with(BODY)) {
         return Some((
             body.text[1..].replace(LITERAL_DOLLAR, "$"),
@@ -98,7 +98,7 @@ fn output(words: &[Word]) -> Option<(String, usize, &[Word])> {
 }
 
 /// The file that a command writes to, and whether it appends.
-fn target(words: &[Word]) -> Option<(String, bool)> {
+pub(crate) fn target(words: &[Word]) -> Option<(String, bool)> {
     let texts = words
         .iter()
         .map(|word| word.text.as_str())

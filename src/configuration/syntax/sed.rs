@@ -14,6 +14,7 @@ pub struct Call<'a> {
     pub inputs: Vec<&'a str>,
     pub is_in_place: bool,
     pub is_extended: bool,
+    pub is_unsupported: bool,
 }
 
 impl<'a> Call<'a> {
@@ -22,21 +23,28 @@ impl<'a> Call<'a> {
         while let Some(word) = words.next() {
             match word.strip_prefix('-') {
                 Some("-regexp-extended") => call.is_extended = true,
+                Some("-expression") => call.expressions.extend(words.next()),
                 Some(long) if long.starts_with('-') => {
-                    call.is_in_place |= long.starts_with("-in-place")
+                    call.is_in_place |= long.starts_with("-in-place");
+                    call.expressions.extend(long.strip_prefix("-expression="));
                 }
                 Some(letters) => {
-                    // What follows `i` is the suffix of a backup.
-                    let flags = letters.split('i').next().unwrap_or_default();
-                    call.is_in_place |= flags != letters;
+                    // What follows `i` is the suffix of a backup, and what follows `e` an expression.
+                    let (flags, rest) =
+                        letters.split_at(letters.find(['i', 'e']).unwrap_or(letters.len()));
+                    call.is_in_place |= rest.starts_with('i');
                     call.is_extended |= flags.contains(['E', 'r']);
-                    if flags.ends_with('e') {
-                        call.expressions.extend(words.next());
+                    call.is_unsupported |= flags.contains(['n', 'f', 'z']);
+                    match rest.strip_prefix('e') {
+                        Some("") => call.expressions.extend(words.next()),
+                        attached => call.expressions.extend(attached),
                     }
                 }
-                None if call.expressions.is_empty() => call.expressions.push(word),
                 None => call.inputs.push(word),
             }
+        }
+        if call.expressions.is_empty() && !call.inputs.is_empty() {
+            call.expressions.push(call.inputs.remove(0));
         }
         call
     }
@@ -44,7 +52,7 @@ impl<'a> Call<'a> {
 
 /// One command, as a substitution.
 pub struct Edit {
-    number: Option<usize>,
+    pub number: Option<usize>,
     address: Option<Regex>,
     pattern: Regex,
     /// In the syntax of [`Regex::replace`].
@@ -152,10 +160,15 @@ fn take_until(rest: &mut &str, delimiter: char) -> Option<String> {
 fn regex(pattern: &str, is_extended: bool, ignores_case: bool) -> Option<Regex> {
     let (mut text, mut letters) = (String::new(), pattern.chars());
     let is_swapped = |letter: char| !is_extended && "(){}+?|".contains(letter);
+    let mut is_in_class = false;
     while let Some(letter) = letters.next() {
+        is_in_class = letter == '[' || is_in_class && letter != ']';
         let is_last = letters.as_str().is_empty() || letters.as_str().starts_with("\\)");
         match letter {
             '\\' => match letters.next()? {
+                // In sed, these are not the classes that they are in Perl.
+                'd' | 'D' => return None,
+                's' | 'S' | 'w' | 'W' if is_in_class => return None,
                 next if is_swapped(next) => text.push(next),
                 next => text.extend(['\\', next]),
             },

@@ -1,7 +1,8 @@
 //! The commands that a shell script carries out, as far as that can be told without running it:
 //! functions where they are called, variables that are set in the script, loops over a list.
 
-use super::branches::{Branches, hide_compound_condition};
+use super::branches::{Branches, Jump};
+use super::chains;
 use super::statements::{Dialect, Statement, Word, statements};
 use crate::configuration::source::Source;
 use std::collections::HashMap;
@@ -43,7 +44,7 @@ pub fn of(source: &Arc<Source>) -> Vec<Line> {
 /// The commands of a script in their order.
 pub fn commands(statements: &[Statement]) -> Vec<Line> {
     let found = match arguments(statements) {
-        Some(_) => decided(statements.to_vec(), HashMap::new()).found,
+        Some(_) => decided(statements, HashMap::new()).found,
         None => expand(statements, Shell::default()).found,
     };
     found.into_iter().map(|(line, _)| line).collect()
@@ -63,8 +64,8 @@ fn arguments(statements: &[Statement]) -> Option<Vec<String>> {
         .then(|| words.collect())
 }
 
-fn decided(mut lines: Vec<Statement>, variables: HashMap<String, String>) -> Shell {
-    lines.iter_mut().for_each(hide_compound_condition);
+fn decided(lines: &[Statement], variables: HashMap<String, String>) -> Shell {
+    let lines = chains::rewritten(lines);
     let branches = Some(Branches::default());
     expand(
         &lines,
@@ -79,30 +80,33 @@ fn decided(mut lines: Vec<Statement>, variables: HashMap<String, String>) -> She
 /// The commands that may run, and whether each is free of comparisons with an unknown outcome. Other
 /// tests, as for a file, usually only skip work that is already done.
 pub(crate) fn intended(lines: Vec<Statement>) -> Vec<(Line, bool)> {
-    let shell = decided(lines, HashMap::new());
+    let shell = decided(&lines, HashMap::new());
     let all = shell.found.into_iter().enumerate();
     all.map(|(at, (line, _))| (line, shell.compared.binary_search(&at).is_err()))
         .collect()
 }
 
 /// The commands that may run with these variables, and whether each certainly does.
-pub(crate) fn reached(script: &str, variables: HashMap<String, String>) -> Vec<(Line, bool)> {
-    let text = script
-        .split_inclusive('\n')
-        .map(mark_literal_dollars)
-        .collect();
-    decided(
-        statements(&Source::new("", "", text), &DIALECT).0,
-        variables,
-    )
-    .found
+pub(crate) fn reached(
+    lines: &[Statement],
+    variables: HashMap<String, String>,
+) -> Vec<(Line, bool)> {
+    decided(lines, variables).found
 }
 
-fn mark_literal_dollars(line: &str) -> String {
+/// A line that keeps its meaning without its quotes: it has [`LITERAL_DOLLAR`], and `;` ends only commands.
+pub(crate) fn unambiguous(line: &str) -> String {
     let (mut text, mut quote, mut letters) = (String::new(), None, line.chars());
     while let Some(letter) = letters.next() {
         match (letter, quote) {
             ('$', Some('\'')) => text.push_str(LITERAL_DOLLAR),
+            (';', None) if letters.as_str().starts_with(char::is_alphabetic) => text.push_str("; "),
+            (';', Some(open))
+                if letters.as_str().starts_with(open)
+                    && (open == '\'' || text.trim_end_matches('g').ends_with('/')) =>
+            {
+                text.push_str("; ")
+            }
             ('\\', None | Some('"')) => match letters.next() {
                 Some('$') => text.push_str(LITERAL_DOLLAR),
                 next => text.extend([letter].into_iter().chain(next)),
@@ -208,8 +212,59 @@ impl Shell {
         self.branches.as_ref().map_or(Some(true), Branches::runs)
     }
 
-    fn run(&mut self, lines: &[Line], arguments: &[String], depth: usize) {
-        let mut at = 0;
+    fn leave(&mut self, part: Jump) {
+        if let Some(branches) = &mut self.branches {
+            branches.leave(part);
+        }
+    }
+
+    /// Makes a value unknown. If branches are decided, it still counts as set, so no default replaces it.
+    fn forget(&mut self, name: &str) {
+        match self.branches {
+            Some(_) => self.variables.insert(name.to_owned(), "$".to_owned()),
+            None => self.variables.remove(name),
+        };
+    }
+
+    /// Forgets the variables that a command computes.
+    fn forget_computed(&mut self, line: &[Word]) {
+        let mut words = line
+            .iter()
+            .map(|word| word.text.as_str())
+            .skip_while(|word| SETTERS.contains(word));
+        let first = words.next().unwrap_or_default();
+        if ["read", "let", "(("].contains(&first) {
+            words.for_each(|word| self.forget(variable(word)));
+        } else if ["((", "+=", "=$(", "=`"]
+            .iter()
+            .any(|mark| first.contains(mark))
+        {
+            self.forget(variable(first));
+        }
+    }
+
+    fn call(&mut self, body: &[Line], arguments: &[String], depth: usize) {
+        let locals = body
+            .iter()
+            .filter(|line| line[0].text == "local")
+            .flat_map(|line| &line[1..]);
+        let outer = Vec::from_iter(locals.filter_map(|word| {
+            let name = variable(&word.text);
+            let value = self
+                .variables
+                .get(name)
+                .filter(|_| self.bytes <= MAX_BYTES)?;
+            self.bytes += value.len();
+            Some((name.to_owned(), value.clone()))
+        }));
+        self.run(body, arguments, depth + 1);
+        self.variables.extend(outer);
+        self.leave(Jump::Function);
+    }
+
+    fn run(&mut self, lines: &[Line], mut arguments: &[String], depth: usize) {
+        // The body of a loop without a list runs once.
+        let (mut at, mut open_loops) = (0, 0);
         while let Some(line) = lines.get(at) {
             at += 1;
             if self.found.len() >= MAX_COMMANDS || self.bytes > MAX_BYTES || depth > 2 * MAX_DEPTH {
@@ -220,6 +275,14 @@ impl Shell {
             let mut line = self.filled(line, arguments);
             if let Some(branches) = &mut self.branches {
                 line.drain(..branches.follow(&line));
+            }
+            if open_loops > 0
+                && line
+                    .first()
+                    .is_some_and(|word| variable(&word.text) == "done")
+            {
+                open_loops -= 1;
+                self.leave(Jump::Loop);
             }
             if self.runs() == Some(false) {
                 continue;
@@ -241,12 +304,25 @@ impl Shell {
                     self.bytes += WORD + line[1].text.len();
                     self.variables.insert(line[1].text.clone(), value);
                     self.run(inside, arguments, depth + 1);
+                    self.leave(Jump::Iteration);
                 }
+                self.leave(Jump::Loop);
+            } else if first == "shift" {
+                let count = line
+                    .get(1)
+                    .map_or(Some(1), |word| word.text.parse::<usize>().ok());
+                arguments = self
+                    .runs()
+                    .and(count)
+                    .and_then(|count| arguments.get(count..))
+                    .unwrap_or_default();
             } else if let Some(body) = self.functions.get(&first).filter(|_| depth < MAX_DEPTH) {
                 let body = body.clone();
                 let given: Vec<String> = line[1..].iter().map(|word| word.text.clone()).collect();
-                self.run(&body, &given, depth + 1);
+                self.call(&body, &given, depth);
             } else if !self.assign(&line) {
+                open_loops += usize::from(["for", "while", "until"].contains(&variable(&first)));
+                self.forget_computed(&line);
                 if self.branches.as_ref().is_some_and(Branches::is_comparing) {
                     self.compared.push(self.found.len());
                 }
@@ -297,9 +373,9 @@ impl Shell {
             // What a command prints is not known.
             let is_known = !value.contains(['`', '$']) && self.runs().is_some();
             match is_known {
-                true => self.variables.insert(name.to_owned(), value.to_owned()),
-                false => self.variables.remove(name),
-            };
+                true => _ = self.variables.insert(name.to_owned(), value.to_owned()),
+                false => self.forget(name),
+            }
         }
         true
     }
@@ -367,6 +443,7 @@ impl Shell {
             };
             // An argument that nobody knows stays what it is called here.
             match known
+                .filter(|value| !value.is_empty() || otherwise.is_none())
                 .or(otherwise.map(str::to_owned))
                 .filter(|value| !value.contains('$'))
             {
@@ -377,6 +454,14 @@ impl Shell {
         }
         found + rest
     }
+}
+
+/// The name in `N=1` or `((N++))`.
+fn variable(word: &str) -> &str {
+    let mut parts = word
+        .trim_start_matches(['(', '+'])
+        .split(|c: char| !c.is_alphanumeric() && c != '_');
+    parts.next().unwrap_or_default()
 }
 
 /// The values of a loop: a range of numbers, or its words.
@@ -440,7 +525,8 @@ mod tests {
             ("case $N in\n1) a;;\n2|3) b;;\n*) c;;\nesac", "b"),
             ("if [ -f x ]; then N=3; fi; a $N", "a $N"),
         ] {
-            let found = reached(script, [("N".to_owned(), "2".to_owned())].into());
+            let (lines, _) = statements(&Source::new("", "", script.to_owned()), &DIALECT);
+            let found = reached(&lines, [("N".to_owned(), "2".to_owned())].into());
             let shown = found.iter().map(|(line, is_certain)| {
                 Vec::from_iter(line.iter().map(|word| word.text.as_str())).join(" ")
                     + if *is_certain { "" } else { "?" }

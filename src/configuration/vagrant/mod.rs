@@ -209,6 +209,12 @@ impl Vagrant {
 /// Assigns the files whose machines are clear. Also returns a hosts file that lists the machines.
 pub(super) fn assign(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Option<(Declared, File)> {
     let mut machines = vagrant.provision(intake.tree).unwrap_or_default();
+    for (_, project) in &vagrant.projects {
+        intake.assume_about_all(
+            "vagrant-address-conflict",
+            project.conflicting.iter().map(|name| label(name)).collect(),
+        );
+    }
     let mut written = take_written(intake, &machines);
     written.extend(take_edited(intake, &mut machines));
     written.extend(of_packages(intake, &machines, &written));

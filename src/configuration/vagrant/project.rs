@@ -4,7 +4,7 @@ use super::ruby::{MAX_DEPTH, MAX_VALUES, Scope, entries, pair, split, unescaped,
 use crate::configuration::syntax::data;
 use crate::configuration::syntax::shape::is_among;
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::rc::Rc;
 
@@ -48,6 +48,8 @@ pub struct Project {
     /// The `groups` and `host_vars` of the Ansible provisioner; null where they could not be evaluated.
     pub ansible: BTreeMap<String, Value>,
     pub playbooks: Vec<Playbook>,
+    /// The machines that have the address of another.
+    pub conflicting: BTreeSet<String>,
     scope: Scope,
     /// The first line of each here-document and text that was assigned to a variable.
     lines: BTreeMap<String, usize>,
@@ -184,7 +186,30 @@ impl Project {
             let only = std::mem::take(&mut project.shared);
             project.guests.insert(UNNAMED.to_owned(), only);
         }
+        project.drop_shared_addresses();
         Some(project)
+    }
+
+    /// An address that several machines have identifies none of them.
+    fn drop_shared_addresses(&mut self) {
+        let mut counts = BTreeMap::<String, usize>::new();
+        for address in self
+            .guests
+            .values()
+            .flat_map(|guest| BTreeSet::from_iter(&guest.addresses))
+        {
+            *counts.entry(address.clone()).or_default() += 1;
+        }
+        for (name, guest) in &mut self.guests {
+            if guest
+                .addresses
+                .extract_if(.., |address| counts[address.as_str()] > 1)
+                .count()
+                > 0
+            {
+                self.conflicting.insert(name.clone());
+            }
+        }
     }
 
     fn run(&mut self, block: &[Statement], guest: Option<&str>, is_certain: bool) -> Option<()> {

@@ -328,3 +328,18 @@ fn a_template_is_included_and_edited_and_an_unused_one_adds_no_machine() {
     );
     assert_eq!(settings(&case, "priority"), ["vip.j2:1=71", "vip.j2:1=72"]);
 }
+
+#[test]
+fn a_template_that_is_only_copied_is_read_as_a_guess() {
+    let play = "- hosts: lb\n  tasks:\n  - copy: src=vip.conf dest=/etc/keepalived.conf\n";
+    let case = Case::of(
+        "ansible-copied",
+        &[
+            ("inventory.yml", INVENTORY),
+            ("site.yml", play),
+            ("files/vip.conf", &router("{{ ansible_rank }}")),
+        ],
+    );
+    assert_eq!(case.running("keepalived").len(), 2);
+    assert!(case.guesses().contains(&"template-incomplete"));
+}

@@ -130,3 +130,45 @@ fn code_blocks_are_read_only_without_real_files() {
             .contains("README.md")
     );
 }
+
+/// The intervals are those that Bash and GNU sed leave; None expects a guess.
+#[test]
+fn scripts_give_the_result_of_bash_or_a_guess() {
+    let cases = [
+        ("[ $N = 4 ] && exit 0\nEDIT", Some("7s")),
+        ("[ $N = 5 ] && {\nN=2\n}\nEDIT", Some("4s")),
+        ("cd /k || exit\nEDIT;echo done", Some("4s")),
+        (
+            "f() {\nlocal N=2\n[ $N = 3 ] || return\nEDIT\n}\nf\nEDIT",
+            Some("4s"),
+        ),
+        (
+            "for N in 2 3; do [ $N = 2 ] && continue; EDIT; done",
+            Some("3s"),
+        ),
+        ("f() {\nshift\nN=$1\n}\nf 2 3\nEDIT", Some("3s")),
+        (
+            "case $N in 4 | 3) X=$(ls | wc); EDIT;; *) ;; esac",
+            Some("4s"),
+        ),
+        ("echo EDIT\ncat > note <<E\nEDIT\nE", Some("7s")),
+        ("cd /k\nEDIT\nsed -i *.conf -e's/int 4/int 5/;'", Some("5s")),
+        ("N=$((N + 1))\nEDIT", None),
+        ("true || EDIT", None),
+        ("perl -pi -e s/7/3/ /k/keepalived.conf", None),
+        ("sed -i 's/int \\d/int 3/' /k/keepalived.conf", None),
+        ("sed -i s/eth0/__NIC__/ /k/keepalived.conf", None),
+    ];
+    for (index, (script, expected)) in cases.into_iter().enumerate() {
+        let script = script.replace("EDIT", "sed -i \"s/int 7/int $N/\" /k/keepalived.conf");
+        let case = container(&format!("bash-{index}"), &script);
+        let interval = &case.scenario()["protocol"]["keepalived"]["advert_int"];
+        assert_eq!(
+            interval
+                .as_str()
+                .filter(|_| !case.guesses().contains(&"file-edited")),
+            expected,
+            "{script}"
+        );
+    }
+}

@@ -140,3 +140,18 @@ fn edits_of_packages_and_drop_in_files_give_one_daemon_on_each_machine() {
         );
     }
 }
+
+#[test]
+fn machines_that_share_an_address_stay_apart_and_append_to_their_copies() {
+    let text = "Vagrant.configure('2') do |c|\n(1..2).each do |i|\nc.vm.define \"db#{i}\" do |m|\nm.vm.network 'private_network', ip: '192.0.2.9'\nm.vm.provision 'shell', inline: <<-S\ncp /vagrant/redis.conf /etc/redis.conf\n[ #{i} = 2 ] || echo 'replicaof db2 6379' | tee -a /etc/redis.conf\nS\nend\nend\nend\n";
+    let case = Case::of(
+        "vagrant-conflict",
+        &[
+            ("Vagrantfile", text),
+            ("redis.conf", "port 6379\nappendonly yes\n"),
+        ],
+    );
+    assert_eq!(case.machines().len(), 2);
+    assert!(case.guesses().contains(&"vagrant-address-conflict"));
+    assert_eq!(super::recognition::settings(&case, "replicaof").len(), 1);
+}

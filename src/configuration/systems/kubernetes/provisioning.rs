@@ -13,8 +13,8 @@ const MAX_NODES: usize = 32;
 const MAX_BYTES: usize = 1 << 20;
 /// The lines of one command.
 const MAX_LINES: usize = 40;
-const CONTROL: &str = "master kmaster control controlplane controller cp";
-const WORKERS: &str = "worker kworker node knode agent minion";
+const CONTROL: &str = "master kmaster control controlplane controller cp m";
+const WORKERS: &str = "worker kworker node knode agent minion w n";
 
 /// The documents and scripts that may set the cluster up.
 pub(super) fn instructions(intake: &Intake<'_>) -> Vec<Arc<Source>> {
