@@ -38,6 +38,8 @@ pub struct Plays<'a> {
     pub files: BTreeMap<(usize, String), Deployed>,
     /// The roles that plays apply, also those that are not in the tree.
     pub applied: BTreeSet<String>,
+    /// The hosts that have left the current play.
+    ended: BTreeSet<usize>,
     /// Templates that could not be rendered.
     pub failed: BTreeSet<String>,
     /// The keys of the files that depend on an undecided condition.
@@ -120,6 +122,7 @@ impl<'a> Plays<'a> {
             roles: roles.map(|path| (file_name(path), path)).collect(),
             files: BTreeMap::new(),
             applied: BTreeSet::new(),
+            ended: BTreeSet::new(),
             failed: BTreeSet::new(),
             undecided: BTreeSet::new(),
             undecided_facts: BTreeSet::new(),
@@ -134,6 +137,7 @@ impl<'a> Plays<'a> {
         play: &Value,
         limit: Option<&BTreeMap<usize, Value>>,
     ) -> Option<()> {
+        self.ended.clear();
         let playbook = folder(&source.path);
         let at = Position {
             source,
@@ -344,7 +348,7 @@ impl<'a> Plays<'a> {
                 ));
             }
         }
-        all.retain_mut(|scope| passes(scope, task));
+        all.retain_mut(|scope| !self.ended.contains(&scope.host) && passes(scope, task));
         Some(all)
     }
 
@@ -377,6 +381,12 @@ impl<'a> Plays<'a> {
                             _ => self.include(&name, &scopes, at),
                         };
                     }
+                }
+                "meta" if given == "end_host" => {
+                    let certain = scopes
+                        .iter()
+                        .filter(|scope| !scope.is_undecided && !scope.is_conditional);
+                    self.ended.extend(certain.map(|scope| scope.host));
                 }
                 "set_fact" => {
                     for scope in &scopes {

@@ -211,6 +211,10 @@ pub(super) fn assign(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Option<(Decl
     let mut machines = vagrant.provision(intake.tree).unwrap_or_default();
     for (_, project) in &vagrant.projects {
         intake.assume_about_all(
+            "vagrant-autostart",
+            project.optional.iter().map(|name| label(name)).collect(),
+        );
+        intake.assume_about_all(
             "vagrant-address-conflict",
             project.conflicting.iter().map(|name| label(name)).collect(),
         );

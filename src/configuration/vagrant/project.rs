@@ -50,6 +50,8 @@ pub struct Project {
     pub playbooks: Vec<Playbook>,
     /// The machines that have the address of another.
     pub conflicting: BTreeSet<String>,
+    /// The machines that `vagrant up` may not start.
+    pub optional: BTreeSet<String>,
     scope: Scope,
     /// The first line of each here-document and text that was assigned to a variable.
     lines: BTreeMap<String, usize>,
@@ -232,6 +234,13 @@ impl Project {
                     return None;
                 }
                 self.bind(variable, Some(name.as_str().into()));
+                if given
+                    .into_iter()
+                    .filter_map(pair)
+                    .any(|(key, value)| key == "autostart" && self.scope.holds(value) != Some(true))
+                {
+                    self.optional.insert(name.clone());
+                }
                 self.guests.entry(name.clone()).or_default();
                 self.run(&one.block, Some(&name), true)?;
             } else if is_among(keyword(code), "if unless case") {

@@ -343,3 +343,17 @@ fn a_template_that_is_only_copied_is_read_as_a_guess() {
     assert_eq!(case.running("keepalived").len(), 2);
     assert!(case.guesses().contains(&"template-incomplete"));
 }
+
+#[test]
+fn a_host_that_leaves_the_play_gets_no_later_file() {
+    let play = "- hosts: lb\n  tasks:\n  - meta: end_host\n    when: inventory_hostname == 'lb3'\n  - template: src=vip.j2 dest=/etc/keepalived.conf\n";
+    let case = Case::of(
+        "ansible-ended",
+        &[
+            ("hosts", "[lb]\nlb1\nlb2\nlb3\n"),
+            ("site.yml", play),
+            ("templates/vip.j2", &router("{{ 7 }}")),
+        ],
+    );
+    assert_eq!(case.running("keepalived"), ["lb1", "lb2"]);
+}

@@ -155,3 +155,14 @@ fn machines_that_share_an_address_stay_apart_and_append_to_their_copies() {
     assert!(case.guesses().contains(&"vagrant-address-conflict"));
     assert_eq!(super::recognition::settings(&case, "replicaof").len(), 1);
 }
+
+#[test]
+fn a_machine_that_does_not_start_by_default_is_a_guess() {
+    for last in [1, 2] {
+        let head = format!(
+            "(1..2).each do |i|\nconfig.vm.define \"elm#{{i}}\", autostart: i <= {last} do |one|"
+        );
+        let case = project(&format!("autostart-{last}"), &head);
+        assert_eq!(case.guesses().contains(&"vagrant-autostart"), last == 1);
+    }
+}
