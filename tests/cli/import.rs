@@ -2,6 +2,7 @@
 //! scenarios that are sound, and that react to a fault as fast as their files say.
 
 mod ansible;
+mod balancer_pairs;
 mod balancers;
 mod case;
 mod compose;

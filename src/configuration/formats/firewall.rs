@@ -22,6 +22,8 @@ const PROTOCOLS: &str = "tcp udp vrrp icmp icmpv6 ipv6-icmp igmp ah esp";
 /// The words of a rule that depends on nothing but protocol and port.
 const PLAIN: &str = "-a input ufw-user-input -p -m -j multiport --dport --dports state conntrack --state --ctstate new \
     ip protocol meta l4proto dport counter drop reject --reject-with with type";
+/// Other words that end a list of values.
+const KEYWORDS: &str = "accept return ct log limit iif iifname th port";
 /// Services of firewalld that open no port of a cluster.
 const UNRELATED: &str =
     "dhcp dhcpv6-client mdns samba-client ntp snmp zabbix-agent prometheus-node-exporter";
@@ -63,6 +65,8 @@ impl<'a> Line<'a> {
         Line(
             words
                 .filter(|word| !word.is_empty() && !word.ends_with("comment"))
+                // The counters of `iptables-save -c`.
+                .skip_while(|word| word.starts_with('['))
                 .collect(),
         )
     }
@@ -71,18 +75,20 @@ impl<'a> Line<'a> {
         self.0.iter().any(|word| is_among(word, words))
     }
 
-    /// The values that follow one of these keys; none if one is a variable or the line has a negation.
+    /// The values that follow one of these keys; none if one is not understood or the line has a negation.
     fn list(&self, keys: &str, value: fn(&'a str) -> Option<&'a str>) -> String {
-        let rest = self
+        let start = self
             .0
-            .iter()
-            .skip_while(|word| !is_among(word, keys))
-            .skip_while(|word| is_among(word, keys));
-        let values = Vec::from_iter(rest.clone().map_while(|word| value(word)));
-        let is_open = rest
-            .clone()
-            .nth(values.len())
-            .is_some_and(|word| word.starts_with(['$', '@']));
+            .windows(2)
+            .position(|two| is_among(two[0], keys) && value(two[1]).is_some());
+        let rest = start.map_or(&[][..], |at| &self.0[at + 1..]);
+        let values = Vec::from_iter(rest.iter().map_while(|word| value(word)));
+        let is_open = rest.get(values.len()).is_some_and(|word| {
+            !word.starts_with(['-', '/'])
+                && ![PLAIN, PROTOCOLS, KEYWORDS]
+                    .iter()
+                    .any(|words| is_among(word, words))
+        });
         match is_open || self.has("! invert") {
             true => String::new(),
             false => values.join(","),

@@ -1,4 +1,4 @@
-//! The files of nginx that define upstreams.
+//! The files of nginx that define upstreams or pass requests on.
 
 use super::{Format, Looks, Reading};
 use crate::configuration::item::Item;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
     is: |looks: &Looks<'_>| {
-        looks.directive(&["upstream"])
+        looks.directive(&["upstream", "proxy_pass"])
             && ["{", ";", "server"]
                 .iter()
                 .all(|part| looks.text.contains(part))
@@ -54,15 +54,15 @@ fn items(statements: &[Statement], source: &Arc<Source>) -> Vec<Item> {
     let item = |statement: &Statement| {
         let (key, rest) = (statement.word(0), statement.rest(1, source));
         let new = |value| Item::new(key, value, source, statement.span());
+        // Findings about the scenario point here, and the line may go on with any directive.
+        let unquoted = || source.unquoted(new("").place.line());
         match &statement.block {
-            Some(block) if key == "upstream" => {
-                // Findings about the scenario point here, and the line may go on with any directive.
-                let place = source.unquoted(new("").place.line());
-                Item::at(key, "", &place)
-                    .named(rest)
-                    .with(items(block, source))
-            }
+            Some(block) if key == "upstream" => Item::at(key, "", &unquoted())
+                .named(rest)
+                .with(items(block, source)),
             Some(block) if is_among(key, CONTEXTS) => new("").with(items(block, source)),
+            // A URL may hold credentials.
+            _ if key.ends_with("_pass") => Item::at(key, rest, &unquoted()),
             _ => new(rest),
         }
     };

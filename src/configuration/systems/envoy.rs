@@ -43,6 +43,7 @@ fn clusters(file: &File) -> impl Iterator<Item = Upstream<'_>> {
         section,
         servers: endpoints(section),
         binds: Vec::new(),
+        scopes: Vec::new(),
     });
     all.filter(|one| !one.servers.is_empty())
 }

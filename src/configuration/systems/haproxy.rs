@@ -1,5 +1,6 @@
 //! HAProxy: an instance of the model for each set of servers that is looked at in the same way.
 
+mod doubts;
 mod generated;
 mod image;
 pub(super) mod members;
@@ -152,6 +153,8 @@ fn balancers(draft: &mut Draft<'_>, hosts: &[usize]) -> Vec<usize> {
 fn write_balancers(draft: &mut Draft<'_>, hosts: &[usize]) {
     let machines = balancers(draft, hosts);
     draft.process("haproxy", &machines);
+    doubts::report_other_pools(draft, "haproxy", hosts);
+    doubts::report_pools(draft, hosts[0]);
     let first = listed_servers(draft, hosts[0]);
     if (hosts[1..].iter()).any(|host| listed_servers(draft, *host) != first) {
         let name = &draft.machines.get(draft.machines.of_host(hosts[0])).name;
@@ -259,7 +262,14 @@ fn sections(host: &Host) -> Vec<Pool<'_>> {
             .iter()
             .filter(|one| kinds.contains(&one.key.as_str()))
         {
-            let is_on = |server: &&Item| server.get("disabled").is_none();
+            // An agent can raise a weight of 0, and `use-server` ignores it.
+            let is_static = ["agent-check", "use-server"]
+                .iter()
+                .all(|key| section.descendants(key).is_empty());
+            let is_on = |server: &&Item| {
+                server.get("disabled").is_none()
+                    && !(is_static && server.text("weight") == Some("0"))
+            };
             let servers: Vec<&Item> = section.all("server").filter(is_on).collect();
             let leads_here = |front: &&Item| {
                 let words = ["default_backend", "use_backend"];
@@ -462,6 +472,16 @@ pub fn looks_for_postgres(host: &Host) -> bool {
         .any(|pool| pool.service_port() == 5432 && pool.check().is_some() && pool.asks_for_role())
 }
 
+/// The machines that can hold the only server of a pool, if that is a virtual IP.
+fn virtual_servers(draft: &mut Draft<'_>, addresses: &[&str]) -> Option<Vec<usize>> {
+    let [only] = addresses else { return None };
+    keepalived::is_virtual(draft.site, only).then(|| {
+        draft.assume_that("haproxy-virtual-server");
+        let hosts = keepalived::holders(draft.site, only);
+        hosts.map(|host| draft.machines.of_host(host)).collect()
+    })
+}
+
 fn servers(draft: &mut Draft<'_>, pool: &Pool<'_>, host: usize) -> Servers {
     let (mut all, mut backups) = (Vec::new(), Vec::new());
     let addresses = pool
@@ -472,12 +492,7 @@ fn servers(draft: &mut Draft<'_>, pool: &Pool<'_>, host: usize) -> Servers {
             address => address,
         });
     let addresses = Vec::from_iter(addresses);
-    if let [only] = addresses[..]
-        && keepalived::is_virtual(draft.site, only)
-    {
-        draft.assume_that("haproxy-virtual-server");
-        let hosts = keepalived::holders(draft.site, only);
-        all.extend(hosts.map(|host| draft.machines.of_host(host)));
+    if let Some(all) = virtual_servers(draft, &addresses) {
         let set = draft.set(&all);
         return Servers { all, backups, set };
     }

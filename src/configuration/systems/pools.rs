@@ -6,7 +6,7 @@ use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::machines::{is_self, port_of};
 
 /// The process of what no file tells anything about: one on each machine, whatever its ports.
-const ANYTHING: &str = "application";
+pub const ANYTHING: &str = "application";
 
 /// The machine of each server of a balancer on `host`. Members of the system on that port whose files
 /// state no address take the addresses that nothing explains.

@@ -6,10 +6,10 @@ use crate::support::program::{folder, run, succeeds};
 use quorate::configuration::audit::{Rules, findings};
 use quorate::configuration::site::Site;
 
-const PROXY: &str =
+pub const PROXY: &str =
     "listen web\n bind :80\n server a 192.0.2.1:81 check\n server b 192.0.2.2:81 check\n";
 
-fn router(more: &str) -> String {
+pub fn router(more: &str) -> String {
     format!(
         "vrrp_instance A {{\n virtual_router_id 7\n virtual_ipaddress {{ 192.0.2.9 }}\n{more}\n}}\n"
     )
@@ -555,6 +555,11 @@ fn a_firewall_is_reported_only_if_it_certainly_drops_vrrp() {
             true,
         ),
         (nft("ip protocol { icmp, vrrp } accept"), false),
+        (nft("ip protocol { icmp, gre, vrrp } accept"), false),
+        (
+            iptables("[0:0] -A INPUT -j DROP\n[0:0] -A INPUT -j ACCEPT"),
+            true,
+        ),
         (nft("include \"more.nft\""), false),
         (zone("<service name='ssh'/>"), true),
         (zone("<service name='own'/>"), false),

@@ -1,6 +1,7 @@
 //! Other load balancers, for which the model of HAProxy stands in.
 
-use super::{MOST, managed_machines};
+use super::doubts::report_other_pools;
+use super::{MOST, managed_machines, virtual_servers};
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, Proxy, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{dedup, port_of};
@@ -18,6 +19,8 @@ pub struct Upstream<'a> {
     pub servers: Vec<Server<'a>>,
     /// Where clients connect, as `ADDRESS:PORT`; empty if that is not known.
     pub binds: Vec<String>,
+    /// Blocks elsewhere whose settings apply to its requests, the nearest first.
+    pub scopes: Vec<&'a Item>,
 }
 
 pub struct Server<'a> {
@@ -58,6 +61,7 @@ impl Balancer {
             draft.role(*machine, self.daemon, "proxy");
         }
         draft.assume_about("proxy-approximated", self.daemon);
+        report_other_pools(draft, self.daemon, hosts);
         let versions = BTreeSet::from_iter(hosts.iter().map(|host| {
             let servers = (self.upstreams)(&site.hosts[*host])
                 .into_iter()
@@ -112,7 +116,8 @@ impl Balancer {
     ) {
         let addresses = Vec::from_iter(upstream.servers.iter().map(|one| one.address.as_str()));
         let port = addresses.iter().find_map(|one| port_of(one)).unwrap_or(80);
-        let mut all = pools::servers(draft, &addresses, port, host);
+        let mut all = virtual_servers(draft, &addresses)
+            .unwrap_or_else(|| pools::servers(draft, &addresses, port, host));
         let active = upstream
             .servers
             .iter()
@@ -137,6 +142,9 @@ impl Balancer {
             server.line.used(format!("protocol.{name}.servers"));
         }
         let mut protocol = draft.protocol(&name, "haproxy", machines);
+        protocol
+            .table
+            .remark(format!("The HAProxy model approximates {}.", self.daemon));
         protocol.put("process", quoted(self.daemon), "");
         protocol.from("servers", quoted(&draft.set(&all)), upstream.section);
         if !backups.is_empty() && !active.is_empty() {

@@ -84,6 +84,15 @@ impl<'a> Member<'a> {
         sum
     }
 
+    /// How many scripts and processes it tracks.
+    fn check_count(&self) -> usize {
+        let lists = self
+            .section
+            .all("track_script")
+            .chain(self.section.all("track_process"));
+        lists.map(|list| list.items.len()).sum()
+    }
+
     /// A section of the same host by its name: a script, a process.
     fn named(&self, kind: &str, name: &str) -> Option<&'a Item> {
         let mut all = self.host.items("keepalived");
@@ -319,17 +328,20 @@ pub fn holders(site: &Site, who: &str) -> impl Iterator<Item = usize> {
     })
 }
 
-/// The machines that share a host's virtual IP, have no file of a daemon, and are not `known` to run it.
-pub fn peers_without(draft: &Draft<'_>, host: usize, daemon: &str, known: &[usize]) -> Vec<usize> {
-    let lists = draft
-        .host(host)
+/// The hosts that can hold the first virtual IP of this one.
+pub fn sharing_address(site: &Site, host: usize) -> impl Iterator<Item = usize> {
+    let lists = site.hosts[host]
         .items("keepalived")
         .filter_map(|item| item.get("virtual_ipaddress"));
     let address = lists
         .flat_map(|list| &list.items)
         .find_map(|line| line.words().next());
-    let peers = address.into_iter().flat_map(|one| holders(draft.site, one));
-    peers
+    address.into_iter().flat_map(move |one| holders(site, one))
+}
+
+/// The machines that share a host's virtual IP, have no file of a daemon, and are not `known` to run it.
+pub fn peers_without(draft: &Draft<'_>, host: usize, daemon: &str, known: &[usize]) -> Vec<usize> {
+    sharing_address(draft.site, host)
         .filter(|peer| draft.host(*peer).of(daemon).next().is_none())
         .map(|peer| draft.machines.of_host(peer))
         .filter(|machine| !known.contains(machine))
@@ -352,6 +364,14 @@ fn write_router(draft: &mut Draft<'_>, router: &Router<'_>, together_with: &str)
         member.section.used(format!("protocol.{}.on", router.name));
     }
     let names = draft.nodes(&router.machines);
+    if router
+        .members
+        .iter()
+        .any(|one| one.check_count() != first.check_count())
+    {
+        let name = draft.machines.get(first.machine).name.clone();
+        draft.assume_about("keepalived-checks-differ", name);
+    }
     let mut protocol = draft.protocol(&router.name, "keepalived", &router.machines);
     if router.signal != "vip" {
         protocol.put("address", quoted(&router.signal), "");

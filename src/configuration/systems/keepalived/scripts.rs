@@ -9,6 +9,7 @@ use crate::configuration::source::file_name;
 use crate::configuration::systems::descriptor::{Role, Script};
 use crate::configuration::systems::processes::{self, of_program};
 use crate::configuration::systems::{check_script, has_role, pools};
+use std::collections::BTreeSet;
 
 /// Commands with the name of a process behind them.
 const COMMANDS: [&str; 8] = [
@@ -69,13 +70,15 @@ pub fn write(
             .or_else(|| passes(draft, tested?, machines));
         ok.map(|ok| (command.place.to_string(), ok))
     };
-    let (mut found, mut others) = (None, Vec::new());
+    let (mut known, mut others) = (Vec::new(), Vec::new());
     for (tracked, script) in &scripts {
         match looks_at(draft, script) {
-            Some(looks) if found.is_none() => found = Some((*tracked, *script, looks)),
-            _ => others.push(&script.name),
+            Some(looks) => known.push((*tracked, *script, looks)),
+            None => others.push(&script.name),
         }
     }
+    let mut known = known.into_iter();
+    let found = known.next();
     // Without any known check, the model keeps the address on a host whose service is down.
     let key = match found {
         Some(_) => "keepalived-script",
@@ -84,9 +87,24 @@ pub fn write(
     for name in others {
         draft.assume_about(key, name);
     }
-    let Some((tracked, script, (place, ok))) = found else {
+    let Some((tracked, script, (place, mut ok))) = found else {
         return;
     };
+    let weight = |tracked: &Item, script: &Item| {
+        let item = tracked.get("weight").or(holds(script, "weight", &first.id));
+        item.and_then(Item::number)
+            .filter(|weight| *weight != 0.0 && script.get(STOPS).is_none())
+    };
+    let mut tests = BTreeSet::from([ok.clone()]);
+    for (line, other, (_, test)) in known {
+        if weight(line, other) != weight(tracked, script) {
+            draft.assume_about("keepalived-script-weight", &other.name);
+        } else if tests.insert(test.clone()) {
+            draft.assume_about("keepalived-script-merged", &other.name);
+            other.used("protocol.keepalived.track_script.ok");
+            ok = format!("({ok}) & ({test})");
+        }
+    }
     script.used(format!("{}.ok", "protocol.keepalived.track_script"));
     protocol.put("track_script.ok", quoted(&ok), &place);
     let default = "keepalived's default";

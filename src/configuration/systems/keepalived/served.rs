@@ -4,15 +4,18 @@ use crate::configuration::draft::Draft;
 use crate::configuration::intake::{Intake, is_in_etc};
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::Shape;
+use crate::configuration::syntax::shape::{Shape, is_among};
 use crate::configuration::systems::descriptor::Role;
-use crate::configuration::systems::{has_role, processes};
+use crate::configuration::systems::{has_role, pools, processes};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The key under which a `vrrp_instance` holds the program that is installed beside it.
 const INSTALLED: &str = "installed_beside";
 
-/// Adds [`INSTALLED`] where the other files show one balancer, or else one web server.
+/// Commands that serve an application without a web server.
+const APPLICATION_SERVERS: &str = "http.server SimpleHTTPServer gunicorn uvicorn flask tomcat";
+
+/// Adds [`INSTALLED`] where the other files show one balancer, or else one web server or an application.
 pub fn attach(intake: &mut Intake<'_>) {
     let tree = intake.tree;
     let files = Vec::from_iter(
@@ -40,7 +43,8 @@ pub fn attach(intake: &mut Intake<'_>) {
             .find_map(|role| {
                 let mut all = found?.iter().filter(|name| has_role(name, role));
                 all.next().filter(|_| all.next().is_none())
-            });
+            })
+            .or_else(|| found?.get(pools::ANYTHING));
         for section in file
             .root
             .items
@@ -67,6 +71,9 @@ fn installed(source: &Source, shape: Shape) -> impl Iterator<Item = &'static str
             "systemctl ",
             "FROM ",
             "image:",
+            "command:",
+            "CMD ",
+            "python",
             "name:",
             "name=",
         ];
@@ -77,7 +84,10 @@ fn installed(source: &Source, shape: Shape) -> impl Iterator<Item = &'static str
     let words = lines.flat_map(|line| line.split([' ', ':', '=', '"', '\'', ',']));
     words
         .chain(source.name().strip_suffix(".conf"))
-        .filter_map(processes::named)
+        .filter_map(|word| {
+            processes::named(word)
+                .or(is_among(word, APPLICATION_SERVERS).then_some(pools::ANYTHING))
+        })
 }
 
 /// Runs the installed program on routers that would otherwise serve nothing.

@@ -6,6 +6,7 @@ use crate::configuration::item::Item;
 use crate::configuration::machines::dedup;
 use crate::configuration::site::Site;
 use crate::configuration::systems::pools::{self, behind};
+use std::collections::BTreeSet;
 
 /// Instances of the model at most.
 const MOST: usize = 8;
@@ -25,7 +26,7 @@ pub fn write(draft: &mut Draft<'_>) {
         .items("keepalived")
         .filter(|item| item.key == "virtual_server");
     let pools: Vec<&Item> = pools
-        .filter(|pool| pool.get("real_server").is_some() && !is_sample(site, pool))
+        .filter(|pool| real_servers(pool).next().is_some() && !is_sample(site, pool))
         .collect();
     if pools.is_empty() {
         return;
@@ -37,12 +38,26 @@ pub fn write(draft: &mut Draft<'_>) {
     machines.dedup();
     let machines = super::with_absent_peers(draft, first, machines);
     draft.process("keepalived", &machines);
+    let listed = |host: usize| {
+        let servers = site.hosts[host].items("keepalived").flat_map(real_servers);
+        BTreeSet::from_iter(servers.map(|server| &server.name))
+    };
+    let expected = listed(first);
+    if hosts.iter().any(|host| listed(*host) != expected) {
+        draft.assume_about("proxy-servers-differ", "LVS");
+    }
     if pools.len() > MOST {
         draft.assume_about("keepalived-servers-left-out", MOST);
     }
     for pool in pools.into_iter().take(MOST) {
         write_pool(draft, pool, first, &machines);
     }
+}
+
+/// The servers that receive new connections.
+fn real_servers(pool: &Item) -> impl Iterator<Item = &Item> {
+    pool.all("real_server")
+        .filter(|server| server.text("weight") != Some("0"))
 }
 
 /// Whether it is left over from the sample file, on an address that no router holds.
@@ -60,7 +75,7 @@ fn is_sample(site: &Site, pool: &Item) -> bool {
 }
 
 fn write_pool(draft: &mut Draft<'_>, pool: &Item, host: usize, machines: &[usize]) {
-    let servers: Vec<&Item> = pool.all("real_server").collect();
+    let servers: Vec<&Item> = real_servers(pool).collect();
     let port = |text: &str| {
         text.split_whitespace()
             .nth(1)
