@@ -69,19 +69,24 @@ fn quoted(document: &Source) -> Vec<File> {
     files
 }
 
-/// The fenced blocks without their shell commands. Each may be only a part of its file.
+/// The fenced and indented blocks without their shell commands. Each may be only a part of its file.
 fn blocks(document: &Source) -> Vec<Arc<Source>> {
-    let (mut all, mut open) = (Vec::new(), None::<Generated>);
+    let (mut all, mut open, mut is_fenced) = (Vec::new(), None, false);
     for (index, line) in document.text.lines().enumerate() {
-        let has_prompt = line.starts_with('[') && (line.contains("]#") || line.contains("]$"));
-        if scripts::is_fence(line) {
-            match open.take() {
-                Some(block) => all.push(block.into_source(&document.host, &document.path)),
-                None => open = Some(Generated::new("block", true)),
-            }
-        } else if let Some(block) = open.as_mut().filter(|_| !has_prompt && !is_command(line)) {
-            block.push(line, index + 1);
+        let is_fence = scripts::is_fence(line);
+        is_fenced ^= is_fence;
+        let is_indented =
+            line.starts_with("    ") || line.starts_with('\t') || line.trim().is_empty();
+        let has_prompt =
+            line.trim_start().starts_with('[') && (line.contains("]#") || line.contains("]$"));
+        if is_fence || !is_fenced && !is_indented {
+            all.extend(open.take());
+        } else if !has_prompt && !is_command(line) && !line.trim().is_empty() {
+            open.get_or_insert_with(|| Generated::new("block", true))
+                .push(line, index + 1);
         }
     }
-    all
+    let all = all.into_iter().chain(open);
+    all.map(|block| block.into_source(&document.host, &document.path))
+        .collect()
 }

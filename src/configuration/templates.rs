@@ -5,7 +5,7 @@ use super::file::File;
 use super::intake::{Intake, is_in_etc, label};
 use super::source::file_name;
 use super::syntax::shape::{Shape, is_among};
-use crate::data::import::placement;
+use crate::data::import::{placement, system_in};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 const SUFFIXES: &str = "sample example dist template tmpl tpl";
@@ -16,8 +16,10 @@ fn target(path: &str) -> Option<&str> {
     is_among(suffix, SUFFIXES).then_some(target)
 }
 
+/// Whether it configures a daemon, or is the unit of one.
 pub(super) fn is_of_daemon(file: &File) -> bool {
-    !placement(|lists| &lists.auxiliary, file.format.name)
+    let unit = file.root.place.source.name().strip_suffix(".service");
+    !placement(|lists| &lists.auxiliary, file.format.name) || system_in(unit.as_slice()).is_some()
 }
 
 /// Fills in the placeholders that scripts replace. Any other edit is a guess, because nothing says on

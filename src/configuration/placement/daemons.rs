@@ -72,7 +72,12 @@ impl Daemon {
             files: vec![index],
             host: None,
             place: labels.filter(|label| !label.is_empty()).collect(),
-            label: label(&file_name),
+            // A document is named for its topic, not for a machine.
+            label: if file_name.ends_with(".md") {
+                String::new()
+            } else {
+                label(&file_name)
+            },
             folders,
             file_name,
             instance: systems::instance(file),
