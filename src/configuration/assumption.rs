@@ -6,6 +6,8 @@ use serde::Serialize;
 
 /// The key of evidence of replication, about `NAME (FILE)`. It is dropped if the scenario accounts for it.
 pub(super) const REPLICATION: &str = "replication-not-modelled";
+/// Names hosts of the input. It holds only for those that the finished scenario lacks.
+pub(super) const ABSENT_HOSTS: &str = "hosts-not-modelled";
 
 /// One assumption. It is a guess, and so a warning, if its table has `settle`.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,6 +3,7 @@
 
 use super::assumption::Assumption;
 use super::audit::Setup;
+use super::audit::key_files::KeyFiles;
 use super::hints::{Hint, Hints};
 use super::intake::{Tree, folder, is_in_etc, joined};
 use super::site::{File, Site};
@@ -146,6 +147,7 @@ pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hin
     };
     let mut skipped = Vec::new();
     let mut others = 0;
+    let mut key_files = KeyFiles::default();
     let mut files = Vec::new();
     let mut unread = Vec::new();
     let mut left_over = BTreeSet::new();
@@ -163,6 +165,7 @@ pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hin
             if host.is_none() && hosts.iter().any(|(_, named)| one.path.starts_with(named)) {
                 continue;
             }
+            key_files.add(&owner, &one.path);
             let file = read(&one.path, &owner);
             if file.is_ok() {
                 (tree.hosts).insert(one.path.to_string_lossy().into_owned(), owner);
@@ -197,7 +200,7 @@ pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hin
         why: Diagnostic::note("skip-left-over"),
     }));
     Gathered {
-        setup: Setup::of(&tree, runs, declared),
+        setup: Setup::of(&tree, runs, declared, key_files),
         site,
         assumptions,
         skipped,

@@ -1,6 +1,6 @@
 //! A scenario out of the files of a cluster.
 
-use super::assumption::{Assumption, REPLICATION};
+use super::assumption::{ABSENT_HOSTS, Assumption, REPLICATION};
 use super::draft::guesses::Guesses;
 use super::draft::overview::ImportedMachine;
 use super::draft::{Catalogue, Draft};
@@ -54,6 +54,8 @@ pub(crate) fn import_with(
     draft.hints = Some(hints);
     let (evidence, others): (Vec<_>, Vec<_>) =
         assumptions.iter().partition(|one| one.key == REPLICATION);
+    let (copies, others): (Vec<_>, Vec<_>) =
+        others.into_iter().partition(|one| one.key == ABSENT_HOSTS);
     for one in others {
         draft.assume_about(one.key, &one.about);
     }
@@ -62,7 +64,7 @@ pub(crate) fn import_with(
     for one in std::mem::take(&mut draft.machines.assumptions) {
         draft.assume_about(one.key, one.about);
     }
-    draft.report_absent_hosts();
+    draft.report_absent_hosts(&copies);
     draft.report_omissions(&evidence);
     let overview = draft.overview();
     let machines = draft.machine_count();

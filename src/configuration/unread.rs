@@ -1,17 +1,19 @@
 //! Guesses about what was not read: broken files, and signs of systems that the scenario lacks.
 
-use super::assumption::REPLICATION;
+use super::assumption::{ABSENT_HOSTS, REPLICATION};
 use super::intake::{Intake, is_in_etc, label};
 use super::source::Source;
 use super::syntax::shape::{Shape, extension, is_among};
 use super::syntax::statements::CUT_OFF;
 use super::syntax::yaml::{self, INVALID};
+use super::templates::is_of_daemon;
 use crate::data::import::{self, Sign};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Records these guesses. `names` are those of the groups and roles of an inventory.
 pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
     broken(intake);
+    hosts_without_daemon(intake);
     let files = || intake.files.iter().chain(&intake.left_out);
     // Exports serve only the audit, so they remain a sign of a server that the scenario may lack.
     let paths: BTreeSet<&str> = files()
@@ -148,4 +150,21 @@ fn broken(intake: &mut Intake<'_>) {
         .map(|one| format!("{}:{}", label(&one.place.source.path), one.place.line()))
         .collect();
     intake.assume_about_all("file-broken", places);
+}
+
+/// Copies of hosts in which no daemon's file was recognised.
+fn hosts_without_daemon(intake: &mut Intake<'_>) {
+    let hosts = &intake.tree.hosts;
+    let copied = hosts
+        .iter()
+        .filter(|(path, host)| !host.is_empty() && path.contains(&format!("{host}/etc/")));
+    let copied = BTreeSet::from_iter(copied.map(|(_, host)| host));
+    let daemons = intake.files.iter().filter(|file| is_of_daemon(file));
+    let known = BTreeSet::from_iter(daemons.filter_map(|file| hosts.get(file.path())));
+    // In a repository, a single folder with an `etc` is rarely a host.
+    if copied.intersection(&known).count() > 1 {
+        for host in copied.difference(&known) {
+            intake.assume_about(ABSENT_HOSTS, host);
+        }
+    }
 }

@@ -8,6 +8,7 @@ mod certainty;
 mod context;
 mod drift;
 mod identity;
+pub(super) mod key_files;
 pub(super) mod keywords;
 mod language;
 mod manifests;
@@ -169,6 +170,7 @@ fn add_rule_findings(
     environment.add_filter("blocked", addresses::blocked);
     environment.add_filter("outside", addresses::outside);
     setup.add_filter(&mut environment);
+    setup.key_files.add_filter(&mut environment);
     let around = Around::of(site, rules);
     environment.add_global("instances", around.instances.clone());
     let commands = rules.commands(site);

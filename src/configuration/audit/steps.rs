@@ -1,5 +1,6 @@
 //! Rules about the scripts and playbooks that set a cluster up. Their text is searched, not run.
 
+use super::key_files::KeyFiles;
 use super::{Finding, Rules};
 use crate::configuration::ansible::{Run, Runs};
 use crate::configuration::declared::Declared;
@@ -27,6 +28,7 @@ pub(crate) struct Setup {
     names: String,
     runs: Runs,
     pub(super) declared: Declared,
+    pub(super) key_files: KeyFiles,
     /// The files of proxies, which are audited even if the scenario leaves them out.
     pub(super) unmodelled: Vec<File>,
     /// The variables to which an environment file gives a value.
@@ -39,6 +41,7 @@ impl Setup {
         tree: &crate::configuration::intake::Tree<'_>,
         runs: Runs,
         declared: Declared,
+        key_files: KeyFiles,
     ) -> Setup {
         const MAX_BYTES: usize = 4 << 20;
         let (mut files, mut names, mut size) = (Vec::new(), String::new(), 0);
@@ -84,6 +87,7 @@ impl Setup {
                 if size > MAX_BYTES {
                     return Setup {
                         declared,
+                        key_files,
                         ..Setup::default()
                     };
                 }
@@ -96,6 +100,7 @@ impl Setup {
             names,
             runs,
             declared,
+            key_files,
             unmodelled,
             variables,
         }

@@ -565,7 +565,10 @@ fn place(intake: &mut Intake<'_>, stacks: Vec<Stack>) {
                 || one.shares_daemon(other)
                     && !one.has_shared_subnet()
                     && !other.has_shared_subnet()
-                    && (one.spans_hosts || other.spans_hosts || !is_bridged)
+                    && (one.spans_hosts
+                        || other.spans_hosts
+                        || !is_bridged
+                        || project::name_two_hosts(one.path(), other.path()))
         };
         stacks[..at].iter().any(is_remote)
     });

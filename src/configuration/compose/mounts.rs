@@ -122,6 +122,9 @@ impl<'a> Mounts<'a> {
     fn locate(&self, item: &Item, from: &str) -> Option<String> {
         if !from.starts_with(['/', '~', '$']) {
             let path = from.contains(['.', '/']).then(|| path_in(item, from))?;
+            if let Some((original, _)) = self.usage.copies.get(&path) {
+                return Some(original.clone());
+            }
             // The file systems of Windows and macOS ignore case.
             let alike = self
                 .by_name
@@ -226,8 +229,15 @@ impl<'a> Mounts<'a> {
     /// The names of the configuration files and scripts that a service mounts and the tree lacks.
     pub fn missing(&self, service: &Item) -> Vec<String> {
         let mounts = Vec::from_iter(service.all("volumes").filter_map(ends));
+        let is_exact_copy = |from: &str| {
+            matches!(
+                self.usage.copies.get(&path_in(service, from)),
+                Some((_, false))
+            )
+        };
         let names = mounts
             .iter()
+            .filter(|(from, _)| !is_exact_copy(from))
             .map(|(from, _)| file_name(from))
             .filter(|name| CONFIGURATIONS.iter().any(|end| name.ends_with(end)));
         names

@@ -368,3 +368,15 @@ fn merge(base: &mut Item, over: Item) {
         }
     }
 }
+
+/// Whether the paths of two projects first differ in names such as `machine-a` and `machine-b`.
+pub fn name_two_hosts(one: &str, other: &str) -> bool {
+    let is_host = |name: &str| {
+        name.split(|c: char| !c.is_alphabetic())
+            .any(|word| ["machine", "host", "vm"].contains(&word))
+    };
+    let mut parts = one.split('/').zip(other.split('/'));
+    parts
+        .find(|(a, b)| a != b)
+        .is_some_and(|(a, b)| is_host(a) && is_host(b))
+}

@@ -31,6 +31,8 @@ pub struct Usage {
     starts: Vec<Start>,
     /// The context and Dockerfile of each image.
     builds: BTreeMap<String, (String, String)>,
+    /// The original of each missing file that a command copies, and whether its script also edits files.
+    pub copies: BTreeMap<String, (String, bool)>,
 }
 
 impl Usage {
@@ -38,13 +40,24 @@ impl Usage {
         let mut usage = Usage::default();
         for (source, shape) in tree.sources().filter(|(one, _)| !is_in_etc(&one.path)) {
             let home = folder(&source.path);
+            let edits = source.text.contains("sed ") || source.text.contains(">>");
             let mut current = home.to_owned();
             for line in commands(&source, shape) {
                 let words = line.iter().map(|word| word.trim_start_matches(['@', '$']));
-                let is_tool =
-                    |word: &str| is_among(word, "cd docker podman docker-compose podman-compose");
+                let is_tool = |word: &str| {
+                    is_among(word, "cd cp docker podman docker-compose podman-compose")
+                };
                 match &Vec::from_iter(words.skip_while(|word| !is_tool(word)))[..] {
                     ["cd", target, ..] => current = entered(tree, [&current, home], target),
+                    ["cp", .., from, to] => {
+                        let [from, to] = [from, to].map(|path| joined(&current, path));
+                        if tree.hosts.contains_key(&from)
+                            && tree.starting_with(&to).next().is_none()
+                            && file_name(&to).contains('.')
+                        {
+                            usage.copies.insert(to, (from, edits));
+                        }
+                    }
                     ["docker" | "podman", "build", rest @ ..] => usage.builds.extend(
                         [&current, home]
                             .into_iter()

@@ -1,7 +1,7 @@
 //! What an imported scenario contains although no file says it.
 
 use super::{Draft, Line, Table, printable, quoted};
-use crate::configuration::assumption::{Assumption, Guess};
+use crate::configuration::assumption::{ABSENT_HOSTS, Assumption, Guess};
 use crate::configuration::formats::plain::IN_INVENTORY;
 use crate::configuration::hints::{Hint, Members};
 use crate::configuration::intake::abridged;
@@ -88,9 +88,10 @@ impl Draft<'_> {
         known.unwrap_or_else(|| self.machines.meet(name, 0))
     }
 
-    /// Records the hosts that have a daemon's file or are in an inventory, but are not in the scenario.
-    pub(in crate::configuration) fn report_absent_hosts(&mut self) {
-        let mut expected = BTreeSet::new();
+    /// Records the hosts that have a daemon's file, or are in an inventory or in `copies`, but are not in the scenario.
+    pub(in crate::configuration) fn report_absent_hosts(&mut self, copies: &[&Assumption]) {
+        let mut expected =
+            BTreeSet::from_iter(copies.iter().map(|one| self.machines.meet(&one.about, 0)));
         for (index, host) in self.site.hosts.iter().enumerate() {
             let daemons = Vec::from_iter(host.files.iter().filter(|file| is_of_machine(file)));
             // Files with an effect may stand for machines that have other names.
@@ -116,7 +117,7 @@ impl Draft<'_> {
                 .into_iter()
                 .map(|one| self.machines.final_name(one))
                 .collect();
-            self.assume_about("hosts-not-modelled", abridged(names));
+            self.assume_about(ABSENT_HOSTS, abridged(names));
         }
     }
 

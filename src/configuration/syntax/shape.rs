@@ -104,7 +104,8 @@ pub(crate) fn of<'a>(path: &str, text: &'a str) -> (Shape, HashSet<&'a str>) {
                 .next()
                 .is_some_and(|name| name.contains("compose"))
                 && (keys.contains("include")
-                    || !keys.contains("jobs") && mentions(&[" image:", " build:"])) =>
+                    || !keys.contains("jobs") && mentions(&[" image:", " build:"])
+                    || keys.contains("services") && mentions(&["\"image\":"])) =>
         {
             Shape::Compose
         }

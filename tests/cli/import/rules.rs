@@ -120,6 +120,7 @@ fn every_rule_speaks_of_its_example() {
         if rule.format == "keepalived" && rule.example.contains("#!")
             || ["step", "line", "manifest", "nginx", "envoy"].contains(&rule.format.as_str())
             || rule.when.contains(" in setup")
+            || rule.when.contains("key_outliers")
             || rule.example.contains("=== setup.sql")
         {
             let case = case_of(&rule.code, &rule.example);

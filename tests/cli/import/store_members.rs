@@ -2,6 +2,8 @@
 
 use super::case::Case;
 use super::mysql::compose;
+use super::rules::case_of;
+use quorate::configuration::audit::Rules;
 use serde_json::json;
 
 const MONGOD: [&str; 3] = [
@@ -252,4 +254,124 @@ fn one_container_runs_several_redis_servers() {
     );
     assert_eq!(case.running("redis_server"), ["r_6379", "r_6380", "r_6381"]);
     assert!(case.text().contains("proc.redis_server & {r_6379}"));
+}
+
+#[test]
+fn key_files_must_agree() {
+    let rules = Rules::built_in().expect("rules");
+    for (index, (code, key, differs)) in [
+        ("Q3274", "secretofb", true),
+        ("Q3274", "secret\nofa\n", false),
+        ("Q3274", "- secretofa\n- secretofb", false),
+        ("Q3275", "secretofb", true),
+        ("Q3275", "REDACTED", false),
+        ("Q3276", "secretof\0", true),
+        ("Q3277", "secretof\0", true),
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        let files = rules
+            .get(code)
+            .expect("a rule")
+            .example
+            .replace("secretofb", key);
+        let case = case_of(&format!("key-file-{index}"), &files);
+        assert_eq!(case.findings().contains(&code), differs, "{code} {key}");
+    }
+}
+
+fn monitored_pair(monitored: &str) -> String {
+    format!(
+        "=== a/etc/hosts\n127.0.0.1 localhost\n10.0.0.1 a\n10.0.0.2 b\n=== a/etc/redis.conf\nport 6379\nappendonly yes\n\
+        === b/etc/redis.conf\nreplicaof a 6379\n=== b/etc/sentinel.conf\nsentinel monitor m {monitored} 1\n"
+    )
+}
+
+#[test]
+fn an_unknown_host_and_a_wrong_master_are_guesses() {
+    let files = monitored_pair("10.0.0.1 6379");
+    let sound = case_of("monitored-pair", &files);
+    for (guess, files) in [
+        ("hosts-not-modelled", files + "=== api/etc/motd\nWelcome\n"),
+        ("redis-master-address", monitored_pair("10.0.0.9 6379")),
+    ] {
+        assert!(!sound.guesses().contains(&guess), "{guess}");
+        assert!(
+            case_of(&format!("pair-{guess}"), &files)
+                .guesses()
+                .contains(&guess),
+            "{guess}"
+        );
+    }
+}
+
+#[test]
+fn projects_named_after_machines_are_on_separate_hosts() {
+    let files = [("a", "--appendonly yes"), ("b", "--replicaof a 6379")].map(|(name, options)| {
+        let service = json!({"image": "redis", "command": format!("redis-server {options}")});
+        (
+            format!("machine-{name}/compose.yml"),
+            format!("services:\n  {name}: {service}\nnetworks:\n  default:\n    external: true\n"),
+        )
+    });
+    let case = Case::of("named-machines", &files);
+    assert_eq!(case.running("redis_server"), ["machine_a", "machine_b"]);
+    assert!(case.guesses().contains(&"compose-hosts"));
+}
+
+#[test]
+fn the_original_of_a_mounted_copy_is_no_member() {
+    let case = compose(
+        "mounted-copy",
+        &[
+            "a: image: redis",
+            "s: image: redis, command: redis-sentinel /s.conf, volumes: ['./s1.conf:/s.conf']",
+        ],
+        &[
+            ("sentinel.conf", "sentinel monitor m a 6379 1\n"),
+            ("up.sh", "cp -f sentinel.conf s1.conf\ndocker compose up\n"),
+        ],
+    );
+    assert_eq!(case.running("redis_sentinel"), ["s"]);
+    assert!(!case.guesses().contains(&"compose-missing-file"));
+}
+
+#[test]
+fn a_provisioner_appends_the_role() {
+    let case = case_of(
+        "appended-role",
+        r#"=== Vagrantfile
+Vagrant.configure("2") do |config|
+  (1..2).each do |i|
+    config.vm.define "n#{i}" do |n|
+      n.vm.provision "shell", path: "setup.sh", args: ["n#{i}"]
+    end
+  end
+end
+=== setup.sh
+cp /vagrant/sentinel.conf /etc/sentinel.conf
+cp /vagrant/redis.conf /etc/redis.conf
+if [ "$1" != n2 ]; then
+  echo "replicaof n2 6379" >> /etc/redis.conf
+fi
+=== redis.conf
+port 6379
+appendonly yes
+=== sentinel.conf
+sentinel monitor m n2 6379 2
+"#,
+    );
+    assert_eq!(case.running("redis_server").len(), 2);
+    assert!(!case.guesses().contains(&"redis-roles"));
+}
+
+#[test]
+fn notes_place_the_members_of_a_cluster() {
+    let files = [7000, 7001, 7002]
+        .map(|port| format!("=== {port}/redis.conf\nport {port}\ncluster-enabled yes\n"));
+    let notes = "=== notes.md\nIt's made with:\nredis-cli --cluster create 10.0.0.1:7000 \\\n 10.0.0.2:7001 10.0.0.3:7002\n";
+    let case = case_of("cluster-notes", &(files.concat() + notes));
+    assert_eq!(case.machines().len(), 3);
+    assert!(case.guesses().contains(&"commands-in-document"));
 }

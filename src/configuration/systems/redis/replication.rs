@@ -171,7 +171,12 @@ impl<'a> Replication<'a> {
             self.guessed.insert(index);
         }
         if is_host(who) && !self.servers[index].is_container {
-            draft.machines.call(self.servers[index].machine, who);
+            let machine = self.servers[index].machine;
+            if !is_self(who) && draft.machines.contradicts(machine, who) {
+                let name = draft.machines.final_name(machine);
+                draft.assume_about("redis-master-address", name);
+            }
+            draft.machines.call(machine, who);
         }
         self.matched.insert((who, port), index);
         index
