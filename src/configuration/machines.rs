@@ -152,6 +152,11 @@ impl Machines {
         self.all[machine].name.clone()
     }
 
+    /// Whether any file gives a machine an IP address.
+    pub(super) fn has_address(&self, machine: usize) -> bool {
+        self.all[machine].known_as.iter().any(|one| is_address(one))
+    }
+
     /// Moves the names and files of `other` to a machine that turns out to be the same.
     pub(super) fn absorb(&mut self, machine: usize, other: usize) {
         if machine == other {

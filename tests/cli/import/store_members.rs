@@ -294,6 +294,10 @@ fn an_unknown_host_and_a_wrong_master_are_guesses() {
     let sound = case_of("monitored-pair", &files);
     for (guess, files) in [
         ("hosts-not-modelled", files + "=== api/etc/motd\nWelcome\n"),
+        (
+            "fatal-mistake",
+            monitored_pair("10.0.0.1 6379").replace("appendonly yes", "replicaof 10.0.0.1 6379"),
+        ),
         ("redis-master-address", monitored_pair("10.0.0.9 6379")),
     ] {
         assert!(!sound.guesses().contains(&guess), "{guess}");

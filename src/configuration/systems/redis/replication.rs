@@ -4,7 +4,7 @@ use super::instances::{self, Instance, MAX_INSTANCES, endpoint};
 use crate::configuration::draft::Draft;
 use crate::configuration::formats::redis::SETUP;
 use crate::configuration::item::Item;
-use crate::configuration::machines::is_self;
+use crate::configuration::machines::{is_address, is_self};
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -172,7 +172,11 @@ impl<'a> Replication<'a> {
         }
         if is_host(who) && !self.servers[index].is_container {
             let machine = self.servers[index].machine;
-            if !is_self(who) && draft.machines.contradicts(machine, who) {
+            if draft.machines.has_address(machine)
+                && is_address(who)
+                && !is_self(who)
+                && draft.machines.find(who) != Some(machine)
+            {
                 let name = draft.machines.final_name(machine);
                 draft.assume_about("redis-master-address", name);
             }
