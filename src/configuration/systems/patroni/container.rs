@@ -3,7 +3,7 @@
 use crate::configuration::container::{Container, embedded};
 use crate::configuration::formats::patroni::FORMAT;
 use crate::configuration::item::Item;
-use crate::configuration::site::{File, Host, Site};
+use crate::configuration::site::File;
 
 /// The sections that name a store.
 pub const STORES: [&str; 6] = ["etcd3", "etcd", "consul", "zookeeper", "raft", "kubernetes"];
@@ -76,43 +76,6 @@ pub(super) fn is_plain_postgres(service: &Item) -> bool {
         && ["build", "command", "entrypoint"]
             .iter()
             .all(|key| service.get(key).is_none())
-}
-
-/// The containers among `hosts` that only share the variables of the members: they have no member name,
-/// and unlike the others nothing in their service suggests a database.
-pub(super) fn bystanders(site: &Site, hosts: &[usize]) -> Vec<usize> {
-    const MARKS: [&str; 7] = [
-        "patroni", "spilo", "postg", "pg", "db", "replica", "standby",
-    ];
-    let is_marked = |text: &str| MARKS.iter().any(|mark| text.contains(mark));
-    let is_member = |host: &Host, service: &Item| {
-        host.setting(FORMAT.name, &["name"]).is_some()
-            || host.of(FORMAT.name).any(|file| !file.root.is_from_variable)
-            || is_marked(&host.name)
-            || ["image", "build", "command", "entrypoint"]
-                .iter()
-                .filter_map(|key| service.text(key))
-                .any(is_marked)
-    };
-    let services = hosts.iter().filter_map(|at| {
-        let (_, service) = site
-            .started()
-            .find(|(_, one)| one.name == site.hosts[*at].name)?;
-        Some((*at, service))
-    });
-    let (members, others): (Vec<_>, Vec<_>) =
-        services.partition(|(at, service)| is_member(&site.hosts[*at], service));
-    let is_unlike = |service: &Item| {
-        members.iter().all(|(_, member)| {
-            ["image", "build"]
-                .iter()
-                .any(|key| member.text(key) != service.text(key))
-        })
-    };
-    let others = others
-        .into_iter()
-        .filter(|(_, service)| !members.is_empty() && is_unlike(service));
-    others.map(|(at, _)| at).collect()
 }
 
 fn set(root: &mut Item, path: &str, from: &Item) {

@@ -155,11 +155,6 @@ fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> 
     if is_only && let Some(stated) = draft.stated_members("patroni", &machines) {
         return stated;
     }
-    for at in container::bystanders(site, hosts) {
-        let own = draft.running(at, "patroni");
-        machines.retain(|one| !own.contains(one));
-        draft.assume_about("patroni-shared-variables", &site.hosts[at].name);
-    }
     for at in hosts {
         let name = &site.hosts[*at].name;
         if site
