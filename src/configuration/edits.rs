@@ -94,6 +94,11 @@ impl<'a> Editor<'a> {
         self.folder.clear();
         for (line, is_certain) in shell::reached(&lines, variables.clone()) {
             let words = Vec::from_iter(line.iter().map(|word| word.text.as_str()));
+            if let [.., "-c", inner] = words[..]
+                && inner.contains("sed ")
+            {
+                inner.split([' ', ';']).for_each(|path| self.doubt(path));
+            }
             let start = words
                 .iter()
                 .position(|word| is_among(file_name(word), PROGRAMS));
@@ -321,7 +326,7 @@ impl<'a> Editor<'a> {
                 && !self.intermediate.contains(path)
                 && !is_among(extension(path), BACKUPS)
                 && seen.insert(&copy.lines)
-                && let Some(file) = filled(&copy.lines, &copy.origin.path, path, host)
+                && let Some(file) = filled(&copy.lines, &copy.origin, path, host)
             {
                 if copy.lines.iter().any(|line| is_unfilled(line)) {
                     self.doubtful.insert(copy.origin.path.clone());
@@ -339,18 +344,21 @@ impl<'a> Editor<'a> {
     }
 }
 
-/// Reads the lines of the template at `origin` as the file `target`.
+/// Reads the lines of a template as the file `target`. Appended lines point at its end.
 pub(super) fn filled(
     lines: &[impl AsRef<str>],
-    origin: &str,
+    origin: &Source,
     target: &str,
     host: &str,
 ) -> Option<File> {
-    let mut text = Generated::new(target, false);
+    let (mut text, last) = (
+        Generated::new(target, false),
+        origin.text.lines().count().max(1),
+    );
     for (index, line) in lines.iter().enumerate() {
-        text.push(&as_variables(line.as_ref()), index + 1);
+        text.push(&as_variables(line.as_ref()), last.min(index + 1));
     }
-    let mut file = File::read(&text.into_source(host, origin))?;
+    let mut file = File::read(&text.into_source(host, &origin.path))?;
     // The daemon may never see this text, so a syntax error is not certain.
     file.problems.clear();
     (file.format.name != "compose").then_some(file)

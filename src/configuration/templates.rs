@@ -104,7 +104,8 @@ pub(super) fn read_samples(intake: &mut Intake<'_>) {
         .filter(|(path, _)| !is_in_etc(path) && !read.contains(path.as_str()));
     let files = Vec::from_iter(samples.filter_map(|(path, host)| {
         let (target, source) = (target(path)?, tree.read(host, path)?);
-        edits::filled(&Vec::from_iter(source.text.lines()), path, target, host).filter(is_of_daemon)
+        edits::filled(&Vec::from_iter(source.text.lines()), &source, target, host)
+            .filter(is_of_daemon)
     }));
     intake.assume_about_all(
         "samples-read",

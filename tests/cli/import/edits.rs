@@ -39,6 +39,7 @@ fn an_edit_is_applied_or_is_a_guess() {
             false,
         ),
         ("unknown-value", sed("$(cat n)"), "7s", true),
+        ("subshell", format!("sh -c '{}'", sed("2")), "7s", true),
         ("secret", sed("$AUTH_PASSWORD"), "7s", true),
         (
             "unknown-condition",
