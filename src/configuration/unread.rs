@@ -159,7 +159,10 @@ fn hosts_without_daemon(intake: &mut Intake<'_>) {
         .iter()
         .filter(|(path, host)| !host.is_empty() && path.contains(&format!("{host}/etc/")));
     let copied = BTreeSet::from_iter(copied.map(|(_, host)| host));
-    let daemons = intake.files.iter().filter(|file| is_of_daemon(file));
+    let daemons = intake
+        .files
+        .iter()
+        .filter(|file| is_of_daemon(file) && file.format.name != "hosts");
     let known = BTreeSet::from_iter(daemons.filter_map(|file| hosts.get(file.path())));
     // In a repository, a single folder with an `etc` is rarely a host.
     if copied.intersection(&known).count() > 1 {

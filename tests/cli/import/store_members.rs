@@ -293,7 +293,10 @@ fn an_unknown_host_and_a_wrong_master_are_guesses() {
     let files = monitored_pair("10.0.0.1 6379");
     let sound = case_of("monitored-pair", &files);
     for (guess, files) in [
-        ("hosts-not-modelled", files + "=== api/etc/motd\nWelcome\n"),
+        (
+            "hosts-not-modelled",
+            files + "=== api/etc/hosts\n127.0.0.1 localhost\n10.0.0.3 api\n",
+        ),
         (
             "fatal-mistake",
             monitored_pair("10.0.0.1 6379").replace("appendonly yes", "replicaof 10.0.0.1 6379"),
