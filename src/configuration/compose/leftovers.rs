@@ -26,6 +26,7 @@ pub(super) fn remove(intake: &mut Intake<'_>, stacks: &[Stack]) -> Vec<String> {
                 .filter_map(|name| import::system_in(&[name])),
         );
     }
+    let disabled = BTreeSet::from_iter(stacks.iter().flat_map(disabled_systems));
     let mut by_system: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for file in &intake.files {
         if let Some(system) = import::system_in(&[file.format.name])
@@ -35,9 +36,10 @@ pub(super) fn remove(intake: &mut Intake<'_>, stacks: &[Stack]) -> Vec<String> {
                 .named_hosts
                 .contains(&file.root.place.source.host)
             && file.root.place.span.is_empty()
-            && stacks
-                .iter()
-                .any(|one| one.is_redundant() && one.is_above(file.path()))
+            && stacks.iter().any(|one| {
+                (one.is_redundant() || disabled.contains(system) && !is_in_etc(file.path()))
+                    && one.is_above(file.path())
+            })
         {
             by_system
                 .entry(system)
@@ -46,7 +48,6 @@ pub(super) fn remove(intake: &mut Intake<'_>, stacks: &[Stack]) -> Vec<String> {
         }
     }
     let (mut leftovers, mut outside) = (Vec::new(), BTreeSet::new());
-    let disabled = BTreeSet::from_iter(stacks.iter().flat_map(disabled_systems));
     for (system, paths) in by_system {
         let is_lone = matches!(&paths[..], [path] if !is_in_etc(path))
             && !import::lists(|lists| &lists.balancers, system);

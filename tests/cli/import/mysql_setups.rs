@@ -341,3 +341,15 @@ fn a_copied_file_is_read_despite_an_unrendered_variable() {
     assert_eq!(case.running("mariadb"), ["a", "b", "c"]);
     assert!(case.guesses().contains(&"template-incomplete"));
 }
+
+#[test]
+fn a_disabled_proxy_before_a_single_server_does_not_run() {
+    let services = "services:\n  a:\n    image: mariadb\n    command: --server-id=1\n  # proxy:\n  #   build: ./maxscale\n";
+    let proxy = "[maxscale]\n[a]\ntype=server\naddress=a\n";
+    let case = Case::of(
+        "disabled-proxy",
+        &[("compose.yaml", services), ("maxscale/maxscale.cnf", proxy)],
+    );
+    assert!(!case.text().contains("[process.maxscale]"));
+    assert!(case.guesses().contains(&"compose-unused-files"));
+}
