@@ -25,6 +25,7 @@ pub(crate) struct ImportData {
     milliseconds: BTreeMap<String, Vec<String>>,
     include: BTreeMap<String, Include>,
     module: BTreeMap<String, String>,
+    pub service_ports: BTreeMap<String, String>,
     sign: BTreeMap<String, Sign>,
     pub replication: BTreeMap<String, Replication>,
 }
@@ -116,6 +117,7 @@ pub(crate) struct Placement {
     pub folders: String,
     pub roles: String,
     pub variants: String,
+    pub retired: String,
     pub placeholders: String,
     beside: BTreeMap<String, String>,
 }

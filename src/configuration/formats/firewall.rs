@@ -9,6 +9,7 @@ use super::{Format, Looks, Reading};
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::is_among;
+use crate::data::import;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -27,16 +28,6 @@ const KEYWORDS: &str = "accept return ct log limit iif iifname th port";
 /// Services of firewalld that open no port of a cluster.
 const UNRELATED: &str =
     "dhcp dhcpv6-client mdns samba-client ntp snmp zabbix-agent prometheus-node-exporter";
-const SERVICES: [(&str, &str); 8] = [
-    ("ssh", "22"),
-    ("http", "80"),
-    ("https", "443"),
-    ("mysql", "3306"),
-    ("postgresql", "5432"),
-    ("redis", "6379"),
-    ("cockpit", "9090"),
-    ("etcd-client", "2379"),
-];
 
 fn is(looks: &Looks<'_>) -> bool {
     is_among(
@@ -151,13 +142,11 @@ fn protocol(word: &str) -> Option<&str> {
 
 /// A port or a range.
 fn port(word: &str) -> Option<&str> {
-    let service = SERVICES.iter().find(|(name, _)| *name == word);
+    let service = import::all().find_map(|data| data.service_ports.get(word));
     let is_numeric = word
         .split([':', '-'])
         .all(|part| part.parse::<u16>().is_ok());
-    service
-        .map(|(_, port)| *port)
-        .or(is_numeric.then_some(word))
+    service.map(String::as_str).or(is_numeric.then_some(word))
 }
 
 fn read(source: &Arc<Source>) -> Reading {

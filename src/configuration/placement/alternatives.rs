@@ -100,7 +100,11 @@ fn are_alternatives(a: &Branch<'_>, b: &Branch<'_>) -> bool {
                 a.0 == "." && own.len() < other.len() || b.0 == "." && other.len() < 2;
             let is_repeated =
                 own.intersection(other).count() > 1 && !is_machine(a) && !is_machine(b);
-            is_named && !is_beside_fragment || is_repeated || reuses_ports(a, b, format)
+            let is_retired = placement(|lists| &lists.retired, b.0);
+            is_retired
+                || is_named && !is_beside_fragment
+                || is_repeated
+                || reuses_ports(a, b, format)
         })
     })
 }

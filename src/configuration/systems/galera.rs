@@ -4,6 +4,7 @@ use super::descriptor::{Script, System};
 use super::maxscale::MAX_MONITORS;
 use super::mysql::members::{self, Cluster};
 use super::mysql::options::{candidates, facts, is_server, is_set, option, port};
+use super::mysql::peers;
 use super::mysql::{names, routed};
 use super::processes;
 use crate::configuration::container::Container;
@@ -71,7 +72,7 @@ fn write(draft: &mut Draft<'_>) {
             Cluster {
                 name: option(host, "wsrep_cluster_name").map(|item| item.value.as_str()),
                 hosts: vec![index],
-                peers: address.map(members::peers).unwrap_or_default(),
+                peers: address.map(peers::peers).unwrap_or_default(),
             }
         });
     let mut clusters = members::clusters(draft, views.collect());

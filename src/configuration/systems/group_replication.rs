@@ -1,8 +1,9 @@
 //! MySQL Group Replication.
 
 use super::descriptor::System;
-use super::mysql::members::{self, Cluster, MAX_PEERS};
+use super::mysql::members::{self, Cluster};
 use super::mysql::options::{candidates, contained, facts, is_server, option, port};
+use super::mysql::peers::{self, MAX_PEERS};
 use super::mysql::routed;
 use crate::configuration::draft::{Backend, Draft, Part};
 use crate::configuration::formats::mysql::SETUP;
@@ -63,7 +64,7 @@ fn named_members(site: &Site) -> Vec<&str> {
         .chain(facts(site, "group_replication_group_seeds"));
     let proxied = routed::cluster(site, "mysql_group_replication_hostgroups", "grmon");
     lists
-        .map(members::peers)
+        .map(peers::peers)
         .chain([instances, proxied])
         .max_by_key(Vec::len)
         .unwrap_or_default()
@@ -78,7 +79,7 @@ fn write(draft: &mut Draft<'_>) {
         Some(Cluster {
             name: name.map(|item| item.used("protocol.group").value.as_str()),
             hosts: vec![index],
-            peers: seeds.map(members::peers).unwrap_or_default(),
+            peers: seeds.map(peers::peers).unwrap_or_default(),
         })
     });
     let mut groups = members::clusters(draft, views.collect());

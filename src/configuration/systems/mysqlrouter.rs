@@ -1,8 +1,8 @@
 //! MySQL Router: follows the metadata of an InnoDB Cluster, or a fixed list of servers.
 
 use super::descriptor::{Program, Role, System};
-use super::mysql::members::MAX_PEERS;
 use super::mysql::options::facts;
+use super::mysql::peers::MAX_PEERS;
 use super::mysql::routers::Router;
 use super::mysql::{names, routed};
 use crate::configuration::container::Container;

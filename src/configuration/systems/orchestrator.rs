@@ -1,8 +1,9 @@
 //! Orchestrator: promotes a MySQL replica, alone or as the leader of its own Raft cluster.
 
 use super::descriptor::{Program, Role, System};
-use super::mysql::members::{self, Cluster, MAX_PEERS};
+use super::mysql::members::{self, Cluster};
 use super::mysql::options::option;
+use super::mysql::peers::MAX_PEERS;
 use super::mysql::{managed, topology};
 use crate::configuration::draft::{Draft, Part, quoted};
 use crate::configuration::formats::orchestrator::FILTERS;

@@ -136,3 +136,13 @@ fn a_refusal_names_the_system_and_the_way_on() {
         ran.stderr
     );
 }
+
+#[test]
+fn a_file_in_a_folder_of_old_files_is_no_member() {
+    let files = [("a.yml", "ash"), ("b.yml", "elm"), ("old/patroni.yml", "oak")].map(|(path, name)| {
+        (path, format!("scope: main\nname: {name}\nrestapi: {{connect_address: '{name}:8008'}}\netcd3: {{host: 'ash:2379'}}\npostgresql: {{connect_address: '{name}:5432'}}\n"))
+    });
+    let case = Case::of("retired-member", &files);
+    assert_eq!(case.running("patroni"), ["ash", "elm"]);
+    assert!(case.guesses().contains(&"alternatives-left-out"));
+}

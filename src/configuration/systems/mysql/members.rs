@@ -3,14 +3,10 @@
 use super::options::contained;
 use super::routed;
 use crate::configuration::draft::Draft;
-use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_address, is_self};
 use crate::configuration::site::Host;
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::BTreeSet;
-
-/// The limit on the addresses that are read from one list.
-pub const MAX_PEERS: usize = 256;
 
 /// A cluster as the files of some hosts describe it.
 #[derive(Default)]
@@ -18,21 +14,6 @@ pub struct Cluster<'a> {
     pub name: Option<&'a str>,
     pub hosts: Vec<usize>,
     pub peers: Vec<&'a str>,
-}
-
-/// The addresses in `gcomm://a,b?options` or `a:1,b:1`.
-pub fn peers(item: &Item) -> Vec<&str> {
-    let list = item
-        .value
-        .trim_start_matches("gcomm://")
-        .split('?')
-        .next()
-        .unwrap_or_default();
-    list.split(',')
-        .map(|who| who.trim().trim_start_matches("mysql://"))
-        .filter(|who| !who.is_empty())
-        .take(MAX_PEERS)
-        .collect()
 }
 
 impl<'a> Cluster<'a> {

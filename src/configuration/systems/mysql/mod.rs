@@ -6,6 +6,7 @@ pub(super) mod managed;
 pub(super) mod members;
 pub(super) mod names;
 pub(super) mod options;
+pub(super) mod peers;
 pub(super) mod routed;
 pub(super) mod routers;
 mod script;

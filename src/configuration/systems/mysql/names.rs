@@ -1,6 +1,6 @@
 //! What the names of machines suggest, where no setting decides.
 
-use super::members::MAX_PEERS;
+use super::peers::MAX_PEERS;
 use crate::configuration::site::Site;
 use crate::configuration::syntax::shape::is_among;
 

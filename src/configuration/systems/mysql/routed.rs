@@ -1,7 +1,7 @@
 //! What the files of proxies say about the servers behind them.
 
-use super::members::{MAX_PEERS, peers};
 use super::options::facts;
+use super::peers::{MAX_PEERS, peers};
 use crate::configuration::container::words_of;
 use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::item::Item;

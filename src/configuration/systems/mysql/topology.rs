@@ -1,7 +1,7 @@
 //! Asynchronous replication: which servers belong together, and which are primaries.
 
-use super::members::MAX_PEERS;
 use super::options::{candidates, contained, facts, is_server, is_set, option};
+use super::peers::MAX_PEERS;
 use super::{names, routed};
 use crate::configuration::draft::Draft;
 use crate::configuration::machines::is_self;
