@@ -90,6 +90,11 @@ impl Status {
             return;
         };
         let clone = &mut self.items[index];
+        if clone.key == "group" {
+            return;
+        }
+        // A promoted instance proves that its clone is promotable.
+        "ms".clone_into(&mut clone.key);
         if let [node] = nodes {
             let member = Item::at("member", &format!("{}:Promoted", clone.name), place);
             self.placed
