@@ -121,7 +121,6 @@ fn every_rule_speaks_of_its_example() {
             || ["step", "line", "manifest", "nginx", "envoy"].contains(&rule.format.as_str())
             || rule.when.contains(" in setup")
             || rule.when.contains("key_outliers")
-            || ["Q1841", "Q1842"].contains(&rule.code.as_str())
             || rule.example.starts_with("=== init.js")
             || rule.example.contains("=== setup.sql")
         {
