@@ -68,6 +68,7 @@ impl Site {
             hosts: (sources.iter())
                 .map(|(path, source)| (path.clone(), source.host.clone()))
                 .collect(),
+            shapes: Default::default(),
             load: &|path| Some(sources.get(path)?.text.clone()),
         };
         let hosts = files.iter().map(|file| file.root.place.source.host.clone());

@@ -143,6 +143,7 @@ struct Candidate {
 pub(crate) fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hints) -> Gathered {
     let mut tree = Tree {
         hosts: BTreeMap::new(),
+        shapes: Default::default(),
         load: &|path| Some(text(&std::fs::read(path).ok()?)),
     };
     let mut skipped = Vec::new();

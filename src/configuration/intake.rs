@@ -7,6 +7,7 @@ use super::hints::Hints;
 use super::item::Item;
 use super::source::{Source, file_name};
 use super::syntax::shape::{Shape, is_among};
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -21,6 +22,8 @@ pub(crate) struct Tree<'a> {
     /// Each path, with the host that its folder suggests.
     pub hosts: BTreeMap<String, String>,
     pub load: &'a dyn Fn(&str) -> Option<String>,
+    /// Many steps go through all files, and a shape takes longer to find than a file to read.
+    pub shapes: RefCell<BTreeMap<String, Shape>>,
 }
 
 impl Tree<'_> {
@@ -28,7 +31,11 @@ impl Tree<'_> {
     pub fn sources(&self) -> impl Iterator<Item = (Arc<Source>, Shape)> {
         self.hosts.iter().filter_map(|(path, host)| {
             let source = self.read(host, path)?;
-            let shape = source.shape();
+            let shape = *self
+                .shapes
+                .borrow_mut()
+                .entry(path.clone())
+                .or_insert_with(|| source.shape());
             Some((source, shape))
         })
     }

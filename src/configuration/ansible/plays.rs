@@ -106,7 +106,13 @@ fn passes(scope: &mut Scope, task: &Value) -> bool {
         };
         scope.is_undecided |= value.is_none() && condition.split(" and ").any(is_open);
         scope.is_conditional |= value.is_none();
-        value.is_none_or(|value| value.is_true())
+        // An INI inventory gives `false` as text, whose truth depends on the release of Ansible.
+        let is_off = value
+            .as_ref()
+            .and_then(|value| value.as_str())
+            .is_some_and(|text| is_among(text, "false"));
+        scope.is_undecided |= is_off;
+        !is_off && value.is_none_or(|value| value.is_true())
     })
 }
 

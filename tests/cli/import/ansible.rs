@@ -357,3 +357,18 @@ fn a_host_that_leaves_the_play_gets_no_later_file() {
     );
     assert_eq!(case.running("keepalived"), ["lb1", "lb2"]);
 }
+
+#[test]
+fn false_in_an_ini_inventory_skips_a_task() {
+    let play = "- hosts: all\n  tasks:\n  - template: src=vip.j2 dest=/etc/keepalived.conf\n    when: routes\n";
+    let hosts = "[lb]\nlb1\nlb2\n[web]\nweb1\n[lb:vars]\nroutes=true\n[web:vars]\nroutes=false\n";
+    let case = Case::of(
+        "ansible-false-text",
+        &[
+            ("hosts", hosts),
+            ("site.yml", play),
+            ("templates/vip.j2", &router("{{ 7 }}")),
+        ],
+    );
+    assert_eq!(case.running("keepalived"), ["lb1", "lb2"]);
+}

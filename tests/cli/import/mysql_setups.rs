@@ -353,3 +353,15 @@ fn a_disabled_proxy_before_a_single_server_does_not_run() {
     assert!(!case.text().contains("[process.maxscale]"));
     assert!(case.guesses().contains(&"compose-unused-files"));
 }
+
+#[test]
+fn the_host_of_a_lone_container_is_no_second_member() {
+    let project = "services:\n  db: {image: mariadb, network_mode: host, volumes: ['./g.cnf:/etc/mysql/conf.d/g.cnf']}\n";
+    let options = "[mysqld]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://192.0.2.1\nwsrep_node_name=one\nwsrep_node_address=127.0.0.1\n";
+    let case = Case::of(
+        "galera-host-network",
+        &[("compose.yml", project), ("g.cnf", options)],
+    );
+    assert_eq!(case.running("mariadb"), ["db"]);
+    assert!(case.guesses().contains(&"mysql-members"));
+}

@@ -122,6 +122,12 @@ impl<'a> Cluster<'a> {
                 machines.insert(machine);
             }
         }
+        // A container on its host's network has the address of that host.
+        for (inner, outer) in draft.inside.iter().filter(|_| are_containers) {
+            if machines.contains(inner) {
+                machines.remove(outer);
+            }
+        }
         let has_placeholder = !is_complete && self.peers.iter().any(|who| !is_host(who));
         // A template with a blank for each member still tells their number. A loop does not.
         let is_entry = |who: &&str| !who.contains([' ', '(', '\'', '"', '%']);
@@ -131,6 +137,7 @@ impl<'a> Cluster<'a> {
             }
         }
         let is_doubtful = has_placeholder && self.hosts.len() != self.peers.len()
+            || self.hosts.len() == 1 && self.peers.len() == 1
             || machines.len() < self.peers.len().max(2);
         (machines.into_iter().collect(), is_doubtful)
     }
