@@ -406,6 +406,21 @@ fn a_saved_status_gives_nodes_and_resources() {
 }
 
 #[test]
+fn a_resource_that_a_status_repeats_counts_once() {
+    let status = include_str!("../../data/clusters/pacemaker-status/status.txt");
+    let line = status
+        .lines()
+        .find(|line| line.contains("IPaddr2"))
+        .unwrap();
+    let text = status.replace(line, &format!("{line}\n{line}"));
+    let case = Case::of("status-repeated", &[("status.txt", text)]);
+    assert_eq!(
+        case.scenario()["protocol"],
+        Case::stored("pacemaker-status").scenario()["protocol"]
+    );
+}
+
+#[test]
 fn a_readme_may_have_bare_commands_and_a_folder_any_name() {
     let case = Case::of(
         "managers-readme",

@@ -110,6 +110,18 @@ impl Status {
     }
 
     fn add_resource(&mut self, resource: Item, state: &[&str]) {
+        // A repeated line would colocate a resource with itself.
+        let in_clone = self
+            .parent
+            .is_some_and(|(_, index)| self.items[index].key != "group");
+        if !in_clone
+            && self
+                .items
+                .iter()
+                .any(|one| one.is("primitive") && one.name == resource.name)
+        {
+            return;
+        }
         let mut is_leading = !resource.value.starts_with("stonith:");
         if let Some((_, index)) = self.parent {
             let parent = &mut self.items[index];
