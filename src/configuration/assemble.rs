@@ -20,6 +20,7 @@ pub(crate) fn site(
     let vagrant = vagrant::Vagrant::read(tree);
     let mut intake = Intake {
         guests: vagrant.names(),
+        inventory: Vec::new(),
         tree,
         hints,
         files,

@@ -65,6 +65,8 @@ pub(crate) struct Intake<'a> {
     pub declared: Declared,
     /// The machines of the Vagrantfile: items with their name, and their address as the value.
     pub guests: Vec<Item>,
+    /// The hosts of the inventory likewise, with an item `group` for each of their groups.
+    pub inventory: Vec<Item>,
 }
 
 impl Intake<'_> {

@@ -98,6 +98,7 @@ pub(super) fn deploy(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Deployment {
     }
     let project = Project::new(inventory);
     let hosts = host_names(&project);
+    intake.inventory = with_groups(&source, &project.inventory, &hosts);
     let mut plays = follow(intake, &project, &source, playbooks, vagrant);
     let groups = project
         .inventory
@@ -248,6 +249,23 @@ fn host_names(project: &Project) -> Vec<String> {
         names.push(name);
     }
     names
+}
+
+fn with_groups(source: &Source, inventory: &Inventory, names: &[String]) -> Vec<Item> {
+    let place = source.unquoted(1);
+    let hosts = inventory.hosts.iter().zip(names);
+    let mut hosts =
+        Vec::from_iter(hosts.map(|(host, name)| Item::at("", host.address(), &place).named(name)));
+    for (name, group) in inventory
+        .groups
+        .iter()
+        .filter(|(name, _)| !is_among(name, "all ungrouped"))
+    {
+        for host in &group.hosts {
+            hosts[*host].items.push(Item::at("group", name, &place));
+        }
+    }
+    hosts
 }
 
 fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) {

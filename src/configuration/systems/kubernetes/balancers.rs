@@ -2,56 +2,52 @@
 
 use super::nodes::{API_PORT, balanced};
 use super::objects::Fields;
+use super::provisioning::{has_format, lists_nodes};
 use crate::configuration::draft::Draft;
 use crate::configuration::formats::kubeadm;
-use crate::configuration::intake::Intake;
+use crate::configuration::intake::{Intake, label};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{placeholder_host, port_of};
 use crate::configuration::site::{File, Host};
-use crate::configuration::source::Source;
+use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::flags;
 use crate::configuration::syntax::shape::is_among;
 use std::sync::Arc;
 
-/// Takes a `kubeadm init` in a script or in notes for the configuration of the balanced API servers.
+/// Takes a `kubeadm init` in a script or in notes for the configuration of the balanced or listed API servers.
 pub(super) fn read_init(intake: &mut Intake<'_>) {
-    if balanced(&intake.files).is_empty()
-        || intake
-            .files
-            .iter()
-            .any(|file| file.format.name == "kubeadm")
-    {
+    if has_format(intake, "kubeadm") {
         return;
     }
-    let tree = intake.tree;
-    if let Some(file) = tree.sources().find_map(|(source, _)| init(&source)) {
-        intake.assume_about("kubernetes-init", file.root.place.source.name());
+    let commands = intake
+        .tree
+        .sources()
+        .filter_map(|(source, _)| init(&source));
+    // The flag for the endpoint excludes `--config`, without which etcd is stacked.
+    let is_stacked = |file: &File| file.root.has("controlPlaneEndpoint");
+    if let Some(file) = commands.min_by_key(|file| !is_stacked(file))
+        && (is_stacked(&file) || !has_format(intake, "etcd"))
+        && (!balanced(&intake.files).is_empty() || lists_nodes(intake))
+    {
+        intake.assume_about("kubernetes-init", label(file.path()));
         intake
             .files
             .push(file.on_host(&placeholder_host("kubeadm")));
     }
 }
 
-/// The flag for the endpoint excludes `--config`, without which etcd is stacked.
 fn init(source: &Arc<Source>) -> Option<File> {
     let start = source.text.find("kubeadm init")?;
     let flag = flags::of(&source.text[start..])
         .into_iter()
-        .find(|flag| flag.key == "control-plane-endpoint")?;
-    let endpoint = Item::new(
-        "controlPlaneEndpoint",
-        flag.value,
-        source,
-        start + flag.span.start..start + flag.span.end,
-    );
-    let place = endpoint.place.clone();
+        .find(|flag| flag.key == "control-plane-endpoint");
+    let span = flag.as_ref().map_or(0..1, |flag| flag.span.clone());
+    let place = Place::new(source, start + span.start..start + span.end);
+    let mut items =
+        Vec::from_iter(flag.map(|flag| Item::at("controlPlaneEndpoint", flag.value, &place)));
     // A redacted setting keeps findings from quoting the line, which may hold a token.
-    let rest = Item::at("content", "other fields", &place);
-    Some(File::derived(
-        &kubeadm::FORMAT,
-        &place,
-        vec![endpoint, rest],
-    ))
+    items.push(Item::at("content", "other fields", &place));
+    Some(File::derived(&kubeadm::FORMAT, &place, items))
 }
 
 /// Puts balancers of unknown location on the API servers if they avoid their port, as they must there.

@@ -1,6 +1,6 @@
 //! Joins the workloads that form one replicated system into an item `cluster`.
 
-use super::daemons::{has_word, image_name};
+use super::daemons::{RAFT, has_word, image_name};
 use super::objects::{Doubts, Fields, Objects, label, share_namespace, short, words};
 use super::settings::Settings;
 use super::workloads::Workload;
@@ -125,6 +125,7 @@ pub(super) fn gather(
             }
         }
     }
+    join_replicas(&mut groups);
     join_single_pods(&mut groups, doubts);
     let stores = Vec::from_iter(
         groups
@@ -133,7 +134,10 @@ pub(super) fn gather(
             .map(|group| (group[0].system, group[0].object, name(group))),
     );
     for mut group in groups {
-        group.sort_by_key(|one| ["data", "primary"].map(|role| !one.facts.lists("role", role)));
+        group.sort_by_key(|one| {
+            let is = |role| one.facts.lists("role", role);
+            (!is("data"), !is("primary"), is("replica"))
+        });
         if !is_cluster(&mut group, doubts) {
             found.extend(group.into_iter().map(|one| one.facts));
             continue;
@@ -171,6 +175,30 @@ pub(super) fn gather(
         found.push(cluster);
     }
     found
+}
+
+/// Adds replicas with an unrelated name to the only other group of their system.
+fn join_replicas(groups: &mut Vec<Vec<Workload<'_>>>) {
+    for at in (0..groups.len()).rev() {
+        let first = &groups[at][0];
+        if !is_among(first.system, "mysql postgresql redis")
+            || count(&groups[at], "replica") < count(&groups[at], "data")
+        {
+            continue;
+        }
+        let alike = (0..groups.len()).filter(|other| {
+            *other != at
+                && groups[*other].iter().any(|one| {
+                    one.system == first.system
+                        && one.facts.replicas() == 1
+                        && share_namespace(one.object, first.object)
+                })
+        });
+        if let [other] = Vec::from_iter(alike)[..] {
+            let replicas = groups.remove(at);
+            groups[other - usize::from(other > at)].extend(replicas);
+        }
+    }
 }
 
 /// Adds each lone pod of a clustered system to its like. Other lone pods beside their like are a guess.
@@ -231,7 +259,7 @@ pub(super) fn mark_proxies(workloads: &mut [Workload<'_>], objects: &Objects<'_>
         .join(" ");
         let is =
             |list: fn(&Containers) -> &str| words(&called).any(|word| import::lists(list, word));
-        let mut settings = Settings::default();
+        let settings = &mut one.settings;
         settings.add_pod(pod, one.object, objects);
         let leads_there =
             settings.is_partial && !one.facts.has("add_on") || settings.mentions(&names);
@@ -348,8 +376,9 @@ fn describe(group: &[Workload<'_>], objects: &Objects<'_>, doubts: &mut Doubts) 
         let (role, voters) = match system {
             "kafka" => ("controller", count(group, "controller")),
             "redis_sentinel" => ("sentinel", count(group, "sentinel")),
-            "etcd" | "zookeeper" | "consul" | "galera" | "group_replication" | "mongodb"
-            | "rabbitmq" => (
+            "vault" if !first.settings.mentions(RAFT) => ("", 0),
+            "etcd" | "zookeeper" | "consul" | "vault" | "galera" | "group_replication"
+            | "mongodb" | "rabbitmq" => (
                 "data",
                 members + count(group, "arbiter") - count(group, "nonvoting"),
             ),
@@ -410,6 +439,7 @@ fn describe(group: &[Workload<'_>], objects: &Objects<'_>, doubts: &mut Doubts) 
                 cluster.note("store_kind", store);
             }
         }
+        "vault" if !mentions(RAFT) => cluster.note("store_kind", "consul"),
         "zookeeper" => {
             let uses = ["purgeinterval", "purge_interval", "autopurge_interval"]
                 .map(|key| first.settings.after(key));

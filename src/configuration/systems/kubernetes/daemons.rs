@@ -15,7 +15,16 @@ pub(super) struct Daemon {
     pub joins: &'static [&'static str],
 }
 
-static DAEMONS: [Daemon; 9] = [
+/// Settings of a Vault that keeps its data itself.
+pub(super) const RAFT: &[&str] = &[" raft ", "vault_raft_"];
+
+static DAEMONS: [Daemon; 10] = [
+    Daemon {
+        name: "vault",
+        words: "vault openbao",
+        ports: "8200",
+        joins: &[" raft ", "vault_raft_", " consul "],
+    },
     Daemon {
         name: "zookeeper",
         words: "zookeeper zk szk zoo",
@@ -105,6 +114,13 @@ pub(super) fn image_name(container: &Item) -> &str {
 
 pub(super) fn has_word(name: &str, list: &str) -> bool {
     words(name).any(|word| is_among(word, list))
+}
+
+/// The daemon that the name of an image or container stands for.
+pub(super) fn named_in(name: &str) -> Option<&'static Daemon> {
+    DAEMONS
+        .iter()
+        .find(|one| has_word(name, one.words) && !has_word(name, TOOLS))
 }
 
 /// Whether the image is a daemon's plain one, which forms no cluster unless it is told to.
@@ -209,8 +225,13 @@ pub(super) fn classify(
         }
         "redis" => {
             let watches = |one: &Item| {
-                has_word(one.word("name"), "sentinel")
-                    || has_word(image_name(one), "sentinel")
+                // One image often serves all roles.
+                let is_server = one.lists("ports.containerPort", "6379")
+                    || role != "data" && pod.all("containers").count() == 1;
+                !is_server
+                    && (has_word(one.word("name"), "sentinel")
+                        || has_word(image_name(one), "sentinel"))
+                    || one.word("name").ends_with("sentinel")
                     || one.lists("ports.containerPort", "26379")
                     || one.all("command").chain(one.all("args")).any(|word| {
                         word.value.contains("--sentinel")
@@ -249,6 +270,7 @@ pub(super) fn classify(
         {
             return None;
         }
+        "vault" if !listens("8200") && settings.mentions(&[" agent "]) => return None,
         other => other,
     };
     Some((system, role))

@@ -3,6 +3,7 @@
 //! gives to the audit, so the rest of a
 //! manifest, with its secrets, never reaches an output.
 
+mod adoption;
 mod balancers;
 mod clusters;
 mod control_plane;
@@ -33,9 +34,17 @@ use super::descriptor::{Program, System};
 pub const SYSTEM: System = System {
     write: scenario::write,
     site_wide: summary::take,
+    refine: balancers::read_init,
+    evidence: summary::without_manifests,
     own_names: nodes::own_names,
     instance: nodes::instance,
     programs: &[
+        Program {
+            restart: "always",
+            restart_delay: "10s",
+            start: "2s",
+            ..Program::named("kube_vip")
+        },
         Program {
             units: &["kubelet"],
             restart: "always",

@@ -95,6 +95,11 @@ fn peers<'a>(files: impl IntoIterator<Item = &'a File>) -> BTreeMap<&'a str, &'a
         .collect()
 }
 
+/// Whether the files of kubeadm or of a balancer list the control-plane nodes.
+pub(super) fn shows_control_plane(files: &[File]) -> bool {
+    !balanced(files).is_empty() || peers(files).len() > 1 || !stated(files, "staticPod").is_empty()
+}
+
 /// Adds the workers of which only /etc was copied, and the totals that audit rules need.
 pub(super) fn survey(intake: &Intake<'_>, facts: &mut Vec<Item>) {
     let files = &intake.files;
@@ -119,6 +124,17 @@ pub(super) fn survey(intake: &Intake<'_>, facts: &mut Vec<Item>) {
         count("control").max(balanced(files).len()).max(joined),
     );
     totals.note("workers", count("worker"));
+    let announces = |text: &str| {
+        text.contains("kube-vip") && (text.contains("cp_enable") || text.contains("--controlplane"))
+    };
+    if balanced(files).is_empty()
+        && intake
+            .tree
+            .sources()
+            .any(|(source, _)| announces(&source.text))
+    {
+        totals.note("kube_vip", true);
+    }
     if stated(files, "etcd.external").is_empty() {
         totals.note("stacked", true);
     }
@@ -297,6 +313,11 @@ impl Nodes {
             let machine = draft.machines.of_host(at);
             if !is_listed {
                 self.control.push(machine);
+            } else if has_nodes
+                && draft.machines.is_placeholder(machine)
+                && !self.all().contains(&machine)
+            {
+                draft.machines.absorb(self.control[0], machine);
             } else if !has_nodes && !own_names(&site.hosts[at]).is_empty() {
                 is_sure &= self.control.contains(&machine);
             }

@@ -182,6 +182,7 @@ impl Writer<'_, '_> {
                     self.draft.set(&servers[..servers.len().min(1)])
                 )
             }
+            "vault" => return vec![(cluster.name.clone(), self.vault(&placed))],
             system => self.protocol(&placed, system),
         };
         vec![(cluster.name.clone(), reachable(&signal))]
@@ -374,6 +375,7 @@ impl Writer<'_, '_> {
                 }
             }
             "redis_sentinel" => {
+                self.primary(&process, &members);
                 _ = protocol.put(
                     "sentinel_process",
                     quoted(&self.process(placed, "redis_sentinel", &sentinels)),
@@ -381,7 +383,7 @@ impl Writer<'_, '_> {
                 )
             }
             "redis_cluster" => {
-                self.shards(&mut protocol, cluster, &members);
+                self.shards(&mut protocol, cluster, &process, &members);
                 signal = format!("{name}.whole");
             }
             _ => {}
@@ -404,8 +406,36 @@ impl Writer<'_, '_> {
         signal
     }
 
+    /// The condition that Vault answers, with its own Raft or with Consul as its storage.
+    fn vault(&mut self, placed: &Placed<'_>) -> String {
+        let servers = placed.with("data");
+        let process = self.process(placed, "vault", &servers);
+        self.draft.assume_that("vault-unseal");
+        if placed.cluster.has("store_kind") {
+            let store = self
+                .store(placed.cluster)
+                .map(|store| format!(" and any({store}.writable)"));
+            return reachable(&format!("proc.{process}")) + &store.unwrap_or_default();
+        }
+        let mut protocol = self.draft.protocol(&placed.name, "consul", &servers);
+        protocol.put("process", quoted(&process), "").put(
+            "autopilot.cleanup_dead_servers",
+            "false",
+            "Vault's default",
+        );
+        self.draft.assume_about("consul-raft", &process);
+        self.draft.add(Part::Protocols, protocol.table);
+        reachable(&format!("{}.writable", placed.name))
+    }
+
     /// Assigns masters and replicas as `redis-cli --cluster create` does.
-    fn shards(&mut self, protocol: &mut Protocol, cluster: &Item, members: &[usize]) {
+    fn shards(
+        &mut self,
+        protocol: &mut Protocol,
+        cluster: &Item,
+        process: &str,
+        members: &[usize],
+    ) {
         let copies = cluster.integer("cluster_replicas").unwrap_or_else(|| {
             self.doubts
                 .assume_about("kubernetes-redis-shards", &cluster.name);
@@ -413,6 +443,17 @@ impl Writer<'_, '_> {
         });
         let names = self.draft.nodes(members);
         let (masters, replicas) = names.split_at(names.len() / (copies + 1));
+        for (index, node) in members.iter().enumerate() {
+            self.draft.role(
+                *node,
+                process,
+                if index < masters.len() {
+                    "master"
+                } else {
+                    "replica"
+                },
+            );
+        }
         let pairs = replicas.iter().zip(masters.iter().cycle().skip(1));
         let pairs = Vec::from_iter(
             pairs.map(|(replica, master)| format!("{replica} = {}", quoted(master))),
@@ -428,6 +469,9 @@ impl Writer<'_, '_> {
         let (cluster, name) = (placed.cluster, &placed.name);
         let (brokers, mut controllers) = (placed.with("data"), placed.with("controller"));
         let process = self.process(placed, "kafka", &brokers);
+        brokers
+            .iter()
+            .for_each(|node| self.draft.role(*node, &process, "broker"));
         let store = self.store(cluster);
         let controller = if let Some(store) = store {
             self.doubts

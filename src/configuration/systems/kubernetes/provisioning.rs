@@ -1,11 +1,14 @@
-//! The nodes of a cluster according to its README, its scripts, eksctl's file or its Vagrantfile.
+//! The nodes of a cluster according to its README, its scripts, eksctl's file, its inventory or its Vagrantfile.
 
 use super::daemons::has_word;
+use super::nodes::shows_control_plane;
 use super::objects::{Fields, Objects};
 use crate::configuration::intake::{Intake, is_in_etc, label};
 use crate::configuration::item::Item;
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::shape::{Shape, is_among};
+use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 const MAX_NODES: usize = 32;
@@ -13,8 +16,11 @@ const MAX_NODES: usize = 32;
 const MAX_BYTES: usize = 1 << 20;
 /// The lines of one command.
 const MAX_LINES: usize = 40;
-const CONTROL: &str = "master kmaster control controlplane controller cp m";
-const WORKERS: &str = "worker kworker node knode agent minion w n";
+const CONTROL: &str =
+    "master masters kmaster smaster control controlplane controlplanes controller controllers cp m";
+const WORKERS: &str = "worker workers kworker sworker node nodes knode snode agent agents minion minions slave slaves w n";
+/// Words in the names of machines and groups that only serve the cluster.
+const OUTSIDE: &str = "lb lbs loadbalancer loadbalancers balancer balancers haproxy keepalived vip etcd nfs ansible all";
 
 /// The documents and scripts that may set the cluster up.
 pub(super) fn instructions(intake: &Intake<'_>) -> Vec<Arc<Source>> {
@@ -166,18 +172,86 @@ fn of_eksctl(cluster: &Item) -> Vec<Item> {
     numbered(0, sizes.sum(), &cluster.place)
 }
 
-/// The machines of Vagrant, if their names tell the control plane from the workers.
-fn of_guests(guests: &[Item]) -> Vec<Item> {
-    let nodes = Vec::from_iter(guests.iter().filter_map(|guest| {
-        let is_control = has_word(&guest.name, CONTROL);
-        let mut facts = node(&guest.name, is_control, !is_control, &guest.place);
-        facts.note("address", &guest.value);
-        (is_control || has_word(&guest.name, WORKERS)).then_some(facts)
-    }));
-    let has_both = ["control", "worker"]
+/// The hosts whose groups, or else names, give them a role; none without a control plane.
+fn of_hosts(hosts: &[Item]) -> Vec<Item> {
+    let nodes = hosts.iter().filter_map(|host| {
+        let name = host.name.split('.').next()?;
+        let means = |name, role| has_word(name, role) && !has_word(name, OUTSIDE);
+        let is_in = |role| host.all("group").any(|group| means(&group.value, role));
+        let is_control = is_in(CONTROL) || means(name, CONTROL);
+        let is_worker = (is_in(WORKERS) || means(name, WORKERS) && !host.has("group"))
+            && !has_word(name, OUTSIDE);
+        let mut facts = node(&host.name, is_control, !is_control, &host.place);
+        facts.note("address", &host.value);
+        (is_control || is_worker).then_some(facts)
+    });
+    let nodes = Vec::from_iter(nodes.take(MAX_NODES));
+    if nodes.iter().any(|one| one.has("control")) {
+        nodes
+    } else {
+        Vec::new()
+    }
+}
+
+/// The name and address with which a line of a hosts file or a row of a table begins.
+fn row(line: &str) -> Option<(&str, &str)> {
+    let cells = line
+        .split([' ', '\t', '|', '`', '*', '"', '\''])
+        .filter(|cell| cell.len() > 1);
+    let cells = Vec::from_iter(cells.take(4));
+    let is_address = |cell: &&str| cell.parse::<Ipv4Addr>().is_ok_and(|one| !one.is_loopback());
+    let at = cells
         .iter()
-        .all(|role| nodes.iter().any(|one| one.has(role)));
-    if has_both { nodes } else { Vec::new() }
+        .take(3)
+        .position(is_address)
+        .filter(|_| !line.starts_with('#'))?;
+    let beside = cells.iter().take(at + 2).skip(at.saturating_sub(1));
+    let names = beside.filter(|cell| {
+        cell.starts_with(char::is_alphabetic)
+            && cell
+                .chars()
+                .all(|c| c.is_ascii_alphanumeric() || "-.".contains(c))
+            && (has_word(cell, CONTROL) || has_word(cell, WORKERS))
+    });
+    // The other cell may be the role, which has no number.
+    Some((
+        names.min_by_key(|name| !name.contains(char::is_numeric))?,
+        cells[at],
+    ))
+}
+
+/// The longest list of nodes with addresses in a hosts file, document or script.
+fn of_tables(intake: &Intake<'_>, instructions: &[Arc<Source>]) -> Vec<Item> {
+    let files = intake
+        .files
+        .iter()
+        .filter(|file| file.format.name == "hosts");
+    let sources = files
+        .map(|file| &file.root.place.source)
+        .chain(instructions);
+    let lists = sources.map(|source| {
+        let mut seen = BTreeSet::new();
+        let rows = source
+            .text
+            .lines()
+            .filter_map(row)
+            .filter(|(name, address)| seen.insert(*address) && seen.insert(*name));
+        of_hosts(&Vec::from_iter(rows.map(|(name, address)| {
+            Item::at("", address, &source.unquoted(1)).named(name)
+        })))
+    });
+    lists.max_by_key(Vec::len).unwrap_or_default()
+}
+
+/// Whether a list of hosts has control-plane nodes.
+pub(super) fn lists_nodes(intake: &Intake<'_>) -> bool {
+    !of_hosts(&intake.inventory).is_empty()
+        || !of_hosts(&intake.guests).is_empty()
+        || of_tables(intake, &instructions(intake)).len() > 1
+}
+
+pub(super) fn has_format(intake: &Intake<'_>, name: &str) -> bool {
+    intake.files.iter().any(|file| file.format.name == name)
 }
 
 /// Adds the best evidence of nodes that agrees with the manifests, unless these list the nodes.
@@ -187,10 +261,7 @@ pub(super) fn add_nodes(
     objects: &Objects<'_>,
     facts: &mut Vec<Item>,
 ) {
-    let has_kubeadm = intake
-        .files
-        .iter()
-        .any(|file| file.format.name == "kubeadm");
+    let has_kubeadm = has_format(intake, "kubeadm");
     let workloads = facts
         .iter()
         .flat_map(|fact| fact.items.iter().chain([fact]));
@@ -204,7 +275,7 @@ pub(super) fn add_nodes(
     }
     let fits = |nodes: &Vec<Item>| {
         let workers = nodes.iter().filter(|one| one.has("worker")).count();
-        workers > 0
+        (workers > 0 || workloads.is_empty() && !nodes.is_empty())
             && workloads.iter().all(|one| {
                 (one.word("anti_affinity") != "required" || one.replicas() <= workers)
                     && [one.each("node"), one.each("placed.node")]
@@ -213,14 +284,16 @@ pub(super) fn add_nodes(
                         .all(|name| nodes.iter().any(|node| node.word("node") == name.value))
             })
     };
-    let evidence: [Vec<Vec<Item>>; 4] = [
-        vec![of_guests(&intake.guests)],
+    let evidence: [Vec<Vec<Item>>; 6] = [
+        vec![of_hosts(&intake.inventory)],
+        vec![of_hosts(&intake.guests)],
         objects
             .of("ClusterConfig")
             .iter()
             .map(|one| of_eksctl(one))
             .collect(),
         instructions.iter().filter_map(of_listing).collect(),
+        Vec::from_iter(has_kubeadm.then(|| of_tables(intake, instructions))),
         instructions
             .iter()
             .filter(|_| !has_kubeadm)
@@ -231,9 +304,10 @@ pub(super) fn add_nodes(
         .into_iter()
         .find_map(|all| all.into_iter().filter(fits).max_by_key(Vec::len));
     // The files of kubeadm and of its balancer know the control plane better.
+    let is_shown = has_kubeadm && shows_control_plane(&intake.files);
     facts.extend(
         best.into_iter()
             .flatten()
-            .filter(|one| !has_kubeadm || !one.has("control")),
+            .filter(|one| !is_shown || !one.has("control")),
     );
 }

@@ -209,12 +209,22 @@ fn write_cluster(
     if !nodes.is_managed() {
         note_single_endpoint(draft, &nodes.control);
         let is_taken = draft.services.iter().any(|(name, _)| name == "api");
+        let mut serving = format!("{platform}.api");
+        if facts.iter().any(|fact| fact.has("kube_vip")) {
+            draft.process("kube_vip", &nodes.control);
+            nodes
+                .control
+                .iter()
+                .for_each(|node| draft.role(*node, "kube_vip", "virtual IP"));
+            draft.assume_that("kubernetes-vip");
+            serving += " & proc.kube_vip";
+        }
         let api = Backend::new(
             if is_taken { "kubernetes_api" } else { "api" },
             API_PORT,
             nodes.control,
             "kube_apiserver",
-            format!("{platform}.api"),
+            serving,
         );
         draft.backends.push(api);
     }

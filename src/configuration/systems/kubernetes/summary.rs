@@ -1,21 +1,18 @@
 //! Replaces the manifests among the files by what they say about availability.
 
-use super::daemons::has_word;
 use super::objects::{Doubts, Fields, Objects, is_production, short};
 use super::workloads::{self, Workload};
 use super::{
-    balancers, clusters, inspection, kustomize, nodes, operators, pods, provisioning, scheduling,
-    static_pods,
+    adoption, balancers, clusters, inspection, kustomize, nodes, operators, pods, provisioning,
+    scheduling, static_pods,
 };
 use crate::configuration::declared::Field;
 use crate::configuration::formats::kubernetes::FORMAT;
 use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
-use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::is_among;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 /// Objects are matched against each other, so their number is limited.
 const MAX_OBJECTS: usize = 5000;
@@ -58,7 +55,7 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
     let objects = Objects::new(&all[applied]);
     let mut facts = machines(&objects, &mut doubts);
     let mut found = read_workloads(&all[applied], &objects, &mut doubts);
-    let adopted = adopt_files(intake, &mut files, &mut found, &mut doubts);
+    let adopted = adoption::adopt_files(intake, &mut files, &mut found, &mut doubts);
     let instructions = provisioning::instructions(intake);
     for workload in &mut found {
         workloads::add_instructions(workload, &instructions);
@@ -79,15 +76,38 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
         .into_iter()
         .map(|one| (Field::of(one), minijinja::context! {}));
     intake.declared.objects.extend(invalid);
-    balancers::read_init(intake);
-    nodes::survey(intake, &mut facts);
-    provisioning::add_nodes(intake, &instructions, &objects, &mut facts);
+    if !facts.is_empty() {
+        balancers::read_init(intake);
+        nodes::survey(intake, &mut facts);
+        provisioning::add_nodes(intake, &instructions, &objects, &mut facts);
+    }
     for (key, names) in doubts.joined() {
         intake.assume_about(key, names);
     }
     // A static pod is listed once, with its host.
     let derived = BTreeSet::from_iter(intake.files.iter().map(File::path));
     files.retain(|file| !derived.contains(file.path()));
+    with_facts(files, facts)
+}
+
+/// The nodes of a control plane without manifests. It is known only after documents have been read.
+pub(super) fn without_manifests(intake: &Intake<'_>) -> Vec<File> {
+    let mut facts = Vec::new();
+    let has_facts = |file: &File| file.format.name == FORMAT.name && !file.root.items.is_empty();
+    if provisioning::has_format(intake, "kubeadm") && !intake.files.iter().any(has_facts) {
+        nodes::survey(intake, &mut facts);
+        provisioning::add_nodes(
+            intake,
+            &provisioning::instructions(intake),
+            &Objects::new(&[]),
+            &mut facts,
+        );
+    }
+    with_facts(Vec::new(), facts)
+}
+
+/// Puts each fact in the summary of the file that it comes from.
+fn with_facts(files: Vec<File>, facts: Vec<Item>) -> Vec<File> {
     let mut files =
         BTreeMap::from_iter(files.into_iter().map(|file| (file.path().to_owned(), file)));
     let mut seen = BTreeSet::new();
@@ -276,55 +296,4 @@ fn read_workloads<'a>(
         doubts.assume_about("default-for-unknown-value", &count.place);
     }
     found
-}
-
-/// A daemon's file beside manifests that run this daemon is built into its image or a ConfigMap, and
-/// describes no further machine. Returns these files, each with the name of its workload.
-fn adopt_files(
-    intake: &mut Intake<'_>,
-    adopted: &mut Vec<File>,
-    workloads: &mut [Workload<'_>],
-    doubts: &mut Doubts,
-) -> Vec<(String, Arc<Source>)> {
-    let mut sources = Vec::new();
-    if workloads.iter().all(|one| one.facts.has("add_on")) {
-        return sources;
-    }
-    if let Some(file) = intake
-        .files
-        .iter()
-        .find(|file| file.format.name == "compose")
-    {
-        doubts.assume_about("kubernetes-and-compose", file.root.place.source.name());
-        return sources;
-    }
-    intake.files.retain(|file| {
-        let (source, format) = (&file.root.place.source, file.format.name);
-        let mut included = BTreeMap::new();
-        file.root.walk(&mut |_, item| {
-            _ = included.insert(&item.place.source.path, &item.place.source.text)
-        });
-        included.remove(&source.path);
-        let mut is_adopted = false;
-        for one in workloads
-            .iter_mut()
-            .filter(|_| !source.path.contains("etc/"))
-        {
-            if has_word(format, one.daemon.map_or(one.system, |daemon| daemon.words)) {
-                is_adopted = true;
-                if one.daemon.is_some() {
-                    sources.push((one.object.id().to_owned(), Arc::clone(source)));
-                    for text in [&source.text].into_iter().chain(included.values().copied()) {
-                        one.settings.add("", text, &one.object.place);
-                    }
-                }
-            }
-        }
-        if is_adopted {
-            adopted.push(File::derived(&FORMAT, &file.root.place, Vec::new()));
-            doubts.assume_about("kubernetes-image-files", source.name());
-        }
-        !is_adopted
-    });
-    sources
 }

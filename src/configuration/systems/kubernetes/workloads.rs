@@ -127,6 +127,7 @@ pub(super) fn read<'a>(object: &'a Item, objects: &Objects<'_>) -> Option<Worklo
     let is_add_on = daemon.is_none()
         && (is_among(object.word("metadata.namespace"), ADD_ON_NAMESPACES)
             || has_word(name, "operator provisioner exporter")
+            || has_word(pod.word("containers.image"), "provisioner")
             || name.ends_with("controller-manager"));
     for (key, holds) in [
         ("served", is_served),
@@ -254,6 +255,9 @@ pub(super) fn classify(workload: &mut Workload<'_>, objects: &Objects<'_>) -> Op
         container,
         &workload.settings,
     );
+    if daemon.name == "vault" && !workload.settings.mentions(daemons::RAFT) {
+        workload.facts.items.retain(|fact| fact.key != "ephemeral");
+    }
     if daemon.name == "etcd" {
         risks::of_quorum_probes(&mut workload.facts, container, &workload.settings);
     }

@@ -38,9 +38,20 @@ impl Cluster<'_> {
             let names = hosts_of_slurm(&line.name).unwrap_or_default();
             let room = MAX_COMPUTE - nodes.len();
             is_cut |= names.is_empty() || names.len() > room;
-            let is_local = line.text("NodeAddr").is_some_and(is_self);
-            for name in names.iter().take(room) {
-                nodes.push(self.machine(draft, if is_local { "" } else { name }));
+            let hosts = line
+                .text("NodeAddr")
+                .or(line.text("NodeHostname"))
+                .and_then(hosts_of_slurm)
+                .unwrap_or_default();
+            for (index, name) in names.iter().enumerate().take(room) {
+                let machine = match hosts.get(index).or(hosts.last()) {
+                    Some(host) if is_self(host) => self.primary,
+                    Some(host) if ensemble::is_literal(host) && !is_self(name) => {
+                        draft.machines.introduce(name, host, 0)
+                    }
+                    _ => self.machine(draft, name),
+                };
+                nodes.push(machine);
             }
             match nodes
                 .last()
