@@ -16,6 +16,7 @@ mod ensembles;
 mod guesses;
 mod includes;
 mod kubernetes;
+mod large_files;
 mod library;
 mod machines;
 mod managers;

@@ -8,7 +8,29 @@ use crate::configuration::amount;
 use crate::configuration::item::Item;
 use crate::configuration::partners::together;
 use crate::configuration::site::Site;
-use serde_json::{Map, Value};
+use minijinja::Value;
+use std::collections::BTreeMap;
+
+/// Its values are shared, not copied: a section stands under both `KEY` and `KEY_all`, so copies would
+/// double at each level.
+pub(super) type Table = BTreeMap<String, Value>;
+
+/// A value of a table that later settings may still extend.
+enum Entry {
+    Scalar(Value),
+    Table(Table),
+    List(Vec<Value>),
+}
+
+impl Entry {
+    fn to_value(&self) -> Value {
+        match self {
+            Entry::Scalar(value) => value.clone(),
+            Entry::Table(table) => table.clone().into(),
+            Entry::List(list) => list.clone().into(),
+        }
+    }
+}
 
 /// A key as rules write it.
 pub fn key(text: &str) -> String {
@@ -34,21 +56,25 @@ fn value(item: &Item) -> Value {
 }
 
 /// The table of several sections: what the first ones say counts, the others are its defaults.
-pub fn table(sections: &[&Item]) -> Value {
-    let mut all = Map::new();
+pub fn table(sections: &[&Item]) -> Table {
+    let mut all = BTreeMap::new();
     for section in sections.iter().rev() {
-        let mut one = Map::new();
+        let mut one = BTreeMap::new();
         section.items.iter().for_each(|item| put(&mut one, item));
         for (name, value) in one {
             match (all.get_mut(&name), value) {
-                (Some(Value::Object(below)), Value::Object(above)) => below.extend(above),
-                (Some(Value::Array(below)), Value::Array(above)) => below.extend(above),
+                (Some(Entry::Table(below)), Entry::Table(above)) => below.extend(above),
+                (Some(Entry::List(below)), Entry::List(above)) => below.extend(above),
                 (_, value) => {
                     all.insert(name, value);
                 }
             }
         }
     }
+    let mut all = Table::from_iter(
+        all.into_iter()
+            .map(|(name, entry)| (name, entry.to_value())),
+    );
     if let Some(first) = sections.first() {
         // Without a name of its own, a section may have a setting that is called so.
         if !first.name.is_empty() || !all.contains_key("name") {
@@ -58,32 +84,32 @@ pub fn table(sections: &[&Item]) -> Value {
             all.insert("value".to_owned(), value(first));
         }
     }
-    Value::Object(all)
+    all
 }
 
-fn put(into: &mut Map<String, Value>, item: &Item) {
+fn put(into: &mut BTreeMap<String, Entry>, item: &Item) {
     let name = key(&item.key);
     let is_pair = !item.name.is_empty() && item.items.is_empty() && !item.value.is_empty();
     if is_pair {
         let pairs = into
             .entry(name.clone())
-            .or_insert_with(|| Value::Object(Map::new()));
-        if let Value::Object(pairs) = pairs {
+            .or_insert_with(|| Entry::Table(BTreeMap::new()));
+        if let Entry::Table(pairs) = pairs {
             pairs.insert(key(&item.name), value(item));
         }
     }
     let whole = match item.items.is_empty() && item.name.is_empty() {
-        true => value(item),
-        false => table(&[item]),
+        true => Entry::Scalar(value(item)),
+        false => Entry::Table(table(&[item])),
     };
-    if !is_pair {
-        into.insert(name.clone(), whole.clone());
-    }
     let list = into
         .entry(format!("{name}_all"))
-        .or_insert_with(|| Value::Array(Vec::new()));
-    if let Value::Array(list) = list {
-        list.push(whole);
+        .or_insert_with(|| Entry::List(Vec::new()));
+    if let Entry::List(list) = list {
+        list.push(whole.to_value());
+    }
+    if !is_pair {
+        into.insert(name, whole);
     }
 }
 
@@ -109,13 +135,14 @@ pub fn peers(site: &Site, format: &str, section: &Item) -> Vec<Value> {
     let is_own = |group: &&Vec<&Item>| group.iter().any(|item| std::ptr::eq(*item, section));
     let group = groups.iter().find(is_own).into_iter().flatten();
     let others = group.filter(|item| !std::ptr::eq(**item, section));
-    let said = others.map(|item| {
-        let mut said = table(&[item]);
-        if let Value::Object(said) = &mut said {
-            let host = item.place.source.host.clone();
-            said.insert("host".to_owned(), Value::from(host));
-        }
-        said
-    });
-    said.collect()
+    others
+        .map(|item| of_host(&[item], &item.place.source.host))
+        .collect()
+}
+
+/// The table of these sections, with the key `host`.
+pub fn of_host(sections: &[&Item], host: &str) -> Value {
+    let mut all = table(sections);
+    all.insert("host".to_owned(), host.into());
+    all.into()
 }

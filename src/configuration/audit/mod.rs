@@ -16,6 +16,7 @@ pub(crate) mod model_rules;
 mod patterns;
 mod resources;
 mod rules;
+mod sections;
 mod steps;
 #[cfg(feature = "files")]
 pub(crate) mod trap_conditions;
@@ -29,14 +30,27 @@ use super::hints::{Hints, Members};
 use super::item::Item;
 use super::site::{File, Host, Site};
 use super::source::{Place, Source};
-use super::syntax::statements::CUT_OFF;
 use super::syntax::yaml;
-use super::systems::inherited;
 use language::environment;
 use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
-use std::cell::RefCell;
+use sections::Section;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The variables with which a rule about one section searches other sections or files.
+const NONLOCAL: [&str; 9] = [
+    "file",
+    "raw",
+    "all",
+    "cluster",
+    "instances",
+    "here",
+    "peers",
+    "setup",
+    "all_text",
+];
+/// The most that such a rule searches for one instance: sections times the bytes of its files.
+const MAX_SEARCHED: usize = 32 << 20;
 
 /// What a rule has to say about a place.
 #[derive(Debug)]
@@ -313,15 +327,11 @@ impl Around {
             for format in formats_of(host) {
                 let files: Vec<&File> = host.of(format).collect();
                 for together in by_instance(&files) {
-                    let mut said = context::table(&roots(together, rules));
-                    said["host"] = host.name.clone().into();
-                    instances
-                        .entry(format)
-                        .or_default()
-                        .push(Value::from(Serde(said)));
+                    let said = context::of_host(&roots(together, rules), &host.name);
+                    instances.entry(format).or_default().push(said);
                 }
                 let roots: Vec<&Item> = host.of(format).map(|file| &file.root).collect();
-                let said = Value::from(Serde(context::table(&roots)));
+                let said = Value::from(context::table(&roots));
                 cluster.entry(format).or_default().push(said.clone());
                 here.insert(format, said);
             }
@@ -345,8 +355,6 @@ struct Look<'a> {
     /// What they say, the last file first.
     roots: Vec<&'a Item>,
     around: Value,
-    /// The peers of each section, which take a walk through all files to find.
-    peers: RefCell<BTreeMap<*const Item, Value>>,
 }
 
 impl<'a> Look<'a> {
@@ -365,7 +373,7 @@ impl<'a> Look<'a> {
         let mut containers = site.hosts.iter().flat_map(Host::containers);
         let container = containers.find(|one| one.name == *name);
         let around = context! {
-            file => Value::from(Serde(&whole)),
+            file => Value::from(whole),
             hosts => site.with(format).count() + unread,
             path => files[0].path(),
             raw => files[0].root.place.source.text.as_str(),
@@ -381,7 +389,7 @@ impl<'a> Look<'a> {
             containers => around.containers.clone(),
             closed => container.is_some_and(|one| is_closed(site, one)),
             contained => container.is_some(),
-            container => container.map(|one| Value::from(Serde(context::table(&[one])))),
+            container => container.map(|one| Value::from(context::table(&[one]))),
             alone => site.files().count() == 1,
             formats => site.files().map(|file| file.format.name).collect::<Vec<_>>(),
         };
@@ -390,7 +398,6 @@ impl<'a> Look<'a> {
             files,
             roots,
             around,
-            peers: RefCell::default(),
         }
     }
 
@@ -402,17 +409,36 @@ impl<'a> Look<'a> {
         environment: &Environment<'static>,
         found: &mut Vec<Finding>,
     ) -> Result<(), String> {
-        let mut own = rules.all().filter(|rule| rule.format == format);
-        own.try_for_each(|rule| self.at(rule, rules, environment, found))
+        let own = Vec::from_iter(rules.all().filter(|rule| rule.format == format));
+        let selectors = own.iter().flat_map(|rule| &rule.at).map(String::as_str);
+        let mut sections = Section::all(self.files, &selectors.collect());
+        let table = self.around.get_attr("file").unwrap_or_default();
+        sections.extend(Section::whole(self.files, self.roots[0], table));
+        own.iter()
+            .try_for_each(|rule| self.at(rule, &sections, rules, environment, found))
+    }
+
+    /// The number of sections on which a rule with a [`NONLOCAL`] variable is tried.
+    fn max_sections(&self) -> usize {
+        let sizes = self
+            .files
+            .iter()
+            .map(|file| file.root.place.source.text.len());
+        MAX_SEARCHED.div_ceil(sizes.sum::<usize>().max(1))
     }
 
     fn at(
         &self,
         rule: &Rule,
+        sections: &[Section<'_>],
         rules: &Rules,
         environment: &Environment<'static>,
         found: &mut Vec<Finding>,
     ) -> Result<(), String> {
+        let mut sections = Vec::from_iter(sections.iter().filter(|one| one.is_selected(&rule.at)));
+        if sections.is_empty() {
+            return Ok(());
+        }
         let wrong = |error: minijinja::Error| format!("rule {}: {error:#}", rule.code);
         let when = environment.compile_expression(&rule.when).map_err(wrong)?;
         // What seems absent may be in the part of a file that is not known.
@@ -436,29 +462,32 @@ impl<'a> Look<'a> {
         if tests_absence() && (is_unread || has_gaps()) {
             return Ok(());
         }
-        for (section, tables) in self.sections(rule) {
-            if !section.key.is_empty() && is_cut_off(self.files, section) {
-                continue;
-            }
-            let it = match rule.at.is_empty() {
-                true => self.around.get_attr("file").unwrap_or_default(),
-                false => Value::from(Serde(context::table(&tables))),
-            };
-            let mut context = context! { it => it, ..self.around.clone() };
+        let is_nonlocal = |name: &String| NONLOCAL.contains(&name.as_str());
+        if sections.len() > self.max_sections()
+            && when.undeclared_variables(false).iter().any(is_nonlocal)
+        {
+            sections.truncate(self.max_sections());
+            found.push(Finding {
+                code: rules::INCOMPLETE.to_owned(),
+                severity: Severity::Warning,
+                place: self.files[0].root.place.source.unquoted(1),
+                message: format!(
+                    "{}: rules that compare sections were tried on the first {} only",
+                    rules::INCOMPLETE_TEXT,
+                    sections.len()
+                ),
+                write: "audit a copy that has only the sections of one service".to_owned(),
+                mended_by: None,
+                about_data: false,
+            });
+        }
+        for section in sections {
+            let mut context = context! { it => section.table(), ..self.around.clone() };
             if rule.when.contains("peers") {
-                let mut known = self.peers.borrow_mut();
-                let peers = known.entry(std::ptr::from_ref(section)).or_insert_with(|| {
-                    Value::from(Serde(context::peers(
-                        self.site,
-                        self.files[0].format.name,
-                        section,
-                    )))
-                });
-                context = context! { peers => peers.clone(), ..context };
+                context = context! { peers => section.peers(self.site), ..context };
             }
             if rule.when.contains("own") {
-                let own = context::table(&[section]);
-                context = context! { own => Value::from(Serde(own)), ..context };
+                context = context! { own => context::table(&[section.item]), ..context };
             }
             // A value of another kind than the rule expects, such as `$PRIORITY`, is no finding.
             if !when.eval(&context).is_ok_and(|value| value.is_true()) {
@@ -466,7 +495,7 @@ impl<'a> Look<'a> {
             }
             let within = match rule.at.is_empty() {
                 true => &self.roots[..],
-                false => std::slice::from_ref(&section),
+                false => std::slice::from_ref(&section.item),
             };
             let wanted = rule
                 .place
@@ -497,32 +526,6 @@ impl<'a> Look<'a> {
             });
         }
         Ok(())
-    }
-
-    /// What a rule looks at: each section of a kind, with what it inherits, or everything at once.
-    fn sections(&self, rule: &Rule) -> Vec<(&'a Item, Vec<&'a Item>)> {
-        if rule.at.is_empty() {
-            return vec![(self.roots[0], self.roots.clone())];
-        }
-        let mut found = Vec::new();
-        for file in self.files {
-            file.root.walk(&mut |path, item| {
-                // `services.*`: what is inside, whatever its name.
-                let is_inside = |above: &str| {
-                    item.key.is_empty()
-                        && path.strip_prefix(above) == Some(&format!(".{}", item.name))
-                };
-                let is_it = |at: &String| match at.strip_suffix(".*") {
-                    Some(above) => is_inside(above),
-                    None => item.is(at),
-                };
-                if rule.at.iter().any(is_it) {
-                    let above = inherited(file.format.name, &file.root.items, item);
-                    found.push((item, above));
-                }
-            });
-        }
-        found
     }
 }
 
@@ -562,18 +565,6 @@ fn setting(section: &Item, wanted: &str) -> Option<Place> {
         }
     });
     found.map(|(_, place)| place.clone())
-}
-
-/// Does the file end inside this section? Then nobody knows what it would say.
-fn is_cut_off(files: &[&File], section: &Item) -> bool {
-    let mut end = section.place.span.end;
-    section.walk(&mut |_, item| end = end.max(item.place.span.end));
-    let problems = files.iter().flat_map(|file| &file.problems);
-    let mut cuts = problems.filter(|problem| problem.message == CUT_OFF);
-    cuts.any(|problem| {
-        let is_here = problem.place.source.path == section.place.source.path;
-        is_here && (section.place.span.start..=end).contains(&problem.place.span.start)
-    })
 }
 
 /// The instance that a section became in the scenario.

@@ -9,6 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The code of what cannot be read.
 pub const BROKEN: &str = "Q0001";
+/// The code of a file that was audited only in part.
+pub(super) const INCOMPLETE: &str = "Q0005";
+pub(super) const INCOMPLETE_TEXT: &str = "the configuration is too large to be audited in full";
 
 /// How bad something is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
@@ -383,6 +386,7 @@ impl Rules {
                 "a file has a syntax error",
                 "the daemon's file format",
             ),
+            (INCOMPLETE, INCOMPLETE_TEXT, "docs/audit.md"),
             (MISSPELT, "a keyword is misspelt", keywords),
             (
                 UNFIT,
@@ -468,6 +472,9 @@ impl Rules {
             return Some(format!(
                 "{BROKEN}, error or warning\n\nA file is truncated or has a line that cannot be parsed.\nIt is an error if the daemon is known to refuse it, and the file is not a template.\n"
             ));
+        }
+        if code.eq_ignore_ascii_case(INCOMPLETE) {
+            return Some(format!("{INCOMPLETE}, warning\n\n{INCOMPLETE_TEXT}\n"));
         }
         if code.eq_ignore_ascii_case(DRIFT) {
             return Some(format!("{DRIFT}, note\n\n{DRIFT_TEXT}\n"));
