@@ -69,6 +69,12 @@ pub(crate) struct Containers {
     pub stateless: String,
     pub qualifiers: String,
     pub not_data: String,
+    pub monitors: String,
+    pub peers: String,
+    pub outsiders: String,
+    pub own_ids: String,
+    pub own_names: String,
+    pub own_addresses: String,
     systems: Vec<(String, String)>,
 }
 

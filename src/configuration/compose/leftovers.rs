@@ -1,6 +1,6 @@
 //! Files beside a Compose project whose daemon no container runs.
 
-use super::Stack;
+use super::stack::Stack;
 use crate::configuration::container::words_of;
 use crate::configuration::formats::compose;
 use crate::configuration::intake::{Intake, is_in_etc, label};

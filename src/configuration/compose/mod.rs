@@ -1,11 +1,13 @@
 //! Compose projects: which of them run, on which hosts, and whose each mounted file is.
 
+mod hosts;
 mod image;
 mod leftovers;
 mod mounts;
 mod project;
 mod run;
 mod service;
+mod stack;
 mod storage;
 mod usage;
 
@@ -13,38 +15,22 @@ pub(super) use service::daemon_files;
 
 use super::container::words_of;
 use super::file::File;
-use super::formats::compose::{self, SERVICE};
+use super::formats::compose;
 use super::intake::{Intake, folder, label};
 use super::item::Item;
-use super::machines::is_self;
 use super::syntax::shape::Shape;
-use super::syntax::variables::references;
 use super::systems;
 use crate::configuration::source::file_name;
 use crate::data::import;
 use mounts::Mounts;
-use project::Project;
 use service::Member;
+use stack::Stack;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use usage::DEFAULTS;
 
 /// Compose files that are resolved. Each is compared with all others.
 const MAX_PROJECTS: usize = 100;
-
-/// A project with its containers.
-struct Stack {
-    project: Project,
-    members: Vec<Member>,
-    /// Services that no active profile starts.
-    inactive: Vec<Item>,
-    /// The number of containers that have files of each format.
-    daemons: BTreeMap<&'static str, usize>,
-    /// Whether its containers talk to other hosts.
-    spans_hosts: bool,
-    /// The names of files that its servers mount and that do not exist.
-    missing: BTreeSet<String>,
-}
 
 /// Gives each container its files, and replaces the Compose files by what they resolve to.
 pub(super) fn assign(intake: &mut Intake<'_>) {
@@ -60,11 +46,18 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
                 .iter()
                 .any(|one| one.project.parts.contains(&source.path))
         {
-            let project = project::load(intake, source, None, &mounts.usage.starts(&source.path));
+            let project = project::load(
+                intake,
+                source,
+                None,
+                &mounts.usage.starts(&source.path),
+                None,
+            );
             stacks.retain(|one| !project.parts.contains(one.path()));
             stacks.push(Stack::new(project, &mut mounts));
         }
     }
+    let (mut stacks, repeated) = repeat_all(intake, &mut mounts, stacks);
     let (key, scripts) = add_scripts(intake, &mut mounts, &mut stacks);
     let is_cut = sources.len() > MAX_PROJECTS || !mounts.fits(0);
     let has_merge_tags = (sources.iter())
@@ -89,10 +82,89 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
                 .any(|one| one.project.parts.contains(file.path()))
     });
     let stacks = select(intake, stacks);
+    for (key, path) in repeated {
+        if stacks.iter().any(|one| one.path() == path) {
+            intake.assume_about(key, label(&path));
+        }
+    }
     stacks.iter().for_each(|stack| stack.report(intake));
     set_aside(intake, &stacks, &visible);
     place(intake, stacks);
     super::edits::report(intake, &doubtful);
+}
+
+/// Replaces each project that runs on several hosts by a copy for each. Also returns the keys of
+/// these guesses, with the paths that they are about.
+fn repeat_all(
+    intake: &Intake<'_>,
+    mounts: &mut Mounts<'_>,
+    stacks: Vec<Stack>,
+) -> (Vec<Stack>, Vec<(&'static str, String)>) {
+    let copies = Vec::from_iter(stacks.iter().map(|stack| {
+        let source = &stack.project.source;
+        let is_placed = intake.hints.named_hosts.contains(&source.host)
+            || intake.tree.hosts.get(&source.path) != Some(&source.host);
+        let parts = stacks
+            .iter()
+            .filter(|one| one.shares_daemon(stack) && !one.is_closed());
+        (!is_placed && !stack.is_redundant() && parts.count() == 1)
+            .then(|| repeat(intake, mounts, stack))?
+    }));
+    let (mut all, mut guesses) = (Vec::new(), Vec::new());
+    for (stack, copies) in stacks.into_iter().zip(copies) {
+        match copies {
+            Some((key, copies)) => {
+                guesses.push((key, stack.path().to_owned()));
+                all.extend(copies.into_iter().map(|one| Stack {
+                    spans_hosts: true,
+                    ..one
+                }));
+            }
+            None => all.push(stack),
+        }
+    }
+    (all, guesses)
+}
+
+/// A copy of a project for each of its environment files, or else for each member that it lists.
+fn repeat(
+    intake: &Intake<'_>,
+    mounts: &mut Mounts<'_>,
+    stack: &Stack,
+) -> Option<(&'static str, Vec<Stack>)> {
+    let mut copy = |host: &str, environment: Option<&str>| {
+        let (source, starts) = (
+            stack.project.source.on_host(host),
+            mounts.usage.starts(stack.path()),
+        );
+        let project = project::load(intake, &source, None, &starts, environment);
+        Stack::new(project, mounts)
+    };
+    let environments = hosts::environments(intake, &stack.project);
+    let copies = Vec::from_iter(
+        environments
+            .iter()
+            .map(|(host, path)| copy(host, Some(path))),
+    );
+    let mut peers = hosts::peers(intake, &copies.first().unwrap_or(stack).members);
+    if copies
+        .windows(2)
+        .any(|pair| pair[0].values() != pair[1].values())
+        && (!peers.is_empty() || environments.keys().all(|name| hosts::is_host_name(name)))
+    {
+        return Some(("compose-each-environment", copies));
+    }
+    if !copies.is_empty() {
+        peers = hosts::peers(intake, &stack.members);
+    }
+    let copies = peers.iter().enumerate().map(|(index, peer)| {
+        let mut one = copy(&peer.host, None);
+        for file in one.members.iter_mut().flat_map(|member| &mut member.files) {
+            hosts::personalise(file, &peers, index);
+        }
+        one
+    });
+    (!peers.is_empty()).then(|| ("compose-each-peer", copies.collect()))
 }
 
 /// Adds the containers that scripts start, or else those of a README, if they are the cluster.
@@ -110,7 +182,7 @@ fn add_scripts(
         for services in run::projects(intake, shape).into_iter().take(MAX_PROJECTS) {
             let source = services[0].place.source.clone();
             found.push(Stack::new(
-                project::load(intake, &source, Some(services), &[]),
+                project::load(intake, &source, Some(services), &[], None),
                 mounts,
             ));
         }
@@ -155,262 +227,6 @@ fn precedence(path: &str) -> (usize, usize) {
     (path.matches('/').count(), rank.unwrap_or(DEFAULTS.len()))
 }
 
-impl Stack {
-    fn new(project: Project, mounts: &mut Mounts<'_>) -> Stack {
-        let needs = project
-            .services
-            .iter()
-            .flat_map(|one| one.all("depends_on"));
-        let jobs: BTreeSet<&String> = (needs.flat_map(|item| &item.items))
-            .filter(|item| item.text("condition") == Some("service_completed_successfully"))
-            .map(|item| &item.key)
-            .collect();
-        let profiles = active_profiles(&project);
-        let (mut members, mut inactive) = (Vec::new(), Vec::new());
-        for one in &project.services {
-            let is_active = |item: &Item| profiles.contains(&*item.value) || profiles.contains("*");
-            if members.len() >= compose::MAX_SERVICES || !mounts.fits(project::size(one)) {
-                mounts.fits(usize::MAX);
-            } else if one.get("profiles").is_none() || one.all("profiles").any(is_active) {
-                members.extend(service::members(
-                    mounts,
-                    &project,
-                    one,
-                    jobs.contains(&one.name),
-                ));
-            } else {
-                inactive.push(one.clone());
-            }
-        }
-        let mut daemons = BTreeMap::new();
-        for member in members.iter().filter(|one| !one.is_auxiliary()) {
-            let formats: BTreeSet<_> = member.files.iter().map(|file| file.format.name).collect();
-            for format in formats
-                .into_iter()
-                .filter(|name| import::system_in(&[name]).is_some())
-            {
-                *daemons.entry(format).or_default() += 1;
-            }
-        }
-        Stack {
-            spans_hosts: spans_hosts(&members),
-            missing: members
-                .iter()
-                .filter(|one| {
-                    !one.is_auxiliary() && !one.files.is_empty()
-                        || compose::system(&one.item).is_some()
-                })
-                .flat_map(|one| mounts.missing(&one.item))
-                .collect(),
-            project,
-            members,
-            inactive,
-            daemons,
-        }
-    }
-
-    fn path(&self) -> &str {
-        &self.project.source.path
-    }
-
-    fn files(&self) -> impl Iterator<Item = &File> {
-        self.members.iter().flat_map(|member| &member.files)
-    }
-
-    fn is_redundant(&self) -> bool {
-        self.daemons.values().any(|count| *count > 1)
-    }
-
-    fn is_above(&self, path: &str) -> bool {
-        std::path::Path::new(path).starts_with(folder(self.path()))
-    }
-
-    fn shares_daemon(&self, other: &Stack) -> bool {
-        self.daemons
-            .keys()
-            .any(|name| other.daemons.contains_key(name))
-    }
-
-    /// Whether the settings of its daemons name a container of the other.
-    fn refers_to(&self, other: &Stack) -> bool {
-        let names = other
-            .members
-            .iter()
-            .flat_map(|one| compose::names(&one.item));
-        let (names, mut found) = (BTreeSet::from_iter(names), false);
-        for file in self.files() {
-            file.root.walk(&mut |_, item| {
-                let mut words = item.value.split([',', ':', '/', '@', ' ']);
-                found |= words.any(|word| names.contains(word));
-            });
-        }
-        found
-    }
-
-    fn has_external_network(&self) -> bool {
-        let mut networks = self
-            .project
-            .top
-            .all("networks")
-            .flat_map(|item| &item.items);
-        networks.any(|one| {
-            one.get("external")
-                .is_some_and(|item| item.value != "false")
-        })
-    }
-
-    /// Whether it has fixed addresses in a network that other projects of its host can join.
-    fn has_shared_subnet(&self) -> bool {
-        let networks = self.members.iter().flat_map(|one| one.item.all("networks"));
-        self.has_external_network()
-            && networks
-                .flat_map(|item| &item.items)
-                .any(|one| one.get("ipv4_address").is_some())
-    }
-
-    /// Whether it holds a whole cluster.
-    fn is_closed(&self) -> bool {
-        self.is_redundant() && !self.spans_hosts && !self.has_external_network()
-    }
-
-    /// Whether `other` is a variant of it or another cluster, and not a further part of its cluster.
-    fn excludes(&self, other: &Stack) -> bool {
-        let is_beside = folder(self.path()) == folder(other.path());
-        let is_default = DEFAULTS.contains(&file_name(self.path()));
-        let spans = self.spans_hosts || other.spans_hosts;
-        let instances = |stack: &Stack| -> BTreeSet<_> {
-            stack
-                .files()
-                .filter_map(|file| Some((file.format.name, systems::instance(file)?)))
-                .collect()
-        };
-        let names = |stack: &Stack| -> BTreeSet<_> {
-            stack
-                .members
-                .iter()
-                .map(|one| one.item.name.clone())
-                .collect()
-        };
-        let pattern = |stack: &Stack| stack.path().replace(char::is_numeric, "");
-        let is_numbered = pattern(self) == pattern(other);
-        let repeats = !is_numbered && !names(self).is_disjoint(&names(other));
-        if !self.shares_daemon(other) {
-            let is_linked = self.refers_to(other) || other.refers_to(self);
-            return is_beside && (repeats || is_default && !self.daemons.is_empty() && !is_linked);
-        }
-        self.is_closed()
-            || other.is_closed()
-            || is_beside && (is_default || repeats && !spans)
-            || self.is_redundant()
-                && repeats
-                && (!spans || !instances(self).is_disjoint(&instances(other)))
-    }
-
-    /// Records what its files leave open.
-    fn report(&self, intake: &mut Intake<'_>) {
-        let project = &self.project;
-        let counts = project.services.iter().filter_map(service::replicas);
-        let is_too_many = |item: &Item| item.number() > Some(service::MAX_REPLICAS as f64);
-        if project.is_cut || counts.clone().any(is_too_many) {
-            intake.assume_about("compose-limit", service::MAX_REPLICAS);
-        }
-        let mut open: BTreeSet<&str> = counts.flat_map(|item| references(&item.value)).collect();
-        for member in self.members.iter().filter(|one| !one.is_auxiliary()) {
-            for file in &member.files {
-                file.root
-                    .walk(&mut |_, item| open.extend(references(&item.value)));
-            }
-            if compose::system(&member.item).is_none() && member.files.is_empty() {
-                continue;
-            }
-            let image = file_name(member.item.text("image").unwrap_or_default());
-            open.extend(references(image).take(usize::from(
-                image.starts_with('$') && member.files.is_empty(),
-            )));
-            let service = member.item.text(SERVICE).unwrap_or(&member.item.name);
-            if let Some(name) = project.missing.get(service) {
-                intake.assume_about("compose-missing-file", name);
-            }
-        }
-        for name in open
-            .into_iter()
-            .filter(|name| project.unset.contains(*name))
-        {
-            let last = name.rsplit('_').next().unwrap_or_default().to_lowercase();
-            if !import::lists(|lists| &lists.harmless, &last) {
-                intake.assume_about("compose-variable", name);
-            }
-        }
-        for name in project.samples.iter().filter(|_| !self.daemons.is_empty()) {
-            intake.assume_about("compose-sample", name);
-        }
-        for name in &project.commands {
-            intake.assume_about("compose-command", name);
-        }
-        for name in &self.missing {
-            intake.assume_about("compose-missing-file", name);
-        }
-        let idle = self
-            .inactive
-            .iter()
-            .filter(|one| compose::system(one).is_some());
-        let profiles: BTreeSet<&str> = idle.filter_map(|one| one.text("profiles")).collect();
-        if project.profiles.is_none() && !profiles.is_empty() {
-            intake.assume_about("compose-profiles", Vec::from_iter(profiles).join(","));
-        }
-    }
-}
-
-/// The stated profiles. If every server needs a profile, the one that starts most of them.
-fn active_profiles(project: &Project) -> BTreeSet<&str> {
-    if let Some(stated) = &project.profiles {
-        return stated.split(',').map(str::trim).collect();
-    }
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for server in project
-        .services
-        .iter()
-        .filter(|one| compose::system(one).is_some())
-    {
-        if server.get("profiles").is_none() {
-            return BTreeSet::new();
-        }
-        for profile in server.all("profiles") {
-            *counts.entry(&profile.value).or_default() += 1;
-        }
-    }
-    let most = counts.into_iter().max_by_key(|(_, count)| *count);
-    most.map(|(name, _)| name).into_iter().collect()
-}
-
-/// Whether daemons use the host's network, or addresses that no container of the project has.
-fn spans_hosts(members: &[Member]) -> bool {
-    let own: BTreeSet<&str> = members
-        .iter()
-        .flat_map(|one| compose::names(&one.item))
-        .collect();
-    let is_foreign = |item: &Item| {
-        let mut words = item.value.split(|c: char| !c.is_ascii_digit() && c != '.');
-        words.any(|word| {
-            word.parse::<Ipv4Addr>().is_ok()
-                && !word.ends_with(".0")
-                && !is_self(word)
-                && !own.contains(word)
-        })
-    };
-    members
-        .iter()
-        .filter(|one| !one.files.is_empty())
-        .any(|member| {
-            let mut found = member.item.text("network_mode") == Some("host")
-                || member.item.all("extra_hosts").any(is_foreign);
-            for file in &member.files {
-                file.root.walk(&mut |_, item| found |= is_foreign(item));
-            }
-            found
-        })
-}
-
 /// Whether a file lists two members at one address, with different ports.
 fn repeats_address(file: &File) -> bool {
     let address = |item: &Item| item.value.split_once(':')?.0.parse::<Ipv4Addr>().ok();
@@ -423,9 +239,18 @@ fn repeats_address(file: &File) -> bool {
 
 /// The projects that run together.
 fn select(intake: &mut Intake<'_>, mut stacks: Vec<Stack>) -> Vec<Stack> {
+    let reduced = stacks
+        .iter()
+        .filter(|one| stacks.iter().any(|other| one.is_reduced(other)));
+    let reduced = BTreeSet::from_iter(reduced.map(|one| one.path().to_owned()));
     stacks.sort_by_key(|one| {
         let daemons: usize = one.daemons.values().sum();
-        (daemons == 0, precedence(one.path()), usize::MAX - daemons)
+        (
+            daemons == 0,
+            reduced.contains(one.path()),
+            precedence(one.path()),
+            usize::MAX - daemons,
+        )
     });
     let (mut chosen, mut others) = (Vec::<Stack>::new(), Vec::new());
     for stack in stacks {
@@ -434,7 +259,9 @@ fn select(intake: &mut Intake<'_>, mut stacks: Vec<Stack>) -> Vec<Stack> {
         let mut rivals = chosen
             .iter()
             .filter(|one| !is_named || one.project.source.host == *host);
-        match rivals.find(|one| one.excludes(&stack)) {
+        match rivals.find(|one| {
+            one.path() != stack.path() && (one.excludes(&stack) || stack.is_reduced(one))
+        }) {
             None => chosen.push(stack),
             Some(rival) => {
                 intake.files.retain(|file| file.path() != stack.path());
@@ -450,6 +277,7 @@ fn select(intake: &mut Intake<'_>, mut stacks: Vec<Stack>) -> Vec<Stack> {
             }
         }
     }
+    others.dedup();
     if !others.is_empty() {
         intake.assume_about("compose-alternatives", others.join(", "));
     }

@@ -60,14 +60,18 @@ struct Loader<'a> {
     substitution: Substitution,
     documents: BTreeMap<String, Rc<Vec<Item>>>,
     room: usize,
+    /// The environment file of one host, which overrides `.env`.
+    own_variables: Option<Vec<Item>>,
 }
 
-/// Resolves a Compose file, or the `services` that a script starts.
+/// Resolves a Compose file, or the `services` that a script starts. `environment` is the path of the
+/// environment file of one host.
 pub fn load(
     intake: &Intake<'_>,
     source: &Arc<Source>,
     services: Option<Vec<Item>>,
     starts: &[&Start],
+    environment: Option<&str>,
 ) -> Project {
     let mut loader = Loader {
         intake,
@@ -88,7 +92,14 @@ pub fn load(
         substitution: Substitution::new(),
         documents: BTreeMap::new(),
         room: MAX_COPIED,
+        own_variables: None,
     };
+    loader.own_variables = environment.and_then(|path| loader.environment_file(path));
+    for item in loader.own_variables.iter().flatten() {
+        loader
+            .variables
+            .insert(item.key.clone(), item.value.clone());
+    }
     if let Some(services) = services {
         let section = Item::new("services", "", source, 0..0).with(services);
         loader.substitute(&source.path, vec![section]);
@@ -302,7 +313,14 @@ impl Loader<'_> {
         let mut variables = Vec::new();
         for item in service.all("env_file") {
             let path = item.text("path").unwrap_or(&item.value);
-            match self.environment_file(&path_in(item, path)) {
+            let mut items = self.environment_file(&path_in(item, path));
+            if (items.is_none() || file_name(path) == ".env")
+                && let Some(own) = self.own_variables.clone().filter(|_| self.room > 0)
+                && self.fits(own.iter().map(size).sum())
+            {
+                items.get_or_insert_default().extend(own);
+            }
+            match items {
                 Some(items) => variables.extend(items),
                 None if item.text("required") == Some("false") => {}
                 None => {

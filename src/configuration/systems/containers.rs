@@ -1,6 +1,7 @@
 //! Compose files: what runs on one machine, and what starts again by itself.
 
 use super::entries::may_be_entry;
+use crate::configuration::container::words_of;
 use crate::configuration::draft::{Draft, quoted};
 use crate::configuration::formats::compose;
 use crate::configuration::item::Item;
@@ -83,6 +84,7 @@ pub fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
     let mut by_system: BTreeMap<Option<&str>, (usize, Vec<&str>)> = BTreeMap::new();
     let (mut hosts, mut entries) = (BTreeSet::new(), BTreeSet::new());
+    let mut users = BTreeSet::new();
     for (place, service) in site.started() {
         let (machine, system) = (draft.container(service, place), compose::system(service));
         let is_process = service.get(compose::HOST).is_some();
@@ -100,6 +102,7 @@ pub fn write(draft: &mut Draft<'_>) {
         *count += 1;
         if !(is_read && (draft.takes_part(machine) || has_instances)) {
             left_out.push(&service.name);
+            users.extend(is_application(draft, service).then_some(service.name.as_str()));
             entries.extend(may_be_entry(draft, service).then_some(service.name.as_str()));
         } else if is_global(service) {
             draft.assume_about("swarm-global", &service.name);
@@ -133,9 +136,47 @@ pub fn write(draft: &mut Draft<'_>) {
     if !proxies.is_empty() {
         draft.assume_about("proxy-not-modelled", some(&proxies));
     }
+    let (applications, others): (Vec<&str>, Vec<&str>) =
+        others.into_iter().partition(|name| users.contains(name));
+    if !applications.is_empty() {
+        draft.assume_about("applications-not-modelled", some(&applications));
+    }
     if !others.is_empty() {
         draft.assume_about("containers-left-out", some(&others));
     }
+}
+
+/// Whether a container serves users with the help of the cluster. Two of three signs suffice: it names a
+/// member, is built here, or has a port.
+fn is_application(draft: &Draft<'_>, service: &Item) -> bool {
+    let description = format!(
+        "{} {}",
+        service.name,
+        service.text("image").unwrap_or_default()
+    );
+    let is_tool = words_of(&description).any(|word| {
+        import::lists(|lists| &lists.tools, word)
+            || import::lists(|lists| &lists.monitors, word)
+            || import::lists(|lists| &lists.jobs, word)
+    });
+    let mut names_member = false;
+    service.walk(&mut |_, item| {
+        let words = item
+            .value
+            .split([',', ':', '/', '@', ' ', '=', ';'])
+            .chain([item.key.as_str()]);
+        names_member |= words
+            .filter_map(|word| draft.machines.find(word))
+            .any(|one| draft.takes_part(one));
+    });
+    let signs = [
+        names_member,
+        service.get("build").is_some(),
+        service.get("ports").or(service.get("expose")).is_some(),
+    ];
+    !is_tool
+        && service.get(compose::AUXILIARY).is_none()
+        && signs.iter().filter(|sign| **sign).count() > 1
 }
 
 /// Records guesses for members that have neither a container nor files, and for

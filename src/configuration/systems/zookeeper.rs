@@ -50,7 +50,7 @@ const VARIABLES: [(&str, &str); 17] = [
 ];
 
 /// The servers that an image of one's own is given in some variable or argument: as `server.N=` entries,
-/// or as a list of hosts that includes the container.
+/// or as a list of hosts that includes the container or is named `*SERVERS`.
 fn custom_servers(container: &Container) -> Vec<Item> {
     let given = || container.environment.iter().chain(&container.command);
     let lines = given().flat_map(|item| {
@@ -65,7 +65,10 @@ fn custom_servers(container: &Container) -> Vec<Item> {
     let is_own =
         |host: &str| host == container.name || container.value("HOSTNAME").as_deref() == Some(host);
     let is_list = |item: &&Item| {
-        item.value.contains(',') && !item.is("no_proxy") && entries(&item.value).any(is_own)
+        let is_named = item.key.ends_with("SERVERS") && !item.value.contains(':');
+        item.value.contains(',')
+            && !item.is("no_proxy")
+            && (is_named || entries(&item.value).any(is_own))
     };
     match given().find(is_list).filter(|_| lines.is_empty()) {
         Some(list) => (entries(&list.value).zip(1_usize..))

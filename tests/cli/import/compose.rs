@@ -285,3 +285,79 @@ fn one_container_that_differs_is_reported() {
     assert!(case.findings().contains(&"Q1227") && case.findings().contains(&"Q3347"));
     assert!(!case.json.to_string().contains("hunter"));
 }
+
+const ONE_HOST: &str = "services:
+  keeper:
+    image: zookeeper
+    network_mode: host
+    environment:
+      ZOO_MY_ID: ${ID}
+      ZOO_SERVERS: server.1=n1:2888:3888 server.2=n2:2888:3888 server.3=n3:2888:3888
+  broker:
+    image: bitnami/kafka
+    network_mode: host
+    environment:
+      KAFKA_BROKER_ID: ${ID}
+      KAFKA_ZOOKEEPER_CONNECT: n1:2181,n2:2181,n3:2181
+";
+
+#[test]
+fn one_file_runs_on_each_host() {
+    let file = ("compose.yml", ONE_HOST);
+    let own = [
+        file,
+        (".env.n1", "ID=1"),
+        (".env.n2", "ID=2"),
+        (".env.n3", "ID=3"),
+    ];
+    let stages = [file, (".env.dev", "ID=1"), (".env.prod", "ID=2")];
+    for (key, files) in [
+        ("compose-each-environment", &own[..]),
+        ("compose-each-peer", &stages[..]),
+    ] {
+        let case = Case::of(key, files);
+        assert_eq!(case.running("kafka"), ["n1", "n2", "n3"]);
+        assert_eq!(case.running("zookeeper"), case.machines());
+        assert_eq!(case.guesses(), [key, "kafka-default-factor"]);
+    }
+}
+
+#[test]
+fn programs_give_topics_their_replicas() {
+    for (name, code, is_read) in [
+        ("A.java", "new NewTopic(name, 12, (short) 3);", true),
+        ("b.js", "createTopics({replicationFactor: 3})", true),
+        ("c.py", "# NewTopic(name, replication_factor=3)", false),
+    ] {
+        let case = Case::of(
+            &format!("topics-{name}"),
+            &[("compose.yml", ONE_HOST), (name, code)],
+        );
+        let replicas = case.scenario()["protocol"]["topic"]["on"].to_string();
+        assert_eq!(replicas.contains("n3"), is_read, "{name}: {replicas}");
+    }
+}
+
+#[test]
+fn a_cluster_is_preferred_to_a_single_server_in_another_folder() {
+    let cluster = format!("{PRIMARY}  b: {STANDBY}\n");
+    let case = Case::of(
+        "compose-reduced",
+        &[("compose.yml", PRIMARY), ("ha/compose.yml", &cluster)],
+    );
+    assert_eq!(case.machines(), ["a", "b"]);
+}
+
+#[test]
+fn an_application_that_is_left_out_is_a_guess() {
+    for (image, is_guess) in [("shop", true), ("grafana", false)] {
+        let text = format!(
+            "{PRIMARY}  b: {STANDBY}\n  c: {{image: {image}, ports: [80], depends_on: [a]}}\n"
+        );
+        let case = Case::of(&format!("compose-{image}"), &[("compose.yml", text)]);
+        assert_eq!(
+            case.guesses().contains(&"applications-not-modelled"),
+            is_guess
+        );
+    }
+}

@@ -1,5 +1,6 @@
 //! Kafka: its controllers or its ZooKeeper, its brokers, and one service for each kind of topic.
 
+mod code;
 mod repository;
 mod setup;
 
@@ -32,6 +33,7 @@ pub const SYSTEM: System = System {
     instance,
     from_container: setup::from_container,
     from_script: setup::from_script,
+    evidence: code::evidence,
     refine: repository::refine,
     programs: &[Program {
         units: &["kafka", "confluent-kafka", "confluent-server"],
@@ -492,6 +494,12 @@ impl<'a> Brokers<'a, '_> {
                 draft.assume_that("kafka-default-factor");
             } else if known.map_or(brokers > 1, |known| topic.is_some() && known > brokers) {
                 draft.assume_about("kafka-replication-factor", factor);
+            }
+            if let Some(mark) = topic
+                .and_then(|one| one.get(code::IN_CODE))
+                .filter(|_| brokers > 1)
+            {
+                ensemble::assume_at_line(draft, "kafka-factor-in-code", mark);
             }
             let required = count(self.setting(topic, "min.insync.replicas")).unwrap_or(1);
             if known.is_some_and(|known| required > known) {

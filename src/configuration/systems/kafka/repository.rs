@@ -70,8 +70,8 @@ fn add_edited(intake: &mut Intake<'_>) {
     intake.assume_about_all("kafka-edits", scripts);
 }
 
-/// Removes the stock file of a broker that has an edited one, and further copies of the file of the
-/// only ZooKeeper server.
+/// Removes the stock file of a broker that has an edited one or whose peers use another ZooKeeper,
+/// and further copies of the file of the only ZooKeeper server.
 fn remove_leftovers(intake: &mut Intake<'_>) {
     let brokers = || intake.files.iter().filter(|file| file.format.name == NAME);
     let is_first = |file: &File| {
@@ -80,24 +80,29 @@ fn remove_leftovers(intake: &mut Intake<'_>) {
             && file.root.get("port").is_none()
     };
     let is_stock = |file: &File| {
-        is_first(file)
-            && file.root.text("log.dirs") == Some("/tmp/kafka-logs")
+        file.root.text("log.dirs") == Some("/tmp/kafka-logs")
             && addresses(&file.root).next().is_none()
     };
-    let is_edited = brokers().any(|file| is_first(file) && !is_stock(file));
-    let is_local = brokers().all(|file| {
+    let has_local_store = |file: &File| {
         matches!(
             file.root.text("zookeeper.connect"),
             Some("localhost:2181" | "127.0.0.1:2181")
         )
-    });
+    };
+    let is_edited = brokers().any(|file| is_first(file) && !is_stock(file));
+    let is_local = brokers().all(has_local_store);
+    let is_remote = brokers()
+        .filter(|file| !is_stock(file) && !has_local_store(file))
+        .count()
+        > 2;
     let (mut has_server, mut removed) = (false, Vec::new());
     for file in std::mem::take(&mut intake.files) {
         let is_server = is_local
             && file.root.text("clientPort") == Some("2181")
             && file.root.get("server").is_none()
             && intake.is_unassigned(&file);
-        match is_edited && is_stock(&file) || is_server && has_server {
+        let is_replaced = is_edited && is_first(&file) || is_remote && has_local_store(&file);
+        match is_replaced && is_stock(&file) || is_server && has_server {
             true => removed.push(label(file.path())),
             false => intake.files.push(file),
         }

@@ -5,6 +5,7 @@ use crate::configuration::formats::kafka::{EDITS, FORMAT, TOPIC_SETTINGS, TOPICS
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::Source;
+use crate::configuration::syntax::sed::{Call, Edit};
 use crate::configuration::syntax::shape::{Shape, is_among};
 use crate::configuration::systems::ensemble::{entries, is_literal};
 use crate::configuration::systems::launch;
@@ -108,34 +109,27 @@ pub fn from_script(script: &Arc<Source>) -> Vec<File> {
             .filter(|words| words.first().is_some_and(|word| word.value == "sed"));
         files.extend(launch::setup_file(
             &EDITS,
-            edits.flatten().filter_map(replacement).collect(),
+            edits.flat_map(|words| edited(words)).collect(),
         ));
     }
     files
 }
 
-/// The setting that `s/.../KEY=VALUE/` writes.
-fn replacement(word: &Item) -> Option<Item> {
-    let separator = word
-        .value
-        .strip_prefix('s')?
-        .chars()
-        .next()
-        .filter(char::is_ascii_punctuation)?;
-    let masked = word.value.replace("\\/", "\n");
-    let line = masked
-        .split(separator)
-        .nth(2)?
-        .replace('\n', "/")
-        .replace('\\', "");
-    let (key, value) = line
-        .split_once('=')
-        .filter(|(key, _)| is_among(key, SETTINGS))?;
-    Some(Item::at(
-        key,
-        value,
-        &word.place.source.unquoted(word.place.line()),
-    ))
+/// The settings that a `sed` command writes.
+fn edited(words: &[Item]) -> Vec<Item> {
+    let call = Call::of(&Vec::from_iter(
+        words[1..].iter().map(|word| word.value.as_str()),
+    ));
+    let place = words[0].place.source.unquoted(words[0].place.line());
+    let edits = call
+        .expressions
+        .iter()
+        .filter_map(|one| Edit::all(one, call.is_extended));
+    let settings = edits.flatten().filter_map(|edit| {
+        let (key, value) = edit.replacement.split_once('=')?;
+        is_among(key, SETTINGS).then(|| Item::at(key, &value.replace("$$", "$"), &place))
+    });
+    settings.collect()
 }
 
 /// The topics of `kafka-topics --create`.
