@@ -70,6 +70,8 @@ pub(crate) struct Containers {
     pub qualifiers: String,
     pub not_data: String,
     pub monitors: String,
+    pub tiers: String,
+    pub parts: String,
     pub peers: String,
     pub outsiders: String,
     pub own_ids: String,

@@ -81,7 +81,8 @@ fn is_in(list: fn(&Containers) -> &str, format: &str, key: &str) -> bool {
     import::lists(list, &format!("{format}.{key}"))
 }
 
-fn settings(file: &File, list: fn(&Containers) -> &str) -> Vec<Item> {
+/// The settings of a file that are in such a list.
+pub(super) fn settings(file: &File, list: fn(&Containers) -> &str) -> Vec<Item> {
     let mut found = Vec::new();
     file.root.walk(&mut |_, item| {
         if is_in(list, file.format.name, &item.key) {
@@ -181,9 +182,13 @@ pub(super) fn peers(intake: &Intake<'_>, members: &[Member]) -> Vec<Peer> {
         let found = std::iter::once(namesakes(item)).chain(setup.chain(files).map(listed));
         lists.extend(found.filter(|list| {
             let hosts = BTreeSet::from_iter(list.iter().map(|one| one.host.as_str()));
+            let is_listed = item.text("hostname").is_some_and(|own| {
+                own != item.name && (hosts.contains(own) || !is_distinctive(own))
+            });
             let is_remote = |host: &&str| {
                 is_distinctive(host)
-                    && (is_outside || host.contains('.') && item.get("ports").is_some())
+                    && (is_outside
+                        || (is_listed || host.contains('.')) && item.get("ports").is_some())
             };
             (2..=MAX_HOSTS).contains(&list.len())
                 && hosts.len() == list.len()

@@ -311,6 +311,9 @@ fn set_aside(intake: &mut Intake<'_>, stacks: &[Stack], visible: &BTreeSet<Strin
             stack.daemons.contains_key(daemon)
                 && (is_visible || is_below && (stack.is_redundant() || !stack.spans_hosts))
         };
+        let below = stacks.iter().filter(|one| {
+            one.daemons.contains_key(daemon) && folder(folder(one.path())) == folder(&source.path)
+        });
         // A folder with the name of a container holds its files, unless it mounts others.
         let is_owner = |one: &Member| {
             one.item.name == source.host
@@ -329,6 +332,7 @@ fn set_aside(intake: &mut Intake<'_>, stacks: &[Stack], visible: &BTreeSet<Strin
         {
             intake.left_out.push(file);
         } else if stacks.iter().any(is_replaced)
+            || below.count() > 1
             || members().any(|one| is_owner(one) && !one.files.is_empty())
         {
             // A file that names an instance may be that of a member outside the containers.
@@ -391,6 +395,7 @@ fn place(intake: &mut Intake<'_>, stacks: Vec<Stack>) {
             let is_bridged = one.has_external_network() || other.has_external_network();
             is_named(one)
                 || one.shares_daemon(other)
+                    && !one.fits_beside(other)
                     && !one.has_shared_subnet()
                     && !other.has_shared_subnet()
                     && (one.spans_hosts

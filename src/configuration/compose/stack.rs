@@ -1,5 +1,6 @@
 //! A project with its containers, and how it relates to other projects.
 
+use super::hosts::settings;
 use super::mounts::Mounts;
 use super::project::{self, Project};
 use super::service::{self, Member};
@@ -26,6 +27,8 @@ pub(super) struct Stack {
     pub daemons: BTreeMap<&'static str, usize>,
     /// Whether its containers talk to other hosts.
     pub spans_hosts: bool,
+    /// The shards and other parts of a sharded cluster that it has.
+    pub parts: BTreeSet<String>,
     /// The names of files that its servers mount and that do not exist.
     pub missing: BTreeSet<String>,
 }
@@ -67,7 +70,13 @@ impl Stack {
                 *daemons.entry(format).or_default() += 1;
             }
         }
+        let files = members.iter().flat_map(|one| &one.files);
+        let tiers = files.filter(|file| !settings(file, |lists| &lists.tiers).is_empty());
         Stack {
+            parts: tiers
+                .flat_map(|file| settings(file, |lists| &lists.parts))
+                .map(|item| item.value)
+                .collect(),
             spans_hosts: spans_hosts(&members),
             missing: members
                 .iter()
@@ -112,12 +121,31 @@ impl Stack {
         let is_repeated =
             |(name, count): (&&str, &usize)| *count > 1 && self.daemons.contains_key(*name);
         !self.is_redundant()
+            && !self.complements(other)
             && other.daemons.iter().any(is_repeated)
             && (is_named
                 || !self.spans_hosts
                     && !self.has_external_network()
                     && folder(self.path()) != folder(other.path())
                     && (other.is_closed() || self.refers_to(self)))
+    }
+
+    /// Whether both have different parts of one sharded cluster. A whole one has three or more.
+    fn complements(&self, other: &Stack) -> bool {
+        (1..3).contains(&self.parts.len().min(other.parts.len()))
+            && self.parts.is_disjoint(&other.parts)
+    }
+
+    /// Whether they are such parts, with ports that are chosen to fit on one host.
+    pub fn fits_beside(&self, other: &Stack) -> bool {
+        let [own, others] = [self, other].map(|stack| {
+            let ports = stack.members.iter().flat_map(|one| one.item.all("ports"));
+            BTreeSet::from_iter(ports.map(|item| &item.value))
+        });
+        self.complements(other)
+            && (self.is_redundant() || other.is_redundant())
+            && own.is_disjoint(&others)
+            && !project::name_two_hosts(self.path(), other.path())
     }
 
     pub fn is_redundant(&self) -> bool {
@@ -197,6 +225,9 @@ impl Stack {
         let pattern = |stack: &Stack| stack.path().replace(char::is_numeric, "");
         let is_numbered = pattern(self) == pattern(other);
         let repeats = !is_numbered && !names(self).is_disjoint(&names(other));
+        if self.complements(other) && !repeats {
+            return false;
+        }
         if !self.shares_daemon(other) {
             let is_linked = self.refers_to(other) || other.refers_to(self);
             return is_beside && (repeats || is_default && !self.daemons.is_empty() && !is_linked);

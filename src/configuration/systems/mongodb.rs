@@ -336,7 +336,11 @@ impl<'a> Set<'a> {
     fn drop_examples(&mut self, draft: &mut Draft<'_>) {
         for index in (0..self.members.len()).rev() {
             let member = &self.members[index];
+            let is_beside = |one: &Member<'_>| {
+                one.instance.is_some() && bare(one.address) == bare(member.address)
+            };
             let is_here = is_self(member.address)
+                || self.members.iter().any(is_beside)
                 || self.servers[0].is_container() && !member.address.contains('.');
             if is_here && member.instance.is_none() && self.entries[index].place.source.is_readme()
             {

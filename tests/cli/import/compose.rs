@@ -361,3 +361,24 @@ fn an_application_that_is_left_out_is_a_guess() {
         );
     }
 }
+
+#[test]
+fn the_parts_of_a_sharded_cluster_may_have_a_file_each() {
+    let file = |name: &str, command: &str| {
+        let text = format!("services:\n  {name}: {{image: mongo, scale: 2, command: {command}}}\n");
+        (format!("{name}/compose.yml"), text)
+    };
+    let files = [
+        file("meta", "mongod --configsvr --replSet meta"),
+        file("data", "mongod --shardsvr --replSet data"),
+        file("front", "mongos --configdb meta/meta"),
+        ("mongod.conf".into(), "dbpath=/d\nlogpath=/l\n".into()),
+    ];
+    let case = Case::of("compose-shards", &files);
+    assert_eq!(
+        case.running("mongod"),
+        ["data_1", "data_2", "meta_1", "meta_2"]
+    );
+    assert_eq!(case.running("mongos"), ["front_1", "front_2"]);
+    assert_eq!(case.text().matches("[[component]]").count(), 1);
+}
