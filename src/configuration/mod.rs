@@ -35,6 +35,7 @@ mod scripts;
 pub mod secret;
 pub mod site;
 pub mod source;
+mod sourced;
 mod syntax;
 mod systems;
 mod templates;

@@ -62,6 +62,10 @@ const DIALECT: Dialect = Dialect {
 };
 
 fn is(looks: &Looks<'_>) -> bool {
+    // The output of INFO has `maxmemory:0`.
+    if looks.text.contains("\nredis_version:") {
+        return false;
+    }
     let settings = [
         "appendonly",
         "cluster-enabled",

@@ -1,5 +1,6 @@
 //! Families of syntax: how text becomes words, and words become items.
 
+mod arithmetic;
 mod branches;
 mod chains;
 pub(crate) mod data;

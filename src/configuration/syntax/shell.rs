@@ -2,8 +2,8 @@
 //! functions where they are called, variables that are set in the script, loops over a list.
 
 use super::branches::{Branches, Jump};
-use super::chains;
 use super::statements::{Dialect, Statement, Word, statements};
+use super::{arithmetic, chains};
 use crate::configuration::source::Source;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -65,7 +65,7 @@ fn arguments(statements: &[Statement]) -> Option<Vec<String>> {
 }
 
 fn decided(lines: &[Statement], variables: HashMap<String, String>) -> Shell {
-    let lines = chains::rewritten(lines);
+    let lines = chains::rewritten(&Vec::from_iter(lines.iter().map(arithmetic::normalised)));
     let branches = Some(Branches::default());
     expand(
         &lines,
@@ -126,10 +126,11 @@ pub(crate) fn is_cut(source: &Arc<Source>) -> bool {
 }
 
 fn expand(statements: &[Statement], mut shell: Shell) -> Shell {
-    let lines: Vec<Line> = statements
-        .iter()
-        .flat_map(|one| split(&one.words))
-        .collect();
+    let lines = with_whole_arrays(
+        statements
+            .iter()
+            .flat_map(|one| split(&arithmetic::normalised(one).words)),
+    );
     let mut functions: HashMap<String, Vec<Line>> = HashMap::new();
     let mut main = Vec::new();
     let mut open: Option<(String, Vec<Line>)> = None;
@@ -151,6 +152,21 @@ fn expand(statements: &[Statement], mut shell: Shell) -> Shell {
     shell.functions = functions;
     shell.run(&main, &arguments(statements).unwrap_or_default(), 0);
     shell
+}
+
+/// Joins the lines of each `NAME=(` up to its `)`.
+fn with_whole_arrays(lines: impl Iterator<Item = Line>) -> Vec<Line> {
+    let (mut all, mut is_open) = (Vec::<Line>::new(), false);
+    for line in lines {
+        let stays_open = line.last().is_some_and(|word| word.text.ends_with("=("))
+            || is_open && !line.iter().any(|word| word.text.contains(')'));
+        match all.last_mut().filter(|_| is_open) {
+            Some(last) => last.extend(line),
+            None => all.push(line),
+        }
+        is_open = stays_open;
+    }
+    all
 }
 
 /// `a && b; c` are three commands.
@@ -273,6 +289,12 @@ impl Shell {
             }
             self.bytes += WORD * line.len();
             let mut line = self.filled(line, arguments);
+            for word in line
+                .iter_mut()
+                .filter(|word| open_loops == 0 && word.text.contains("$(("))
+            {
+                word.text = arithmetic::evaluated(&word.text, &self.variables);
+            }
             if let Some(branches) = &mut self.branches {
                 line.drain(..branches.follow(&line));
             }
@@ -362,11 +384,28 @@ impl Shell {
                 .insert(format!("{name}[@]"), values.join(" "));
             return true;
         }
+        if let [first, ends @ ..] = &line[setters..]
+            && let Some((name, command @ ("$(seq" | "`seq"))) = first.text.split_once('=')
+            && let Some(numbers) = range(&Vec::from_iter(
+                [command]
+                    .into_iter()
+                    .chain(ends.iter().map(|word| word.text.as_str())),
+            ))
+            && self.runs().is_some()
+        {
+            self.bytes += WORD * numbers.len();
+            self.variables.insert(name.to_owned(), numbers.join(" "));
+            return true;
+        }
         let pairs = line[setters..].iter().map(|word| word.text.split_once('='));
         let pairs: Option<Vec<(&str, &str)>> = pairs.collect();
         let pairs =
             pairs.filter(|pairs| !pairs.is_empty() && pairs.iter().all(|(name, _)| is_name(name)));
-        let Some(pairs) = pairs else {
+        // A line of SQL such as `MASTER_HOST='db',` is no assignment.
+        let is_sql = |(name, value): &(&str, &str)| {
+            name.to_lowercase().ends_with("_host") && value.ends_with(',')
+        };
+        let Some(pairs) = pairs.filter(|pairs| !pairs.iter().any(is_sql)) else {
             return false;
         };
         for (name, value) in pairs {
@@ -467,7 +506,12 @@ fn variable(word: &str) -> &str {
 /// The values of a loop: a range of numbers, or its words.
 fn values(words: &[Word]) -> Vec<String> {
     let texts = Vec::from_iter(words.iter().map(|word| word.text.as_str()));
-    let ends = match texts[..] {
+    range(&texts).unwrap_or_else(|| texts.into_iter().map(str::to_owned).collect())
+}
+
+/// The numbers of `{1..3}` or `$(seq 1 3)`.
+fn range(texts: &[&str]) -> Option<Vec<String>> {
+    let ends = match *texts {
         [range] => range
             .strip_prefix('{')
             .and_then(|range| range.split_once("..")),
@@ -476,13 +520,14 @@ fn values(words: &[Word]) -> Vec<String> {
         _ => None,
     };
     let number = |text: &str| text.trim_end_matches(['}', ')', '`']).parse::<u32>().ok();
-    match ends.and_then(|(first, last)| Some((number(first)?..=number(last)?, first.len()))) {
-        Some((range, width)) => range
+    let (first, last) = ends?;
+    let (numbers, width) = (number(first)?..=number(last)?, first.len().min(10));
+    Some(
+        numbers
             .take(MAX_VALUES + 1)
-            .map(|one| format!("{one:0width$}", width = width.min(10)))
+            .map(|one| format!("{one:0width$}"))
             .collect(),
-        None => texts.into_iter().map(str::to_owned).collect(),
-    }
+    )
 }
 
 /// Lines up to the end of a loop, with it.

@@ -61,9 +61,6 @@ fn write(draft: &mut Draft<'_>) {
     let Some((work, servers)) = databases.into_iter().next() else {
         return draft.assume_about("mysql-proxy-left-out", NAME);
     };
-    if !fixed.is_empty() {
-        routed::check_alike(draft, NAME, &["routing"], &["destinations"]);
-    }
     let ports = sections()
         .take(MAX_PEERS)
         .filter_map(|route| route.text("bind_port")?.parse().ok());

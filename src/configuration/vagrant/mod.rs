@@ -1,5 +1,6 @@
 //! Gives the machines of a Vagrantfile their addresses, and the files that their provisioners name.
 
+mod links;
 mod project;
 mod provision;
 mod ruby;
@@ -186,6 +187,13 @@ impl Vagrant {
                 vagrantfile: &source.path,
                 name,
                 address: guest.addresses.first(),
+                folders: project
+                    .shared
+                    .folders
+                    .clone()
+                    .into_iter()
+                    .chain(guest.folders.clone())
+                    .collect(),
                 bytes: &mut bytes,
                 done: Provisioned::default(),
             };
@@ -222,8 +230,12 @@ pub(super) fn assign(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Option<(Decl
     let mut written = take_written(intake, &machines);
     written.extend(take_edited(intake, &mut machines));
     written.extend(of_packages(intake, &machines, &written));
+    links::hide_arguments(&mut written, &machines);
+    let has_links = links::assign(intake, &machines);
     if !vagrant.is_present
-        || written.is_empty() && !intake.files.iter().any(|file| is_open(intake, file))
+        || !has_links
+            && written.is_empty()
+            && !intake.files.iter().any(|file| is_open(intake, file))
     {
         return None;
     }
@@ -245,6 +257,11 @@ pub(super) fn assign(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Option<(Decl
                 .or_default()
                 .insert(host.clone());
         }
+    }
+    for (path, host) in sole_copiers(&machines) {
+        receivers
+            .entry(path.clone())
+            .or_insert_with(|| [host.clone()].into());
     }
     for format in BTreeSet::from_iter(intake.files.iter().map(|file| file.format.name)) {
         declared
@@ -268,6 +285,22 @@ pub(super) fn assign(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Option<(Decl
         declared,
         File::derived(&plain::HOSTS, &source.whole(), entries),
     ))
+}
+
+/// The paths that just one of several machines copies with their folder, each with that machine.
+fn sole_copiers(
+    machines: &BTreeMap<String, Provisioned>,
+) -> impl Iterator<Item = (&String, &String)> {
+    let mut all = BTreeMap::<_, Option<_>>::new();
+    for (host, done) in machines.iter().filter(|_| machines.len() > 1) {
+        for path in &done.copied {
+            all.entry(path)
+                .and_modify(|only| *only = None)
+                .or_insert(Some(host));
+        }
+    }
+    all.into_iter()
+        .filter_map(|(path, only)| Some((path, only?)))
 }
 
 /// The daemons' files that scripts write on each machine. Removes those read without a machine.

@@ -19,6 +19,8 @@ pub struct Guest {
     pub hostname: Option<String>,
     pub addresses: Vec<String>,
     pub provisioners: Vec<Provisioner>,
+    /// By its path on the machine, each synced folder of the project.
+    pub folders: BTreeMap<String, String>,
 }
 
 /// The options of a shell or file provisioner; null where they could not be evaluated.
@@ -101,6 +103,23 @@ fn block_call(code: &str) -> Option<(&str, &str)> {
     Some((with_do.or(parameters.and(call.strip_suffix('{')))?, names))
 }
 
+/// A line, and the following ones up to the end of a quoted text that it leaves open.
+fn with_whole_text<'a>(line: &str, lines: &mut impl Iterator<Item = (&'a str, usize)>) -> String {
+    let mut text = line.to_owned();
+    if let Some((at, quote @ ('"' | '\''), _)) = unquoted(&format!("{line} ")).last()
+        && line[..at].trim_end().ends_with([':', '>', '='])
+        && unquoted(line).all(|(_, c, _)| c != '#')
+    {
+        for (more, _) in lines {
+            text.extend(["\n", more]);
+            if unquoted(&format!("{quote}{more} ")).count() > 1 {
+                break;
+            }
+        }
+    }
+    text
+}
+
 /// The statements up to the end of a block.
 fn statements<'a>(
     lines: &mut impl Iterator<Item = (&'a str, usize)>,
@@ -115,6 +134,7 @@ fn statements<'a>(
             lines.find(|(line, _)| line.starts_with("=end"))?;
             continue;
         }
+        let line = &with_whole_text(line, lines);
         let comment = unquoted(line).find(|(_, c, _)| *c == '#');
         let line = line[..comment.map_or(line.len(), |(at, ..)| at)].trim();
         next.code += line.trim_end_matches('\\');
@@ -167,6 +187,22 @@ fn listed(text: &str) -> Vec<&str> {
         .strip_prefix('(')
         .and_then(|rest| rest.strip_suffix(')'));
     entries(inside.unwrap_or(rest))
+}
+
+/// The address among the arguments of `network`: its option `ip`, also in a hash, or the second argument.
+fn address(given: &[&str], scope: &mut Scope) -> Option<String> {
+    let named = given
+        .iter()
+        .copied()
+        .filter_map(pair)
+        .find(|(key, _)| *key == "ip");
+    let expression = named.map(|(_, value)| value).or(given.get(1).copied())?;
+    let value = scope.value(expression.trim_start_matches('*'))?;
+    value
+        .get("ip")
+        .unwrap_or(&value)
+        .as_str()
+        .map(str::to_owned)
 }
 
 fn is_host_name(name: &str) -> bool {
@@ -374,14 +410,18 @@ impl Project {
         let variable = keyword(code);
         let rest = code[variable.len()..].trim_start();
         if let Some(given) = arguments(code, ".vm.network") {
-            let address = given
-                .into_iter()
-                .filter_map(pair)
-                .find(|(key, _)| *key == "ip");
-            let address = address.and_then(|(_, value)| scope.text(value));
+            let address = address(&given, scope);
             guest
                 .addresses
                 .extend(address.filter(|one| is_certain && one.parse::<IpAddr>().is_ok()));
+        } else if let Some([from, to, ..]) = arguments(code, ".vm.synced_folder").as_deref() {
+            let to = scope
+                .text(to)
+                .filter(|_| !code.contains("disabled: true") && guest.folders.len() < MAX_VALUES);
+            guest.folders.extend(
+                to.map(|to| to.trim_end_matches('/').to_owned())
+                    .zip(scope.text(from)),
+            );
         } else if is_among(property, "hostname host_name") {
             guest.hostname = scope
                 .text(expression)

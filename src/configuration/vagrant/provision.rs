@@ -5,6 +5,7 @@ use super::ruby::{UNKNOWN, printed};
 use crate::configuration::edits::{Edited, Editor};
 use crate::configuration::intake::{Tree, folder, joined};
 use crate::configuration::source::{Generated, Place, Source};
+use crate::configuration::sourced;
 use crate::configuration::syntax::sed::{Call, Edit};
 use crate::configuration::syntax::shape::{Shape, is_among};
 use crate::configuration::syntax::{data, redirects, shell};
@@ -16,6 +17,7 @@ use std::sync::Arc;
 pub const MAX_BYTES: usize = 16 << 20;
 /// Scripts that run scripts.
 const MAX_DEPTH: usize = 4;
+const MAX_PATH: usize = 512;
 const HARMLESS: &str = "[ [[ test grep echo exit return sleep mkdir rm chmod chown apt apt-get yum dnf wget curl service systemctl";
 /// What each command of `sed` counts as, because its pattern is compiled.
 const EDIT_BYTES: usize = 4 << 10;
@@ -32,7 +34,13 @@ const OWN_ADDRESS: [&str; 5] = ["ifconfig", "ip a", "ip -4", "ip -o", "hostname 
 pub struct Provisioned {
     /// The paths of the files that they name.
     pub named: BTreeSet<String>,
+    /// The paths of the files in folders that they copy.
+    pub copied: BTreeSet<String>,
     pub scripts: Vec<Arc<Source>>,
+    /// For each script, the commands that are meant for this machine, with their values filled in.
+    pub commands: Vec<Arc<Source>>,
+    /// The words that scripts are given.
+    pub arguments: BTreeSet<String>,
     /// The paths of scripts with a branch that may be meant for other machines.
     pub undecided: BTreeSet<String>,
     /// The files that they change.
@@ -46,6 +54,8 @@ pub struct Machine<'a> {
     pub vagrantfile: &'a str,
     pub name: &'a str,
     pub address: Option<&'a String>,
+    /// By its path on the machine, each synced folder of the project.
+    pub folders: BTreeMap<String, String>,
     pub bytes: &'a mut usize,
     pub done: Provisioned,
 }
@@ -81,6 +91,11 @@ impl Machine<'_> {
     pub fn provision(&mut self, provisioner: &Provisioner) {
         let option = |key: &str| provisioner.options.get(key).unwrap_or(&Value::Null);
         let preamble = preamble(option("args"), option("env"));
+        self.done.arguments.extend(
+            preamble
+                .split([' ', '\n', '=', '\'', '"'])
+                .map(str::to_owned),
+        );
         if let Some(text) = option("inline").as_str() {
             self.run(self.vagrantfile, text, provisioner.line, &preamble, 0);
         } else if let Some(script) = option("path").as_str().and_then(|path| self.file(path)) {
@@ -110,7 +125,14 @@ impl Machine<'_> {
 
     /// The path in the project that a word may stand for.
     fn path(&self, word: &str) -> Option<String> {
-        let relative = word.strip_prefix("/vagrant/").unwrap_or(word);
+        (word.len() <= MAX_PATH).then_some(())?;
+        let synced = word
+            .rmatch_indices('/')
+            .find_map(|(at, _)| Some(format!("{}{}", self.folders.get(&word[..at])?, &word[at..])));
+        let relative = synced
+            .as_deref()
+            .or(word.strip_prefix("/vagrant/"))
+            .unwrap_or(word);
         Some(joined(folder(self.vagrantfile), relative))
             .filter(|path| !relative.starts_with('/') && path != self.vagrantfile)
     }
@@ -148,8 +170,14 @@ impl Machine<'_> {
         }
         let mut script = Generated::new(path, false);
         script.push(&format!("{preamble}\nHOSTNAME={}", self.name), first);
-        for (line, number) in text.lines().zip(first..) {
-            script.push(&self.identified(line), number);
+        let whole = sourced::with_variables(self.tree, Source::new("", path, text.to_owned()));
+        *self.bytes += whole.text.len().saturating_sub(text.len());
+        for (line, number) in whole.text.lines().zip(1..) {
+            let start = whole.at(number, 0);
+            script.push(
+                &self.identified(line),
+                first + Place::new(&whole, start..start).line() - 1,
+            );
         }
         let script = script.into_source(self.name, path);
         let commands = shell::intended(redirects::with_documents(&script));
@@ -159,16 +187,42 @@ impl Machine<'_> {
             .map(|word| word.text.len() + size_of_val(word))
             .sum::<usize>();
         self.done.scripts.push(Arc::clone(&script));
+        let mut intended = Generated::new(path, false);
         for (command, is_intended) in commands {
             let start = command.first().map_or(0, |word| word.span.start);
             let words = Vec::from_iter(command.into_iter().map(|word| word.text));
             if is_intended {
                 self.follow(&words, depth);
-                self.note_settings(&words, &Place::new(&script, start..start));
+                let place = Place::new(&script, start..start);
+                self.note_settings(&words, &place);
+                self.note_copies(&words);
+                intended.push(&words.join(" "), place.line());
             } else if !is_harmless(&words) {
                 self.done.undecided.insert(path.to_owned());
             }
         }
+        self.done
+            .commands
+            .push(intended.into_source(self.name, path));
+    }
+
+    /// Notes the files that a command copies with their folder or with a wildcard.
+    fn note_copies(&mut self, words: &[String]) -> Option<()> {
+        let [program, .., from, _] = words else {
+            return None;
+        };
+        let path = self
+            .path(from)
+            .filter(|_| is_among(program, "cp rsync") && *self.bytes <= MAX_BYTES)?;
+        let inside = format!("{path}/");
+        let (start, end) = path.split_once('*').unwrap_or((inside.as_str(), ""));
+        for path in self.tree.starting_with(start) {
+            *self.bytes += path.len();
+            self.done
+                .copied
+                .extend(path.ends_with(end).then(|| path.clone()));
+        }
+        Some(())
     }
 
     /// Notes the whole settings that a `sed -i` writes, which are all that is known of a package's file.

@@ -1,5 +1,6 @@
 //! The Ruby expressions that name and number machines. Any other has no value.
 
+use crate::configuration::secret::is_secret_key;
 use regex::RegexBuilder;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -78,6 +79,14 @@ pub fn unescaped(text: &str) -> String {
     Vec::from_iter(parts).join("\\")
 }
 
+/// Whether an expression is a variable or an entry with the name of a password.
+fn is_secret_name(expression: &str) -> bool {
+    let name = expression.trim().trim_end_matches([']', '"', '\'']);
+    name.starts_with(|c: char| c.is_alphabetic() || c == '$')
+        && !name.contains(' ')
+        && name.rsplit('[').next().is_some_and(is_secret_key)
+}
+
 fn range(first: i64, last: i64) -> Option<Value> {
     (last.checked_sub(first)? < MAX_VALUES as i64).then(|| Value::from_iter(first..=last))
 }
@@ -97,7 +106,6 @@ fn formatted(pattern: &str, values: &[Value]) -> Option<Value> {
 fn operation(left: &Value, operator: &str, right: &Value) -> Option<Value> {
     Some(match (left, operator, right) {
         (Value::String(a), "==" | "!=", _) if a.contains(UNKNOWN) => return None,
-        (Value::Bool(a), "&&", Value::Bool(b)) => (*a && *b).into(),
         (_, "==", _) => (left == right).into(),
         (_, "!=", _) => (left != right).into(),
         (Value::String(a), "+", Value::String(b)) => format!("{a}{b}").into(),
@@ -142,6 +150,14 @@ impl Scope {
         let value = self.evaluate(text.trim());
         self.depth -= 1;
         let value = value.filter(|value| !value.is_null())?;
+        // A script may put its argument anywhere, also in place of a host.
+        if value
+            .as_str()
+            .is_some_and(|word| !word.contains(char::is_whitespace))
+            && is_secret_name(text)
+        {
+            return Some(UNKNOWN.into());
+        }
         let json = value.to_string();
         self.spend(json.len())?;
         (value.is_string() || json.matches(['[', '{']).count() <= MAX_VALUES).then_some(value)
@@ -188,13 +204,22 @@ impl Scope {
             let chosen = if self.holds(test)? { yes } else { no };
             return self.value(chosen);
         }
-        if let Some((first, default)) = split(text, "||") {
+        if let Some((first, default)) = split(text, " or ").or(split(text, "||")) {
             let chosen = if self.holds(first)? { first } else { default };
             return self.value(chosen);
         }
+        if let Some((first, second)) = split(text, " and ").or(split(text, "&&")) {
+            return Some((self.holds(first)? && self.holds(second)?).into());
+        }
+        if let Some(test) = text.strip_prefix('!').or(text.strip_prefix("not ")) {
+            return Some((!self.holds(test)?).into());
+        }
         if let Some((subject, pattern)) = split(text, "=~") {
             self.spend(MAX_PATTERN / 8)?;
-            let pattern = pattern.strip_prefix('/')?.strip_suffix('/')?;
+            let pattern = pattern
+                .trim_start_matches("%r")
+                .strip_prefix(['/', '{'])?
+                .strip_suffix(['/', '}'])?;
             let regex = RegexBuilder::new(pattern)
                 .size_limit(MAX_PATTERN)
                 .build()
@@ -202,7 +227,7 @@ impl Scope {
             return Some(regex.is_match(&self.text(subject)?).into());
         }
         for operator in [
-            "&&", "==", "!=", "<=", ">=", "<", ">", "...", "..", "+", "-", "%", "*",
+            "==", "!=", "<=", ">=", "<", ">", "...", "..", "+", "-", "%", "*",
         ] {
             if let Some((left, right)) = split(text, operator).filter(|(left, _)| !left.is_empty())
             {
@@ -287,6 +312,20 @@ impl Scope {
             ("include?", Value::Array(all)) => Some(all.contains(&self.value(argument)?).into()),
             ("start_with?", Value::String(text)) => {
                 Some(text.starts_with(&self.text(argument)?).into())
+            }
+            ("end_with?", Value::String(text)) => {
+                Some(text.ends_with(&self.text(argument)?).into())
+            }
+            ("key?" | "has_key?" | "include?", Value::Object(all)) => {
+                Some(all.contains_key(&self.text(argument)?).into())
+            }
+            ("split", Value::String(text)) => Some(text.split(&self.text(argument)?).collect()),
+            ("reverse" | "reverse_each", Value::Array(all)) => {
+                Some(all.into_iter().rev().collect())
+            }
+            ("downto", owner) => {
+                let rising = range(self.value(argument)?.as_i64()?, owner.as_i64()?)?;
+                self.call(rising, "reverse")
             }
             ("fetch", Value::Object(all)) => {
                 let given = self.value(argument)?;

@@ -365,3 +365,24 @@ fn the_host_of_a_lone_container_is_no_second_member() {
     assert_eq!(case.running("mariadb"), ["db"]);
     assert!(case.guesses().contains(&"mysql-members"));
 }
+
+#[test]
+fn orchestrator_does_not_manage_an_unrelated_server() {
+    let case = Case::of(
+        "orchestrator-unrelated",
+        &[
+            ("db1/etc/my.cnf", "[mysqld]\nserver_id=1\nlog_bin=bin\n"),
+            (
+                "db2/etc/my.cnf",
+                "[mysqld]\nserver_id=2\nlog_bin=bin\nread_only=1\n",
+            ),
+            ("wiki/etc/my.cnf", "[mysqld]\ndatadir=/srv/wiki\n"),
+            (
+                "orc/etc/orchestrator.conf.json",
+                r#"{"MySQLTopologyUser": "orc", "RecoverMasterClusterFilters": ["*"]}"#,
+            ),
+        ],
+    );
+    assert_eq!(case.running("mysql"), ["db1", "db2"]);
+    assert!(case.guesses().contains(&"mysql-unrelated"));
+}

@@ -82,3 +82,50 @@ fn instances_of_a_cluster_share_their_machines() {
     assert_eq!(scenario["process"]["redis_server2"]["restart"], "always");
     assert_certain(&case);
 }
+
+#[test]
+fn a_script_that_counts_its_ports_starts_an_instance_on_each() {
+    for (name, head) in [
+        (
+            "counted",
+            "N=3\nfor (( i = 0; i < N; i++ )); do\nP=$(( 7000 + i ))",
+        ),
+        (
+            "array",
+            "ALL=(\n7000\n7001\n7002\n)\nfor P in ${ALL[@]}; do",
+        ),
+        ("seq", "ALL=$(seq 7000 7002)\nfor P in $ALL; do"),
+    ] {
+        let script =
+            format!("{head}\ncat > $P/redis.conf <<E\nport $P\ncluster-enabled yes\nE\ndone\n");
+        let case = Case::of(
+            &format!("redis-{name}-ports"),
+            &[
+                ("start.sh", script.as_str()),
+                ("ports.sh", "ALL='7000 7001 7002'\n"),
+            ],
+        );
+        assert_eq!(
+            case.scenario()["protocol"]["redis"]["masters"]
+                .as_array()
+                .map(Vec::len),
+            Some(3),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn names_give_the_roles_and_saved_info_is_no_server() {
+    let case = Case::of(
+        "redis-named-roles",
+        &[
+            ("master/redis.conf", "port 6379\n"),
+            ("slave/redis.conf", "port 6379\n"),
+            ("redis-info", "# Server\nredis_version:7.2.0\nmaxmemory:0\n"),
+        ],
+    );
+    assert_eq!(case.machines(), ["master", "slave"]);
+    assert_eq!(case.json["cluster"][1]["systems"][0]["role"], "replica");
+    assert!(case.guesses().contains(&"redis-roles"));
+}

@@ -166,3 +166,86 @@ fn a_machine_that_does_not_start_by_default_is_a_guess() {
         assert_eq!(case.guesses().contains(&"vagrant-autostart"), last == 1);
     }
 }
+
+/// The machines `db1` and `db2`, which `body` configures as `m` with the number `i`.
+fn pair(name: &str, body: &str, files: &[(&str, &str)]) -> Case {
+    let text = format!(
+        "DB_PASSWORD = 'opensesame'\nVagrant.configure('2') do |c|\n2.downto(1) do |i|\nc.vm.define \"db#{{i}}\" do |m|\nnet = {{ ip: \"192.0.2.#{{i}}\" }}\nm.vm.network 'private_network', **net\n{body}\nend\nend\nend\n"
+    );
+    Case::of(
+        &format!("vagrant-{name}"),
+        &[&[("Vagrantfile", text.as_str())], files].concat(),
+    )
+}
+
+fn role<'a>(case: &'a Case, machine: &str) -> &'a serde_json::Value {
+    let at = case.machines().iter().position(|name| *name == machine);
+    &case.json["cluster"][at.expect("a machine")]["systems"][0]["role"]
+}
+
+#[test]
+fn the_machine_that_runs_a_replication_command_is_the_replica() {
+    for (name, setup, command) in [
+        (
+            "sql",
+            "",
+            "mysql <<E\nCHANGE MASTER TO\nMASTER_HOST='$2',\nMASTER_USER='copy';\nE",
+        ),
+        (
+            "cli",
+            "echo 'port 6379' > /etc/redis.conf",
+            "redis-cli replicaof $2 6379",
+        ),
+    ] {
+        let script = format!("{setup}\nif [ $1 = 1 ]; then\n{command}\nfi\n");
+        let case = pair(
+            name,
+            "m.vm.provision 'shell', path: 'a.sh', args: [i, '192.0.2.2']",
+            &[("a.sh", &script)],
+        );
+        assert_eq!(case.machines().len(), 2, "{name}");
+        assert_eq!(role(&case, "db1"), "replica", "{name}");
+    }
+}
+
+#[test]
+fn files_are_followed_through_synced_and_copied_folders() {
+    let body = "m.vm.synced_folder 'sets', '/mnt/sets'\nm.vm.provision 'shell', args: [i], inline: '\nif true; then\ncp -r /mnt/sets/x$1/* /etc/redis\nfi\n'";
+    let case = pair(
+        "folders",
+        body,
+        &[
+            (
+                "sets/x1/redis.conf",
+                "port 6379\nreplicaof 192.0.2.2 6379\n",
+            ),
+            ("sets/x2/redis.conf", "port 6379\n"),
+        ],
+    );
+    assert_eq!(case.running("redis_server"), ["db1", "db2"]);
+    assert_eq!(role(&case, "db2"), "master");
+}
+
+#[test]
+fn a_password_in_place_of_a_host_is_not_printed() {
+    for (name, argument, script) in [
+        (
+            "literal",
+            "'opensesame'",
+            "echo \"replicaof $1 6379\" > /etc/redis.conf",
+        ),
+        (
+            "named",
+            "DB_PASSWORD",
+            "printf \"[mysqld]\\nwsrep_on=ON\\nwsrep_cluster_address=gcomm://db1,db2,$1\" > /etc/my.cnf",
+        ),
+    ] {
+        let case = pair(
+            name,
+            &format!("m.vm.provision 'shell', path: 'a.sh', args: [{argument}]"),
+            &[("a.sh", script)],
+        );
+        assert!(case.machines().contains(&"db1"));
+        assert!(!case.json.to_string().contains("opensesame"), "{name}");
+    }
+}

@@ -72,6 +72,7 @@ fn links(draft: &Draft<'_>, servers: &[usize]) -> Vec<Link> {
         let replica = item
             .all("on")
             .chain(item.get("saved_on"))
+            .chain(item.get("run_on"))
             .find_map(|on| find(&on.value))
             .or_else(|| by_port(item.text("on").unwrap_or("localhost"), "on_port"));
         Link {
@@ -166,6 +167,9 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
         }];
     }
     if !taken.is_empty() && !servers.is_empty() {
+        if draft.assumes("mysql-unrelated") {
+            return Vec::new();
+        }
         if follow_cluster(draft, &servers, &taken) {
             add_followers(draft, &servers);
             return Vec::new();
@@ -176,9 +180,7 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
         .into_iter()
         .map(|machines| {
             let mut topology = Topology::of(draft, machines);
-            if !is_managed {
-                topology.remove_unrelated(draft, &links);
-            }
+            topology.remove_unrelated(draft, &links, is_managed);
             topology
         })
         .collect()
@@ -224,7 +226,12 @@ fn add_listed(draft: &mut Draft<'_>, servers: &mut BTreeSet<usize>) {
         listed.extend(
             commands
                 .iter()
-                .flat_map(|item| [Some(item.value.as_str()), item.text("on")])
+                .flat_map(|item| {
+                    [
+                        Some(item.value.as_str()),
+                        item.text("on").or(item.text("run_on")),
+                    ]
+                })
                 .flatten(),
         );
         listed.extend(names::in_host_lists(site, |who| {
@@ -366,12 +373,17 @@ impl Topology {
     }
 
     /// Where names or commands identify the replicas, leaves out the servers with no sign of being one.
-    fn remove_unrelated(&mut self, draft: &mut Draft<'_>, links: &[Link]) {
+    fn remove_unrelated(&mut self, draft: &mut Draft<'_>, links: &[Link], is_managed: bool) {
         let name = |one: usize| draft.machines.get(one).name.as_str();
         let are_identified = self
             .machines
             .iter()
             .any(|one| names::is_replica(name(*one)))
+            || is_managed
+                && self
+                    .machines
+                    .iter()
+                    .any(|one| has(draft, *one, is_read_only))
             || !links.is_empty() && links.iter().all(|link| link.replica.is_some());
         let mut listed = routed::servers(draft.site);
         listed.extend(
@@ -383,6 +395,8 @@ impl Topology {
             !is_read_only(host)
                 && option(host, "relay_log").is_none()
                 && host.of("keepalived").next().is_none()
+                // A manager may promote any server that can be a source.
+                && !(is_managed && option(host, "log_bin").or(option(host, "gtid_mode")).is_some())
         };
         let is_unrelated = |one: &mut usize| {
             are_identified
@@ -394,10 +408,20 @@ impl Topology {
                     .iter()
                     .any(|who| draft.machines.is_known_as(*one, who))
         };
-        let unrelated = self.machines.extract_if(self.primaries.., is_unrelated);
+        // Under a manager, a guessed primary is unrelated too if another can be a source.
+        let is_open = is_managed
+            && self.is_guessed
+            && self.machines[..self.primaries]
+                .iter()
+                .any(|one| !has(draft, *one, is_plain));
+        let first = if is_open { 0 } else { self.primaries };
+        let unrelated = self.machines.extract_if(first.., is_unrelated);
         let unrelated = Vec::from_iter(unrelated.map(name)).join(", ");
         if !unrelated.is_empty() {
             draft.assume_about("mysql-unrelated", unrelated);
+            if is_open {
+                *self = Topology::of(draft, std::mem::take(&mut self.machines));
+            }
         }
     }
 

@@ -155,8 +155,10 @@ fn daemons(container: &Container) -> Vec<File> {
                     .is_some())
         || mounts("sentinel") && (servers == 0 || !mounts("redis"));
     // Older Bitnami clusters are created by a container that exits.
-    let is_job =
-        variable(container, "CLUSTER_CREATOR").is_some() && container.name.contains("init");
+    let is_job = variable(container, "CLUSTER_CREATOR")
+        .or(variable(container, "NODES"))
+        .is_some()
+        && container.name.contains("init");
     let is_server = match is_sentinel {
         true => starts_sentinel && servers > modes || !starts_sentinel && mounts("redis"),
         false => !is_job && (is_image || servers > 0 || mounts("redis")),

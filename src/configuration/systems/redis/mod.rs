@@ -64,7 +64,10 @@ fn write(draft: &mut Draft<'_>) {
     {
         others.retain(|one| one.is_container);
     }
-    if clustered.is_empty()
+    // A single file beside containers without settings is that of their image.
+    let is_of_image = matches!(&clustered[..], [one] if !one.is_container)
+        && others.iter().all(|one| one.files.is_empty());
+    if (clustered.is_empty() || is_of_image)
         && sentinels.is_empty()
         && others.len() > 2
         && others
@@ -72,6 +75,11 @@ fn write(draft: &mut Draft<'_>) {
             .all(|one| one.is_container && one.replica_of().is_none())
         && cluster::creations(draft.site).next().is_some()
     {
+        if let Some(image) = clustered.pop() {
+            others
+                .iter_mut()
+                .for_each(|one| one.files.clone_from(&image.files));
+        }
         clustered.append(&mut others);
         draft.assume_that("redis-cluster-implied");
     }

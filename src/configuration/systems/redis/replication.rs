@@ -8,6 +8,7 @@ use crate::configuration::machines::{is_address, is_self};
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::{BTreeMap, BTreeSet};
 
+const MASTER_NAMES: [&str; 2] = ["master", "primary"];
 pub const REPLICA_NAMES: [&str; 3] = ["slave", "replica", "secondary"];
 
 /// What belongs to one master, as indexes of instances.
@@ -152,7 +153,7 @@ impl<'a> Replication<'a> {
         let rank = |index: &usize| {
             let one = &self.servers[*index];
             let is_taken = self.matched.values().any(|taken| taken == index);
-            let is_master = one.is_called(draft, &["master", "primary"]);
+            let is_master = one.is_called(draft, &MASTER_NAMES);
             (
                 one.is_called(draft, &REPLICA_NAMES),
                 is_taken && is_host(who),
@@ -204,9 +205,10 @@ impl<'a> Replication<'a> {
                 .filter(|item| item.is("replicaof"))
                 .take(MAX_INSTANCES)
             {
-                let replica = item
-                    .text("on")
-                    .and_then(|on| instances::find(draft, &self.servers, on, index));
+                let (who, port) = endpoint(item.text("on").unwrap_or_default());
+                let who = item.text("run_on").filter(|_| is_self(who)).unwrap_or(who);
+                let replica =
+                    instances::find(draft, &self.servers, &format!("{who} {port}"), index);
                 if let Some(replica) = replica {
                     let master = self.master(draft, item.used("protocol.sentinel.on"), index);
                     self.follow(replica, master);
@@ -257,13 +259,18 @@ impl<'a> Replication<'a> {
         }
     }
 
-    /// Servers without `replicaof` beside a single monitored master were probably attached at run time.
+    /// Servers without `replicaof` beside a single master were probably attached at run time. That is
+    /// the monitored server, or without Sentinel the one with such a name.
     pub fn adopt_strays(&mut self, draft: &Draft<'_>) {
-        let mut monitored = self
+        let is_monitored = !self.sentinels.is_empty();
+        let mut masters = self
             .groups
             .iter()
-            .filter(|(_, group)| !group.sentinels.is_empty());
-        let (Some((&master, group)), None) = (monitored.next(), monitored.next()) else {
+            .filter(|(index, group)| match is_monitored {
+                true => !group.sentinels.is_empty(),
+                false => self.servers[**index].is_called(draft, &MASTER_NAMES),
+            });
+        let (Some((&master, group)), None) = (masters.next(), masters.next()) else {
             return;
         };
         let is_stray = |(index, own): &(&usize, &Group<'_>)| {
@@ -272,8 +279,9 @@ impl<'a> Replication<'a> {
                 .sentinels
                 .iter()
                 .any(|other| other.machine == one.machine);
-            let is_likely =
-                group.replicas.is_empty() || has_sentinel || one.is_called(draft, &REPLICA_NAMES);
+            let is_likely = is_monitored && group.replicas.is_empty()
+                || has_sentinel
+                || one.is_called(draft, &REPLICA_NAMES);
             **index != master && own.replicas.is_empty() && !own.is_shard && is_likely
         };
         let strays: Vec<usize> = self
