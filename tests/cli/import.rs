@@ -27,6 +27,7 @@ mod mysql_setups;
 mod omissions;
 mod options;
 mod postgresql;
+mod postgresql_setups;
 mod recognition;
 mod redis;
 use crate::support::program;

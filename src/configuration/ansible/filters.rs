@@ -127,6 +127,10 @@ pub fn environment() -> Environment<'static> {
     jinja.add_filter("dirname", |path: &str| folder(path).to_owned());
     jinja.add_filter("product", product);
     jinja.add_filter("dict2items", dict2items);
+    jinja.add_filter("combine", combine);
+    jinja.add_filter("with_entry", |table: Value, key: String, value: Value| {
+        combine(table, Value::from_pairs([(key, value)]))
+    });
     jinja.add_filter("extract", extract);
     jinja.add_filter("replace", replace);
     jinja.add_filter("regex_replace", regex_replace);
@@ -240,6 +244,15 @@ fn product(first: Vec<Value>, second: Vec<Value>) -> Result<Value, Error> {
         .iter()
         .flat_map(|a| second.iter().map(|b| vec![a.clone(), b.clone()]));
     Ok(pairs.collect())
+}
+
+/// The entries of two mappings; those of the second win.
+fn combine(first: Value, second: Value) -> Result<Value, Error> {
+    let mut all = serde_json::Map::new();
+    for table in [first, second] {
+        all.append(&mut serde_json::from_str(&json(&table)?).map_err(|_| unsupported())?);
+    }
+    Ok(Value::from(Serde(&all)))
 }
 
 fn dict2items(table: Value) -> Result<Value, Error> {

@@ -55,7 +55,7 @@ impl Host {
 }
 
 impl Inventory {
-    /// Reads a file if it is an inventory.
+    /// Reads a file if it is an inventory, or a part of one without hosts.
     pub fn read(source: &Arc<Source>, shape: Shape) -> Option<Inventory> {
         let mut last = source.path.rsplit('/').take(3);
         let is_likely = last.any(|part| part.contains("inventor"))
@@ -71,7 +71,9 @@ impl Inventory {
                 return None;
             }
             Shape::Lines => inventory.ini(&source.text)?,
-            Shape::Yaml | Shape::Template if source.text.contains("hosts:") => {
+            Shape::Yaml | Shape::Template
+                if source.text.contains("hosts:") || source.text.contains("vars:") =>
+            {
                 let document = data::parse(source)?;
                 for (name, group) in data::entries(&document) {
                     inventory.yaml(name, group)?;
@@ -80,7 +82,40 @@ impl Inventory {
             _ => return None,
         }
         inventory.flatten();
-        (!inventory.hosts.is_empty()).then_some(inventory)
+        Some(inventory)
+    }
+
+    /// Whether the two fill different groups, which alternatives such as staging and production do not.
+    pub(super) fn is_completed_by(&self, other: &Inventory) -> bool {
+        let fills = |one: &Inventory, name: &str| {
+            !is_among(name, "all ungrouped")
+                && one
+                    .groups
+                    .get(name)
+                    .is_some_and(|group| !group.hosts.is_empty())
+        };
+        let is_linked = other.hosts.iter().any(|one| self.host(&one.name).is_some());
+        (is_linked || self.hosts.is_empty() || other.hosts.is_empty())
+            && !other
+                .groups
+                .keys()
+                .any(|name| fills(self, name) && fills(other, name))
+    }
+
+    pub(super) fn absorb(&mut self, other: Inventory) {
+        self.is_truncated |= other.is_truncated;
+        for host in &other.hosts {
+            self.add("all", &host.name, &Value::Object(host.variables.clone()));
+        }
+        for (name, group) in other.groups {
+            for host in group.hosts {
+                self.add(&name, &other.hosts[host].name, &Value::Null);
+            }
+            self.group(&name).variables.extend(group.variables);
+            self.group(&name).children.extend(group.children);
+        }
+        self.groups.values_mut().for_each(|group| group.depth = 0);
+        self.flatten();
     }
 
     /// The first inventory that a document shows in a code block.

@@ -1,4 +1,4 @@
-//! `lineinfile` and `replace` on a file that a playbook has deployed.
+//! Modules that edit the lines of a file.
 
 use super::data;
 use super::filters::compiled;
@@ -8,6 +8,27 @@ use serde_json::Value;
 
 /// The limit on the bytes that one edit adds.
 const MAX_ADDED: usize = 64 << 10;
+
+/// The template of the lines that a task puts into a file.
+pub(super) fn added(arguments: &Value) -> Option<String> {
+    let given = |key: &str| arguments.get(key).map(data::text);
+    let option = || {
+        let header = arguments["section"]
+            .as_str()
+            .filter(|name| !name.is_empty());
+        let header = header.map_or(String::new(), |name| format!("[{name}]\n"));
+        Some(format!(
+            "{header}{} = {}",
+            given("option")?,
+            given("value")?
+        ))
+    };
+    let text = ["line", "block", "content", "replace"]
+        .into_iter()
+        .find_map(given);
+    text.or_else(option)
+        .filter(|_| arguments["state"] != "absent")
+}
 
 /// None unless the task certainly runs, and replaces a match within a line by a known text.
 pub fn edited(file: &Generated, arguments: &Value, scope: &Scope) -> Option<Generated> {

@@ -1,9 +1,12 @@
 //! An Ansible project: its inventory names the hosts, and its playbooks say which files each one has.
 
 mod assumed;
+mod containers;
+mod dialect;
 mod filters;
 mod inventory;
 mod lines;
+mod loops;
 mod plays;
 mod runs;
 mod scope;
@@ -71,8 +74,9 @@ pub(super) fn deploy(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Deployment {
     intake.files.retain(|file| {
         inventories
             .iter()
-            .all(|(source, _)| source.path != file.path())
+            .all(|(source, one)| source.path != file.path() || one.hosts.is_empty())
     });
+    let mut inventories = join_parts(inventories);
     if inventories.is_empty() && !playbooks.is_empty() {
         inventories.extend(implied_inventory(intake, vagrant));
     }
@@ -128,6 +132,25 @@ pub(super) fn deploy(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Deployment {
         intake.assume_about("inventory-limit", label(&source.path));
     }
     deployment
+}
+
+/// Joins the files of a folder that complete each other, and leaves out inventories without hosts.
+fn join_parts(mut all: Vec<(Arc<Source>, Inventory)>) -> Vec<(Arc<Source>, Inventory)> {
+    all.dedup_by(|(source, part), (first, whole)| {
+        let base = folder(&source.path);
+        let is_part = base == folder(&first.path)
+            && base
+                .rsplit('/')
+                .take(2)
+                .any(|name| name.contains("inventor"))
+            && whole.is_completed_by(part);
+        if is_part {
+            whole.absorb(std::mem::take(part));
+        }
+        is_part
+    });
+    all.retain(|(_, one)| !one.hosts.is_empty());
+    all
 }
 
 /// The inventory of a project that keeps none: the one that Vagrant generates, or the README's example.
@@ -278,9 +301,20 @@ fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) {
     let (mut partial, mut seen) = (BTreeSet::new(), BTreeSet::new());
     let is_of_daemon = |file: &File| !is_among(file.format.name, scripts::OF_HOST);
     let mut undecided = BTreeSet::new();
+    let mut receivers: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
+    for ((host, _), deployed) in &plays.files {
+        receivers
+            .entry(deployed.origin.clone())
+            .or_default()
+            .insert(*host);
+    }
     for ((host, target), deployed) in plays.files {
+        let is_process = deployed.content.is_paraphrase || receivers[&deployed.origin].len() > 1;
         let source = deployed.content.into_source(&hosts[host], &deployed.origin);
         let mut files = Vec::from_iter(File::read(&source));
+        if is_process && source.shape() == Shape::Compose {
+            files = files.first().and_then(containers::daemons).unwrap_or(files);
+        }
         if matches!(source.shape(), Shape::Script | Shape::Code) {
             // Commands about the whole cluster count once, on however many hosts they run.
             if !seen.insert(source.text.clone()) {

@@ -2,9 +2,9 @@
 
 use super::data::{self, Variables};
 use super::filters::UNKNOWN;
-use super::lines;
 use super::runs::Runs;
 use super::scope::{Known, Project, STEP, Scope, copy_into};
+use super::{containers, lines, loops};
 use crate::configuration::intake::{Tree, folder, joined};
 use crate::configuration::machines::is_self;
 use crate::configuration::source::{Generated, Place, Source, file_name};
@@ -329,28 +329,20 @@ impl<'a> Plays<'a> {
         } else {
             scopes
         };
-        let items = ["loop", "with_items", "with_list", "with_dict"]
-            .iter()
-            .find_map(|key| task.get(key));
         let name = task["loop_control"]["loop_var"].as_str().unwrap_or("item");
+        let index = task["loop_control"]["index_var"].as_str().unwrap_or(name);
         let mut all = Vec::new();
         for scope in with_variables(hosts, data::variables(&task["vars"])) {
-            let Some(items) = items.and_then(|items| scope.data(items)) else {
+            let Some(items) = loops::items(task, &scope) else {
                 all.push(scope);
                 continue;
             };
-            let items = match task.get("with_dict") {
-                Some(_) => data::entries(&items)
-                    .map(|(key, value)| json!({ "key": key, "value": value }))
-                    .collect(),
-                None => items,
-            };
-            for item in data::list(&items) {
+            for (number, item) in items.iter().enumerate() {
                 self.project
                     .spend(STEP * (8 + scope.defaults.len() + scope.overrides.len()))?;
                 all.extend(with_variables(
                     std::slice::from_ref(&scope),
-                    data::variables(&json!({ name: item })),
+                    data::variables(&json!({ index: number, name: item })),
                 ));
             }
         }
@@ -414,10 +406,15 @@ impl<'a> Plays<'a> {
                         _ = self.install(module == "template", arguments, scope, at)
                     });
                 }
-                "lineinfile" | "blockinfile" | "replace" if !is_local => {
+                "lineinfile" | "blockinfile" | "replace" | "ini_file" if !is_local => {
                     scopes
                         .iter()
                         .for_each(|scope| _ = self.edit(arguments, scope, at));
+                }
+                "docker_container" | "podman_container" if !is_local => {
+                    for scope in &scopes {
+                        self.start_container(module, arguments, scope, at);
+                    }
                 }
                 "shell" | "command" | "raw" => {
                     let (target, command) =
@@ -434,6 +431,26 @@ impl<'a> Plays<'a> {
         Some(())
     }
 
+    /// Adds a container to the Compose file that stands for those of a file of tasks.
+    fn start_container(
+        &mut self,
+        module: &str,
+        given: &Value,
+        scope: &Scope,
+        at: Position<'_>,
+    ) -> Option<()> {
+        let service = containers::service(&scope.data(given)?)?;
+        let key = (scope.host, format!("{}/compose.yml", at.source.path));
+        if !self.files.contains_key(&key) {
+            self.append(&key.1, "services:", scope, at);
+        }
+        self.project.spend(at.source.text.len() / STEP)?;
+        let content = &mut self.files.get_mut(&key)?.content;
+        content.is_paraphrase = true;
+        content.push(&service, line_of(module, at.source));
+        Some(())
+    }
+
     /// Adds the command that does the same as a module.
     fn equivalent(
         &mut self,
@@ -446,7 +463,8 @@ impl<'a> Plays<'a> {
         scope
             .overrides
             .push(Arc::new(data::variables(&json!({ "given": arguments }))));
-        let object = arguments["path"].as_str().unwrap_or_default();
+        let object = arguments.get("path").unwrap_or(&arguments["name"]);
+        let object = data::text(scope.data(object).as_ref().unwrap_or(object));
         let target = format!("{}.{module}{object}.sh", at.source.path);
         let mut content = Generated::new(&target, true);
         content.is_paraphrase = true;
@@ -570,15 +588,7 @@ impl<'a> Plays<'a> {
             }
             return None;
         }
-        let text = ["line", "block", "replace"]
-            .iter()
-            .find_map(|key| arguments[key].as_str());
-        self.append(
-            &key.1,
-            text.filter(|_| arguments["state"] != "absent")?,
-            scope,
-            at,
-        )
+        self.append(&key.1, &lines::added(arguments)?, scope, at)
     }
 
     fn append(

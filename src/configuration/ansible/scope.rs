@@ -1,6 +1,7 @@
 //! The variables of a host in Ansible's order of precedence, and templates rendered with them.
 
 use super::data::Variables;
+use super::dialect;
 use super::filters::{self, Bounded, UNKNOWN};
 use super::inventory::Inventory;
 use crate::configuration::secret::has_secret;
@@ -300,12 +301,7 @@ impl Scope {
 
     /// The output of a template. Expressions that fail, as arithmetic on unknown facts does, are unknown.
     fn output(&self, template: &str) -> Option<String> {
-        let mut text = with_else(template);
-        if text.contains(".append(") {
-            text = text
-                .replace("= [] ", "= growing_list() ")
-                .replace("=[] ", "= growing_list() ");
-        }
+        let mut text = dialect::translated(template);
         for _ in 0..MAX_FAILED_LINES {
             let mut output = Bounded::default();
             let compiled = self.project.jinja.template_from_str(&text).ok()?;
@@ -438,22 +434,6 @@ fn numbered(template: &str, first: usize) -> String {
         is_in_tag = opens > closes || is_in_tag && closes.is_none();
     }
     result
-}
-
-/// Gives each inline `if` an `else`, so that its empty result is not taken for an unknown value.
-fn with_else(template: &str) -> String {
-    let complete = |part: &str| match (part.rsplit_once("{{"), part.strip_suffix("}}")) {
-        (Some((_, tag)), Some(open)) if tag.contains(" if ") && !tag.contains("else") => {
-            let (open, end) = part.split_at(open.trim_end_matches('-').len());
-            let (text, tag) = open.split_at(open.rfind("{{").unwrap_or_default());
-            match tag.trim_start_matches(['{', '-', ' ']).starts_with('(') {
-                true => part.to_owned(),
-                false => format!("{text}{tag} else '' {end}"),
-            }
-        }
-        _ => part.to_owned(),
-    };
-    template.split_inclusive("}}").map(complete).collect()
 }
 
 impl fmt::Debug for Scope {

@@ -35,3 +35,7 @@ pub(crate) const VIP_MANAGER: Format = Format {
     apart: true,
     times: &[],
 };
+
+/// Marks the saved settings of the store as read. They are part of each member's file.
+pub(crate) const STORED: Format =
+    Format::derived("patroni-stored", "Patroni's dynamic configuration");

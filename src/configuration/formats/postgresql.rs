@@ -50,6 +50,9 @@ pub const REPMGR: Format = Format {
 /// Marks a host on which a playbook registers a witness.
 pub(crate) const WITNESS: Format = Format::derived("repmgr-witness", "repmgr setup commands");
 
+/// The settings that `pg_basebackup` writes for a standby.
+pub(crate) const CLONE: Format = Format::derived("postgresql-clone", "PostgreSQL setup commands");
+
 pub(crate) const EVIDENCE: Format =
     Format::derived("postgresql-hints", "hints about PostgreSQL servers");
 

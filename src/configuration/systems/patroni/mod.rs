@@ -12,9 +12,11 @@ use std::collections::BTreeMap;
 
 mod container;
 mod entry;
+mod stored;
 
 pub const SYSTEM: System = System {
     write,
+    refine: stored::apply,
     finish: entry::write,
     supersedes: &["postgresql"],
     own_names,

@@ -83,7 +83,7 @@ pub fn files(container: &Container) -> Vec<File> {
         items.extend(
             commands
                 .iter()
-                .flat_map(|words| base_backup(container, words)),
+                .flat_map(|words| base_backup(words, container.variable("PGHOST"))),
         );
     }
     items.extend(scripted(container));
@@ -159,7 +159,7 @@ fn variables(container: &Container) -> Vec<Item> {
 }
 
 /// The source and slot of `pg_basebackup`.
-fn base_backup(container: &Container, words: &[Item]) -> Vec<Item> {
+pub(super) fn base_backup(words: &[Item], default_host: Option<&Item>) -> Vec<Item> {
     let parts = words.iter().flat_map(|word| {
         word.value
             .split([' ', '='])
@@ -176,10 +176,7 @@ fn base_backup(container: &Container, words: &[Item]) -> Vec<Item> {
             place,
         ))
     };
-    let default = container
-        .variable("PGHOST")
-        .filter(|_| !parts.is_empty())
-        .cloned();
+    let default = default_host.filter(|_| !parts.is_empty()).cloned();
     let host = option(&["-h", "--host", "host"]).or(default);
     let link = host.map(|host| {
         follows(

@@ -7,6 +7,7 @@ use crate::configuration::item::Item;
 use crate::configuration::site::{File, Host};
 use crate::scenario::standby_names::StandbyNames;
 
+mod clones;
 mod clusters;
 mod container;
 pub mod evidence;
@@ -22,7 +23,13 @@ pub const SYSTEM: System = System {
     own_names,
     instance,
     from_container: container::files,
-    from_script: repmgr::witness,
+    from_script: |script| {
+        repmgr::witness(script)
+            .into_iter()
+            .chain(clones::read(script))
+            .collect()
+    },
+    refine: clones::refine,
     evidence: evidence::collect,
     programs: &[
         Program {

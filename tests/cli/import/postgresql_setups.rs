@@ -1,0 +1,97 @@
+//! PostgreSQL and its stores as playbooks, scripts and saved output show them.
+
+use super::case::Case;
+
+const HOSTS: (&str, &str) = ("hosts", "[db]\na\nb\nc\n");
+const ETCD: &str = "{ ETCD_NAME: '{{ inventory_hostname }}', ETCD_ELECTION_TIMEOUT: '3000', \
+    ETCD_INITIAL_CLUSTER: 'a=http://a:2380,b=http://b:2380,c=http://c:2380' }";
+
+fn play(name: &str, tasks: &str, template: &str) -> Case {
+    let play = format!("- hosts: db\n  tasks:\n{tasks}");
+    Case::of(
+        name,
+        &[HOSTS, ("site.yml", &play), ("templates/it.j2", template)],
+    )
+}
+
+#[test]
+fn containers_of_a_playbook_run_on_each_host() {
+    let task = format!(
+        "  - docker_container:\n      name: store\n      image: bitnami/etcd\n      env: {ETCD}\n"
+    );
+    let project =
+        format!("services:\n  store:\n    image: bitnami/etcd\n    environment: {ETCD}\n");
+    for case in [
+        play("pg-module", &task, ""),
+        play(
+            "pg-project",
+            "  - template: src=it.j2 dest=/srv/compose.yml\n",
+            &project,
+        ),
+    ] {
+        assert_eq!(case.running("etcd"), ["a", "b", "c"]);
+        assert_eq!(case.machines().len(), 3);
+    }
+}
+
+#[test]
+fn a_template_may_set_options_and_change_a_mapping() {
+    let template = "#jinja2: trim_blocks:False\n{% set all = {} | combine({'ETCD_NAME': inventory_hostname}) %}\n\
+        {% set _ = all.__setitem__('ETCD_INITIAL_CLUSTER', 'a=http://a:2380,b=http://b:2380,c=http://c:2380') %}\n\
+        {%- for key in all %}\n{{ key }}={{ all[key] }}\n{%- endfor %}\n";
+    let case = play(
+        "pg-dialect",
+        "  - template: src=it.j2 dest=/etc/default/etcd\n",
+        template,
+    );
+    assert_eq!(case.running("etcd"), ["a", "b", "c"]);
+    assert_eq!(case.guesses(), [""; 0]);
+}
+
+#[test]
+fn a_base_backup_makes_standbys() {
+    let tasks = "  - postgresql_set: { name: synchronous_standby_names, value: '*' }\n\
+        \x20 - command: pg_basebackup -R -h b -D /data\n    when: inventory_hostname != 'b'\n";
+    let case = play("pg-clone", tasks, "");
+    assert_eq!(case.running("postgres"), ["a", "b", "c"]);
+    assert!(!case.guesses().contains(&"postgresql-first-is-primary"));
+    assert!(case.scenario()["protocol"]["postgresql"]["synchronous_standby_names"].is_string());
+}
+
+#[test]
+fn an_inventory_may_be_a_folder() {
+    let play = "- hosts: db\n  tasks:\n  - ini_file: { path: /etc/postgresql.conf, option: '{{ item }}', value: 'off' }\n    with_items: ['{{ disabled }}']\n";
+    let variables = "all:\n  vars:\n    disabled: [hot_standby, fsync]\n";
+    let case = Case::of(
+        "pg-parts",
+        &[
+            ("inventory/hosts", HOSTS.1),
+            ("inventory/vars.yml", variables),
+            ("site.yml", play),
+        ],
+    );
+    assert!(case.findings().contains(&"Q1803"));
+}
+
+#[test]
+fn the_stored_settings_replace_those_for_bootstrap() {
+    let member = |name: &str| {
+        format!(
+            "scope: db\nname: {name}\nrestapi:\n  listen: {name}:8008\nbootstrap:\n  dcs:\n    ttl: 40\n    pause: true\n"
+        )
+    };
+    let case = Case::of(
+        "pg-stored",
+        &[
+            ("a/etc/patroni.yml", member("a")),
+            ("b/etc/patroni.yml", member("b")),
+            (
+                "b/show-config.txt",
+                "loop_wait: 10\nretry_timeout: 10\nttl: 50\n".to_owned(),
+            ),
+        ],
+    );
+    assert_eq!(case.scenario()["protocol"]["postgresql"]["ttl"], "50s");
+    assert!(!case.findings().contains(&"Q3062"));
+    assert!(!case.guesses().contains(&"unread-no-reader"));
+}
