@@ -3,6 +3,7 @@
 use super::data;
 use crate::configuration::compose::daemon_files;
 use crate::configuration::file::File;
+use crate::configuration::formats::compose::document;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -44,7 +45,8 @@ pub(super) fn daemons(project: &File) -> Option<Vec<File>> {
         return None;
     }
     let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
-    for service in &project.root.get("services")?.items {
+    let (top_level, _) = document(source);
+    for service in &top_level.iter().find(|one| one.is("services"))?.items {
         let files = daemon_files(service, &[]).0;
         for format in BTreeSet::from_iter(files.iter().map(|file| file.format.name)) {
             seen.insert(format).then_some(())?;

@@ -8,6 +8,7 @@ mod inventory;
 mod lines;
 mod loops;
 mod plays;
+mod registered;
 mod runs;
 mod scope;
 
@@ -98,6 +99,16 @@ pub(super) fn deploy(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Deployment {
         for host in &mut inventory.hosts {
             host.variables
                 .extend(at(format!("host_vars/{}", host.name)));
+        }
+    }
+    // Vagrant's machines are often listed by their forwarded ports.
+    for guest in intake.guests.iter().filter(|one| !one.value.is_empty()) {
+        let host = inventory
+            .host(&guest.name)
+            .map(|at| &mut inventory.hosts[at]);
+        if let Some(host) = host.filter(|one| one.address() == one.name) {
+            host.variables
+                .insert("ansible_host".to_owned(), guest.value.as_str().into());
         }
     }
     let project = Project::new(inventory);
@@ -221,12 +232,13 @@ fn follow<'a>(
         });
         playbooks.push((Arc::clone(inventory), implied.collect()));
     }
-    // Of two versions of a file, that of the main playbook stays.
-    playbooks.sort_by_key(|(source, _)| {
+    // Of two versions of a file, that of the main playbook stays, or else that for a group.
+    playbooks.sort_by_key(|(source, plays)| {
         let stem = source.name().split('.').next().unwrap_or_default();
         (
             !stem.contains("bootstrap"),
             is_among(stem, "site main playbook deploy"),
+            data::list(plays).iter().any(|play| play["hosts"] != "all"),
         )
     });
     let find = |who: &str| {
@@ -309,11 +321,15 @@ fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) {
             .insert(*host);
     }
     for ((host, target), deployed) in plays.files {
-        let is_process = deployed.content.is_paraphrase || receivers[&deployed.origin].len() > 1;
+        let is_task = deployed.content.is_paraphrase;
+        let is_process = is_task || receivers[&deployed.origin].len() > 1;
         let source = deployed.content.into_source(&hosts[host], &deployed.origin);
         let mut files = Vec::from_iter(File::read(&source));
         if is_process && source.shape() == Shape::Compose {
-            files = files.first().and_then(containers::daemons).unwrap_or(files);
+            let daemons = files.first().and_then(containers::daemons);
+            files = daemons
+                .filter(|all| is_task || !all.is_empty())
+                .unwrap_or(files);
         }
         if matches!(source.shape(), Shape::Script | Shape::Code) {
             // Commands about the whole cluster count once, on however many hosts they run.

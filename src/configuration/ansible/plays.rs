@@ -4,7 +4,7 @@ use super::data::{self, Variables};
 use super::filters::UNKNOWN;
 use super::runs::Runs;
 use super::scope::{Known, Project, STEP, Scope, copy_into};
-use super::{containers, lines, loops};
+use super::{containers, lines, loops, registered};
 use crate::configuration::intake::{Tree, folder, joined};
 use crate::configuration::machines::is_self;
 use crate::configuration::source::{Generated, Place, Source, file_name};
@@ -419,9 +419,10 @@ impl<'a> Plays<'a> {
                 "shell" | "command" | "raw" => {
                     let (target, command) =
                         (format!("{}.sh", at.source.path), data::text(main("cmd")));
-                    scopes
-                        .iter()
-                        .for_each(|scope| _ = self.append(&target, &command, scope, at));
+                    for scope in &scopes {
+                        self.append(&target, &command, scope, at);
+                        registered::set(task, &command, scope);
+                    }
                 }
                 module => scopes
                     .iter()

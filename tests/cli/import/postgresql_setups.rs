@@ -95,3 +95,52 @@ fn the_stored_settings_replace_those_for_bootstrap() {
     assert!(!case.findings().contains(&"Q3062"));
     assert!(!case.guesses().contains(&"unread-no-reader"));
 }
+
+#[test]
+fn a_registered_address_is_that_of_the_host() {
+    let tasks = "  - shell: hostname -I\n    register: own\n  - template: src=it.j2 dest=/etc/default/etcd\n";
+    let template = "ETCD_NAME={{ inventory_hostname }}\nETCD_INITIAL_CLUSTER=\
+        {% for one in groups.db %}{{ one }}=http://{{ hostvars[one].own.stdout }}:2380,{% endfor %}\n";
+    let case = play("pg-registered", tasks, template);
+    assert_eq!(case.running("etcd"), ["a", "b", "c"]);
+    assert_eq!(case.guesses(), [""; 0]);
+}
+
+#[test]
+fn private_images_are_known_by_name_and_variables() {
+    let service =
+        |name| format!("  {name}:\n    image: ours/base\n    environment: [POSTGRES_PASSWORD=x]\n");
+    let all = ["pg_primary", "pg_replica1", "worker"]
+        .map(service)
+        .concat();
+    let case = Case::of(
+        "pg-private",
+        &[("compose.yml", format!("services:\n{all}"))],
+    );
+    assert_eq!(case.running("postgres"), ["pg_primary", "pg_replica1"]);
+}
+
+#[test]
+fn forwarded_ports_stand_for_the_addresses_in_the_vagrantfile() {
+    let guests = "Vagrant.configure('2') do |config|\n  (1..2).each do |i|\n    config.vm.define \"db#{i}\" do |one|\n\
+        one.vm.network 'private_network', ip: \"10.0.0.#{i}\"\n    end\n  end\nend\n";
+    let play = |hosts, line| {
+        format!(
+            "- hosts: {hosts}\n  tasks:\n  - copy:\n      dest: /etc/postgresql.conf\n      content: {line}\n"
+        )
+    };
+    let case = Case::of(
+        "pg-forwarded",
+        &[
+            ("Vagrantfile", guests),
+            ("hosts", "[db]\ndb[1:2] ansible_host=127.0.0.1\n"),
+            (
+                "follow.yml",
+                &play("db1", "primary_conninfo = 'host=10.0.0.2'"),
+            ),
+            ("setup.yml", &play("all", "wal_level = replica")),
+        ],
+    );
+    assert_eq!(case.running("postgres"), ["db1", "db2"]);
+    assert_eq!(case.guesses(), [""; 0]);
+}

@@ -68,7 +68,8 @@ pub(super) fn refine(intake: &mut Intake<'_>) {
     }
     let is_loose = |file: &File| intake.is_unassigned(file);
     let is_placed = servers.is_empty() || !servers.iter().all(|file| is_loose(file));
-    let is_only = servers.is_empty()
+    let is_only = servers.len() < 2
+        && servers.iter().all(|file| is_loose(file))
         && clones.iter().all(is_loose)
         && !intake
             .files

@@ -1,10 +1,11 @@
 //! The settings of PostgreSQL and repmgr in the variables, command and scripts of a container.
 
-use crate::configuration::container::Container;
+use crate::configuration::container::{Container, words_of};
 use crate::configuration::formats::postgresql::{REPMGR, SERVER};
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::{Place, file_name};
+use crate::configuration::syntax::shape::is_among;
 
 /// Variables with which images name the server that a standby follows.
 const UPSTREAM: [&str; 7] = [
@@ -63,6 +64,7 @@ pub fn files(container: &Container) -> Vec<File> {
             .iter()
             .any(|one| one.key.starts_with("PATRONI_"));
     let is_server = has(SERVER.name)
+        || is_custom_server(container)
         || container.variable("REPMGR_NODE_NAME").is_some()
         || images.iter().any(|name| container.runs(name));
     if is_managed
@@ -111,6 +113,20 @@ pub fn files(container: &Container) -> Vec<File> {
     let mut files = vec![container.file(&SERVER, items)];
     files.extend(manager(container, has(REPMGR.name)));
     files
+}
+
+/// Whether a private image is started like the official one, under a name such as `pg_replica`.
+fn is_custom_server(container: &Container) -> bool {
+    let is_called = |list: &str| {
+        words_of(&container.name)
+            .any(|word| is_among(word.trim_end_matches(char::is_numeric), list))
+    };
+    container.variable("POSTGRES_PASSWORD").is_some()
+        && container
+            .first_variable(&["POSTGRES_HOST", "DATABASE_URL"])
+            .is_none()
+        && is_called("pg psql pgsql postgres postgresql db")
+        && is_called("primary master standby slave replica secondary")
 }
 
 fn follows(host: &str, port: Option<&Item>, place: &Place) -> Item {
