@@ -105,6 +105,11 @@ impl Source {
             .map_or(&self.path, |one| &one.target)
     }
 
+    /// Whether a script, playbook or provisioner produces its text.
+    pub(crate) fn is_generated(&self) -> bool {
+        self.generated.is_some()
+    }
+
     /// Whether the real file may have other settings too.
     pub(crate) fn is_partial(&self) -> bool {
         self.generated.as_ref().is_some_and(|one| one.is_partial)

@@ -144,3 +144,13 @@ fn forwarded_ports_stand_for_the_addresses_in_the_vagrantfile() {
     assert_eq!(case.running("postgres"), ["db1", "db2"]);
     assert_eq!(case.guesses(), [""; 0]);
 }
+
+#[test]
+fn a_lone_script_that_clones_a_server_is_a_guess() {
+    let case = Case::of(
+        "pg-script",
+        &[("standby.sh", "pg_basebackup -R -h $SOURCE -D /data\n")],
+    );
+    assert_eq!(case.running("postgres").len(), 2);
+    assert!(case.guesses().contains(&"script-hosts"));
+}

@@ -6,7 +6,7 @@ use crate::configuration::intake::{Intake, is_in_etc, label};
 use crate::configuration::machines::is_self;
 use crate::configuration::site::File;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::is_among;
+use crate::configuration::syntax::shape::{Shape, is_among};
 use crate::configuration::systems::launch;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,8 +16,38 @@ const OPERATIONS: [&str; 7] = [
     "fail", "rejoin", "follow", "recover", "switch", "restore", "backup",
 ];
 
-/// The standby that a script creates.
-pub(super) fn read(script: &Arc<Source>) -> Option<File> {
+/// The standby that a playbook or provisioner creates on a host.
+pub(super) fn provisioned(script: &Arc<Source>) -> Option<File> {
+    script.is_generated().then(|| read(script))?
+}
+
+/// The first standby that any script or README creates.
+fn anywhere(intake: &Intake<'_>) -> Option<File> {
+    let mut sources = intake
+        .tree
+        .sources()
+        .filter(|(one, _)| one.text.contains("pg_basebackup"));
+    sources.find_map(|(source, shape)| match shape {
+        Shape::Script => read(&source),
+        _ if source.is_readme() => {
+            let lines = source.text.lines().map(|line| {
+                if line.contains("pg_basebackup -") {
+                    line
+                } else {
+                    ""
+                }
+            });
+            read(&Source::new(
+                &source.host,
+                &source.path,
+                Vec::from_iter(lines).join("\n"),
+            ))
+        }
+        _ => None,
+    })
+}
+
+fn read(script: &Arc<Source>) -> Option<File> {
     if is_in_etc(&script.path) || OPERATIONS.iter().any(|word| script.name().contains(word)) {
         return None;
     }
@@ -66,26 +96,25 @@ pub(super) fn refine(intake: &mut Intake<'_>) {
     {
         return;
     }
-    let is_loose = |file: &File| intake.is_unassigned(file);
-    let is_placed = servers.is_empty() || !servers.iter().all(|file| is_loose(file));
-    let is_only = servers.len() < 2
-        && servers.iter().all(|file| is_loose(file))
-        && clones.iter().all(is_loose)
-        && !intake
-            .files
-            .iter()
-            .any(|file| is_among(file.format.name, "compose pgpool haproxy"));
-    let mut hosts = BTreeSet::new();
-    clones.retain_mut(|file| {
-        file.format = &SERVER;
-        let is_usable = if is_loose(file) { is_only } else { is_placed };
-        is_usable && !file.root.is_in_container && hosts.insert(file.root.place.source.host.clone())
-    });
-    if is_only {
+    let loose = servers
+        .iter()
+        .filter(|file| intake.is_unassigned(file))
+        .count();
+    let is_alone = |file: &File| is_among(file.format.name, "postgresql hosts systemd sysctl");
+    if clones.is_empty() && loose == servers.len() && loose < 2 && intake.files.iter().all(is_alone)
+    {
+        clones.extend(anywhere(intake));
         intake.assume_about_all(
             "script-hosts",
             clones.iter().map(|file| label(file.path())).collect(),
         );
+    } else if loose > 0 && loose == servers.len() {
+        return;
     }
+    let mut hosts = BTreeSet::new();
+    clones.retain_mut(|file| {
+        file.format = &SERVER;
+        !file.root.is_in_container && hosts.insert(file.root.place.source.host.clone())
+    });
     intake.files.extend(clones);
 }

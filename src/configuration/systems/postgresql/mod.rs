@@ -26,7 +26,7 @@ pub const SYSTEM: System = System {
     from_script: |script| {
         repmgr::witness(script)
             .into_iter()
-            .chain(clones::read(script))
+            .chain(clones::provisioned(script))
             .collect()
     },
     refine: clones::refine,
