@@ -44,7 +44,9 @@ fn read(source: &Arc<Source>) -> Reading {
             found.push(unread);
             break;
         }
-        let (mut items, problems) = yaml::read(&Source::new("", "", text.to_owned()));
+        // Editors leave these at the ends of lines. The blanks have the same length.
+        let plain = text.replace(['\u{2028}', '\u{2029}'], "   ");
+        let (mut items, problems) = yaml::read(&Source::new("", "", plain));
         size += relocate(&mut items, &|inner| {
             Place::new(source, span.start + inner.start..span.start + inner.end)
         });

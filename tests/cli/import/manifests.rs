@@ -197,3 +197,155 @@ fn findings_about_resources_point_at_the_cause() {
     let case = Case::of("line-separator", &[("a.yaml", separated)]);
     assert!(!case.findings().contains(&"Q3405"));
 }
+
+fn workload(name: &str, image: &str, replicas: &str, arguments: &str) -> String {
+    format!(
+        "---\napiVersion: apps/v1\nkind: StatefulSet\nmetadata:\n  name: {name}\nspec:\n  replicas: {replicas}\n  template:\n    spec:\n      containers:\n      - name: main\n        image: {image}\n        args: [{arguments}]\n"
+    )
+}
+
+#[test]
+fn lists_of_hosts_give_kubeadm_its_nodes() {
+    let init = (
+        "init.sh",
+        "kube-vip manifest pod --controlplane\nkubeadm init --control-plane-endpoint api:6443\n",
+    );
+    for list in [
+        (
+            "hosts.ini",
+            "[masters]\ncp1 ansible_host=10.0.0.1\ncp2\n[workers]\nnode1\n[lb]\nnode9\n",
+        ),
+        (
+            "README.md",
+            "| cp1 | 10.0.0.1 |\n| cp2 | 10.0.0.2 |\n| Worker | 10.0.0.3 | node1 |\n| master-vip | 10.0.0.9 |\n",
+        ),
+    ] {
+        let case = Case::of(&format!("kubeadm-{}", list.0), &[init, list]);
+        assert_eq!(case.running("kubelet"), ["cp1", "cp2", "node1"]);
+        assert_eq!(case.running("etcd"), ["cp1", "cp2"]);
+        assert_eq!(case.running("kube_vip"), ["cp1", "cp2"]);
+    }
+}
+
+#[test]
+fn vault_pods_vote_only_with_their_own_storage() {
+    for (storage, votes) in [("raft", true), ("consul", false)] {
+        let text = workload(
+            "vault",
+            "hashicorp/vault:1.15",
+            "2",
+            &format!("'storage \"{storage}\"'"),
+        );
+        let case = Case::of(&format!("vault-pods-{storage}"), &[("a.yaml", text)]);
+        assert_eq!(case.running("vault").len(), 2);
+        assert_eq!(case.findings().contains(&"Q2048"), votes);
+    }
+}
+
+#[test]
+fn roles_of_pods_do_not_depend_on_their_image_or_a_common_name() {
+    let pods = [("cache-master", "1"), ("copy-slave", "1"), ("watch", "3")];
+    let text = pods
+        .map(|(name, count)| workload(name, "a/redis-sentinel", count, ""))
+        .concat();
+    let case = Case::of("one-image", &[("a.yaml", text)]);
+    assert_eq!(case.running("redis_server").len(), 2);
+    assert_eq!(case.running("redis_sentinel").len(), 3);
+}
+
+#[test]
+fn other_files_about_the_same_pods_add_no_machines() {
+    let text =
+        workload("zk", "zookeeper", "3", "--servers=3") + &workload("front", "haproxy", "2", "");
+    let case = Case::of(
+        "pods-and-compose",
+        &[
+            ("a.yaml", text.as_str()),
+            ("compose.yaml", "services:\n  zk:\n    image: zookeeper\n"),
+            (
+                "haproxy.cfg",
+                "listen zk\n  bind :2181\n  server a zk-0.zk:2181 check\n  server b zk-1.zk:2181 check\n",
+            ),
+        ],
+    );
+    assert_eq!(case.machines(), case.running("kubelet"));
+    assert!(case.guesses().contains(&"kubernetes-over-compose"));
+}
+
+#[test]
+fn slurm_nodes_with_one_host_are_one_machine() {
+    let text = "SlurmctldHost=head\nNodeName=a[1-2] NodeHostname=localhost\nNodeName=b[1-2] NodeAddr=10.0.0.5\nNodeName=c[1-2] NodeAddr=10.0.0.[6-7]\n";
+    let case = Case::of("slurm-hostnames", &[("slurm.conf", text)]);
+    assert_eq!(case.running("slurmd"), ["b1", "c1", "c2", "head"]);
+}
+
+fn chart(name: &str, helper: &str) -> Case {
+    let servers =
+        "'--servers={{ range $i, $_ := until (int .Values.size) }}zk-{{ $i }}:2888:3888 {{ end }}'";
+    Case::of(
+        name,
+        &[
+            ("Chart.yaml", "apiVersion: v2\nname: zk\n"),
+            ("values.yaml", "size: 1\nimage: {name: zookeeper}\n"),
+            ("values-prod.yaml", "size: 2\n"),
+            (
+                "templates/_a.tpl",
+                &[
+                    "{{/* }} */}}{{ define \"image\" -}}\n",
+                    helper,
+                    "\n{{- end }}",
+                ]
+                .concat(),
+            ),
+            (
+                "templates/a.yaml",
+                &workload(
+                    "{{ .Release.Name }}",
+                    "{{ include \"image\" . | quote }}",
+                    "{{ .Values.size }}",
+                    servers,
+                ),
+            ),
+            (
+                "namespace.yaml",
+                "apiVersion: v1\nkind: Namespace\nmetadata: {name: a}\n",
+            ),
+        ],
+    )
+}
+
+#[test]
+fn a_chart_is_rendered_with_its_values() {
+    let case = chart(
+        "chart",
+        r#"{{ if .Values.other }}a{{ else with .Values.image }}{{ printf "%s:%d" .name (.tag | default 3) }}{{ end }}"#,
+    );
+    assert_eq!(case.running("zookeeper").len(), 2);
+    assert_eq!(lines(&case, "Q2048"), [7]);
+    assert!(!case.guesses().contains(&"unread-chart"));
+}
+
+#[test]
+fn a_chart_that_fails_or_does_not_end_stays_unread() {
+    for (name, helper) in [
+        ("chart-unknown", "{{ unknown 1 }}"),
+        ("chart-recursive", "{{ include \"image\" . }}"),
+        (
+            "chart-growing",
+            "{{ $a := 1 }}{{ range until 99 }}{{ $a = print $a $a }}{{ end }}",
+        ),
+    ] {
+        assert_eq!(chart(name, helper).guesses(), ["unread-chart"]);
+    }
+}
+
+#[test]
+fn replicating_pods_join_a_lone_master() {
+    let text = workload("redis-master", "redis", "1", "")
+        + &workload("near", "redis", "2", "--replicaof, redis-master");
+    let case = Case::of(
+        "lone-master",
+        &[("a.yaml", text.replace("spec:\n", "spec:\u{2028}\n"))],
+    );
+    assert_eq!(case.running("redis_server").len(), 3);
+}

@@ -181,16 +181,20 @@ pub(super) fn gather(
 fn join_replicas(groups: &mut Vec<Vec<Workload<'_>>>) {
     for at in (0..groups.len()).rev() {
         let first = &groups[at][0];
-        if !is_among(first.system, "mysql postgresql redis")
-            || count(&groups[at], "replica") < count(&groups[at], "data")
-        {
+        if !is_among(first.system, "mysql postgresql redis") || count(&groups[at], "primary") > 0 {
             continue;
         }
+        let are_replicas = count(&groups[at], "replica") == count(&groups[at], "data");
+        let is_replicating = groups[at].len() == 1 && is_joined(first);
         let alike = (0..groups.len()).filter(|other| {
             *other != at
                 && groups[*other].iter().any(|one| {
                     one.system == first.system
                         && one.facts.replicas() == 1
+                        && (are_replicas
+                            || is_replicating
+                                && groups[*other].len() == 1
+                                && one.facts.lists("role", "primary"))
                         && share_namespace(one.object, first.object)
                 })
         });

@@ -8,6 +8,7 @@ mod balancers;
 mod clusters;
 mod control_plane;
 mod daemons;
+mod helm;
 mod inspection;
 mod kustomize;
 mod nodes;

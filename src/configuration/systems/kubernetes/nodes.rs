@@ -95,9 +95,17 @@ fn peers<'a>(files: impl IntoIterator<Item = &'a File>) -> BTreeMap<&'a str, &'a
         .collect()
 }
 
-/// Whether the files of kubeadm or of a balancer list the control-plane nodes.
-pub(super) fn shows_control_plane(files: &[File]) -> bool {
-    !balanced(files).is_empty() || peers(files).len() > 1 || !stated(files, "staticPod").is_empty()
+/// Whether the files of kubeadm list the control-plane nodes, or a balancer lists others than these.
+pub(super) fn knows_better(files: &[File], nodes: &[Item]) -> bool {
+    let servers = BTreeSet::from_iter(balanced(files).into_iter().map(bare));
+    let control = Vec::from_iter(nodes.iter().filter(|one| one.has("control")));
+    let is_served = |one: &&Item| {
+        one.text("address")
+            .is_none_or(|address| servers.contains(address))
+    };
+    let agrees =
+        servers.is_empty() || servers.len() == control.len() && control.iter().all(is_served);
+    !agrees || peers(files).len() > 1 || !stated(files, "staticPod").is_empty()
 }
 
 /// Adds the workers of which only /etc was copied, and the totals that audit rules need.
@@ -314,6 +322,7 @@ impl Nodes {
             if !is_listed {
                 self.control.push(machine);
             } else if has_nodes
+                && addresses.is_empty()
                 && draft.machines.is_placeholder(machine)
                 && !self.all().contains(&machine)
             {

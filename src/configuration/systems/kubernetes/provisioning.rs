@@ -1,7 +1,7 @@
 //! The nodes of a cluster according to its README, its scripts, eksctl's file, its inventory or its Vagrantfile.
 
 use super::daemons::has_word;
-use super::nodes::shows_control_plane;
+use super::nodes::knows_better;
 use super::objects::{Fields, Objects};
 use crate::configuration::intake::{Intake, is_in_etc, label};
 use crate::configuration::item::Item;
@@ -303,11 +303,9 @@ pub(super) fn add_nodes(
     let best = evidence
         .into_iter()
         .find_map(|all| all.into_iter().filter(fits).max_by_key(Vec::len));
-    // The files of kubeadm and of its balancer know the control plane better.
-    let is_shown = has_kubeadm && shows_control_plane(&intake.files);
-    facts.extend(
-        best.into_iter()
-            .flatten()
-            .filter(|one| !is_shown || !one.has("control")),
-    );
+    let mut best = best.unwrap_or_default();
+    if has_kubeadm && knows_better(&intake.files, &best) {
+        best.retain(|one| !one.has("control"));
+    }
+    facts.extend(best);
 }

@@ -3,8 +3,8 @@
 use super::objects::{Doubts, Fields, Objects, is_production, short};
 use super::workloads::{self, Workload};
 use super::{
-    adoption, balancers, clusters, inspection, kustomize, nodes, operators, pods, provisioning,
-    scheduling, static_pods,
+    adoption, balancers, clusters, helm, inspection, kustomize, nodes, operators, pods,
+    provisioning, scheduling, static_pods,
 };
 use crate::configuration::declared::Field;
 use crate::configuration::formats::kubernetes::FORMAT;
@@ -29,6 +29,7 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
             .files
             .extract_if(.., |file| file.format.name == FORMAT.name),
     );
+    helm::add_charts(intake, &mut files);
     let (mut all, mut invalid, mut control) = (Vec::new(), Vec::new(), Vec::new());
     for object in files
         .iter_mut()
@@ -39,6 +40,11 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
             invalid.extend(object.items);
         } else if let Some(file) = static_pods::read(&object) {
             intake.files.push(file);
+            control.push(object);
+        } else if object.place.source.path.contains("etc/kubernetes/")
+            && (object.word("kind") == "Config" || object.id() == "kube-vip")
+        {
+            // Each host has its own, and the audit compares them.
             control.push(object);
         } else if all.len() == MAX_OBJECTS {
             doubts.assume_about("kubernetes-unread", object.place.source.name());
