@@ -38,7 +38,12 @@ pub(super) fn read(intake: &mut Intake<'_>, deployed: &BTreeSet<String>) {
             _ => false,
         };
         if has_commands {
-            intake.files.extend(systems::from_script(&source));
+            let files = systems::from_script(&source);
+            // Notes also keep the commands that were only tried.
+            if suffix == "txt" && !files.is_empty() && shape == Shape::Script {
+                intake.assume_about("commands-in-document", label(&source.path));
+            }
+            intake.files.extend(files);
         }
         if shape == Shape::Script {
             if source.text.len() > tokens::MAX_BYTES || shell::is_cut(&source) {

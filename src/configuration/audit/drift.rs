@@ -59,7 +59,7 @@ pub(super) fn findings(site: &Site, rules: &Rules, known: &[Finding]) -> Vec<Fin
             (is_in_etc(file.path()) || file.format.name == "systemd" || source.host.contains('@'))
                 .then(|| source.name());
         let groups = by_name
-            .entry((file.format.name, drop_ins, name))
+            .entry((file.format.name, drop_ins, name, shard(file, rules)))
             .or_default();
         let member = Member::of(file, rules, &hosts);
         match groups.iter().position(|group| group[0].resembles(&member)) {
@@ -80,6 +80,17 @@ pub(super) fn findings(site: &Site, rules: &Rules, known: &[Finding]) -> Vec<Fin
         let new = differences(peers).filter(|one| !one.is_reported(&by_path));
         found.extend(new.map(|one| one.finding(peers)));
     }
+    found
+}
+
+/// The name of the shard that a file belongs to, if its system has shards.
+fn shard<'a>(file: &'a File, rules: &Rules) -> Option<&'a str> {
+    let mut found = None;
+    file.root.walk(&mut |_, item| {
+        if is_among(&item.key, &rules.drift.shard_names) {
+            found = Some(item.value.as_str());
+        }
+    });
     found
 }
 

@@ -155,6 +155,7 @@ const DRIFT_TEXT: &str = "configuration drift: one host has a setting differentl
 #[serde(deny_unknown_fields)]
 pub(super) struct Drift {
     pub ignored_formats: String,
+    pub shard_names: String,
     ignored_parts: String,
     ignored_endings: String,
 }

@@ -26,11 +26,14 @@ pub(super) fn remove(intake: &mut Intake<'_>, stacks: &[Stack]) -> Vec<String> {
                 .filter_map(|name| import::system_in(&[name])),
         );
     }
-    let disabled = BTreeSet::from_iter(stacks.iter().flat_map(disabled_systems));
+    let images = stacks.iter().flat_map(disabled_images);
+    let disabled = BTreeSet::from_iter(
+        images.filter_map(|image| import::system_in(&Vec::from_iter(words_of(image)))),
+    );
     let mut by_system: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for file in &intake.files {
         if let Some(system) = import::system_in(&[file.format.name])
-            && !running.contains(system)
+            && (!running.contains(system) || is_disabled(file.format.name, stacks))
             && !intake
                 .hints
                 .named_hosts
@@ -64,13 +67,28 @@ pub(super) fn remove(intake: &mut Intake<'_>, stacks: &[Stack]) -> Vec<String> {
     leftovers
 }
 
-/// The systems of the services that are commented out.
-fn disabled_systems(stack: &Stack) -> impl Iterator<Item = &'static str> {
+/// Whether only a service that is commented out has an image named after this daemon.
+fn is_disabled(daemon: &str, stacks: &[Stack]) -> bool {
+    let is_named = |origin: &str| words_of(origin).any(|word| word == daemon);
+    let is_used = |stack: &Stack| {
+        let mut lines = stack
+            .project
+            .source
+            .text
+            .lines()
+            .filter_map(|line| line.split('#').next());
+        stack.daemons.contains_key(daemon) || lines.any(is_named)
+    };
+    stacks.iter().flat_map(disabled_images).any(is_named) && !stacks.iter().any(is_used)
+}
+
+/// The images and build folders of the services that are commented out.
+fn disabled_images(stack: &Stack) -> impl Iterator<Item = &str> {
     stack.project.source.text.lines().filter_map(|line| {
         let comment = line.trim_start().strip_prefix('#')?.trim_start();
-        let origin = comment
+        comment
             .strip_prefix("image:")
-            .or(comment.strip_prefix("build:"))?;
-        import::system_in(&Vec::from_iter(words_of(file_name(origin))))
+            .or(comment.strip_prefix("build:"))
+            .map(file_name)
     })
 }

@@ -54,3 +54,20 @@ fn text_that_may_be_secret_is_not_printed() {
     );
     assert_eq!(found, ["`loadmodule` on kv1 differs from that on kv2, kv3"]);
 }
+
+#[test]
+fn members_of_different_shards_are_not_peers() {
+    let file = |set, size| {
+        format!(
+            "net:\n  port: 27017\n  bindIp: 0.0.0.0\n  maxIncomingConnections: {size}\nstorage:\n  engine: wiredTiger\nreplication:\n  oplogSizeMB: 9000\n  replSetName: {set}\n"
+        )
+    };
+    for (set, has_drift) in [("red", true), ("blue", false)] {
+        let files = [
+            ("a/etc/mongod.conf", file("red", 9000)),
+            ("b/etc/mongod.conf", file(set, 8000)),
+        ];
+        let case = Case::of(&format!("drift-shard-{set}"), &files);
+        assert_eq!(case.findings().contains(&"Q0004"), has_drift);
+    }
+}

@@ -113,3 +113,56 @@ fn a_comment_may_follow_a_quote_directly() {
             .contains(&"file-broken")
     );
 }
+
+#[test]
+fn a_failover_manager_without_an_importer_is_named() {
+    let script = "#!/bin/sh\n/usr/bin/replication-manager monitor\n";
+    let case = Case::of(
+        "foreign-manager",
+        &[("haproxy.cfg", HAPROXY), ("run.sh", script)],
+    );
+    assert!(case.guesses().contains(&"unread-no-reader"));
+    assert!(case.text().contains("replication-manager (run.sh)"));
+}
+
+#[test]
+fn commands_in_notes_are_a_guess() {
+    let commands = "sudo apt update\nsudo gluster volume create v replica 2 a:/v b:/v\n";
+    for (name, is_guess) in [("notes.txt", true), ("setup.sh", false)] {
+        let case = Case::of(&format!("tried-{name}"), &[(name, commands)]);
+        assert_eq!(case.guesses().contains(&"commands-in-document"), is_guess);
+    }
+}
+
+#[test]
+fn a_manager_that_is_commented_out_adds_no_members() {
+    let compose = "services:\n  # old:\n  #   image: patroni\n  db:\n    image: postgres\n";
+    let patroni = "scope: pg\nname: old\nrestapi:\n  listen: 0.0.0.0:8008\netcd:\n  host: etcd:2379\npostgresql:\n  listen: 0.0.0.0:5432\n";
+    let case = Case::of(
+        "manager-commented-out",
+        &[("compose.yml", compose), ("patroni.yml", patroni)],
+    );
+    assert!(case.running("patroni").is_empty());
+    assert!(case.guesses().contains(&"compose-unused-files"));
+}
+
+#[test]
+fn replication_that_only_a_proxy_expects_is_a_guess() {
+    let server = |name| format!("[{name}]\ntype=server\naddress={name}\n");
+    let maxscale = format!(
+        "[maxscale]\n[m]\ntype=monitor\nmodule=mariadbmon\nservers=a,b\n{}{}",
+        server("a"),
+        server("b")
+    );
+    for (option, is_guess) in [("--port=3306", true), ("--server-id=2", false)] {
+        let compose = format!(
+            "services:\n  a:\n    image: mariadb\n  b:\n    image: mariadb\n    command: {option}\n  proxy:\n    image: mariadb/maxscale\n    volumes: ['./maxscale.cnf:/etc/maxscale.cnf']\n"
+        );
+        let files = [("compose.yml", &compose), ("maxscale.cnf", &maxscale)];
+        let case = Case::of(&format!("implied-replication-{is_guess}"), &files);
+        assert_eq!(
+            case.guesses().contains(&"mysql-replication-implied"),
+            is_guess
+        );
+    }
+}

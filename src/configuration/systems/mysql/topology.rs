@@ -428,6 +428,15 @@ impl Topology {
     /// Adds the process of the servers, with their roles.
     pub fn start(&self, draft: &mut Draft<'_>, process: &str) {
         draft.process(process, &self.machines);
+        let is_stock =
+            |host: &Host| contained(host).is_some() && option(host, "server_id").is_none();
+        if self.is_guessed
+            && self.machines.len() > 1
+            && facts(draft.site, "source").next().is_none()
+            && self.machines.iter().all(|one| has(draft, *one, is_stock))
+        {
+            draft.assume_that("mysql-replication-implied");
+        }
         for (index, machine) in self.machines.iter().enumerate() {
             draft.role(
                 *machine,
