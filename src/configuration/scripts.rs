@@ -127,24 +127,27 @@ pub(super) fn report_unassigned(intake: &mut Intake<'_>) {
     intake.assume_about_all("script-hosts", names);
 }
 
+pub(super) fn is_readme(path: &str) -> bool {
+    file_name(path).to_lowercase().starts_with("readme")
+}
+
+/// The commands of a document as one file, if a format consists of such commands.
+pub(super) fn as_commands(code: &Arc<Source>) -> Option<File> {
+    let mut file = File::read_as(formats::recognise("commands.sh", &code.text)?, code);
+    file.problems.clear();
+    Some(file)
+}
+
 /// Adds, as a guess, what only the commands in a README say.
 pub(super) fn read_documents(intake: &mut Intake<'_>) {
     let tree = intake.tree;
-    let is_readme = |path: &str| {
-        path[path.rfind('/').map_or(0, |at| at + 1)..]
-            .to_lowercase()
-            .starts_with("readme")
-    };
     for (path, host) in tree.hosts.iter().filter(|(path, _)| is_readme(path)) {
         let Some(document) = tree.read(host, path).filter(|_| !intake.files.is_empty()) else {
             continue;
         };
         let code = Source::new(host, path, code_blocks(&document.text));
         let mut files = systems::from_script(&code);
-        files.extend(
-            formats::recognise("commands.sh", &code.text)
-                .map(|format| File::read_as(format, &code)),
-        );
+        files.extend(as_commands(&code));
         files.retain_mut(|file| {
             file.problems.clear();
             let others = intake
@@ -229,10 +232,14 @@ pub(super) fn code_blocks(document: &str) -> String {
 
 /// A line that calls a cluster's command-line tool, without its prompt or list marker. Not a sentence.
 fn cluster_command(line: &str) -> Option<&str> {
+    let prompt = ["]# ", "]$ ", "> `", ") `"]
+        .iter()
+        .find_map(|end| line.split_once(end));
+    let line = prompt.map_or(line, |(_, rest)| rest);
     let command = line.trim_start_matches(['#', '$', '>', '-', '*', '`', ' ']);
     let command = command.trim_end().trim_end_matches('`');
     let mut words = command.split(' ').skip_while(|word| *word == "sudo");
-    let subjects = "cluster resource property constraint stonith quorum configure volume";
+    let subjects = "cluster resource property constraint stonith quorum configure volume -f";
     (is_among(words.next()?, "pcs crm gluster")
         && is_among(words.next()?, subjects)
         && !words.any(|word| is_among(word, "the is will command to and"))

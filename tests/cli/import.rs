@@ -37,6 +37,7 @@ mod serving;
 mod single_points;
 mod store_members;
 mod stores;
+mod tiers;
 mod vagrant;
 mod volumes;
 

@@ -231,7 +231,17 @@ impl Scope {
     fn expand(&self, data: &Data) -> Option<Value> {
         self.project
             .spend(data.as_str().map_or(0, str::len) + STEP)?;
-        let or_unknown = |data| self.expand(data).unwrap_or_else(|| UNKNOWN.into());
+        // A command in a list is still worth reading if one of its arguments is unknown.
+        let in_part = |data: &Data| {
+            let text = data.as_str()?;
+            text.split_once("{{")?.0.trim().find(' ')?;
+            Some(Value::from(self.render(text)?.0))
+        };
+        let or_unknown = |data| {
+            self.expand(data)
+                .or_else(|| in_part(data))
+                .unwrap_or_else(|| UNKNOWN.into())
+        };
         match data {
             Data::String(text) if text.starts_with("$ANSIBLE_VAULT") || text == UNKNOWN => None,
             Data::String(text) if text.contains("{{") || text.contains("{%") => {

@@ -1,6 +1,6 @@
 //! Groups files by the running daemon that they configure.
 
-use super::paths::{address_in, is_like_machine, is_weak, label};
+use super::paths::{address_in, is_like_machine, is_variant, is_weak, label};
 use crate::configuration::formats::Format;
 use crate::configuration::machines::{
     bare, is_address, is_distinctive, is_loopback, own_ports, port_of, whole,
@@ -34,6 +34,8 @@ pub struct Daemon {
     pub is_on_loopback: bool,
     /// The ports that it names with a loopback address.
     pub local_ports: BTreeSet<u16>,
+    /// The other machines that it names with a port.
+    pub targets: BTreeSet<String>,
     /// The key paths of its settings.
     pub settings: BTreeSet<String>,
     /// The words of its values, without ports and domains.
@@ -56,12 +58,15 @@ impl Daemon {
             .iter()
             .filter(|name| is_address(name) || port_of(name).is_some());
         let (mut settings, mut mentions) = (BTreeSet::new(), BTreeSet::new());
-        let mut local_ports = BTreeSet::new();
+        let (mut local_ports, mut targets) = (BTreeSet::new(), BTreeSet::new());
         file.root.walk(&mut |path, item| {
             settings.insert(path.replace('-', "_"));
             for text in [&item.name, &item.value] {
                 for word in text.split([' ', ',', '=', '@']) {
                     mentions.insert(bare(word));
+                    targets.extend(
+                        (port_of(word).is_some() && is_distinctive(word)).then(|| whole(word)),
+                    );
                     local_ports.extend(port_of(word).filter(|_| is_loopback(word)));
                 }
             }
@@ -86,6 +91,7 @@ impl Daemon {
             ports: own_ports(file, &own),
             is_on_loopback: own.iter().any(|name| is_loopback(name)),
             local_ports,
+            targets,
             settings,
             mentions,
         }
@@ -166,6 +172,34 @@ impl Daemon {
             && self.excludes(other)
     }
 
+    /// Whether its name marks it as an example beside another file, or as another way of reaching the
+    /// servers of the file with the usual name.
+    fn is_variant_in(&self, all: &[Daemon]) -> bool {
+        let is_example = |one: &Daemon| {
+            is_variant(&one.label)
+                && one.label.chars().all(char::is_alphabetic)
+                && !one.label.starts_with("prod")
+        };
+        let is_flavour = self.is_anonymous()
+            && !self.label.is_empty()
+            && !is_like_machine(&self.label)
+            && !self.is_told_by_port()
+            && all
+                .iter()
+                .all(|one| one.is_like(self) || one.label != self.label);
+        let mut beside = all
+            .iter()
+            .filter(|one| one.is_like(self) && one.place == self.place);
+        self.host.is_none()
+            && beside.any(|one| {
+                (is_example(self) && !is_example(one)
+                    || is_flavour
+                        && one.label.is_empty()
+                        && !one.targets.is_disjoint(&self.targets))
+                    && self.excludes(one)
+            })
+    }
+
     /// Whether it is the stock file beside members that have every address that they refer to.
     fn is_template_of(&self, all: &[Daemon]) -> bool {
         let members = || {
@@ -207,7 +241,11 @@ pub fn join(mut parts: Vec<Daemon>) -> (Vec<Daemon>, Vec<Daemon>) {
             one.label.is_empty(),
         )
     });
-    let (mut all, mut versions): (Vec<Daemon>, Vec<Daemon>) = (Vec::new(), Vec::new());
+    let (mut versions, parts): (Vec<Daemon>, Vec<Daemon>) = parts
+        .iter()
+        .cloned()
+        .partition(|one| one.is_variant_in(&parts));
+    let mut all: Vec<Daemon> = Vec::new();
     for part in parts {
         let is_peer = |one: &Daemon| one.is_like(&part) && one.host == part.host;
         if part.host.is_none()

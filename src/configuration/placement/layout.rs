@@ -228,60 +228,106 @@ impl Layout {
     /// Puts daemons that only make sense beside another one on its machines.
     pub fn unite_companions(&mut self, intake: &mut Intake<'_>, files: &[&File]) {
         for format in self.by_format().into_keys() {
-            let formats = self.by_format();
-            let own = &formats[format];
-            let mut said = String::new();
-            for file in own.iter().flat_map(|at| &self.all[*at].daemon.files) {
-                files[*file]
-                    .root
-                    .walk(&mut |_, item| said.extend([&item.name, " ", &item.value, " "]));
+            let tiers = self.tiers(format);
+            for tier in &tiers {
+                for one in &mut self.all {
+                    // The folder of a tier is not that of a machine.
+                    one.tag
+                        .take_if(|tag| tag.folder.is_some() && tag.label == *tier);
+                }
+                self.unite_with_partner(intake, files, format, &|one| {
+                    one.place.first() == Some(tier)
+                });
             }
-            said.make_ascii_lowercase();
-            let mut present = companions(format).filter(|name| formats.contains_key(name));
-            let is_named = |name: &&str| words(&said).any(|word| word.contains(name));
-            let named = present.clone().find(is_named);
-            // Scripts keep their names when they are copied, so only a whole word rules out the usual partner.
-            let has_usual = companions(format)
-                .next()
-                .is_some_and(|name| formats.contains_key(name));
-            let rules_out = |name: &str| match has_usual {
-                true => said
-                    .split([' ', '"', '\''])
-                    .any(|word| word.starts_with(name) && !word.contains(['_', '-'])),
-                false => is_named(&name),
+            self.unite_with_partner(intake, files, format, &|one| {
+                one.place.first().is_none_or(|name| !tiers.contains(name))
+            });
+        }
+    }
+
+    /// The labels of the top folders that have a daemon on several machines, and a companion of it.
+    fn tiers(&self, format: &str) -> BTreeSet<String> {
+        let loose = || self.all.iter().filter(|one| one.daemon.host.is_none());
+        let mut labels =
+            BTreeSet::from_iter(loose().filter_map(|one| one.daemon.place.first().cloned()));
+        labels.retain(|label| {
+            let mut inside = loose().filter(|one| one.daemon.place.first() == Some(label));
+            let own = inside
+                .clone()
+                .filter(|one| one.daemon.format.name == format);
+            BTreeSet::from_iter(own.map(|one| one.machine)).len() > 1
+                && inside.any(|one| companions(format).any(|name| name == one.daemon.format.name))
+        });
+        labels
+    }
+
+    /// Puts the daemons of a format beside their most likely companion, within a part of the input.
+    fn unite_with_partner(
+        &mut self,
+        intake: &mut Intake<'_>,
+        files: &[&File],
+        format: &str,
+        is_inside: &dyn Fn(&Daemon) -> bool,
+    ) {
+        let mut formats = self.by_format();
+        formats.retain(|_, members| {
+            members.retain(|at| is_inside(&self.all[*at].daemon));
+            !members.is_empty()
+        });
+        let Some(own) = formats.get(format) else {
+            return;
+        };
+        let mut said = String::new();
+        for file in own.iter().flat_map(|at| &self.all[*at].daemon.files) {
+            files[*file]
+                .root
+                .walk(&mut |_, item| said.extend([&item.name, " ", &item.value, " "]));
+        }
+        said.make_ascii_lowercase();
+        let mut present = companions(format).filter(|name| formats.contains_key(name));
+        let is_named = |name: &&str| words(&said).any(|word| word.contains(name));
+        let named = present.clone().find(is_named);
+        // Scripts keep their names when they are copied, so only a whole word rules out the usual partner.
+        let has_usual = companions(format)
+            .next()
+            .is_some_and(|name| formats.contains_key(name));
+        let rules_out = |name: &str| match has_usual {
+            true => said
+                .split([' ', '"', '\''])
+                .any(|word| word.starts_with(name) && !word.contains(['_', '-'])),
+            false => is_named(&name),
+        };
+        if named.is_none() && companions(format).any(rules_out) {
+            return;
+        }
+        let Some(partner) = named.or_else(|| present.next()) else {
+            return;
+        };
+        let lacking = |members: &[usize], other: &str| {
+            let lacks = |at: &usize| {
+                self.on(self.all[*at].machine)
+                    .all(|one| one.daemon.format.name != other)
             };
-            if named.is_none() && companions(format).any(rules_out) {
-                continue;
-            }
-            let Some(partner) = named.or_else(|| present.next()) else {
-                continue;
-            };
-            let lacking = |members: &[usize], other: &str| {
-                let lacks = |at: &usize| {
-                    self.on(self.all[*at].machine)
-                        .all(|one| one.daemon.format.name != other)
-                };
-                Vec::from_iter(members.iter().copied().filter(lacks))
-            };
-            let (first, second) = (lacking(own, partner), lacking(&formats[partner], format));
-            let is_shared = |all: &[usize]| matches!(all, [one] if self.all[*one].is_free());
-            let is_guess = if first.is_empty() || second.is_empty() {
-                false
-            } else if is_shared(&formats[partner]) {
-                self.share(second[0], &first);
-                named.is_none()
-            } else if is_shared(own) {
-                self.share(first[0], &second);
-                true
-            } else {
-                let (by_label, by_order) = self.pair(first, second);
-                by_order || by_label && named.is_none()
-            };
-            let is_stated = intake.hints.members.contains_key(format)
-                || intake.hints.members.contains_key(partner);
-            if is_guess && !is_stated {
-                intake.assume_about("same-machines", format!("{format} + {partner}"));
-            }
+            Vec::from_iter(members.iter().copied().filter(lacks))
+        };
+        let (first, second) = (lacking(own, partner), lacking(&formats[partner], format));
+        let is_shared = |all: &[usize]| matches!(all, [one] if self.all[*one].is_free());
+        let is_guess = if first.is_empty() || second.is_empty() {
+            false
+        } else if is_shared(&formats[partner]) {
+            self.share(second[0], &first);
+            named.is_none()
+        } else if is_shared(own) {
+            self.share(first[0], &second);
+            true
+        } else {
+            let (by_label, by_order) = self.pair(first, second);
+            by_order || by_label && named.is_none()
+        };
+        let is_stated =
+            intake.hints.members.contains_key(format) || intake.hints.members.contains_key(partner);
+        if is_guess && !is_stated {
+            intake.assume_about("same-machines", format!("{format} + {partner}"));
         }
     }
 

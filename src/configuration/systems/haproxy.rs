@@ -2,6 +2,7 @@
 
 mod doubts;
 mod generated;
+mod hosts;
 mod image;
 pub(super) mod members;
 pub(super) mod others;
@@ -100,27 +101,13 @@ fn write(draft: &mut Draft<'_>) {
     }
 }
 
-/// The machines of a balancer, if the user or Pacemaker decides them.
-fn managed_machines(draft: &mut Draft<'_>, daemon: &str, found: &[usize]) -> Option<Vec<usize>> {
-    draft.stated_members(daemon, found).or_else(|| {
-        let mut resources = draft
-            .site
-            .hosts
-            .iter()
-            .flat_map(|host| host.items("pacemaker"));
-        resources.find(|item| item.key == "primitive" && item.value.contains(daemon))?;
-        let cluster = draft.processes.iter().find(|one| one.name == "pacemaker")?;
-        Some(cluster.machines.iter().copied().collect())
-    })
-}
-
 /// The machines that run the files of these hosts.
 fn balancers(draft: &mut Draft<'_>, hosts: &[usize]) -> Vec<usize> {
     let mut machines: Vec<usize> = Vec::new();
     for host in hosts {
         machines.extend(draft.running(*host, "haproxy"));
     }
-    if let Some(managed) = managed_machines(draft, "haproxy", &machines) {
+    if let Some(managed) = hosts::managed(draft, "haproxy", &machines) {
         return managed;
     }
     let host = draft.host(hosts[0]);
@@ -129,6 +116,9 @@ fn balancers(draft: &mut Draft<'_>, hosts: &[usize]) -> Vec<usize> {
         machines = keepalived::with_absent_peers(draft, hosts[0], machines);
         if let Some(peer) = draft.stand_in.filter(|peer| machines.contains(peer)) {
             draft.mark_guessed(peer, "haproxy");
+        }
+        if !hosts::are_complete(draft, hosts[0]) {
+            hosts::add_peers(draft, "haproxy", hosts[0], &mut machines);
         }
         for machine in keepalived::peers_without(draft, hosts[0], "haproxy", &machines) {
             let name = draft.machines.get(machine).name.clone();
@@ -165,7 +155,7 @@ fn write_balancers(draft: &mut Draft<'_>, hosts: &[usize]) {
     }
     let mut known: Vec<(String, String)> = Vec::new();
     for pool in pools(draft.host(hosts[0])) {
-        let servers = servers(draft, &pool, hosts[0]);
+        let servers = servers(draft, &pool, hosts[0], &machines);
         let work = behind(draft, &pool.name, pool.service_port(), &servers.all);
         if pool.mixes_roles(&servers, &work) {
             draft.assume_about("haproxy-any-role", &pool.name);
@@ -482,7 +472,7 @@ fn virtual_servers(draft: &mut Draft<'_>, addresses: &[&str]) -> Option<Vec<usiz
     })
 }
 
-fn servers(draft: &mut Draft<'_>, pool: &Pool<'_>, host: usize) -> Servers {
+fn servers(draft: &mut Draft<'_>, pool: &Pool<'_>, host: usize, balancers: &[usize]) -> Servers {
     let (mut all, mut backups) = (Vec::new(), Vec::new());
     let addresses = pool
         .servers
@@ -511,6 +501,13 @@ fn servers(draft: &mut Draft<'_>, pool: &Pool<'_>, host: usize) -> Servers {
             flag.used("protocol.haproxy.backup");
             backups.push(machine);
         }
+    }
+    if balancers.len() > 1
+        && addresses.iter().all(|who| is_self(who))
+        && all.iter().all(|one| balancers.contains(one))
+    {
+        draft.assume_that("haproxy-local-servers");
+        (all, backups) = (balancers.to_vec(), Vec::new());
     }
     let set = draft.set(&all);
     Servers { all, backups, set }

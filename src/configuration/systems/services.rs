@@ -3,7 +3,7 @@
 use super::descriptor::Role;
 use super::{has_role, processes, programs, storage};
 use crate::configuration::draft::{Draft, Part, Proxy, Table, quoted};
-use crate::configuration::machines::{bare, free_name, is_self};
+use crate::configuration::machines::{bare, free_name, is_address, is_self};
 use std::collections::BTreeSet;
 
 /// Services at most: a table with more is hard to read.
@@ -107,6 +107,7 @@ pub fn write(draft: &mut Draft<'_>) {
     let has_others = !draft.services.is_empty();
     let others = std::mem::take(&mut draft.services).into_iter();
     found.extend(others.map(|(name, up)| Service::new(&name, up, None)));
+    let has_services = !found.is_empty();
     for address in &draft.addresses.clone() {
         if used.contains(&address.signal) {
             continue;
@@ -135,6 +136,10 @@ pub fn write(draft: &mut Draft<'_>) {
             format!("proc.{} & ", one.name)
         });
         match served.map(|one| one.name.clone()) {
+            None if has_services && !address.signal.contains(".writable") => {
+                let names = draft.nodes(&address.machines).join(", ");
+                draft.assume_about("virtual-ip-apart", names);
+            }
             None => draft.assume_that("service-behind-virtual-ip"),
             // The process may belong to a service that does not use the address.
             Some(name) if has_others && !has_role(&name, Role::Balancer) => {
@@ -201,7 +206,9 @@ fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -
             .iter()
             .any(|machine| machines.contains(machine))
     };
-    let open = is_open(proxy);
+    // A name that no machine has is that of the virtual IP.
+    let is_public = |bind: &String| !is_address(bind) && draft.machines.find(bind).is_none();
+    let open = is_open(proxy) || proxy.binds.iter().any(is_public);
     let mut addresses = draft.addresses.iter().filter(|one| is_here(&one.machines));
     let exact = addresses
         .clone()

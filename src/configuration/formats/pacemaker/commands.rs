@@ -134,6 +134,12 @@ fn without_options(words: &[Word]) -> Vec<Word> {
             _ => kept.push(word.clone()),
         }
     }
+    // `create --group G ID` means `create ID --group G`.
+    if let Some(at) = kept.iter().take(4).position(|word| word.text == "--group")
+        && at + 2 <= kept.len()
+    {
+        kept[at..].rotate_left(2);
+    }
     kept
 }
 
@@ -226,12 +232,12 @@ impl Command<'_> {
         };
         match [self.word(0), self.word(1), self.word(2)] {
             ["node" | "cluster", "unstandby", node] => undo("standby", node),
-            ["resource", "clear", id] => undo("ban", id),
+            ["resource", "clear", id] => undo("ban move move-with-constraint", id),
             ["resource", "manage", id] => undo("unmanage", id),
             ["resource" | "stonith", "enable" | "create", id] => undo("disable delete remove", id),
             ["node" | "cluster", verb @ "standby", target]
             | ["cluster", verb @ "node", target @ ("add" | "remove" | "delete")]
-            | ["resource" | "stonith", verb @ ("ban" | "unmanage" | "disable" | "delete" | "remove"), target]
+            | ["resource" | "stonith", verb @ ("ban" | "move" | "move-with-constraint" | "unmanage" | "disable" | "delete" | "remove"), target]
                 // A script that has set nothing up is one for maintenance or removal.
                 if !items.is_empty() => items.push(self.item("unapplied", verb, target)),
             _ => {}

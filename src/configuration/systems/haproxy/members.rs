@@ -2,30 +2,33 @@
 
 use crate::configuration::draft::Draft;
 use crate::configuration::machines::{dedup, is_self, port_of};
+use crate::configuration::site::Site;
 use crate::configuration::syntax::tokens::is_host;
 use crate::configuration::systems::ensemble::MAX_MEMBERS;
 
+/// The enabled servers of the largest pool on a port.
+pub fn balanced(site: &Site, port: u16) -> Vec<&str> {
+    let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
+    let pools = sections.map(|section| {
+        let servers = section
+            .all("server")
+            .filter(|one| one.get("disabled").is_none());
+        let addresses = servers.map(|one| one.value.as_str());
+        Vec::from_iter(
+            addresses
+                .filter(|who| port_of(who) == Some(port) && is_host(who) && !is_self(who))
+                .take(MAX_MEMBERS),
+        )
+    });
+    pools.max_by_key(Vec::len).unwrap_or_default()
+}
+
 /// Adds the servers of the largest pool on a port, if it has more than were found. Returns whether it has.
 pub fn complete(draft: &mut Draft<'_>, found: &mut Vec<usize>, port: u16) -> bool {
-    let site = draft.site;
-    let pools = site
-        .hosts
-        .iter()
-        .flat_map(|host| host.items("haproxy"))
-        .map(|pool| {
-            let servers = pool.all("server").map(|server| server.value.as_str());
-            Vec::from_iter(
-                servers
-                    .filter(|who| is_host(who) && !is_self(who) && port_of(who) == Some(port))
-                    .take(MAX_MEMBERS),
-            )
-        });
-    let Some(pool) = pools
-        .max_by_key(Vec::len)
-        .filter(|pool| pool.len() > found.len())
-    else {
+    let pool = balanced(draft.site, port);
+    if pool.len() <= found.len() {
         return false;
-    };
+    }
     let mut outside = found.clone();
     outside.retain(|one| !pool.iter().any(|who| draft.machines.is_known_as(*one, who)));
     // Members that the pool lacks may be in it under other names, and would be counted twice.

@@ -1,7 +1,7 @@
 //! Other load balancers, for which the model of HAProxy stands in.
 
 use super::doubts::report_other_pools;
-use super::{MOST, managed_machines, virtual_servers};
+use super::{MOST, hosts, members, virtual_servers};
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, Proxy, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{dedup, port_of};
@@ -87,24 +87,47 @@ impl Balancer {
                 .flat_map(|host| draft.running(*host, self.daemon)),
         );
         dedup(&mut machines);
-        if let Some(managed) = managed_machines(draft, self.daemon, &machines) {
+        if let Some(managed) = hosts::managed(draft, self.daemon, &machines) {
             return managed;
         }
         if draft.host(hosts[0]).of("keepalived").next().is_some() {
-            for peer in keepalived::peers_without(draft, hosts[0], self.daemon, &machines) {
-                draft.assume_about("proxy-on-peer", self.daemon);
-                draft.mark_guessed(peer, self.daemon);
-                machines.push(peer);
-            }
+            hosts::add_peers(draft, self.daemon, hosts[0], &mut machines);
             return keepalived::with_absent_peers(draft, hosts[0], machines);
         }
         if let [only] = machines[..]
             && draft.machines.is_placeholder(only)
         {
-            draft.assume_about("proxy-machine", self.daemon);
-            draft.mark_guessed(only, self.daemon);
+            let is_inner = self
+                .balanced_port(draft, hosts[0])
+                .is_some_and(|port| members::complete(draft, &mut machines, port));
+            draft.assume_about(
+                if is_inner {
+                    "proxy-on-servers"
+                } else {
+                    "proxy-machine"
+                },
+                self.daemon,
+            );
+            for machine in &machines {
+                draft.mark_guessed(*machine, self.daemon);
+            }
         }
         machines
+    }
+
+    /// A port of this host on which HAProxy has servers, unless the two balance the same ones.
+    fn balanced_port(&self, draft: &Draft<'_>, host: usize) -> Option<u16> {
+        let upstreams = (self.upstreams)(draft.host(host));
+        let servers = upstreams.iter().flat_map(|one| &one.servers);
+        let own = BTreeSet::from_iter(servers.map(|one| one.address.trim_end_matches(":80")));
+        let binds = upstreams.iter().flat_map(|one| &one.binds).take(MOST);
+        binds.filter_map(|bind| port_of(bind)).find(|port| {
+            let pool = members::balanced(draft.site, *port);
+            !pool.is_empty()
+                && !pool
+                    .iter()
+                    .any(|who| own.contains(who.trim_end_matches(":80")))
+        })
     }
 
     fn write_upstream(

@@ -59,6 +59,11 @@ impl<'a> Member<'a> {
         said.map_or(100, |number| number as i64).clamp(1, 254)
     }
 
+    fn starts_as_master(&self) -> bool {
+        self.get("state")
+            .is_some_and(|item| item.value.eq_ignore_ascii_case("MASTER"))
+    }
+
     /// What positive weights add to the priority while all checks pass.
     fn bonus(&self) -> i64 {
         let mut sum = 0;
@@ -243,7 +248,9 @@ fn router<'a>(draft: &mut Draft<'a>, mut members: Vec<Member<'a>>, place: usize)
         draft.assume_that("keepalived-weights");
     }
     let priority = |member: &Member<'_>| (member.priority() + member.bonus() - common).min(254);
-    members.sort_by_cached_key(|member| std::cmp::Reverse(priority(member)));
+    members.sort_by_cached_key(|member| {
+        std::cmp::Reverse((priority(member), member.starts_as_master()))
+    });
     let mut seen = BTreeSet::new();
     members.retain(|member| seen.insert(member.machine));
     let own: Vec<usize> = members.iter().map(|member| member.machine).collect();
@@ -255,12 +262,16 @@ fn router<'a>(draft: &mut Draft<'a>, mut members: Vec<Member<'a>>, place: usize)
             .position(|one| one == machine)
             .unwrap_or(own.len())
     });
+    let has_roles = draft
+        .processes
+        .iter()
+        .any(|one| one.name == "keepalived" && machines.iter().any(|at| one.machines.contains(at)));
     let mut priorities: Vec<i64> = Vec::new();
     for (index, machine) in machines.iter().enumerate() {
         let member = members.iter().find(|member| member.machine == *machine);
         let below = priorities.last().map_or(100, |lowest| (lowest - 1).max(1));
         priorities.push(member.or(members.get(index)).map_or(below, priority));
-        if place == 0 {
+        if place == 0 || !has_roles {
             draft.role(
                 *machine,
                 "keepalived",

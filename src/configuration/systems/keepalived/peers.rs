@@ -90,10 +90,14 @@ fn guess(draft: &mut Draft<'_>, only: usize) -> Vec<usize> {
         .backends
         .iter()
         .rfind(|one| one.port > 0 && is_around(&one.machines));
-    let machines = match cluster.cloned().filter(|_| draft.stand_in.is_none()) {
-        Some(cluster) => {
-            draft.assume_about("keepalived-on-members", cluster.name);
-            cluster.machines
+    let proxy = draft.proxies.iter().find(|one| is_around(&one.machines));
+    let group = cluster
+        .map(|one| (one.name.clone(), one.machines.clone()))
+        .or(proxy.map(|one| (one.balancer.clone(), one.machines.clone())));
+    let machines = match group.filter(|_| draft.stand_in.is_none()) {
+        Some((name, machines)) => {
+            draft.assume_about("keepalived-on-members", name);
+            machines
         }
         None => {
             draft.assume_that("keepalived-peer");

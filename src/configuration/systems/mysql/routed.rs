@@ -5,30 +5,14 @@ use super::peers::{MAX_PEERS, peers};
 use crate::configuration::container::words_of;
 use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::item::Item;
-use crate::configuration::machines::{is_self, port_of};
+use crate::configuration::machines::is_self;
 use crate::configuration::site::{Host, Site};
 use crate::configuration::syntax::tokens::is_host;
+use crate::configuration::systems::haproxy::members::balanced;
 use std::collections::BTreeSet;
 
 /// The usual port of a server.
 pub const PORT: u16 = 3306;
-
-/// The servers of HAProxy's largest pool on a port.
-pub fn balanced(site: &Site, port: u16) -> Vec<&str> {
-    let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
-    let pools = sections.map(|section| {
-        let servers = section
-            .all("server")
-            .filter(|one| one.get("disabled").is_none());
-        let addresses = servers.map(|one| one.value.as_str());
-        Vec::from_iter(
-            addresses
-                .filter(|who| port_of(who) == Some(port) && is_host(who) && !is_self(who))
-                .take(MAX_PEERS),
-        )
-    });
-    pools.max_by_key(Vec::len).unwrap_or_default()
-}
 
 /// The servers of the proxy that is nearest to them, however they replicate.
 pub fn servers(site: &Site) -> Vec<&str> {

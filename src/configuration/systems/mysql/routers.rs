@@ -5,7 +5,7 @@ use crate::configuration::draft::{Backend, Draft, Proxy};
 use crate::configuration::formats::compose;
 use crate::configuration::machines::{dedup, is_self};
 use crate::configuration::syntax::tokens::is_host;
-use crate::configuration::systems::keepalived;
+use crate::configuration::systems::{haproxy, keepalived};
 use crate::data::import;
 
 /// A router and its ports for clients.
@@ -45,7 +45,7 @@ impl Router {
             listed.retain(|who| is_host(who) && !is_self(who));
             for port in self.ports.iter().filter(|port| **port != routed::PORT) {
                 if listed.is_empty() {
-                    listed = routed::balanced(site, *port);
+                    listed = haproxy::members::balanced(site, *port);
                 }
             }
             if listed.is_empty() {

@@ -19,6 +19,7 @@ pub const SYSTEM: System = System {
         write(draft);
         fencing::report_unused_sbd(draft);
     },
+    shares_disks: true,
     programs: &[Program {
         units: &["pacemaker"],
         restart: "on-failure",

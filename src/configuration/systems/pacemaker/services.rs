@@ -37,22 +37,34 @@ const HELPERS: [&str; 14] = [
     "attribute",
 ];
 
+/// The balancer or web server that a resource runs.
+fn front_end(item: &Item) -> Option<&'static str> {
+    ["haproxy", "nginx", "envoy", "apache", "httpd"]
+        .into_iter()
+        .find(|name| agent(item).contains(name))
+}
+
 impl<'a> Writer<'a, '_> {
     pub(super) fn write_services(&self, draft: &mut Draft<'_>) {
         let resources = self.configuration.resources();
         let ids: BTreeMap<&str, &Item> = resources.map(|item| (item.name.as_str(), item)).collect();
         for set in self.sets() {
             let all: Vec<&Item> = set.iter().filter_map(|id| ids.get(id).copied()).collect();
-            let is_address = |item: &&&Item| ADDRESSES.contains(&agent(item));
-            let address = all.iter().find(is_address);
-            let balances = all.iter().any(|item| agent(item).contains("haproxy"));
-            if let Some(address) = address
-                && (all.len() == 1 || balances && all.len() == 2)
+            let (addresses, others): (Vec<&Item>, Vec<&Item>) = all
+                .iter()
+                .partition(|item| ADDRESSES.contains(&agent(item)));
+            // A balancer with a file has its own services, to which the addresses lead.
+            let is_imported = |item: &&Item| {
+                front_end(item).is_some_and(|name| draft.site.with(name).next().is_some())
+            };
+            if !addresses.is_empty()
+                && (all.len() == 1 || !others.is_empty() && others.iter().all(is_imported))
             {
-                let ip = address.one("params", "ip").map(|item| item.value.clone());
+                let ips = addresses.iter().filter_map(|item| item.one("params", "ip"));
                 draft.addresses.push(Address {
-                    signal: self.signal(address),
-                    addresses: ip.into_iter().collect(),
+                    signal: Vec::from_iter(addresses.iter().map(|item| self.signal(item)))
+                        .join(" & "),
+                    addresses: ips.map(|item| item.value.clone()).collect(),
                     machines: self.machines.to_vec(),
                 });
                 continue;
@@ -143,8 +155,29 @@ impl<'a> Writer<'a, '_> {
                 join(members.flat_map(|id| self.primitives(id)).collect());
             }
         }
+        join(self.address_with_clones().unwrap_or_default());
         sets.retain(|set| !set.is_empty());
         sets
+    }
+
+    /// The only address, and the front ends that need no colocation with it because they run everywhere.
+    fn address_with_clones(&self) -> Option<BTreeSet<&'a str>> {
+        let mut addresses = self
+            .configuration
+            .resources()
+            .filter(|item| ADDRESSES.contains(&agent(item)));
+        let address = addresses.next().filter(|_| addresses.next().is_none())?;
+        let cloned = BTreeSet::from_iter(self.configuration.of("clone").flat_map(Item::words));
+        let fronts = self
+            .configuration
+            .resources()
+            .filter(|item| front_end(item).is_some() && cloned.contains(item.name.as_str()));
+        Some(
+            fronts
+                .chain([address])
+                .map(|item| item.name.as_str())
+                .collect(),
+        )
     }
 
     /// The primitives behind the id of a resource, a clone or a group.
