@@ -18,6 +18,10 @@ const APPLICATION_SERVERS: &str = "http.server SimpleHTTPServer gunicorn uvicorn
 /// Adds [`INSTALLED`] where the other files show one balancer, or else one web server or an application.
 pub fn attach(intake: &mut Intake<'_>) {
     let tree = intake.tree;
+    let has_balancer = intake
+        .files
+        .iter()
+        .any(|file| file.format.name == "haproxy");
     let files = Vec::from_iter(
         intake
             .files
@@ -45,6 +49,9 @@ pub fn attach(intake: &mut Intake<'_>) {
                 all.next().filter(|_| all.next().is_none())
             })
             .or_else(|| found?.get(pools::ANYTHING));
+        // Beside the file of a balancer, a web server is one of its backends.
+        let is_backend = has_balancer && !is_in_etc(file.path());
+        let program = program.filter(|name| !(is_backend && has_role(name, Role::WebServer)));
         for section in file
             .root
             .items
