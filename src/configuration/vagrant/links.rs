@@ -70,19 +70,43 @@ pub fn hide_arguments(files: &mut [File], machines: &Machines) {
         let Some(done) = machines.get(&file.root.place.source.host) else {
             continue;
         };
+        let is_stray = |who: &str| {
+            !who.is_empty()
+                && done.arguments.contains(who)
+                && !is_address(who)
+                && !is_self(who)
+                && !names.contains(&bare(who))
+        };
         let mut pending = vec![&mut file.root];
         while let Some(item) = pending.pop() {
-            let who = item
-                .words()
-                .next()
-                .filter(|who| is_among(&item.key, LINKS) && done.arguments.contains(*who));
-            if let Some(who) =
-                who.filter(|who| !is_address(who) && !is_self(who) && !names.contains(&bare(who)))
-            {
-                item.value = item.value.replacen(who, UNKNOWN, 1);
+            if let Some(value) = without_hosts(item, is_stray) {
+                item.value = value;
                 item.place = item.place.source.unquoted(item.place.line());
             }
             pending.extend(&mut item.items);
         }
     }
+}
+
+/// The value of a link or of a list such as `SCHEME://a,b:1` with these hosts unknown, if it has any.
+fn without_hosts(item: &Item, is_hidden: impl Fn(&str) -> bool) -> Option<String> {
+    const ENDS: [char; 3] = [',', ':', '?'];
+    if is_among(&item.key, LINKS) {
+        let who = item.words().next().filter(|who| is_hidden(who))?;
+        return Some(item.value.replacen(who, UNKNOWN, 1));
+    }
+    let (scheme, list) = item.value.split_once("://")?;
+    let mut value = format!("{scheme}://");
+    for entry in list.split_inclusive(',') {
+        match entry
+            .split(ENDS)
+            .next()
+            .map(str::trim)
+            .filter(|who| is_hidden(who))
+        {
+            Some(who) => value.push_str(&entry.replacen(who, UNKNOWN, 1)),
+            None => value.push_str(entry),
+        }
+    }
+    (value != item.value).then_some(value)
 }

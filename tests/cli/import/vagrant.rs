@@ -235,6 +235,11 @@ fn a_password_in_place_of_a_host_is_not_printed() {
             "echo \"replicaof $1 6379\" > /etc/redis.conf",
         ),
         (
+            "listed",
+            "'opensesame'",
+            "printf \"[mysqld]\\nwsrep_on=ON\\nwsrep_cluster_address=gcomm://db1,db2,$1:4567\" > /etc/my.cnf",
+        ),
+        (
             "named",
             "DB_PASSWORD",
             "printf \"[mysqld]\\nwsrep_on=ON\\nwsrep_cluster_address=gcomm://db1,db2,$1\" > /etc/my.cnf",
@@ -247,5 +252,28 @@ fn a_password_in_place_of_a_host_is_not_printed() {
         );
         assert!(case.machines().contains(&"db1"));
         assert!(!case.json.to_string().contains("opensesame"), "{name}");
+    }
+}
+
+#[test]
+fn a_provisioner_gets_the_variables_that_it_sources() {
+    for (name, line, path) in [
+        ("sourced-beside", ". \"$HERE/values\"", "bin/values"),
+        ("sourced-above", "source /vagrant/values", "values"),
+    ] {
+        let script = format!(
+            "{line}\nprintf \"[mysqld]\\nwsrep_on=ON\\nwsrep_cluster_address=gcomm://db1,db2,$THIRD\" > /etc/my.cnf\n"
+        );
+        let case = pair(
+            name,
+            "m.vm.provision 'shell', path: 'bin/a.sh'",
+            &[
+                ("bin/a.sh", &script),
+                (path, "export THIRD=db3\nunused() {\n  THIRD=db4\n}\n"),
+            ],
+        );
+        let mut machines = case.machines();
+        machines.sort_unstable();
+        assert_eq!(machines, ["db1", "db2", "db3"], "{name}");
     }
 }
