@@ -120,7 +120,7 @@ pub(super) fn deploy(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Deployment {
         .groups
         .iter()
         .filter(|(_, group)| !group.hosts.is_empty());
-    let deployment = Deployment {
+    let mut deployment = Deployment {
         runs: std::mem::take(&mut plays.runs),
         paths: plays
             .files
@@ -135,7 +135,8 @@ pub(super) fn deploy(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Deployment {
     intake
         .files
         .retain(|file| !deployment.paths.contains(file.path()) && !file.path().contains("_vars/"));
-    add_files(intake, plays, &hosts);
+    let projects = add_files(intake, plays, &hosts);
+    deployment.runs.projects = super::compose::resolved(intake, &projects);
     remove_unused_templates(intake, &deployment.paths);
     assign_by_group(intake, &project, &hosts, &deployment);
     add_addresses(intake, &source, &project.inventory, &hosts);
@@ -303,7 +304,8 @@ fn with_groups(source: &Source, inventory: &Inventory, names: &[String]) -> Vec<
     hosts
 }
 
-fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) {
+/// Returns one copy of each Compose file that was replaced by the files of its daemons.
+fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) -> Vec<File> {
     // A copy of a host's /etc shows what the playbook has really done.
     let copied = intake
         .files
@@ -313,6 +315,7 @@ fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) {
     let (mut partial, mut seen) = (BTreeSet::new(), BTreeSet::new());
     let is_of_daemon = |file: &File| !is_among(file.format.name, scripts::OF_HOST);
     let mut undecided = BTreeSet::new();
+    let mut projects = BTreeMap::new();
     let mut receivers: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
     for ((host, _), deployed) in &plays.files {
         receivers
@@ -327,9 +330,12 @@ fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) {
         let mut files = Vec::from_iter(File::read(&source));
         if is_process && source.shape() == Shape::Compose {
             let daemons = files.first().and_then(containers::daemons);
-            files = daemons
-                .filter(|all| is_task || !all.is_empty())
-                .unwrap_or(files);
+            if let Some(daemons) = daemons.filter(|all| is_task || !all.is_empty()) {
+                let project = std::mem::replace(&mut files, daemons);
+                if !is_task {
+                    projects.entry(source.path.clone()).or_insert(project);
+                }
+            }
         }
         if matches!(source.shape(), Shape::Script | Shape::Code) {
             // Commands about the whole cluster count once, on however many hosts they run.
@@ -371,6 +377,7 @@ fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) {
     });
     let names = of_daemons.map(|source| label(&source.path)).collect();
     intake.assume_about_all("unread-template", names);
+    projects.into_values().flatten().collect()
 }
 
 /// Templates for other versions of a deployed daemon describe no further machine.

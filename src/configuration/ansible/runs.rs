@@ -2,6 +2,7 @@
 
 use super::data;
 use super::scope::Scope;
+use crate::configuration::file::File;
 use crate::configuration::syntax::shape::is_among;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,9 +20,13 @@ pub(crate) struct Run {
     pub arguments: BTreeSet<String>,
 }
 
-/// By file and name. A handler is notified by its name alone, so its file is empty.
 #[derive(Default)]
-pub(crate) struct Runs(BTreeMap<(String, String), Run>);
+pub(crate) struct Runs {
+    /// By file and name. A handler is notified by its name alone, so its file is empty.
+    tasks: BTreeMap<(String, String), Run>,
+    /// The Compose files whose containers are imported as daemons of their hosts.
+    pub projects: Vec<File>,
+}
 
 fn key(path: &str, name: &str) -> (String, String) {
     let name = name.to_lowercase().replace(['"', '\'', ' '], "");
@@ -30,8 +35,8 @@ fn key(path: &str, name: &str) -> (String, String) {
 
 impl Runs {
     pub fn get(&self, path: &str, name: &str) -> Option<&Run> {
-        let task = self.0.get(&key(path, name));
-        task.or_else(|| self.0.get(&key("", name)))
+        let task = self.tasks.get(&key(path, name));
+        task.or_else(|| self.tasks.get(&key("", name)))
     }
 
     /// Records a task, with one scope for each host and item. `is_serial`: its play takes hosts in turn.
@@ -40,13 +45,13 @@ impl Runs {
         let hosts = BTreeSet::from_iter(certain.map(|scope| scope.host)).len();
         let parallel = if is_serial { 1 } else { hosts };
         for handler in data::list(&task["notify"]) {
-            let run = self.0.entry(key("", &data::text(handler))).or_default();
+            let run = self.tasks.entry(key("", &data::text(handler))).or_default();
             run.parallel = run.parallel.max(parallel);
         }
         let Some(name) = task["name"].as_str() else {
             return;
         };
-        let run = self.0.entry(key(path, name)).or_default();
+        let run = self.tasks.entry(key(path, name)).or_default();
         run.parallel = run.parallel.max(parallel);
         run.is_unconditional |= scopes.iter().any(|scope| !scope.is_conditional);
         for (module, given) in data::entries(task) {

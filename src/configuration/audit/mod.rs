@@ -215,7 +215,7 @@ fn add_rule_findings(
     manifests::add(found, rules, setup, &environment)
 }
 
-/// Adds the findings in files of proxies that belong to no host. No line of any such file is quoted.
+/// Adds the findings in files that belong to no host. No line of any such file is quoted.
 fn add_unmodelled(
     found: &mut Vec<Finding>,
     site: &Site,
@@ -224,11 +224,11 @@ fn add_unmodelled(
     around: &Around,
     environment: &Environment<'static>,
 ) -> Result<(), String> {
-    let placed = BTreeSet::from_iter(site.files().map(File::path));
+    let placed = BTreeSet::from_iter(site.files().map(|file| (file.path(), file.format.name)));
     for file in setup
         .unmodelled
         .iter()
-        .filter(|file| !placed.contains(file.path()))
+        .filter(|file| !placed.contains(&(file.path(), file.format.name)))
         .filter(|file| file.problems.is_empty() && !site.hosts.is_empty())
     {
         let files = [file];

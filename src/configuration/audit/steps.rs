@@ -29,7 +29,7 @@ pub(crate) struct Setup {
     runs: Runs,
     pub(super) declared: Declared,
     pub(super) key_files: KeyFiles,
-    /// The files of proxies, which are audited even if the scenario leaves them out.
+    /// The files of proxies and deployed Compose files, which are audited even if the scenario leaves them out.
     pub(super) unmodelled: Vec<File>,
     /// The variables to which an environment file gives a value.
     pub(super) variables: BTreeSet<String>,
@@ -39,14 +39,14 @@ impl Setup {
     #[cfg(feature = "files")]
     pub fn of(
         tree: &crate::configuration::intake::Tree<'_>,
-        runs: Runs,
+        mut runs: Runs,
         declared: Declared,
         key_files: KeyFiles,
     ) -> Setup {
         const MAX_BYTES: usize = 4 << 20;
         let (mut files, mut names, mut size) = (Vec::new(), String::new(), 0);
         let mut variables = BTreeSet::new();
-        let mut unmodelled = Vec::new();
+        let mut unmodelled = std::mem::take(&mut runs.projects);
         let (mut settings, mut room) = (Vec::new(), MAX_BYTES);
         for (source, shape) in tree.sources() {
             if matches!(

@@ -12,7 +12,10 @@ use crate::data::import;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-#[derive(Default)]
+/// The stages that are copied for later ones. Further ones are moved, which keeps the time linear.
+const MAX_SHARED: usize = 32;
+
+#[derive(Clone, Default)]
 pub struct Image {
     /// The image that it is built on.
     pub base: String,
@@ -132,6 +135,7 @@ fn read(source: &Arc<Source>, context: &str, build: Option<&Item>) -> Image {
     let target = build.and_then(|build| build.text("target"));
     let mut stages: BTreeMap<String, Image> = BTreeMap::new();
     let (mut image, mut stage) = (Image::default(), String::new());
+    let mut count = 0;
     let mut substitution = Substitution::new();
     for line in instructions(source) {
         if ["CMD", "ENTRYPOINT"].contains(&line.key.as_str()) {
@@ -156,7 +160,12 @@ fn read(source: &Arc<Source>, context: &str, build: Option<&Item>) -> Image {
             ("FROM", _) if target == Some(stage.as_str()) => break,
             ("FROM", [base, rest @ ..]) => {
                 stages.insert(stage, image);
-                image = stages.remove(base).unwrap_or_else(|| Image {
+                count += 1;
+                let earlier = match count <= MAX_SHARED {
+                    true => stages.get(base).cloned(),
+                    false => stages.remove(base),
+                };
+                image = earlier.unwrap_or_else(|| Image {
                     base: base.clone(),
                     ..Image::default()
                 });

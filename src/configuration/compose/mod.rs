@@ -93,6 +93,33 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
     super::edits::report(intake, &doubtful);
 }
 
+/// What these Compose files resolve to, without a place in the cluster.
+pub(super) fn resolved(intake: &Intake<'_>, files: &[File]) -> Vec<File> {
+    if files.is_empty() {
+        return Vec::new();
+    }
+    let mut mounts = Mounts::new(intake);
+    let resolve = |file: &File| {
+        let project = project::load(intake, &file.root.place.source, None, &[], None);
+        let stack = Stack::new(project, &mut mounts);
+        let services = stack.members.into_iter().map(|one| one.item);
+        as_file(stack.project, services.chain(stack.inactive).collect())
+    };
+    files.iter().take(MAX_PROJECTS).map(resolve).collect()
+}
+
+fn as_file(project: project::Project, services: Vec<Item>) -> File {
+    let mut root = project.top;
+    let place = services.first().unwrap_or(&root).place.clone();
+    root.items
+        .push(Item::at("services", "", &place).with(services));
+    compose::join_commands(&mut root.items);
+    let mut file = File::derived(&compose::FORMAT, &root.place, root.items);
+    file.problems = project.problems;
+    file.root.is_in_container = true;
+    file
+}
+
 /// Replaces each project that runs on several hosts by a copy for each. Also returns the keys of
 /// these guesses, with the paths that they are about.
 fn repeat_all(
@@ -308,8 +335,16 @@ fn set_aside(intake: &mut Intake<'_>, stacks: &[Stack], visible: &BTreeSet<Strin
         };
         let is_replaced = |stack: &Stack| {
             let is_below = stack.is_above(&source.path);
+            let is_version = |one: &File| {
+                one.format.name == daemon
+                    && file_name(one.path()) == source.name()
+                    && systems::instance(one)
+                        .is_some_and(|name| Some(name) == systems::instance(&file))
+            };
             stack.daemons.contains_key(daemon)
-                && (is_visible || is_below && (stack.is_redundant() || !stack.spans_hosts))
+                && (is_visible
+                    || stack.is_redundant() && stack.files().any(is_version)
+                    || is_below && (stack.is_redundant() || !stack.spans_hosts))
         };
         let below = stacks.iter().filter(|one| {
             one.daemons.contains_key(daemon) && folder(folder(one.path())) == folder(&source.path)
@@ -464,14 +499,7 @@ fn place(intake: &mut Intake<'_>, stacks: Vec<Stack>) {
             services.push(item);
         }
         services.extend(stack.inactive);
-        let mut root = stack.project.top;
-        let place = services.first().unwrap_or(&root).place.clone();
-        root.items
-            .push(Item::at("services", "", &place).with(services));
-        compose::join_commands(&mut root.items);
-        let mut file = File::derived(&compose::FORMAT, &root.place, root.items);
-        file.problems = stack.project.problems;
-        file.root.is_in_container = true;
+        let file = as_file(stack.project, services);
         intake.files.push(file.on_host(&host));
     }
 }

@@ -293,6 +293,11 @@ pub fn members<'a>(
     let members = lists.flat_map(|item| item.used("protocol.dcs.on").value.split([',', ' ']));
     let members = members.map(|member| {
         member
+            // A template may print a whole list into one string.
+            .trim_start_matches("['")
+            .trim_start_matches("[\"")
+            .trim_end_matches("']")
+            .trim_end_matches("\"]")
             .trim_matches(['\'', '"'])
             .rsplit('@')
             .next()

@@ -154,3 +154,85 @@ fn a_lone_script_that_clones_a_server_is_a_guess() {
     assert_eq!(case.running("postgres").len(), 2);
     assert!(case.guesses().contains(&"script-hosts"));
 }
+
+#[test]
+fn a_compose_file_for_several_hosts_is_audited() {
+    let project =
+        format!("services:\n  store:\n    image: bitnami/etcd\n    environment: {ETCD}\n");
+    let case = play(
+        "pg-audited",
+        "  - template: src=it.j2 dest=/srv/compose.yml\n",
+        &project,
+    );
+    let mut codes = case.findings();
+    codes.retain(|code| code.starts_with("Q12"));
+    codes.sort_unstable();
+    assert_eq!(codes, ["Q1201", "Q1205"]);
+}
+
+fn lone_member(name: &str, store: &str, readme: &str) -> Case {
+    let member = format!(
+        "scope: db\nname: db1\nrestapi:\n  connect_address: db1:8008\netcd3:\n  hosts: {store}\n"
+    );
+    Case::of(
+        name,
+        &[("patroni.yml", member.as_str()), ("README.md", readme)],
+    )
+}
+
+#[test]
+fn a_witness_of_the_store_is_not_guessed_to_have_a_database() {
+    for (name, third, readme, count) in [
+        ("pg-voter-named", "witness", "", 2),
+        (
+            "pg-voter-told",
+            "db3",
+            "db1 and db2 hold data; db3 is the witness.\n",
+            2,
+        ),
+        ("pg-voter-denied", "db3", "db3 is not a witness.\n", 3),
+    ] {
+        let case = lone_member(name, &format!("db1:2379,db2:2379,{third}:2379"), readme);
+        assert_eq!(case.running("patroni"), ["db1", "db2", "db3"][..count]);
+        assert_eq!(case.running("etcd").len(), 3);
+    }
+}
+
+#[test]
+fn a_list_printed_into_a_string_adds_no_machine() {
+    let case = lone_member("pg-printed", "\"['db1:2379', 'db2:2379', 'db3:2379']\"", "");
+    assert_eq!(case.machines(), ["db1", "db2", "db3"]);
+}
+
+#[test]
+fn two_stages_may_share_a_base() {
+    let case = Case::of(
+        "pg-stages",
+        &[
+            ("compose.yml", "services:\n  a:\n    build: .\n"),
+            (
+                "Dockerfile",
+                "FROM bitnami/etcd AS base\nFROM base AS test\nFROM base\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("etcd").len(), 1);
+}
+
+#[test]
+fn another_version_of_a_mounted_file_is_no_further_member() {
+    let (mut files, mut project) = (Vec::new(), "services:\n".to_owned());
+    for name in ["a", "b", "c"] {
+        project += &format!(
+            "  {name}:\n    image: hashicorp/consul\n    command: agent\n    volumes: ['./{name}.json:/consul/config/{name}.json']\n"
+        );
+        for folder in ["boxed", "plain"] {
+            files.push((format!("{folder}/{name}.json"), format!(r#"{{"node_name": "{name}", "server": true, "bootstrap_expect": 3, "data_dir": "/{folder}", "retry_join": ["a"]}}"#)));
+        }
+    }
+    files.push(("boxed/compose.yml".to_owned(), project));
+    assert_eq!(
+        Case::of("pg-versions", &files).running("consul"),
+        ["a", "b", "c"]
+    );
+}

@@ -5,6 +5,7 @@ use crate::configuration::formats::postgresql::EVIDENCE;
 use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, dedup, is_address, is_self, port_of};
+use crate::configuration::secret::has_secret;
 use crate::configuration::site::{File, Site};
 use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::{Shape, is_among, is_backup};
@@ -17,7 +18,7 @@ const MAX_MEMBERS: usize = 9;
 /// The states of a member in a status table.
 const STATES: &str = "running streaming starting stopped crashed failed unreachable";
 
-/// The hints in all files, as `listed`, `replicates`, `origin` and `witness`.
+/// The hints in all files, as `listed`, `replicates`, `origin`, `witness` and `votes`.
 pub(super) fn collect(intake: &Intake<'_>) -> Vec<File> {
     let mut files = intake.files.iter();
     let Some(first) = files.find(|file| is_among(file.format.name, "patroni repmgr postgresql"))
@@ -54,6 +55,11 @@ fn hint(source: &Source, shape: Shape, line: &str) -> Option<(&'static str, Stri
         return Some(row);
     }
     let lower = line.to_lowercase();
+    if shape == Shape::Document
+        && let Some(names) = described_voter(&lower)
+    {
+        return Some(("votes", names));
+    }
     let marks = ["replication", "witness", "pg_basebackup", "clone"];
     if line.starts_with('#') || !marks.iter().any(|mark| lower.contains(mark)) {
         return None;
@@ -95,6 +101,52 @@ fn hint(source: &Source, shape: Shape, line: &str) -> Option<(&'static str, Stri
         _ => return None,
     };
     (!is_self(value) && !value.contains(['$', '{'])).then(|| (key, value.to_owned()))
+}
+
+/// The numbered names and addresses in the clause of a text that describes a machine without data.
+fn described_voter(line: &str) -> Option<String> {
+    let mut clauses = line.split([',', ';']).flat_map(|part| part.split(". "));
+    let clause = clauses.find(|part| is_voter(part))?;
+    if clause.contains('=') || clause.contains("witness register") || has_secret(line) {
+        return None;
+    }
+    let words = clause.split(|c: char| !c.is_alphanumeric() && !".-_".contains(c));
+    let words = Vec::from_iter(words.map(|word| word.trim_matches('.')));
+    let names = words
+        .iter()
+        .copied()
+        .filter(|word| word.contains(|c: char| c.is_ascii_digit()));
+    let names = Vec::from_iter(names.take(MAX_MEMBERS));
+    let is_denied = words
+        .windows(2)
+        .any(|pair| is_among(pair[0], "no not without") && (pair[1] == "a" || is_voter(pair[1])));
+    (!names.is_empty() && !is_denied).then(|| names.join(" "))
+}
+
+fn is_voter(text: &str) -> bool {
+    let text = text.to_lowercase().replace(['-', '_', ' '], "");
+    [
+        "witness",
+        "arbiter",
+        "tiebreaker",
+        "etcdonly",
+        "onlyetcd",
+        "quorumonly",
+    ]
+    .iter()
+    .any(|mark| text.contains(mark))
+}
+
+/// Whether its name or a document says that a server of the store has no database.
+fn only_votes(draft: &Draft<'_>, machine: usize) -> bool {
+    let is_about = |item: &Item| {
+        let known = item.words().filter_map(|name| draft.machines.find(name));
+        BTreeSet::from_iter(known) == BTreeSet::from([machine])
+    };
+    is_voter(&draft.machines.get(machine).name)
+        || hints(draft.site, "votes")
+            .chain(hints(draft.site, "witness"))
+            .any(is_about)
 }
 
 /// The name and address in a row of `patronictl list` or `repmgr cluster show`.
@@ -249,6 +301,9 @@ pub fn members(
     let own = draft.machines.of_host(host);
     let is_template =
         !draft.takes_part(own) && !addresses.iter().any(|one| is_address(one) && !is_self(one));
+    let has_data = |draft: &Draft<'_>, one: &usize| {
+        *one == own || !store.contains(one) || !only_votes(draft, *one)
+    };
     for (kind, list) in lists(draft, own, is_template) {
         let is_own = |name: &&str| {
             draft.machines.is_known_as(own, name)
@@ -274,9 +329,11 @@ pub fn members(
             found.insert(0, own);
         }
         dedup(&mut found);
+        found.retain(|one| has_data(draft, one));
         return Some((found, kind));
     }
-    (store.len() > 1 && store.contains(&own)).then(|| (store.to_vec(), "DCS"))
+    let found = Vec::from_iter(store.iter().copied().filter(|one| has_data(draft, one)));
+    (found.len() > 1 && found.contains(&own)).then_some((found, "DCS"))
 }
 
 /// HAProxy's database servers. The `unnamed` hosts state no address, and are among them.
