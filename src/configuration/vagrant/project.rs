@@ -300,10 +300,15 @@ impl Project {
             } else if let Some((parameters, Value::Array(values))) =
                 self.iteration(code, parameters)
             {
+                // A block's parameter hides a variable of the same name only inside the block.
+                let hidden = self.scope.variables.remove_entry(parameters.trim());
                 for value in values {
                     self.bind(parameters, Some(value));
                     self.run(&one.block, guest, is_certain)?;
                 }
+                self.scope
+                    .variables
+                    .extend(hidden.filter(|_| keyword(code) != "for"));
             } else {
                 self.bind(parameters, None);
                 if code.contains(".vm.provision") && code.contains("ansible") {

@@ -277,3 +277,17 @@ fn a_provisioner_gets_the_variables_that_it_sources() {
         assert_eq!(machines, ["db1", "db2", "db3"], "{name}");
     }
 }
+
+#[test]
+fn a_block_parameter_leaves_the_outer_variable_alone() {
+    let body = "[7].each do |i|\nend\nm.vm.provision 'shell', path: 'a.sh' if i == 2";
+    let case = pair(
+        "hidden",
+        body,
+        &[(
+            "a.sh",
+            "echo \"replicaof 192.0.2.1 6379\" > /etc/redis.conf",
+        )],
+    );
+    assert_eq!(case.machines(), ["db1", "db2"]);
+}
