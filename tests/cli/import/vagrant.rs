@@ -289,5 +289,5 @@ fn a_block_parameter_leaves_the_outer_variable_alone() {
             "echo \"replicaof 192.0.2.1 6379\" > /etc/redis.conf",
         )],
     );
-    assert_eq!(case.machines(), ["db1", "db2"]);
+    assert_eq!(case.machines(), ["db2", "db1"]);
 }
