@@ -174,7 +174,11 @@ fn is_application(draft: &Draft<'_>, service: &Item) -> bool {
         service.get("build").is_some(),
         service.get("ports").or(service.get("expose")).is_some(),
     ];
+    let first_replica = service
+        .text(compose::SERVICE)
+        .and_then(|name| draft.machines.find(name));
     !is_tool
+        && !first_replica.is_some_and(|one| draft.takes_part(one))
         && service.get(compose::AUXILIARY).is_none()
         && signs.iter().filter(|sign| **sign).count() > 1
 }
