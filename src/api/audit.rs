@@ -237,6 +237,13 @@ fn check_files(
         ..
     } = Cluster::read(files, options.profile.as_deref(), None, progress)?;
     let mut findings = findings_with(&gathered.site, &rules, &hints, &gathered.setup)?;
+    if hints
+        .containers_are_machines
+        .as_ref()
+        .is_some_and(|stated| stated.value)
+    {
+        findings.retain(|one| one.code != SHARED_HOST_NOTE);
+    }
     let (mut costs, mut assumed) = (Costs::default(), Assumed::default());
     let mut of_model = Vec::new();
     let without_model = |reason: serde_json::Value| match options.no_cost {

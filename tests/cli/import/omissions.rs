@@ -1,6 +1,7 @@
 //! What the scenario lacks or replaces is a guess.
 
 use super::case::Case;
+use crate::support::program::succeeds;
 
 const HAPROXY: &str =
     "defaults\n  mode tcp\nlisten web\n  bind *:80\n  server a a:80 check\n  server b b:80 check\n";
@@ -165,4 +166,31 @@ fn replication_that_only_a_proxy_expects_is_a_guess() {
             is_guess
         );
     }
+}
+
+#[test]
+fn pods_that_cannot_be_apart_are_a_guess() {
+    let cluster = "apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata: {name: pg}\nspec: {instances: 3, affinity: {podAntiAffinityType: required}}\n";
+    let case = Case::of("pending-pod", &[("pg.yaml", cluster)]);
+    for (workers, is_guess) in [("worker=a,b", true), ("worker=a,b,c", false)] {
+        let case = case.with(&["--members", workers]);
+        assert_eq!(
+            case.guesses().contains(&"kubernetes-anti-affinity"),
+            is_guess
+        );
+    }
+}
+
+#[test]
+fn containers_that_are_machines_share_no_host() {
+    let path = "tests/data/clusters/etcd-three";
+    assert!(Case::stored("etcd-three").findings().contains(&"Q1202"));
+    let text = succeeds(&[
+        "audit",
+        path,
+        "--no-cost",
+        "--details",
+        "--containers=machines",
+    ]);
+    assert!(!text.contains("Q1202"), "{text}");
 }
