@@ -77,6 +77,9 @@ pub(crate) struct Containers {
     pub own_ids: String,
     pub own_names: String,
     pub own_addresses: String,
+    pub upstreams: String,
+    pub first_only: String,
+    pub ranks: String,
     systems: Vec<(String, String)>,
 }
 

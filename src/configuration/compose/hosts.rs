@@ -199,7 +199,7 @@ pub(super) fn peers(intake: &Intake<'_>, members: &[Member]) -> Vec<Peer> {
     lists.into_iter().max_by_key(Vec::len).unwrap_or_default()
 }
 
-/// Gives a daemon the id, name and address of the peer with this index.
+/// Gives a daemon the id, name, address and role of the peer with this index.
 pub(super) fn personalise(file: &mut File, peers: &[Peer], index: usize) {
     static HOST: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r"(^|//|@|,)([A-Za-z0-9_.${}<>-]+)").expect("a valid pattern"));
@@ -225,6 +225,11 @@ pub(super) fn personalise(file: &mut File, peers: &[Peer], index: usize) {
             if is_own { host.as_str() } else { &found[2] }
         )
     };
+    let is_for_others = |item: &Item| {
+        index > 0 && is_in(|lists| &lists.first_only, format, &item.key)
+            || is_in(|lists| &lists.upstreams, format, &item.key)
+                && item.value.split_whitespace().next() == Some(host)
+    };
     let mut pending = vec![&mut file.root];
     while let Some(item) = pending.pop() {
         if is_in(|lists| &lists.own_ids, format, &item.key) {
@@ -233,7 +238,13 @@ pub(super) fn personalise(file: &mut File, peers: &[Peer], index: usize) {
             item.value.clone_from(&name);
         } else if is_in(|lists| &lists.own_addresses, format, &item.key) {
             item.value = HOST.replace_all(&item.value, &address).into_owned();
+        } else if is_in(|lists| &lists.ranks, format, &item.key)
+            && let Ok(rank) = item.value.parse::<usize>()
+            && rank > index
+        {
+            item.value = (rank - index).to_string();
         }
+        item.items.retain(|one| !is_for_others(one));
         pending.extend(&mut item.items);
     }
 }

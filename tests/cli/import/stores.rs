@@ -1,4 +1,4 @@
-//! The audit of Redis, MongoDB and RabbitMQ.
+//! Redis, MongoDB, RabbitMQ, Kafka and ZooKeeper.
 
 use super::case::Case;
 use super::mysql::compose;
@@ -82,4 +82,72 @@ fn a_playbook_module_mirrors_queues() {
     assert!(case.findings().contains(&"Q2455"));
     let audit = crate::support::program::succeeds(&["audit", &case.path, "--no-cost", "--details"]);
     assert!(!audit.contains("set_policy"), "{audit}");
+}
+
+#[test]
+fn copies_for_listed_members_do_not_repeat_roles() {
+    let case = compose(
+        "copied-roles",
+        &[
+            "zk: image: zookeeper, network_mode: host, environment: {ZOO_MY_ID: 1, \
+             ZOO_SERVERS: 'server.1=east:2888:3888 server.2=west:2888:3888'}",
+            "vip: image: keepalived, network_mode: host, \
+             volumes: ['./keepalived.conf:/etc/keepalived/keepalived.conf']",
+            "cache: image: redis, network_mode: host, command: redis-server --replicaof west 6379",
+        ],
+        &[(
+            "keepalived.conf",
+            "vrrp_instance V {\nstate MASTER\ninterface eth0\nvirtual_router_id 5\npriority 150\n\
+             virtual_ipaddress {\n10.0.0.9\n}\n}\n",
+        )],
+    )
+    .with(&[]);
+    assert_eq!(case.running("keepalived"), ["east", "west"]);
+    assert!(case.guesses().contains(&"compose-each-peer"));
+    for code in ["Q0118", "Q0192", "Q0428", "Q3206"] {
+        assert!(!case.findings().contains(&code), "{code}");
+    }
+}
+
+#[test]
+fn a_variable_named_servers_lists_the_ensemble() {
+    let service = "zk: image: own/zookeeper, network_mode: host, \
+        environment: {MYID: 1, SERVERS: 'east,north,west'}";
+    let case = compose("zookeeper-servers-variable", &[service], &[]).with(&[]);
+    assert_eq!(case.running("zookeeper"), ["east", "north", "west"]);
+}
+
+#[test]
+fn a_stock_file_beside_brokers_of_another_zookeeper_is_no_broker() {
+    let broker = |id| {
+        format!(
+            "=== server-{id}.properties\nbroker.id={id}\nlog.dirs=/data\n\
+            listeners=PLAINTEXT://k{id}:9092\nzookeeper.connect=z:2181\n"
+        )
+    };
+    let stock = "=== server.properties\nbroker.id=0\nlog.dirs=/tmp/kafka-logs\n\
+        zookeeper.connect=localhost:2181\n";
+    let case = case_of(
+        "kafka-stock-remote",
+        &([1, 2, 3].map(broker).concat() + stock),
+    );
+    assert_eq!(case.running("kafka"), ["k1", "k2", "k3"]);
+    assert!(case.guesses().contains(&"versions-left-out"));
+}
+
+#[test]
+fn a_readme_adds_no_member_on_a_port_without_a_server() {
+    let server = |host| {
+        format!(
+            "=== {host}/etc/mongod.conf\nnet:\n  port: 27017\nreplication:\n  replSetName: rs\n"
+        )
+    };
+    let readme = "=== README.md\n```\nrs.initiate({_id: 'rs', members: [{_id: 0, host: 'a:27017'}, \
+        {_id: 1, host: 'b:27017'}]})\nrs.add('b:27018')\n```\n";
+    let case = case_of(
+        "mongod-readme-port",
+        &(["a", "b"].map(server).concat() + readme),
+    );
+    assert_eq!(case.running("mongod"), ["a", "b"]);
+    assert!(case.guesses().contains(&"mongodb-examples"));
 }
