@@ -80,6 +80,7 @@ pub(crate) struct Containers {
     pub upstreams: String,
     pub first_only: String,
     pub ranks: String,
+    pub not_copied: String,
     systems: Vec<(String, String)>,
 }
 

@@ -227,6 +227,7 @@ pub(super) fn personalise(file: &mut File, peers: &[Peer], index: usize) {
     };
     let is_for_others = |item: &Item| {
         index > 0 && is_in(|lists| &lists.first_only, format, &item.key)
+            || is_in(|lists| &lists.not_copied, format, &item.key)
             || is_in(|lists| &lists.upstreams, format, &item.key)
                 && item.value.split_whitespace().next() == Some(host)
     };

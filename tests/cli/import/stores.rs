@@ -98,13 +98,13 @@ fn copies_for_listed_members_do_not_repeat_roles() {
         &[(
             "keepalived.conf",
             "vrrp_instance V {\nstate MASTER\ninterface eth0\nvirtual_router_id 5\npriority 150\n\
-             virtual_ipaddress {\n10.0.0.9\n}\n}\n",
+             unicast_src_ip 10.0.0.1\nunicast_peer {\n10.0.0.2\n}\nvirtual_ipaddress {\n10.0.0.9\n}\n}\n",
         )],
     )
     .with(&[]);
     assert_eq!(case.running("keepalived"), ["east", "west"]);
     assert!(case.guesses().contains(&"compose-each-peer"));
-    for code in ["Q0118", "Q0192", "Q0428", "Q3206"] {
+    for code in ["Q0118", "Q0129", "Q0192", "Q0428", "Q3206"] {
         assert!(!case.findings().contains(&code), "{code}");
     }
 }
