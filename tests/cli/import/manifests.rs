@@ -328,6 +328,9 @@ fn a_chart_is_rendered_with_its_values() {
 #[test]
 fn a_chart_that_fails_or_does_not_end_stays_unread() {
     for (name, helper) in [
+        ("chart-method", "{{ $f := .Files }}{{ $f.Get `a` }}"),
+        ("chart-file", "a{{ include `templates/b.yaml` . }}"),
+        ("chart-tpl", "{{ tpl `{{ tpl . . }}` `{{ tpl . . }}` }}"),
         ("chart-unknown", "{{ unknown 1 }}"),
         ("chart-recursive", "{{ include \"image\" . }}"),
         (
@@ -348,4 +351,64 @@ fn replicating_pods_join_a_lone_master() {
         &[("a.yaml", text.replace("spec:\n", "spec:\u{2028}\n"))],
     );
     assert_eq!(case.running("redis_server").len(), 3);
+}
+
+#[test]
+fn production_values_replace_and_remove_defaults() {
+    let case = Case::stored("helm-chart");
+    assert_eq!(case.running("zookeeper"), ["worker", "worker1", "worker2"]);
+    assert!(!case.json.to_string().contains("not-for-output"));
+}
+
+#[test]
+fn a_subchart_follows_its_condition() {
+    let case = Case::of(
+        "chart-condition",
+        &[
+            (
+                "Chart.yaml",
+                "apiVersion: v2\nname: a\ndependencies: [{name: zk, condition: use.zk}]\n",
+            ),
+            ("values.yaml", "use: {zk: false}\n"),
+            (
+                "templates/a.yaml",
+                &workload("{{ .Chart.Name }}", "web", "2", ""),
+            ),
+            ("charts/zk/Chart.yaml", "apiVersion: v2\nname: zk\n"),
+            (
+                "charts/zk/templates/a.yaml",
+                &workload("{{ .Chart.Name }}", "zookeeper", "{{ 3 }}", ""),
+            ),
+        ],
+    );
+    assert!(!case.running("pods/a").is_empty());
+    assert!(case.running("zookeeper").is_empty() && case.running("pods/zk").is_empty());
+}
+
+#[test]
+fn pods_that_require_each_other_share_a_node() {
+    let text = workload("a", "web", "3", "")
+        + "      affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: a}}}]}}\n    metadata: {labels: {app: a}}\n";
+    let case = Case::of("self-affinity", &[("a.yaml", text)]);
+    assert_eq!(lines(&case, "Q2040"), [14]);
+    assert!(case.text().contains("modelled as one pod"));
+}
+
+#[test]
+fn a_local_slurmdbd_under_another_name_adds_no_machine() {
+    let case = Case::of(
+        "slurm-local-accounting",
+        &[
+            (
+                "slurm.conf",
+                "ClusterName=a\nSlurmctldHost=localhost\nAccountingStorageHost=head\n",
+            ),
+            (
+                "slurmdbd.conf",
+                "DbdHost=localhost\nStorageType=accounting_storage/mysql\n",
+            ),
+        ],
+    );
+    assert_eq!(case.running("slurmdbd"), case.running("slurmctld"));
+    assert!(case.guesses().contains(&"slurm-accounting-host"));
 }

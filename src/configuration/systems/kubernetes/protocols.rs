@@ -83,7 +83,10 @@ fn place<'c>(
                 in_zone.count(),
             )
         };
-        let eligible = nodes.eligible(draft, workload);
+        let mut eligible = nodes.eligible(draft, workload);
+        if workload.has("self_affinity") && workload.replicas() > 1 {
+            eligible.truncate(1);
+        }
         let known = parts
             .get(&workload.name)
             .and_then(|own| own.iter().cycle().nth(index))

@@ -314,8 +314,8 @@ fn write_workload(
         }
     }
     let has_zones = eligible.iter().any(|one| draft.zones.contains_key(one));
-    // Pods that share a ReadWriteOnce claim share its node, and fail like one pod.
-    let is_one = workload.has("exclusive_claim") && pods > 1;
+    // Pods that share a ReadWriteOnce claim or require each other share a node, and fail like one pod.
+    let is_one = (workload.has("exclusive_claim") || workload.has("self_affinity")) && pods > 1;
     for fact in workload.items.iter().filter(|_| kind != "DaemonSet") {
         match (fact.key.as_str(), fact.value.as_str()) {
             ("replicas", _) if is_one => {

@@ -49,6 +49,25 @@ pub(super) fn read(facts: &mut Item, pod: &Item, template: Option<&Item>, object
             }
         }
     }
+    // A selector that other workloads match too can be satisfied on several nodes.
+    for term in pod.each(&format!("affinity.podAffinity.{REQUIRED}")) {
+        let is_selected = |one: &&Item| {
+            term.get("labelSelector")
+                .zip(one.field("spec.template"))
+                .is_some_and(|(selector, pods)| selects(selector, pods))
+        };
+        let workloads = ["Deployment", "StatefulSet", "DaemonSet"]
+            .into_iter()
+            .flat_map(|kind| objects.of(kind).iter().copied());
+        if template.is_some()
+            && term.word("topologyKey") == HOSTNAME
+            && is_own(term)
+            && workloads.filter(is_selected).nth(1).is_none()
+        {
+            facts.set("self_affinity", true, &term.place);
+            facts.set("one_node", true, &term.place);
+        }
+    }
     // The model takes one constraint: a hard one before a soft one, and zones before nodes.
     let is_hard = |term: &Item| term.word("whenUnsatisfiable") != "ScheduleAnyway";
     let spreads = pod

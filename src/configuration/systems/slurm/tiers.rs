@@ -167,10 +167,23 @@ impl Cluster<'_> {
     }
 
     /// An unknown address may be that of the controller, if slurm.conf gives it none.
+    /// So may an unknown name, if both the controller and slurmdbd call themselves localhost.
     fn accountant(&self, draft: &mut Draft<'_>, host: &Item) -> usize {
         let has_address = self.all("ControlAddr").next().is_some()
             || self.all("SlurmctldHost").any(|one| one.value.contains('('));
-        if is_address(&host.value) && draft.machines.find(&host.value).is_none() && !has_address {
+        let is_local = self
+            .all("SlurmctldHost")
+            .chain(self.all("ControlMachine"))
+            .any(|one| is_self(&one.value))
+            && draft
+                .site
+                .hosts
+                .iter()
+                .filter_map(|one| one.setting("slurmdbd", &["DbdHost"]))
+                .any(|one| is_self(&one.value));
+        if (is_local || is_address(&host.value) && !has_address)
+            && draft.machines.find(&host.value).is_none()
+        {
             draft.assume_that("slurm-accounting-host");
             draft.mark_guessed(self.primary, "slurmdbd");
             draft.machines.call(self.primary, &host.value);

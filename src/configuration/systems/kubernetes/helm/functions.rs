@@ -2,6 +2,7 @@
 
 use crate::configuration::syntax::data::{entries, list, text};
 use serde_json::Value;
+use std::cmp::Ordering;
 
 /// The longest text that a function makes by repetition, and the longest list of numbers.
 const MAX_BYTES: usize = 1 << 20;
@@ -24,12 +25,29 @@ fn length(value: &Value) -> usize {
 }
 
 fn int(value: &Value) -> i64 {
-    text(value).parse().unwrap_or(0)
+    text(value)
+        .parse()
+        .unwrap_or(value.as_f64().unwrap_or(0.0) as i64)
 }
 
+fn compare(a: &Value, b: &Value) -> Option<Ordering> {
+    match (a, b) {
+        (Value::String(a), Value::String(b)) => Some(a.cmp(b)),
+        _ => a.as_f64()?.partial_cmp(&b.as_f64()?),
+    }
+}
+
+/// As in Helm, an entry that is null removes the default.
 pub(super) fn merge(base: &mut Value, over: &Value) {
-    match (base.is_object(), over) {
-        (true, Value::Object(all)) => all.iter().for_each(|(key, one)| merge(&mut base[key], one)),
+    match (&mut *base, over) {
+        (Value::Object(own), Value::Object(all)) => {
+            for (key, one) in all {
+                match one {
+                    Value::Null => _ = own.remove(key),
+                    _ => merge(own.entry(key).or_insert(Value::Null), one),
+                }
+            }
+        }
         (_, Value::Null) => {}
         _ => *base = over.clone(),
     }
@@ -55,7 +73,7 @@ fn yaml(value: &Value) -> String {
 }
 
 fn joined(parts: Vec<String>, separator: &str) -> Option<String> {
-    (parts.len().saturating_mul(separator.len()) < MAX_BYTES).then(|| parts.join(separator))
+    (parts.len().saturating_mul(separator.len().max(1)) < MAX_BYTES).then(|| parts.join(separator))
 }
 
 fn replace(text: &str, old: &str, new: &str) -> Option<String> {
@@ -84,8 +102,8 @@ pub(super) fn call(name: &str, arguments: &[&Value]) -> Option<Value> {
         ("not" | "empty", [value]) => (!is_true(value)).into(),
         ("eq", [first, others @ ..]) => others.contains(first).into(),
         ("ne", [a, b]) => (a != b).into(),
-        ("lt", [a, b]) | ("gt", [b, a]) => (int(a) < int(b)).into(),
-        ("le", [a, b]) | ("ge", [b, a]) => (int(a) <= int(b)).into(),
+        ("lt", [a, b]) | ("gt", [b, a]) => compare(a, b)?.is_lt().into(),
+        ("le", [a, b]) | ("ge", [b, a]) => compare(a, b)?.is_le().into(),
         ("int" | "int64" | "atoi", [value]) => int(value).into(),
         ("add", _) => all.map(int).try_fold(0, i64::checked_add)?.into(),
         ("add1", [a]) => int(a).checked_add(1)?.into(),

@@ -58,9 +58,13 @@ pub(super) fn add_charts(intake: &mut Intake<'_>, files: &mut Vec<File>) {
             .find(|one| joined(one, "charts") == folder(chart));
         if let Some(outer) = parent.map(|parent| values(tree, parent)) {
             functions::merge(&mut given, &outer[file_name(chart)]);
-            functions::merge(&mut given, &json!({ "global": outer["global"] }));
+            if outer["global"].is_object() {
+                functions::merge(&mut given, &json!({ "global": outer["global"] }));
+            }
         }
-        if given["enabled"] != false
+        if parent
+            .and_then(|parent| condition(tree, parent, file_name(chart)))
+            .unwrap_or(given["enabled"] != false)
             && let Some((name, rendered)) = manifests(tree, chart, given, &mut fuel)
         {
             let paths = BTreeSet::from_iter(rendered.iter().map(File::path));
@@ -70,6 +74,25 @@ pub(super) fn add_charts(intake: &mut Intake<'_>, files: &mut Vec<File>) {
         }
     }
     intake.assume_about_all("kubernetes-chart", names);
+}
+
+/// What the `condition` of a dependency says, if the parent's values decide it.
+fn condition(tree: &Tree<'_>, parent: &str, name: &str) -> Option<bool> {
+    let read = |file: &str| tree.read("", &joined(parent, file));
+    let about = data::parse(&read("requirements.yaml").or_else(|| read("Chart.yaml"))?)?;
+    let dependency = data::list(&about["dependencies"])
+        .iter()
+        .find(|one| one["name"] == name)?;
+    let given = values(tree, parent);
+    dependency["condition"]
+        .as_str()?
+        .split(',')
+        .find_map(|path| {
+            path.trim()
+                .split('.')
+                .fold(&given, |value, key| &value[key])
+                .as_bool()
+        })
 }
 
 fn values(tree: &Tree<'_>, chart: &str) -> Value {
@@ -95,6 +118,7 @@ fn manifests(
     let name = about["name"].as_str()?;
     let root = Rc::new(json!({
         "Values": values,
+        "Capabilities": { "KubeVersion": { "Major": "1", "Minor": "37" } },
         "Chart": { "Name": name, "Version": about["version"], "AppVersion": about["appVersion"] },
         "Release": { "Name": name, "Namespace": "default", "Service": "Helm", "IsInstall": true },
     }));

@@ -86,7 +86,11 @@ fn block<'t>(mut node: Node<'t>, flat: &mut Flat<'t>, depth: usize) -> Option<No
     node.body = body;
     node.otherwise = match end.tokens.remove(0) {
         "end" => Vec::new(),
-        _ if end.tokens.is_empty() => sequence(flat, depth)?.0,
+        _ if end.tokens.is_empty() => {
+            sequence(flat, depth)
+                .filter(|(_, last)| last.as_ref().is_some_and(|one| one.tokens == ["end"]))?
+                .0
+        }
         _ => vec![block(end, flat, depth + 1)?],
     };
     Some(node)

@@ -59,7 +59,7 @@ impl Renderer<'_> {
     ) -> Option<()> {
         let outer = scope.len();
         for node in nodes {
-            self.spend(0, depth)
+            self.spend(node.tokens.iter().map(|one| one.len()).sum(), depth)
                 .filter(|()| scope.len() < MAX_VARIABLES)?;
             let mut printed = node.text.to_owned();
             match node.tokens[..] {
@@ -72,6 +72,10 @@ impl Renderer<'_> {
                     let value = self.pipeline(&mut &*rest, scope, depth)?;
                     scope.iter_mut().rfind(|one| one.0 == name)?.1 = value;
                 }
+                // A checksum may be that of a whole file, which `include` does not know.
+                [.., "|", "sha256sum"]
+                | [.., "|", "sha256sum", "|", _]
+                | [.., "|", "sha256sum", "|", "trunc", _] => printed = "redacted".to_owned(),
                 _ => printed = text(&*self.pipeline(&mut &node.tokens[..], scope, depth)?),
             }
             for (index, piece) in printed.split_inclusive('\n').enumerate() {
@@ -104,8 +108,8 @@ impl Renderer<'_> {
         }
         self.pay_for(&value, 0)?;
         let turns: Vec<(Value, &Value)> = match (keyword, &*value) {
-            ("range", Value::Object(all)) => all
-                .iter()
+            ("range", Value::Object(all)) => BTreeMap::from_iter(all)
+                .into_iter()
                 .map(|(key, one)| (key.as_str().into(), one))
                 .collect(),
             ("range", all) => (0..).map(Value::from).zip(all.as_array()?).collect(),
@@ -138,7 +142,7 @@ impl Renderer<'_> {
                     Some(name) => {
                         Rc::new(self.call(name, &std::mem::take(&mut arguments), depth + 1)?)
                     }
-                    None => arguments.pop()?,
+                    None => arguments.pop().filter(|_| arguments.is_empty())?,
                 };
                 match token.strip_prefix(')') {
                     Some(path) => return self.field(&value, path),
@@ -177,11 +181,11 @@ impl Renderer<'_> {
 
     fn call(&mut self, name: &str, arguments: &[Rc<Value>], depth: usize) -> Option<Value> {
         let output = match (name, arguments) {
-            ("include" | "template", [name, dot]) => match self.defined.get(name.as_str()?) {
-                Some(nodes) => self.render(nodes, dot, depth)?,
-                // A whole file is included only for its checksum.
-                None => return name.as_str()?.contains('/').then_some(Value::Null),
-            },
+            ("include" | "template", [name, dot]) => {
+                self.pay_for(name, depth)?;
+                let nodes = *self.defined.get(name.as_str()?)?;
+                self.render(nodes, dot, depth)?
+            }
             ("tpl", [template, dot]) => {
                 let template = text(template);
                 self.spend(template.len().saturating_mul(STEP), depth)?;
