@@ -97,16 +97,16 @@ fn place<'c>(
         let Some(node) = known.or(eligible.into_iter().min_by_key(load)) else {
             continue;
         };
-        let is_twin = |(other, of): &(usize, &Item)| *other == node && of.name == workload.name;
-        if workload.word("anti_affinity") == "required" && taken.iter().any(is_twin) {
-            draft.assume_about("kubernetes-anti-affinity", &workload.name);
-        }
         let mut member = node;
         if let (earlier @ 1.., _) = load(&node) {
             member = draft.instance_on(node, &format!("pod{}", earlier + 1));
             if let Some(zone) = draft.zones.get(&node).cloned() {
                 draft.zones.insert(member, zone);
             }
+        }
+        let is_twin = |(other, of): &(usize, &Item)| *other == node && of.name == workload.name;
+        if workload.word("anti_affinity") == "required" && taken.iter().any(is_twin) {
+            draft.assume_about("kubernetes-anti-affinity", &workload.name);
         }
         taken.push((node, workload));
         found.push((member, workload));
