@@ -30,6 +30,8 @@ pub struct Item {
     pub(crate) is_from_variable: bool,
     /// On the root of a file: whether Compose has decided its host.
     pub(crate) is_in_container: bool,
+    /// For the root of a file that a container has in a folder such as `conf.d`: its position there, from 1.
+    pub(crate) drop_in_order: u32,
 }
 
 impl Item {
@@ -46,6 +48,7 @@ impl Item {
             used_as: OnceLock::new(),
             is_from_variable: false,
             is_in_container: false,
+            drop_in_order: 0,
         }
     }
 

@@ -72,8 +72,8 @@ impl Site {
             // Variables and flags override files, and keep the order in which they were derived.
             host.files
                 .sort_by_cached_key(|file| match file.root.is_from_variable {
-                    true => (true, String::new()),
-                    false => (false, file.path().to_owned()),
+                    true => (true, 0, String::new()),
+                    false => (false, file.root.drop_in_order, file.path().to_owned()),
                 });
         }
         site

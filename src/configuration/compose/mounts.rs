@@ -352,7 +352,13 @@ impl<'a> Mounts<'a> {
         }
         let (mut files, mut substitution) =
             (std::mem::take(&mut container.files), Substitution::new());
+        // A daemon reads drop-in files by their names in the container, not by those in the project.
+        let mut drop_ins =
+            Vec::from_iter(entries.iter().filter(|entry| entry.target.contains(".d/")));
+        drop_ins.sort_by(|a, b| a.target.cmp(&b.target));
+        let order = BTreeMap::from_iter(drop_ins.iter().map(|entry| entry.path).zip(1u32..));
         for file in &mut files {
+            file.root.drop_in_order = order.get(file.path()).copied().unwrap_or(0);
             substitution.items(&mut file.root.items, &|name| container.value(name));
         }
         container.files = files;

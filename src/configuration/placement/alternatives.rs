@@ -94,19 +94,21 @@ fn are_alternatives(a: &Branch<'_>, b: &Branch<'_>) -> bool {
     let is_marked = |name: &str| is_variant(name) && !name.ends_with(|c: char| c.is_ascii_digit());
     let marks = |name: &str| String::from_iter(words(name).filter(|word| is_variant(word)));
     let is_named = (is_marked(a.0) || is_marked(b.0)) && marks(a.0) != marks(b.0);
-    first.iter().any(|(format, own)| {
-        second.get(format).is_some_and(|other| {
-            let is_beside_fragment =
-                a.0 == "." && own.len() < other.len() || b.0 == "." && other.len() < 2;
-            let is_repeated =
-                own.intersection(other).count() > 1 && !is_machine(a) && !is_machine(b);
-            let is_retired = placement(|lists| &lists.retired, b.0);
-            is_retired
-                || is_named && !is_beside_fragment
-                || is_repeated
-                || reuses_ports(a, b, format)
+    // `archive` or `legacy` may also be a tier that is in use.
+    b.0 == "old" && !first.is_empty()
+        || first.iter().any(|(format, own)| {
+            second.get(format).is_some_and(|other| {
+                let is_beside_fragment =
+                    a.0 == "." && own.len() < other.len() || b.0 == "." && other.len() < 2;
+                let is_repeated =
+                    own.intersection(other).count() > 1 && !is_machine(a) && !is_machine(b);
+                let is_retired = placement(|lists| &lists.retired, b.0);
+                is_retired
+                    || is_named && !is_beside_fragment
+                    || is_repeated
+                    || reuses_ports(a, b, format)
+            })
         })
-    })
 }
 
 /// Whether a subfolder has instances on several of the ports of those above it, and none has an address.

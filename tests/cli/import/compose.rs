@@ -382,3 +382,20 @@ fn the_parts_of_a_sharded_cluster_may_have_a_file_each() {
     assert_eq!(case.running("mongos"), ["front_1", "front_2"]);
     assert_eq!(case.text().matches("[[component]]").count(), 1);
 }
+
+#[test]
+fn drop_in_files_are_read_in_the_order_of_their_mount_points() {
+    for (position, is_on) in [(1, false), (3, true)] {
+        let compose = format!(
+            "services:\n  db:\n    image: mysql\n    volumes:\n    - ./a.cnf:/etc/mysql/conf.d/{position}.cnf\n    - ./b.cnf:/etc/mysql/conf.d/2.cnf\n"
+        );
+        let file = |value| format!("[mysqld]\ngroup_replication_bootstrap_group={value}\n");
+        let files = [
+            ("compose.yml", compose),
+            ("a.cnf", file("ON")),
+            ("b.cnf", file("OFF")),
+        ];
+        let case = Case::of(&format!("mount-order-{position}"), &files);
+        assert_eq!(case.findings().contains(&"Q2101"), is_on);
+    }
+}

@@ -194,3 +194,26 @@ fn containers_that_are_machines_share_no_host() {
     ]);
     assert!(!text.contains("Q1202"), "{text}");
 }
+
+#[test]
+fn an_operator_limits_and_owns_its_pods() {
+    let head = "---\napiVersion: acid.zalan.do/v1\nmetadata: {name: pg}\nkind:";
+    let objects = format!(
+        "{head} postgresql\nspec: {{numberOfInstances: 3}}\n{head} OperatorConfiguration\nconfiguration: {{max_instances: 2}}\n\
+        ---\napiVersion: v1\nkind: Pod\nmetadata: {{name: pg-0, labels: {{cluster-name: pg}}}}\nspec: {{containers: [{{name: a, image: postgres}}]}}\n"
+    );
+    let case = Case::of("operator-limit", &[("all.yaml", objects)]);
+    assert_eq!(case.running("patroni").len(), 2);
+    assert!(!case.findings().contains(&"Q2057"));
+}
+
+#[test]
+fn a_folder_named_old_is_left_out() {
+    let heartbeat = "keepalive 2\ndeadtime 30\nauto_failback on\nnode x\nnode y\n";
+    let case = Case::of(
+        "old-folder",
+        &[("haproxy.cfg", HAPROXY), ("old/ha.cf", heartbeat)],
+    );
+    assert!(case.guesses().contains(&"alternatives-left-out"));
+    assert!(!case.machines().contains(&"x"));
+}

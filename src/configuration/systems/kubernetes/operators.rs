@@ -6,6 +6,7 @@ use super::scheduling::{self, keep_apart};
 use super::volumes;
 use super::workloads::Workload;
 use crate::configuration::item::Item;
+use std::cmp::Ordering;
 
 /// The most pools, replica sets or instance sets of one resource.
 const MAX_PARTS: usize = 64;
@@ -352,7 +353,12 @@ impl<'a> Resource<'a, '_> {
     fn zalando(&mut self) {
         let (spec, objects) = (self.spec, self.objects);
         let option = |key: &str| {
-            let sections = ["configuration.kubernetes", "configuration.patroni", "data"];
+            let sections = [
+                "configuration",
+                "configuration.kubernetes",
+                "configuration.patroni",
+                "data",
+            ];
             let mut all = objects
                 .of("OperatorConfiguration")
                 .iter()
@@ -364,6 +370,18 @@ impl<'a> Resource<'a, '_> {
         let Workload {
             facts, settings, ..
         } = instances;
+        // The operator clamps the size of every cluster; -1 is no limit.
+        for (key, beyond) in [
+            ("max_instances", Ordering::Greater),
+            ("min_instances", Ordering::Less),
+        ] {
+            if let Some(item) = option(key)
+                && let Ok(limit @ 1..) = item.value.parse::<u8>()
+                && facts.replicas().cmp(&usize::from(limit)) == beyond
+            {
+                facts.set("replicas", limit, &item.place);
+            }
+        }
         match option("enable_pod_antiaffinity") {
             Some(item) if item.is_on() => keep_apart(
                 facts,

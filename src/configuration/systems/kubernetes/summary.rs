@@ -253,6 +253,21 @@ fn machines(objects: &Objects<'_>, doubts: &mut Doubts) -> Vec<Item> {
     found
 }
 
+/// Whether a pod's labels name its operator's resource. Trimmed listings lack `ownerReferences`.
+fn is_pod_of_operator(object: &Item, objects: &Objects<'_>) -> bool {
+    let owners = [
+        ("cnpg.io/cluster", "Cluster"),
+        ("cluster-name", "postgresql"),
+        ("strimzi.io/cluster", "Kafka"),
+    ];
+    let labels = object.field("metadata.labels");
+    object.word("kind") == "Pod"
+        && owners.iter().any(|(label, kind)| {
+            let name = labels.and_then(|all| all.text(label));
+            name.is_some_and(|name| objects.named(kind, name, object).is_some())
+        })
+}
+
 fn read_workloads<'a>(
     all: &'a [Item],
     objects: &Objects<'a>,
@@ -284,6 +299,9 @@ fn read_workloads<'a>(
                 }
                 continue;
             }
+        }
+        if is_pod_of_operator(object, objects) {
+            continue;
         }
         let before = found.len();
         if before < MAX_WORKLOADS {
