@@ -57,6 +57,20 @@ impl File {
         }
     }
 
+    /// Whether it is a daemon's file with more settings than this. Manifests and Compose files have their own limits.
+    #[cfg(feature = "files")]
+    pub(crate) fn has_more_settings_than(&self, limit: usize) -> bool {
+        use super::syntax::shape::Shape;
+        let mut count = 0;
+        self.root.walk(&mut |_, _| count += 1);
+        count > limit
+            && self.format.name != "hosts"
+            && !matches!(
+                self.root.place.source.shape(),
+                Shape::Manifest | Shape::Compose
+            )
+    }
+
     /// The equivalent of settings that were given at `place` in another form, such as variables.
     pub(crate) fn derived(format: &'static Format, place: &Place, mut items: Vec<Item>) -> File {
         format.mark_times(&mut items);

@@ -30,6 +30,8 @@ pub(crate) const IMPORTED: &str = "imported.toml";
 const MAX_NAMED: usize = 5;
 /// Hosts with files of one format. Rules compare each of them with all others.
 const MAX_HOSTS: usize = 300;
+/// Settings in one file. Importers and rules relate its sections to each other.
+const MAX_SETTINGS: usize = 50_000;
 
 /// Where the configuration files of a cluster are.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -212,6 +214,16 @@ impl Cluster {
 }
 
 fn check_size(site: &Site) -> Result<(), Error> {
+    if let Some(file) = site
+        .files()
+        .find(|file| file.has_more_settings_than(MAX_SETTINGS))
+    {
+        return Err(Error::invalid(
+            Diagnostic::error("import-too-many-settings")
+                .value("file", &file.root.place.source.path)
+                .value("limit", MAX_SETTINGS),
+        ));
+    }
     for format in BTreeSet::from_iter(site.files().map(|file| file.format.name)) {
         let hosts = site.with(format).count();
         if hosts > MAX_HOSTS {

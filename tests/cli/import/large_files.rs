@@ -1,6 +1,7 @@
 //! Large and deeply nested files are audited in bounded time and memory.
 
 use super::case::Case;
+use crate::support::program::{folder, quorate};
 
 #[test]
 fn deep_nesting_is_audited() {
@@ -23,4 +24,16 @@ fn a_partial_audit_is_a_finding() {
     };
     assert!(!has_limit("many-sections", 0));
     assert!(has_limit("many-sections-large", 200_000));
+}
+
+#[test]
+fn too_many_settings_are_refused() {
+    let path = folder("too-many-settings").join("haproxy.cfg");
+    let text = "backend b\n  server s 10.0.0.1:80 check\n".repeat(30_000);
+    std::fs::write(&path, text).expect("written");
+    let output = quorate(&["import", &path.to_string_lossy()])
+        .output()
+        .expect("ran");
+    assert_eq!(output.status.code(), Some(2));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("--exclude"));
 }
