@@ -124,7 +124,11 @@ fn every_rule_speaks_of_its_example() {
             || rule.example.starts_with("=== init.js")
             || rule.example.contains("=== setup.sql")
         {
-            let case = case_of(&rule.code, &rule.example);
+            let files = match rule.example.starts_with("=== ") {
+                true => rule.example.clone(),
+                false => format!("=== {}.conf\n{}", rule.format, rule.example),
+            };
+            let case = case_of(&rule.code, &files);
             assert!(
                 case.findings().contains(&rule.code.as_str()),
                 "{}",
