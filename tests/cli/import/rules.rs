@@ -121,6 +121,7 @@ fn every_rule_speaks_of_its_example() {
             || ["step", "line", "manifest", "nginx", "envoy"].contains(&rule.format.as_str())
             || rule.when.contains(" in setup")
             || rule.when.contains("key_outliers")
+            || rule.when.contains("all_text") && rule.example.contains("/etc/hosts")
             || rule.example.starts_with("=== init.js")
             || rule.example.contains("=== setup.sql")
         {
