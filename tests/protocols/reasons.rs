@@ -61,7 +61,7 @@ fn a_rule_of_one_workload_is_not_told_of_another() {
     let more = "[protocol.k8s.workload.web]\n[service.web]\nup = 'any(k8s.web)'\n";
     let (text, json) = play(&(case.scenario() + more), &case.script());
     assert!(
-        text.contains("web: down") && text.contains("StatefulSet"),
+        text.contains("web: down") && text.contains("app does not replace a pod"),
         "{text}"
     );
     for reason in json["reasons"].as_array().expect("a list") {
