@@ -1,33 +1,41 @@
-//! What programs of others rely on stays: options, names in JSON, items of the library.
-//! `tests/data/published.toml` was taken from commit c0baf6f.
+//! Released interfaces stay: flags, JSON keys, items of the library and stored files.
+//!
+//! `.ci/record-interfaces` extends the lists `tests/data/public-*`. To cover more JSON, add
+//! `"COMMAND LINE" = []` to `public-keys.toml` and run it.
 
 mod first_release;
 mod paths;
+mod stored;
 
-use crate::support::program::{run, succeeds};
+use crate::support::program::{Ran, folder, run};
+use clap::{Command, CommandFactory};
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 
-/// Under these keys stand names that a scenario gives.
+/// The flags of each command, or the JSON keys of each command line.
+type Record = BTreeMap<String, BTreeSet<String>>;
+
+/// Objects whose keys are data: a scenario's names, sentences, or the values of a diagnostic.
 const NAMED: [&str; 11] = [
     "services",
     "signals",
     "tallies",
     "start",
     "distance",
-    "attribution",
-    "differences",
     "set",
     "maintenance",
-    "nodes_down",
     "alternatives",
+    "english",
+    "korean",
+    "values",
 ];
 
 fn names(value: &Value, place: &str, found: &mut BTreeSet<String>) {
     match value {
         Value::Object(fields) => {
             let last = place.rsplit('.').next().unwrap_or_default();
-            let is_named = NAMED.contains(&last.trim_end_matches("[]"));
+            let is_named = NAMED.contains(&last);
             for (key, value) in fields {
                 let key = if is_named { "*" } else { key };
                 let dot = if place.is_empty() { "" } else { "." };
@@ -43,43 +51,114 @@ fn names(value: &Value, place: &str, found: &mut BTreeSet<String>) {
     }
 }
 
-fn published() -> toml::Table {
-    include_str!("../data/published.toml")
-        .parse()
-        .expect("TOML")
+fn data(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("tests/data")
+        .join(name)
 }
 
-fn texts(value: &toml::Value) -> Vec<&str> {
-    let list = value.as_array().expect("a list").iter();
-    list.map(|one| one.as_str().expect("a text")).collect()
+fn read_record(file: &str) -> Record {
+    toml::from_str(&std::fs::read_to_string(data(file)).expect("a record")).expect("TOML")
 }
 
-#[test]
-fn every_option_is_still_there() {
-    let published = published();
-    for (command, options) in published["options"].as_table().expect("a table") {
-        let help = succeeds(&[command, "--help"]);
-        for option in texts(options) {
-            let is_there = help.split([' ', ',', '\n']).any(|word| word == option);
-            assert!(is_there, "quorate {command} has no {option}");
+/// Fails if `found` lacks a recorded name, or has an entry for which nothing is recorded.
+fn check_record(file: &str, found: &Record) {
+    let mut record = read_record(file);
+    if std::env::var_os("QUORATE_RECORD_INTERFACES").is_some() {
+        for (entry, names) in found {
+            record
+                .entry(entry.clone())
+                .or_default()
+                .extend(names.clone());
         }
+        let text = toml::to_string_pretty(&record).expect("TOML");
+        std::fs::write(data(file), text).expect("a writable record");
+    }
+    for entry in found.keys() {
+        let is_recorded = record.get(entry).is_some_and(|names| !names.is_empty());
+        assert!(is_recorded, "run .ci/record-interfaces for `{entry}`");
+    }
+    for (entry, names) in &record {
+        assert!(found.contains_key(entry), "`{entry}` is gone");
+        let gone: Vec<_> = names.difference(&found[entry]).collect();
+        assert!(gone.is_empty(), "`{entry}` lacks {gone:#?}");
     }
 }
 
+/// The program and all its commands by their full names, such as `quorate study plan`.
+fn commands() -> BTreeMap<String, Command> {
+    let mut program = quorate::cli::Arguments::command();
+    program.build();
+    let mut commands = BTreeMap::new();
+    let mut pending = vec![("quorate".to_owned(), program)];
+    while let Some((name, command)) = pending.pop() {
+        for child in command.get_subcommands() {
+            if child.get_name() != "help" {
+                pending.push((format!("{name} {}", child.get_name()), child.clone()));
+            }
+        }
+        commands.insert(name, command);
+    }
+    commands
+}
+
+/// Long and short flags, with their aliases.
+fn flags(command: &Command) -> BTreeSet<String> {
+    let mut flags = BTreeSet::new();
+    for flag in command.get_arguments() {
+        let long = flag.get_all_aliases().into_iter().flatten();
+        flags.extend(long.chain(flag.get_long()).map(|name| format!("--{name}")));
+        let short = flag.get_all_short_aliases().into_iter().flatten();
+        flags.extend(short.chain(flag.get_short()).map(|name| format!("-{name}")));
+    }
+    flags
+}
+
+fn prints_json(command: &Command) -> bool {
+    command
+        .get_arguments()
+        .flat_map(|flag| flag.get_possible_values())
+        .any(|value| value.get_name() == "json")
+}
+
+/// Runs `quorate ARGUMENTS...`, split at spaces. `$DATA` is the folder of stored files.
+fn run_line(line: &str, out: &Path) -> Ran {
+    let line = line.replace("$DATA", stored::DATA);
+    let out = out.to_str().expect("UTF-8");
+    let words = line.split(' ').skip(1);
+    let words: Vec<&str> = words
+        .map(|word| if word == "$OUT" { out } else { word })
+        .collect();
+    run(&words)
+}
+
 #[test]
-fn every_name_in_json_is_still_there() {
-    for one in published()["json"].as_array().expect("a list") {
-        let mut command = texts(&one["command"]);
-        command.extend(["--format", "json"]);
-        let ran = run(&command);
+fn every_flag_is_still_there() {
+    let found = commands()
+        .into_iter()
+        .map(|(name, command)| (name, flags(&command)));
+    check_record("public-flags.toml", &found.collect());
+}
+
+#[test]
+fn every_json_key_is_still_there() {
+    let mut found = Record::new();
+    for line in read_record("public-keys.toml").into_keys() {
+        let ran = run_line(&line, &folder("public-keys"));
         let json: Value = serde_json::from_str(&ran.stdout)
-            .unwrap_or_else(|error| panic!("{command:?}: {error}: {}", ran.stderr));
-        let mut found = BTreeSet::new();
-        names(&json, "", &mut found);
-        let missing: Vec<&str> = texts(&one["names"])
-            .into_iter()
-            .filter(|name| !found.contains(*name))
-            .collect();
-        assert!(missing.is_empty(), "{command:?} lacks {missing:#?}");
+            .unwrap_or_else(|error| panic!("{line}: {error}: {}", ran.stderr));
+        names(&json, "", found.entry(line).or_default());
+    }
+    check_record("public-keys.toml", &found);
+
+    let commands = commands();
+    // The last match is the longest, so a line of `study plan` does not count for `study`.
+    let command_of = |line: &String| commands.keys().rfind(|name| line.starts_with(*name));
+    let covered: BTreeSet<_> = found.keys().filter_map(command_of).collect();
+    for (name, command) in &commands {
+        assert!(
+            covered.contains(name) || !prints_json(command),
+            "public-keys.toml needs a command line for `{name}`"
+        );
     }
 }

@@ -1,8 +1,10 @@
 //! Compiles every path of `tests/data/public-paths.txt` against the library, as another crate.
 //!
-//! The list is rustdoc's, of commits c0baf6f and 3dfc9b9. It names members as `Type.member`,
+//! The list is rustdoc's, of all the released commits. It names members as `Type.member`,
 //! without their kind or the type's generic arguments. So each path becomes one line of code for
 //! `rustc --emit=metadata`, and only the errors that say a name is absent or private count.
+//!
+//! Each line of `public-enums.txt`, `Type = Variant Variant ...`, becomes an exhaustive match.
 
 use crate::support::program::folder;
 use serde_json::Value;
@@ -17,6 +19,7 @@ const RESOLVED: [&str; 5] = ["E0282", "E0283", "E0284", "E0790", "E0533"];
 /// Ends every batch. Unless it is reported, the compiler gave up before it had checked the rest.
 const ABSENT_ITEM: &str = "quorate::estimate::Absent";
 const ABSENT_MEMBER: &str = "quorate::estimate::Estimate.absent";
+const INCOMPLETE_ENUM: &str = "Option<()> = Some";
 
 struct Compiler {
     folder: PathBuf,
@@ -113,6 +116,18 @@ impl Compiler {
         }));
         missing
     }
+
+    /// The enums that another crate cannot match with exactly the listed variants.
+    fn unmatched<'a>(&self, enums: &[&'a str]) -> Vec<&'a str> {
+        self.rejected(enums, INCOMPLETE_ENUM, |line| {
+            let (name, variants) = line.split_once(" = ").expect("an enum");
+            let arms: String = variants
+                .split_whitespace()
+                .map(|variant| format!("Enum::{variant} {{ .. }} => (),"))
+                .collect();
+            format!("type Enum = {name}; fn check(value: Enum) {{ match value {{ {arms} }} }}")
+        })
+    }
 }
 
 fn split(path: &str) -> (&str, &str) {
@@ -123,6 +138,7 @@ fn split(path: &str) -> (&str, &str) {
 fn every_public_path_compiles() {
     let paths: Vec<&str> = include_str!("../../data/public-paths.txt")
         .lines()
+        .filter(|path| cfg!(feature = "parquet") || !path.contains("::files::parquet"))
         .collect();
     let missing = Compiler::new("public-paths").missing(&paths);
     assert!(missing.is_empty(), "no longer public: {missing:#?}");
@@ -148,4 +164,29 @@ fn absent_and_private_paths_of_every_kind_are_reported() {
     missing.sort_unstable();
     wrong.sort_unstable();
     assert_eq!(missing, wrong);
+}
+
+#[test]
+fn every_exhaustive_enum_keeps_its_variants() {
+    let enums: Vec<&str> = include_str!("../../data/public-enums.txt")
+        .lines()
+        .collect();
+    let changed = Compiler::new("public-enums").unmatched(&enums);
+    assert!(
+        changed.is_empty(),
+        "matches no longer compile: {changed:#?}"
+    );
+}
+
+#[test]
+fn added_variants_and_non_exhaustive_enums_are_reported() {
+    let enums = [
+        "quorate::cli::Ending = Disagree Imprecise Interrupted Ok Refuted",
+        // These two have further variants.
+        "quorate::cli::Ending = Disagree Imprecise Interrupted Ok",
+        "quorate::automaton::Command<1> = Heal",
+        // Complete, but `#[non_exhaustive]`.
+        "quorate::api::Error = Failed File Interrupted InvalidOption Scenario",
+    ];
+    assert_eq!(Compiler::new("changed-enums").unmatched(&enums), enums[1..]);
 }

@@ -1,0 +1,117 @@
+//! Files that commit 4abdff47 wrote can still be used. The README beside them has the commands.
+
+use super::run_line;
+use crate::support::program::{Ran, folder};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+pub const DATA: &str = "tests/data/release-4abdff47";
+
+/// The folder and scenario of each sweep. All sweeps and studies have two points.
+const SWEEPS: [(&str, &str); 3] = [
+    ("sweep-shipped", "@full-copy/3-node"),
+    ("sweep-path", "scenarios/galera-3/with-operator.toml"),
+    ("sweep-own", "$DATA/own.toml"),
+];
+const SWEEP_OPTIONS: &str =
+    "--set galera.evs.suspect_timeout=5s,10s --replications 16 --horizon 1y --engine simulate";
+const STUDIES: [&str; 3] = ["study-shipped", "study-own", "study-faults"];
+
+/// The folder of each sweep and study, with the command that resumes it.
+fn batches() -> impl Iterator<Item = (&'static str, String)> {
+    let sweeps = SWEEPS.map(|(name, scenario)| {
+        (
+            name,
+            format!("quorate sweep {scenario} {SWEEP_OPTIONS} --out $OUT"),
+        )
+    });
+    let studies = STUDIES.map(|name| (name, format!("quorate study $DATA/{name}.toml --out $OUT")));
+    sweeps.into_iter().chain(studies)
+}
+
+fn stored(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(DATA).join(name)
+}
+
+/// A copy of a stored folder that `test` may change.
+fn copy(name: &str, test: &str) -> PathBuf {
+    let out = folder(&format!("stored-{test}-{name}"));
+    for file in fs::read_dir(stored(name)).expect("a folder") {
+        let file = file.expect("a file");
+        fs::copy(file.path(), out.join(file.file_name())).expect("a copy");
+    }
+    out
+}
+
+fn rows(folder: &Path) -> String {
+    fs::read_to_string(folder.join("sweep.csv")).expect("rows")
+}
+
+#[track_caller]
+fn succeeds(line: &str, out: &Path) -> Ran {
+    let ran = run_line(line, out);
+    assert_eq!(ran.code, Some(0), "{line}: {}{}", ran.stdout, ran.stderr);
+    ran
+}
+
+#[test]
+fn sweeps_and_studies_resume_without_computing() {
+    for (name, line) in batches() {
+        let out = copy(name, "complete");
+        let notes = succeeds(&line, &out).stderr;
+        assert!(
+            notes.contains("2 of 2 points were already computed"),
+            "{name}: {notes}"
+        );
+        assert_eq!(rows(&out), rows(&stored(name)), "{name}");
+    }
+}
+
+#[test]
+fn partial_sweeps_and_studies_compute_only_the_missing_point() {
+    for (name, line) in batches() {
+        let out = copy(name, "partial");
+        let complete = rows(&out);
+        let lines: Vec<&str> = complete.split_inclusive('\n').collect();
+        let header_and_first_point = lines[..=lines.len() / 2].concat();
+        fs::write(out.join("sweep.csv"), &header_and_first_point).expect("a writable folder");
+
+        let notes = succeeds(&line, &out).stderr;
+        assert!(
+            notes.contains("1 of 2 points were already computed"),
+            "{name}: {notes}"
+        );
+        let resumed = rows(&out);
+        assert!(resumed.starts_with(&header_and_first_point), "{name}");
+        assert_eq!(resumed.lines().count(), lines.len(), "{name}");
+    }
+}
+
+#[test]
+fn studies_merge_and_reproduce() {
+    for name in STUDIES {
+        let out = folder("stored-merge");
+        succeeds(&format!("quorate merge $DATA/{name} --out $OUT"), &out);
+        assert_eq!(rows(&out), rows(&stored(name)), "{name}");
+        succeeds(&format!("quorate reproduce $DATA/{name} 2"), &out);
+    }
+}
+
+#[test]
+fn the_fitted_profile_runs() {
+    let line = "quorate run $DATA/own.toml --profile $DATA/fitted.toml \
+                --replications 16 --horizon 1y --engine simulate --format json";
+    let ran = succeeds(line, &folder("stored-profile"));
+    let result: serde_json::Value = serde_json::from_str(&ran.stdout).expect("JSON");
+    assert_eq!(result["profile"], format!("{DATA}/fitted.toml"));
+}
+
+#[test]
+fn report_opens_the_results() {
+    for (name, design) in [("run", "own-cluster"), ("compare", "nodes=2")] {
+        let out = folder("stored-report").join("report.html");
+        succeeds(&format!("quorate report $DATA/{name} -o $OUT"), &out);
+        let page = fs::read_to_string(out).expect("a page");
+        assert!(page.contains(design), "{name}");
+    }
+}
