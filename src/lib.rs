@@ -23,39 +23,26 @@
 #![warn(missing_docs)]
 
 pub mod api;
-pub mod automaton;
 #[cfg(feature = "terminal")]
 #[doc(hidden)]
 pub mod cli;
+// Leaving it out of the unit-test build proves that the crate itself uses no old path.
+#[cfg(not(test))]
 mod compat;
 #[doc(hidden)]
-pub mod configuration;
-mod data;
-#[doc(hidden)]
-pub mod diagnostic;
-#[doc(hidden)]
-pub mod engine;
-#[doc(hidden)]
-pub mod estimate;
-#[cfg(feature = "history")]
-mod history;
-#[doc(hidden)]
 pub mod lab;
-#[doc(hidden)]
-pub mod model;
-#[doc(hidden)]
-pub mod protocol;
-#[doc(hidden)]
-pub mod report;
-#[doc(hidden)]
-pub mod runner;
-#[doc(hidden)]
-pub mod scenario;
+mod render;
 #[cfg(feature = "studies")]
 #[doc(hidden)]
 pub mod study;
+
+#[cfg(not(test))]
 #[doc(hidden)]
-pub mod world;
+pub use compat::{
+    configuration, diagnostic, engine, estimate, model, protocol, report, runner, scenario, world,
+};
+#[doc(inline)]
+pub use quorate_core::{automaton, signals, variables};
 
 /// Compiles the examples of the protocol tutorial.
 #[cfg(doctest)]

@@ -5,10 +5,10 @@ use super::variants::{price_list, validate_paired};
 use super::{
     AdviceReport, Design, Diagnostic, Error, Progress, SimulationOptions, Source, settings,
 };
-use crate::diagnostic::Diagnosed;
-use crate::runner::analysis::advise::ranking::Question;
-use crate::runner::assumptions::{Assumed, Basis};
-use crate::runner::description::Description;
+use quorate_analysis::runner::analysis::advise::ranking::Question;
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::description::Description;
+use quorate_core::diagnostic::Diagnosed;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 

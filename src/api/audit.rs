@@ -14,16 +14,16 @@ use super::{
     AuditReport, ClusterFacts, Design, DesignOptions, Diagnostic, Error, FindingSeverity, Progress,
     Settings, SimulationOptions, Source, settings,
 };
-use crate::configuration::audit::{Finding, Rules, findings_with};
-use crate::configuration::listing::redacted_lines;
-use crate::diagnostic::Diagnosed;
-use crate::report::files::sarif::sarif;
-use crate::report::text::audit::{FindingReport, by_cost};
-use crate::runner::assumptions::{Assumed, Basis};
-use crate::runner::outcome::SCHEMA;
+use crate::render::audit::{FindingReport, by_cost};
+use crate::render::sarif::sarif;
 use costs::Costs;
 use lines::Lines;
 use model::ModelAudit;
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::outcome::SCHEMA;
+use quorate_core::diagnostic::Diagnosed;
+use quorate_import::configuration::audit::{Finding, Rules, findings_with};
+use quorate_import::configuration::listing::redacted_lines;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 

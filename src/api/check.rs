@@ -4,15 +4,15 @@ use super::observer::Silent;
 use super::{
     Check, CheckedParameter, CheckedProtocol, Design, Diagnostic, Error, Progress, settings,
 };
-use crate::automaton::{Distribution, Timer};
-use crate::data;
-use crate::model::{build, with_width};
-use crate::report::text::check::CheckedRange;
-use crate::runner::analysis::explore::{self, DeadEnd};
-use crate::scenario::ages::Ages;
-use crate::scenario::document::Value;
-use crate::scenario::range::{Range, UPPER_SCORE};
-use crate::scenario::{Group, ProtocolSpec, Scenario, defaults, refused, units};
+use crate::render::check::CheckedRange;
+use quorate_analysis::runner::analysis::explore::{self, DeadEnd};
+use quorate_core::automaton::{Distribution, Timer};
+use quorate_core::data;
+use quorate_core::scenario::ages::Ages;
+use quorate_core::scenario::document::Value;
+use quorate_core::scenario::range::{Range, UPPER_SCORE};
+use quorate_core::scenario::{Group, ProtocolSpec, Scenario, defaults, refused, units};
+use quorate_model::model::{build, with_width};
 use serde::{Deserialize, Serialize};
 
 /// Models with at most this many timers are searched for dead ends in a fraction of a second.

@@ -3,10 +3,10 @@
 use super::source::SharedFiles;
 use super::{Diagnostic, Error, Source};
 #[cfg(feature = "terminal")]
-use crate::diagnostic::Language;
-use crate::protocol::CATALOGUE;
-use crate::scenario::nearest::no_such_service;
-use crate::scenario::{Files, Scenario, library, read};
+use quorate_core::diagnostic::Language;
+use quorate_core::scenario::nearest::no_such_service;
+use quorate_core::scenario::{Files, Scenario, library, read};
+use quorate_model::protocol::CATALOGUE;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::path::Path;

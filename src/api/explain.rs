@@ -5,11 +5,11 @@ use super::options::{check_range, check_share};
 use super::{
     Design, Diagnostic, Error, Explanation, Preset, Progress, SimulationOptions, quantity, settings,
 };
-use crate::diagnostic::Diagnosed;
-use crate::runner::analysis::explain::sensitivity::Source;
-use crate::runner::analysis::explain::uncertainty::Question;
-use crate::runner::analysis::explain::{self as analysis, Subject};
-use crate::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::analysis::explain::sensitivity::Source;
+use quorate_analysis::runner::analysis::explain::uncertainty::Question;
+use quorate_analysis::runner::analysis::explain::{self as analysis, Subject};
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_core::diagnostic::Diagnosed;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 

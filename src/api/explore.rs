@@ -2,10 +2,10 @@
 
 use super::options::check_range;
 use super::{Design, Diagnostic, Error, Exploration, FullExploration, Progress, settings};
-use crate::diagnostic::Diagnosed;
-use crate::engine::explore::Limits;
-use crate::runner::analysis::explore::{self as analysis, Question, USUAL_ORDER, harm};
-use crate::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::analysis::explore::{self as analysis, Question, USUAL_ORDER, harm};
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_core::diagnostic::Diagnosed;
+use quorate_engine::engine::explore::Limits;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 use std::sync::atomic::Ordering;
@@ -140,5 +140,5 @@ pub fn explore_with_harm(
         // The result says kind by kind which of them it covers.
         (exploration.assumed.not_modelled).retain(|one| !one.is("not-modelled-gray-failures"));
     }
-    Ok(FullExploration { exploration, harm })
+    Ok(FullExploration::new(exploration, harm))
 }

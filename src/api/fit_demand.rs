@@ -1,15 +1,60 @@
 //! `fit_demand`: the shape, peak and growth of demand from a measured series.
 
-use super::{DemandFit, DemandOptions, Diagnostic, Error, OutageRecord};
-use crate::history::demand;
+use super::{DateOrder, DecimalMark, DemandFit, Diagnostic, Error, OutageRecord};
+use quorate_analysis::history::demand;
+use serde::{Deserialize, Serialize};
 
 /// A file of measured demand: a table or a saved Prometheus query.
 pub type SeriesFile = OutageRecord;
 
+/// How a measured series is read. `docs/demand-series.md` describes the formats.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct DemandOptions {
+    /// What the values are: a rate such as `/s` or `/min`, `count` (requests in each interval) or
+    /// `counter` (cumulative). Default: what the header or the values show.
+    pub unit: Option<String>,
+    /// The column with the values; several joined by `+`, or `all`, are summed.
+    pub value_column: Option<String>,
+    /// The column with the time, or two joined by `+` for its date and time.
+    pub time_column: Option<String>,
+    /// The zone of times that state none, and of the fitted week. Default: the file's, or UTC.
+    pub time_zone: Option<String>,
+    /// Leaves out the samples before this date.
+    pub from: Option<String>,
+    /// Leaves out the samples from this date on.
+    pub to: Option<String>,
+    /// The order in dates such as `03/04/2024`. Default: the only one that fits all dates.
+    pub date_order: Option<DateOrder>,
+    /// The decimal mark in numbers such as `1,234`. Default: what other numbers show.
+    pub decimal: Option<DecimalMark>,
+    /// The unit of times that are bare numbers, counted from `from`. Unix times need none.
+    pub time_unit: Option<String>,
+    /// The sheet of a workbook.
+    pub sheet: Option<String>,
+}
+
 impl DemandOptions {
     /// Checks all limits and conflicts.
     pub fn validate(&self) -> Result<(), Error> {
-        self.parsed().map(drop).map_err(Error::invalid)
+        self.for_reader().parsed().map(drop).map_err(Error::invalid)
+    }
+
+    fn for_reader(&self) -> demand::DemandOptions {
+        let options = self.clone();
+        demand::DemandOptions {
+            unit: options.unit,
+            value_column: options.value_column,
+            time_column: options.time_column,
+            time_zone: options.time_zone,
+            from: options.from,
+            to: options.to,
+            date_order: options.date_order,
+            decimal: options.decimal,
+            time_unit: options.time_unit,
+            sheet: options.sheet,
+        }
     }
 }
 
@@ -20,7 +65,7 @@ pub fn fit_demand(files: &[SeriesFile], options: &DemandOptions) -> Result<Deman
         return Err(Error::invalid(Diagnostic::error("series-none-given")));
     }
     let files = Vec::from_iter(files.iter().map(OutageRecord::content));
-    demand::fit(&files, options).map_err(Error::invalid)
+    demand::fit(&files, &options.for_reader()).map_err(Error::invalid)
 }
 
 /// The error of reading files as outage records, or a better one if they are a series of demand.

@@ -7,11 +7,11 @@ use super::{
     Design, DesignOptions, Diagnostic, EngineName, Error, GateReport, GateTolerance, Progress,
     SimulationOptions, Source, quantity, settings,
 };
-use crate::diagnostic::Diagnosed;
-use crate::runner::analysis::gate::{self as analysis, MAX_RUNS, Question};
-use crate::runner::outcome::is_static_model;
-use crate::runner::select::Budget;
-use crate::scenario::units;
+use quorate_analysis::runner::analysis::gate::{self as analysis, MAX_RUNS, Question};
+use quorate_analysis::runner::outcome::is_static_model;
+use quorate_analysis::runner::select::Budget;
+use quorate_core::diagnostic::Diagnosed;
+use quorate_core::scenario::units;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
@@ -89,10 +89,10 @@ fn read_tolerance(text: &str) -> Option<GateTolerance> {
             return None;
         }
     }
-    Some(GateTolerance {
-        relative: relative.unwrap_or_default(),
-        downtime_s_per_year: downtime_s.unwrap_or_default(),
-    })
+    Some(GateTolerance::new(
+        relative.unwrap_or_default(),
+        downtime_s.unwrap_or_default(),
+    ))
 }
 
 /// One side of a gate: a scenario, or the design of a folder of configuration files.

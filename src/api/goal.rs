@@ -4,8 +4,8 @@
 use super::quantity;
 use super::variants::missing;
 use super::{Design, Diagnostic, Error, LatencyGoal, Nanos, Progress};
-use crate::runner::analysis::latency_target::LatencyTarget;
-use crate::runner::analysis::objective::has_demand;
+use quorate_analysis::runner::analysis::latency_target::LatencyTarget;
+use quorate_analysis::runner::analysis::objective::has_demand;
 
 /// What one service has to reach.
 pub(super) struct Goal {
@@ -22,10 +22,8 @@ pub(super) struct Goal {
 
 impl Goal {
     pub fn latency_goal(&self) -> Option<LatencyGoal> {
-        self.latency.map(|objective| LatencyGoal {
-            objective,
-            is_only_target: self.is_latency_only,
-        })
+        self.latency
+            .map(|objective| LatencyGoal::new(objective, self.is_latency_only))
     }
 
     /// What a reader should know about the choice of the service, and about its latency.

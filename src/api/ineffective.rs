@@ -6,10 +6,10 @@
 
 use super::observer::Silent;
 use super::{Design, Diagnostic, EngineName, Progress, SimulationOptions};
-use crate::runner::request::Request;
-use crate::runner::select::{Engine, EngineChoice};
-use crate::runner::{RunConfig, RunError, RunOutcome};
-use crate::scenario::read;
+use quorate_analysis::runner::request::Request;
+use quorate_analysis::runner::select::{Engine, EngineChoice};
+use quorate_analysis::runner::{RunConfig, RunError, RunOutcome};
+use quorate_core::scenario::read;
 use serde_json::Value;
 
 /// Simulation runs of the first comparison.

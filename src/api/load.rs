@@ -1,15 +1,15 @@
 //! `load`: the utilisation of the surviving nodes after losses.
 
 use super::{CapacityAnalysis, Design, Diagnostic, Error, Progress, quantity, settings};
-use crate::engine::loss::Loss;
-use crate::runner::RunError;
-use crate::runner::analysis::capacity::latency_limits::add_latency_limits;
-use crate::runner::analysis::load::{self as analysis, OverRange, Question, Row};
-use crate::runner::analysis::loss_scope::LossScope;
-use crate::runner::assumptions::{Assumed, Basis};
-use crate::runner::description::Description;
-use crate::scenario::range::{Range, UPPER_SCORE};
-use crate::scenario::read;
+use quorate_analysis::runner::RunError;
+use quorate_analysis::runner::analysis::capacity::latency_limits::add_latency_limits;
+use quorate_analysis::runner::analysis::load::{self as analysis, OverRange, Question, Row};
+use quorate_analysis::runner::analysis::loss_scope::LossScope;
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::description::Description;
+use quorate_core::scenario::range::{Range, UPPER_SCORE};
+use quorate_core::scenario::read;
+use quorate_engine::engine::loss::Loss;
 use serde::{Deserialize, Serialize};
 
 /// By default, a cluster of up to this many nodes is analysed down to its last node.

@@ -28,20 +28,20 @@ pub(crate) mod quantity;
 pub(crate) mod settings;
 mod source;
 
-pub use crate::automaton::Nanos;
-pub use crate::diagnostic::{Diagnostic, Language, Severity, Wording};
-pub use crate::estimate::Estimate;
-pub use crate::report::files::json::Settings;
-pub use crate::runner::assumptions::Assumed;
-pub use crate::runner::request::{EngineName, Preset, RareMethod};
-pub use crate::runner::{NoProgress, ProgressObserver as Progress};
-pub use crate::scenario::Files;
-pub use crate::scenario::error::ScenarioError;
 #[cfg(feature = "terminal")]
 pub(crate) use design::find_service;
 pub use design::{Design, DesignOptions, designs, profiles};
 pub use error::Error;
 pub use options::SimulationOptions;
+pub use quorate_analysis::report::files::json::Settings;
+pub use quorate_analysis::runner::assumptions::Assumed;
+pub use quorate_analysis::runner::request::{EngineName, Preset, RareMethod};
+pub use quorate_analysis::runner::{NoProgress, ProgressObserver as Progress};
+pub use quorate_core::automaton::Nanos;
+pub use quorate_core::diagnostic::{Diagnostic, Language, Severity, Wording};
+pub use quorate_core::scenario::Files;
+pub use quorate_core::scenario::error::ScenarioError;
+pub use quorate_engine::estimate::Estimate;
 pub use source::Source;
 
 // Configuration files: import, audit.
@@ -50,16 +50,7 @@ pub(crate) mod audit;
 #[cfg(feature = "files")]
 pub(crate) mod import;
 
-pub use crate::configuration::audit::Severity as FindingSeverity;
-pub use crate::configuration::listing::Setting as ImportedSetting;
-#[cfg(feature = "files")]
-pub use crate::configuration::{
-    assumption::Guess,
-    draft::overview::{ImportedMachine, ImportedSystem},
-};
-pub use crate::report::text::audit::{
-    AuditReport, Cost as FindingCost, FindingReport, ImportReport,
-};
+pub use crate::render::audit::{AuditReport, Cost as FindingCost, FindingReport, ImportReport};
 #[cfg(feature = "files")]
 pub use audit::{Audit, AuditInput, AuditOptions, audit, audit_rule};
 #[cfg(feature = "files")]
@@ -68,6 +59,13 @@ pub use import::{
     hints::{ClusterFacts, Containers},
     import,
     sources::ConfigurationFiles,
+};
+pub use quorate_import::configuration::audit::Severity as FindingSeverity;
+pub use quorate_import::configuration::listing::Setting as ImportedSetting;
+#[cfg(feature = "files")]
+pub use quorate_import::configuration::{
+    assumption::Guess,
+    draft::overview::{ImportedMachine, ImportedSystem},
 };
 
 // Simulation: run, compare, sweep, study, merge, reproduce, check.
@@ -87,40 +85,40 @@ mod study_cost;
 #[cfg(feature = "studies")]
 mod sweep;
 
-pub use crate::engine::load::latency::Percentiles;
-pub use crate::estimate::{QuantileIntervals, Quantiles};
-pub use crate::report::text::check::{Check, CheckedParameter, CheckedProtocol};
-pub use crate::report::text::comparison::{Comparison, Difference};
-pub use crate::runner::analysis::load_latency::LatencyAfterLoss;
-pub use crate::runner::analysis::slo::Months;
-pub use crate::runner::causes::{Causes, MechanismShare, RootCause};
-pub use crate::runner::data_loss::{DataLossOutcome, LostWrites};
-pub use crate::runner::latency::{
+pub use crate::render::check::{Check, CheckedParameter, CheckedProtocol};
+pub use check::{CheckOptions, check};
+pub use compare::{CompareOptions, Compared, compare};
+pub use quorate_analysis::report::text::comparison::{Comparison, Difference};
+pub use quorate_analysis::runner::analysis::load_latency::LatencyAfterLoss;
+pub use quorate_analysis::runner::analysis::slo::Months;
+pub use quorate_analysis::runner::causes::{Causes, MechanismShare, RootCause};
+pub use quorate_analysis::runner::data_loss::{DataLossOutcome, LostWrites};
+pub use quorate_analysis::runner::latency::{
     LatencyDistribution, LatencyIntervals, LatencyObjectiveOutcome, LatencyQuantiles,
 };
-pub use crate::runner::outcome::{
+pub use quorate_analysis::runner::outcome::{
     CauseShare, DemandOutcome, NodeLoad, NodesDown, NodesOutcome, PlannedOutcome, ReplicationRow,
     RoundsOutcome, RunOutcome, ServiceOutcome, TallyLevel, TallyMean, Utilisation, YearOutcome,
 };
-pub use check::{CheckOptions, check};
-pub use compare::{CompareOptions, Compared, compare};
+pub use quorate_engine::engine::load::latency::Percentiles;
+pub use quorate_engine::estimate::{QuantileIntervals, Quantiles};
 #[cfg(feature = "terminal")]
 pub(crate) use run::precision_not_reached;
 pub use run::{Run, RunOptions, run};
 #[cfg(feature = "studies")]
 pub use {
-    crate::report::files::sweep::{Columns, Row},
-    crate::report::text::{study_cost::StudyCost, sweep_table::SweepTable},
+    crate::render::{study_cost::StudyCost, sweep_table::SweepTable},
     crate::study::{grid::SweepValues, manifest::Manifest},
     merge::{MergeOptions, merge, merge_into},
     points::{FinishedRows, PointSink, Sweep, SweepPoint},
+    quorate_analysis::report::files::sweep::{Columns, Row},
     reproduce::{ReproduceOptions, Reproduction, reproduce},
     study::{StudyOptions, study, study_into, study_manifest, study_shard},
     study_cost::study_cost,
     sweep::{SweepOptions, sweep, sweep_into},
 };
 
-pub use crate::runner::forecast::{BreakEven, Forecast, ForecastBasis, InputShare};
+pub use quorate_analysis::runner::forecast::{BreakEven, Forecast, ForecastBasis, InputShare};
 
 // Analysis: explain, outage, replay, explore, verify, slo, load.
 mod explain;
@@ -131,40 +129,44 @@ mod replay;
 mod slo;
 mod verify;
 
-pub use crate::model::measure::Condition;
-pub use crate::runner::analysis::explain::Explanation;
-pub use crate::runner::analysis::explain::importance::{Cut, Importance, Waited};
-pub use crate::runner::analysis::explain::outage::{
-    OutageDetails, OutageReport, OutageWait, RootEvent,
-};
-pub use crate::runner::analysis::explain::sensitivity::{Flip, Sensitivity};
-pub use crate::runner::analysis::explain::uncertainty::{
-    Alternative as ResizedDesign, Decision, TargetSource, Uncertainty,
-};
-pub use crate::runner::analysis::explain::waits::Rule as WaitRule;
-pub use crate::runner::analysis::explore::harm::{
-    FaultCoverage, FaultKind, FullExploration, HarmFinding, HarmKind, HarmSearch,
-};
-pub use crate::runner::analysis::explore::{
-    AfterReturn, CutSequence, DeadEnd, Exploration, FurtherCut, Possible, Return, ReturnedState,
-    Survival, Window,
-};
-pub use crate::runner::analysis::load::{
-    Busy, Capacity, CapacityAnalysis, Row as LoadRow, ServiceRow as ServiceLoadRow,
-};
-pub use crate::runner::analysis::replay::{Event as TimelineEvent, Replay, RuleLine, Timeline};
-pub use crate::runner::analysis::slo::{
-    BreachRisk, Counts as OutageCounts, LatencyBudget, Objective, ObjectiveForecast, Period,
-    SloReport,
-};
-pub use crate::runner::analysis::uncertain::{DesignForecast, LatencyForecast, TargetForecast};
-pub use crate::runner::analysis::verify::{
-    Comparison as EngineComparison, EngineReport, Finding as EngineEstimate, Verification,
-};
 pub use explain::{ExplainOptions, explain};
 pub use explore::{ExploreOptions, explore, explore_with_harm};
 pub use load::{LoadOptions, LossOrder, load};
 pub use outage::{OutageOptions, outage};
+pub use quorate_analysis::runner::analysis::explain::Explanation;
+pub use quorate_analysis::runner::analysis::explain::importance::{Cut, Importance, Waited};
+pub use quorate_analysis::runner::analysis::explain::outage::{
+    OutageDetails, OutageReport, OutageWait, RootEvent,
+};
+pub use quorate_analysis::runner::analysis::explain::sensitivity::{Flip, Sensitivity};
+pub use quorate_analysis::runner::analysis::explain::uncertainty::{
+    Alternative as ResizedDesign, Decision, TargetSource, Uncertainty,
+};
+pub use quorate_analysis::runner::analysis::explain::waits::Rule as WaitRule;
+pub use quorate_analysis::runner::analysis::explore::harm::{
+    FaultCoverage, FaultKind, FullExploration, HarmFinding, HarmKind, HarmSearch,
+};
+pub use quorate_analysis::runner::analysis::explore::{
+    AfterReturn, CutSequence, DeadEnd, Exploration, FurtherCut, Possible, Return, ReturnedState,
+    Survival, Window,
+};
+pub use quorate_analysis::runner::analysis::load::{
+    Busy, Capacity, CapacityAnalysis, Row as LoadRow, ServiceRow as ServiceLoadRow,
+};
+pub use quorate_analysis::runner::analysis::replay::{
+    Event as TimelineEvent, Replay, RuleLine, Timeline,
+};
+pub use quorate_analysis::runner::analysis::slo::{
+    BreachRisk, Counts as OutageCounts, LatencyBudget, Objective, ObjectiveForecast, Period,
+    SloReport,
+};
+pub use quorate_analysis::runner::analysis::uncertain::{
+    DesignForecast, LatencyForecast, TargetForecast,
+};
+pub use quorate_analysis::runner::analysis::verify::{
+    Comparison as EngineComparison, EngineReport, Finding as EngineEstimate, Verification,
+};
+pub use quorate_model::model::measure::Condition;
 pub use replay::{ReplayOptions, replay};
 pub use slo::{SloOptions, slo};
 pub use verify::{VerifyOptions, verify};
@@ -172,12 +174,12 @@ pub use verify::{VerifyOptions, verify};
 // Growth and purchases: capacity.
 mod capacity;
 
-pub use crate::runner::analysis::capacity::result::{
+pub use capacity::{CapacityOptions, capacity};
+pub use quorate_analysis::runner::analysis::capacity::result::{
     Bottleneck, CapacityPlan, DayRange, Expansion, ExpansionKind, Headroom, LatencyHeadroom,
     LimitedResource, Lost, Purchase, RatePoint, RetryStorm, ShortfallInput, ShortfallReason,
     TierHeadroom,
 };
-pub use capacity::{CapacityOptions, capacity};
 
 // Recorded outages through a design: backtest.
 #[cfg(feature = "history")]
@@ -185,11 +187,11 @@ mod backtest;
 
 #[cfg(feature = "history")]
 pub use {
-    crate::runner::analysis::backtest::{
+    backtest::{BacktestOptions, backtest},
+    quorate_analysis::runner::analysis::backtest::{
         Backtest, BacktestMethod, BacktestNode, BacktestOutage, BacktestRun, BacktestService,
         BacktestSplit, BacktestVerdict, NodeSource, RecordedOutage,
     },
-    backtest::{BacktestOptions, backtest},
 };
 
 // Planning: advise, plan, solve_for, claims.
@@ -201,37 +203,41 @@ mod plan;
 mod solve_for;
 pub(crate) mod variants;
 
-pub use crate::report::text::advise::{
-    AdviceReport, ChangeReport, Now as BaselineService, ServiceChange,
-};
-pub use crate::report::text::claims::{
-    CaseReport, ClaimReport, ClaimsReport, ExampleReport, MeasuredReport, NearestReport,
-    VariantReport,
-};
-pub use crate::report::text::plan::{
-    DesignReport, Meaning as TargetMeaning, PlanReport, TargetReport, Verdict as DesignVerdict,
-};
-pub use crate::report::text::solve_for::{SolveForReport, TriedReport, Turned as VariedSetting};
-pub use crate::report::text::target::LatencyGoal;
-pub use crate::runner::analysis::advise::over_ranges::{ChangeForecast, Helps, SavingRange};
-pub use crate::runner::analysis::claims::Verdict as ClaimVerdict;
-pub use crate::runner::analysis::latency_target::LatencyTarget;
-pub use crate::runner::analysis::plan::peak::BusiestHour;
-pub use crate::runner::analysis::plan::{TargetKind, Unknown as UnknownTarget};
-pub use crate::runner::analysis::solve_for::demand::HighestDemand;
 pub use advise::{AdviseOptions, advise};
 #[cfg(feature = "files")]
 pub use claims::{ClaimsOptions, claims};
 pub use plan::{PlanOptions, plan};
+pub use quorate_analysis::report::text::advise::{
+    AdviceReport, ChangeReport, Now as BaselineService, ServiceChange,
+};
+pub use quorate_analysis::report::text::claims::{
+    CaseReport, ClaimReport, ClaimsReport, ExampleReport, MeasuredReport, NearestReport,
+    VariantReport,
+};
+pub use quorate_analysis::report::text::plan::{
+    DesignReport, Meaning as TargetMeaning, PlanReport, TargetReport, Verdict as DesignVerdict,
+};
+pub use quorate_analysis::report::text::solve_for::{
+    SolveForReport, TriedReport, Turned as VariedSetting,
+};
+pub use quorate_analysis::report::text::target::LatencyGoal;
+pub use quorate_analysis::runner::analysis::advise::over_ranges::{
+    ChangeForecast, Helps, SavingRange,
+};
+pub use quorate_analysis::runner::analysis::claims::Verdict as ClaimVerdict;
+pub use quorate_analysis::runner::analysis::latency_target::LatencyTarget;
+pub use quorate_analysis::runner::analysis::plan::peak::BusiestHour;
+pub use quorate_analysis::runner::analysis::plan::{TargetKind, Unknown as UnknownTarget};
+pub use quorate_analysis::runner::analysis::solve_for::demand::HighestDemand;
 pub use solve_for::{SolveForOptions, solve_for};
 
 // Continuous integration: gate.
 mod gate;
 
-pub use crate::runner::analysis::gate::result::{
+pub use gate::{GateInput, GateOptions, gate};
+pub use quorate_analysis::runner::analysis::gate::result::{
     GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateTolerance, GateVerdict,
 };
-pub use gate::{GateInput, GateOptions, gate};
 
 // Outage records, and measured series of demand.
 #[cfg(feature = "history")]
@@ -243,15 +249,15 @@ pub(crate) mod records;
 
 #[cfg(feature = "history")]
 pub use {
-    crate::history::demand::{DemandDay, DemandFit, DemandGrowth, DemandOptions, OneOffPeak},
-    crate::history::fit::{
+    fit::{FitOptions, fit},
+    fit_demand::{DemandOptions, SeriesFile, fit_demand},
+    quorate_analysis::history::demand::{DemandDay, DemandFit, DemandGrowth, OneOffPeak},
+    quorate_analysis::history::fit::{
         Bounds, CauseFit, Checks as FitChecks, CorrelatedFit, Drift, EventSize, Fit, Fitted,
         Ranged, RecordPeriod, RecurringFit, RepairFit, RepairPart, Series as FitSeries,
         SurvivalPoint, Together as GroupDowntime,
     },
-    crate::history::time::{DateOrder, number::DecimalMark},
-    fit::{FitOptions, fit},
-    fit_demand::{SeriesFile, fit_demand},
+    quorate_analysis::history::time::{DateOrder, number::DecimalMark},
     records::{OutageRecord, RecordOptions},
 };
 
@@ -259,11 +265,11 @@ pub use {
 pub(crate) mod new;
 mod protocols;
 
-pub use crate::data::parameters::Evidence;
-pub use crate::report::text::protocols::{
+pub use new::{NewOptions, NewScenario, TemplateSummary, Templates, new, templates};
+pub use protocols::{Protocols, ProtocolsOptions, protocols};
+pub use quorate_analysis::report::text::protocols::{
     Basis as ProtocolBasis, Default as ProtocolParameter, Entry as ProtocolEntry,
     Later as LaterDefault, Protocol as ProtocolSummary,
 };
-pub use crate::scenario::release::Release;
-pub use new::{NewOptions, NewScenario, TemplateSummary, Templates, new, templates};
-pub use protocols::{Protocols, ProtocolsOptions, protocols};
+pub use quorate_core::data::parameters::Evidence;
+pub use quorate_core::scenario::release::Release;

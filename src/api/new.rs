@@ -2,9 +2,9 @@
 
 use super::options::{check_range, conflict};
 use super::{Diagnostic, Error};
-use crate::scenario::nearest::suggestion;
-use crate::scenario::template::{Answers, FAILS_EVERY, REPAIR, TEMPLATES, Template};
-use crate::scenario::{library, units};
+use quorate_core::scenario::nearest::suggestion;
+use quorate_core::scenario::template::{Answers, FAILS_EVERY, REPAIR, TEMPLATES, Template};
+use quorate_core::scenario::{library, units};
 use serde::{Deserialize, Serialize};
 
 /// The value of [`NewOptions::profile`] for a scenario without one.

@@ -1,9 +1,9 @@
 //! The options that all simulating functions share, and their limits.
 
 use super::{Diagnostic, Error, quantity};
-use crate::automaton::Nanos;
-use crate::engine::solve::Limits;
-use crate::runner::request::{EngineName, Preset, RareMethod, Request};
+use quorate_analysis::runner::request::{EngineName, Preset, RareMethod, Request};
+use quorate_core::automaton::Nanos;
+use quorate_engine::engine::solve::Limits;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 

@@ -3,8 +3,8 @@
 use super::explain::subject;
 use super::options::{check_duration, check_range};
 use super::{Design, Error, Nanos, OutageReport, Progress, quantity, settings};
-use crate::runner::analysis::explain::outage::{self as analysis, Question};
-use crate::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::analysis::explain::outage::{self as analysis, Question};
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 

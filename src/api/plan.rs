@@ -7,20 +7,22 @@ use super::variants::{SEARCH_REPLICATIONS, price_list, validate_paired};
 use super::{
     Design, Diagnostic, Error, Nanos, PlanReport, Progress, SimulationOptions, quantity, settings,
 };
-use crate::diagnostic::Diagnosed;
-use crate::report::text::plan::Making;
-use crate::runner::analysis::loss_scope::LossScope;
-use crate::runner::analysis::objective::has_demand;
-use crate::runner::analysis::plan::peak::PeakGoal;
-use crate::runner::analysis::plan::probability::Requirement;
-use crate::runner::analysis::plan::sizes::NodeCounts;
-use crate::runner::analysis::plan::tiers::{Space, search};
-use crate::runner::analysis::plan::{Further, Targets};
-use crate::runner::analysis::uncertain::{ServiceForecaster, shared_effort, unless_interrupted};
-use crate::runner::assumptions::{Assumed, Basis};
-use crate::runner::description::Description;
-use crate::runner::share::Shares;
-use crate::runner::{RunConfig, parallel};
+use quorate_analysis::report::text::plan::Making;
+use quorate_analysis::runner::analysis::loss_scope::LossScope;
+use quorate_analysis::runner::analysis::objective::has_demand;
+use quorate_analysis::runner::analysis::plan::peak::PeakGoal;
+use quorate_analysis::runner::analysis::plan::probability::Requirement;
+use quorate_analysis::runner::analysis::plan::sizes::NodeCounts;
+use quorate_analysis::runner::analysis::plan::tiers::{Space, search};
+use quorate_analysis::runner::analysis::plan::{Further, Targets};
+use quorate_analysis::runner::analysis::uncertain::{
+    ServiceForecaster, shared_effort, unless_interrupted,
+};
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::description::Description;
+use quorate_analysis::runner::share::Shares;
+use quorate_analysis::runner::{RunConfig, parallel};
+use quorate_core::diagnostic::Diagnosed;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;

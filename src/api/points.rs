@@ -2,13 +2,13 @@
 //! hands them to the caller.
 
 use super::{Columns, Diagnostic, Error, Progress, Row, RunOutcome, Settings, SweepTable, run};
-use crate::report::files::sweep::remembered;
-use crate::runner::Failure;
-use crate::runner::assumptions::Assumed;
-use crate::runner::outcome::SCHEMA;
 use crate::study::batch::{Batch, Point, Show};
 use crate::study::store::Store;
 use crate::study::{Host, publish};
+use quorate_analysis::report::files::sweep::remembered;
+use quorate_analysis::runner::Failure;
+use quorate_analysis::runner::assumptions::Assumed;
+use quorate_analysis::runner::outcome::SCHEMA;
 use serde::Serialize;
 use serde::ser::SerializeStruct;
 use std::io::{self, Write};
@@ -165,7 +165,7 @@ impl FinishedRows<'_> {
 
     /// Each scenario file as it is at the first chosen point that uses it.
     #[cfg(feature = "terminal")]
-    pub(crate) fn scenarios(&self) -> Result<Vec<crate::scenario::Scenario>, Error> {
+    pub(crate) fn scenarios(&self) -> Result<Vec<quorate_core::scenario::Scenario>, Error> {
         let mut seen = std::collections::HashSet::new();
         let chosen = self.chosen.iter();
         let first = chosen.filter(|index| seen.insert(self.batch.points.scenario(**index)));

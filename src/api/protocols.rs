@@ -1,8 +1,8 @@
 //! `protocols`: the systems that can be modelled, with their signals, actions and parameters.
 
 use super::{Diagnostic, Error};
-use crate::report::text::protocols::{self, Protocol};
-use crate::scenario::nearest::suggestion;
+use quorate_analysis::report::text::protocols::{self, Protocol};
+use quorate_core::scenario::nearest::suggestion;
 use serde::{Deserialize, Serialize};
 
 /// Options of [`protocols()`].

@@ -1,8 +1,8 @@
 //! Serde adapters that read durations and shares as users write them (`"10y"`, `"99.99%"`), or as
 //! numbers (seconds, fractions). Use them as `#[serde(with = "quantity::optional_duration")]`.
 
-use crate::automaton::Nanos;
-use crate::scenario::units::{self, UnitError};
+use quorate_core::automaton::Nanos;
+use quorate_core::scenario::units::{self, UnitError};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

@@ -2,10 +2,10 @@
 
 use super::options::check_range;
 use super::{Design, Error, Progress, Replay, Source, settings};
-use crate::diagnostic::Diagnostic;
-use crate::runner::analysis::replay::{self as analysis, Question};
-use crate::runner::assumptions::{Assumed, Basis};
-use crate::scenario::faults;
+use quorate_analysis::runner::analysis::replay::{self as analysis, Question};
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_core::diagnostic::Diagnostic;
+use quorate_core::scenario::faults;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 

@@ -3,8 +3,8 @@
 use super::merge::{CommandReader, reopen};
 use super::points::{Collector, SweepPoint};
 use super::{DesignOptions, Diagnostic, Error, Manifest, Progress, Settings, SweepTable, settings};
-use crate::runner::assumptions::Assumed;
 use crate::study::history;
+use quorate_analysis::runner::assumptions::Assumed;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 

@@ -2,11 +2,11 @@
 
 use super::{Design, Diagnostic, Error, Progress, RunOutcome, Settings};
 use super::{SimulationOptions, settings};
-use crate::diagnostic::Diagnosed;
-use crate::report::text::table;
-use crate::runner::assumptions::{Assumed, Basis};
-use crate::runner::description::Description;
-use crate::runner::forecaster::Forecaster;
+use quorate_analysis::report::text::table;
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::description::Description;
+use quorate_analysis::runner::forecaster::Forecaster;
+use quorate_core::diagnostic::Diagnosed;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 

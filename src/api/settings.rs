@@ -1,7 +1,7 @@
 //! The record in a result of the inputs and options that produced it.
 
 use super::{Design, DesignOptions, Settings};
-use crate::report::files::json::FILES;
+use quorate_analysis::report::files::json::FILES;
 use serde::Serialize;
 use serde_json::Value;
 

@@ -5,11 +5,11 @@ use super::{
     Design, Diagnostic, EngineName, Error, Nanos, Progress, SimulationOptions, SloReport, goal,
     quantity, settings,
 };
-use crate::diagnostic::Diagnosed;
-use crate::runner::analysis::demand_sizes::Sizer;
-use crate::runner::analysis::slo::{self as analysis, Question};
-use crate::runner::assumptions::{Assumed, Basis};
-use crate::runner::description::Description;
+use quorate_analysis::runner::analysis::demand_sizes::Sizer;
+use quorate_analysis::runner::analysis::slo::{self as analysis, Question};
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::description::Description;
+use quorate_core::diagnostic::Diagnosed;
 use serde::{Deserialize, Serialize};
 
 /// Options of [`slo`].

@@ -1,32 +1,17 @@
 //! Where an input comes from: a file, a shipped design or a text in memory.
 
 use super::Error;
-use crate::scenario::Files;
+use quorate_core::scenario::Files;
 #[cfg(feature = "files")]
-use crate::scenario::disk::{self, DiskFiles};
+use quorate_core::scenario::disk::{self, DiskFiles};
 #[cfg(not(feature = "files"))]
-use crate::scenario::library::ShippedFiles;
-use crate::scenario::series::{SeriesAnswer, SeriesRequest};
+use quorate_core::scenario::library::ShippedFiles;
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// Files that several threads can read.
 pub(crate) type SharedFiles = Arc<dyn Files + Send + Sync>;
-
-impl Files for SharedFiles {
-    fn read(&self, path: &str) -> Result<String, String> {
-        self.as_ref().read(path)
-    }
-
-    fn bytes(&self, path: &str, typed: bool) -> Result<Vec<u8>, String> {
-        self.as_ref().bytes(path, typed)
-    }
-
-    fn series(&self, request: &SeriesRequest) -> SeriesAnswer {
-        self.as_ref().series(request)
-    }
-}
 
 /// The text of a scenario, a study or a fault script, and where the files that it names are found.
 #[derive(Clone)]
@@ -110,7 +95,7 @@ impl Source {
     pub(crate) fn files<'a>(&self, given: impl Iterator<Item = &'a str>) -> SharedFiles {
         let files = (self.files.clone()).unwrap_or_else(|| default_files(self.folder(), given));
         #[cfg(feature = "history")]
-        let files = Arc::new(crate::history::demand::Fitting::new(files));
+        let files = Arc::new(quorate_analysis::history::demand::Fitting::new(files));
         files
     }
 }

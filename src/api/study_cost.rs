@@ -2,11 +2,11 @@
 
 use super::observer::Silent;
 use super::{EngineName, Error, Progress, Source, StudyCost, StudyOptions, study};
-use crate::runner::outcome::SCHEMA;
-use crate::runner::request::Request;
-use crate::runner::{Failure, parallel};
 use crate::study::batch::Batch;
 use crate::study::store::Plan;
+use quorate_analysis::runner::outcome::SCHEMA;
+use quorate_analysis::runner::request::Request;
+use quorate_analysis::runner::{Failure, parallel};
 use std::time::{Duration, Instant};
 
 /// Points that are timed at most.

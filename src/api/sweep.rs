@@ -3,12 +3,12 @@
 use super::options::conflict;
 use super::points::{self, Collector, PointSink, Sweep};
 use super::{DesignOptions, Error, Progress, SimulationOptions, Source, SweepValues, settings};
-use crate::report::files::sweep::Columns;
 use crate::study::batch::{self, Batch};
 use crate::study::grid::Grid;
 use crate::study::points::Points;
 use crate::study::publish;
 use crate::study::store::Store;
+use quorate_analysis::report::files::sweep::Columns;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 

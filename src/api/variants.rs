@@ -1,7 +1,7 @@
 //! Helpers of the functions that compare variants of a design: `advise`, `plan` and `solve_for`.
 
 use super::{Design, Diagnostic, EngineName, Error, SimulationOptions, Source};
-use crate::scenario::advice::{Costs, Variant};
+use quorate_core::scenario::advice::{Costs, Variant};
 use std::path::Path;
 
 /// Replications of each run of a search, unless the options say how many.

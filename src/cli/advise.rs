@@ -8,14 +8,15 @@ use super::progress::Progress;
 use super::say::FLAGS;
 use super::{Ending, Failure, Outcome};
 use crate::api::{self, AdviceReport, AdviseOptions};
-use crate::report::changes;
-use crate::report::text::advise as text;
-use crate::report::text::numbers::trimmed_percent;
-use crate::report::text::summary::advise as summary;
 use clap::Args;
+use quorate_analysis::report::changes;
+use quorate_analysis::report::text::advise as text;
+use quorate_analysis::report::text::numbers::trimmed_percent;
+use quorate_analysis::report::text::summary::advise as summary;
 use std::path::PathBuf;
 
-crate::compat::old_names!(cli_advise);
+#[cfg(not(test))]
+pub use super::compat::advise::*;
 
 /// Arguments of `quorate advise`.
 #[derive(Clone, Debug, Args)]

@@ -8,8 +8,8 @@ use super::progress::Progress;
 use super::{Ending, Outcome, invocation, output, presentation};
 use crate::api::audit::is_scenario;
 use crate::api::{self, Audit, AuditOptions, FindingSeverity};
-use crate::report::text::audit as report;
-use crate::report::text::summary;
+use crate::render::audit as report;
+use crate::render::audit_summary;
 use clap::{Args, ValueEnum};
 
 /// How findings are printed.
@@ -95,7 +95,7 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
     output::print(&match arguments.format {
         AuditFormat::Human => presentation::human_assuming(
             &audit.assumed,
-            |wording| summary::audit::of(&audit.report, &audit.diagnostics, wording),
+            |wording| audit_summary::of(&audit.report, &audit.diagnostics, wording),
             next(&audit, arguments),
             |_| report::human(&audit.report),
         ),
@@ -114,7 +114,7 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
 /// The rule behind the first finding; without findings, the next step towards an availability figure.
 fn next(audit: &Audit, arguments: &AuditArguments) -> Option<Next> {
     let source = &arguments.source;
-    if let Some(first) = summary::audit::first_finding(&audit.report) {
+    if let Some(first) = audit_summary::first_finding(&audit.report) {
         return Some(Next::new("audit").option("explain", &first.code));
     }
     let has = |code: &str| audit.diagnostics.iter().any(|one| one.is(code));

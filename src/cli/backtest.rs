@@ -8,9 +8,9 @@ use super::record_options::{self, RecordArguments};
 use super::threads::ThreadOptions;
 use super::{Ending, Outcome, invocation, presentation, say};
 use crate::api::{self, Backtest, BacktestOptions};
-use crate::report::pictures;
-use crate::report::text::{backtest as text, summary};
 use clap::Args;
+use quorate_analysis::report::pictures;
+use quorate_analysis::report::text::{backtest as text, summary};
 use std::path::PathBuf;
 
 /// A shorter record is not worth splitting.

@@ -8,10 +8,10 @@ use super::progress::Progress;
 use super::threads::ThreadOptions;
 use super::{Ending, Outcome};
 use crate::api::{self, CapacityOptions, CapacityPlan, LossOrder, Lost, Nanos};
-use crate::report::pictures;
-use crate::report::text::capacity as text;
-use crate::report::text::summary::capacity as summary;
 use clap::Args;
+use quorate_analysis::report::pictures;
+use quorate_analysis::report::text::capacity as text;
+use quorate_analysis::report::text::summary::capacity as summary;
 use std::path::PathBuf;
 
 /// Arguments of `quorate capacity`.

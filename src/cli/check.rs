@@ -7,10 +7,9 @@ use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
 use super::{Ending, Outcome, output, presentation, say};
 use crate::api::{self, Check, CheckOptions, Diagnostic, Source};
-use crate::report::files::{json, markdown};
-use crate::report::text::check::human;
-use crate::report::text::summary;
+use crate::render::check::human;
 use clap::Args;
+use quorate_analysis::report::files::{json, markdown};
 use std::path::{Path, PathBuf};
 
 /// Arguments of `quorate check`.
@@ -72,7 +71,7 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
             Format::Md => output::print(&markdown::code_block(&human(&check)))?,
             Format::Human if !options.signals && !options.parameters => {
                 let text = presentation::human(
-                    |wording| summary::check::of(&check, wording),
+                    |wording| crate::render::check_summary::of(&check, wording),
                     arguments.next(path, &check),
                     |_| human(&check),
                 );

@@ -11,10 +11,10 @@ use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, say};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, ClaimReport, ClaimVerdict, ClaimsOptions, ClaimsReport};
-use crate::report::escape::shell_word;
-use crate::report::text::claims as text;
-use crate::report::text::summary::claims as summary;
 use clap::Args;
+use quorate_analysis::report::escape::shell_word;
+use quorate_analysis::report::text::claims as text;
+use quorate_analysis::report::text::summary::claims as summary;
 use std::path::{Path, PathBuf};
 
 /// The name of the result in the output folder.

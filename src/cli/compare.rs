@@ -7,10 +7,10 @@ use super::progress::Progress;
 use super::run::{ending_of, load};
 use super::{Failure, Outcome, invocation, presentation, say, sweep};
 use crate::api::{self, CompareOptions, Comparison, Design, Source, SweepValues};
-use crate::report::files::{csv, markdown};
-use crate::report::text::summary::compare::{self as summary, Ranked};
-use crate::report::text::table;
 use clap::Args;
+use quorate_analysis::report::files::{csv, markdown};
+use quorate_analysis::report::text::summary::compare::{self as summary, Ranked};
+use quorate_analysis::report::text::table;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `quorate compare`.

@@ -8,11 +8,11 @@ use super::progress::Progress;
 use super::threads::ThreadOptions;
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, Design, ExplainOptions, Explanation, Nanos, OutageOptions};
-use crate::diagnostic::Diagnosed;
-use crate::report::files::markdown::code_block;
-use crate::report::files::trace;
-use crate::report::text::{self, summary};
 use clap::Args;
+use quorate_analysis::report::files::markdown::code_block;
+use quorate_analysis::report::files::trace;
+use quorate_analysis::report::text::{self, summary};
+use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
 
 /// Arguments of `quorate explain`.

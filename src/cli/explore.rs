@@ -7,9 +7,9 @@ use super::progress::Progress;
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, presentation, say};
 use crate::api::{self, Exploration, ExploreOptions, FullExploration, HarmKind};
-use crate::diagnostic::Diagnosed;
-use crate::report::text::{explore as report, harm, summary};
 use clap::Args;
+use quorate_analysis::report::text::{explore as report, harm, summary};
+use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
 
 /// Arguments of `quorate explore`.

@@ -1,9 +1,9 @@
 //! `--figure-width`, `--figure-height` and `--dpi` of the commands that write figures.
 
 use super::{Failure, invocation, presentation, say};
-use crate::diagnostic::Diagnostic;
-use crate::report::pictures::plot::{Length, Size};
 use clap::Arg;
+use quorate_analysis::report::pictures::plot::{Length, Size};
+use quorate_core::diagnostic::Diagnostic;
 
 const WIDTH: &str = "figure-width";
 const HEIGHT: &str = "figure-height";

@@ -7,13 +7,13 @@ use super::output::{self, Output};
 use super::record_options::{self, RecordArguments};
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, Fit, FitOptions};
-use crate::diagnostic::{Diagnosed, message};
-use crate::report::files::markdown::code_block;
-use crate::report::files::replace::replace;
-use crate::report::pictures;
-use crate::report::text::fit as text;
-use crate::report::text::summary::fit as summary;
 use clap::Args;
+use quorate_analysis::report::files::markdown::code_block;
+use quorate_analysis::report::files::replace::replace;
+use quorate_analysis::report::pictures;
+use quorate_analysis::report::text::fit as text;
+use quorate_analysis::report::text::summary::fit as summary;
+use quorate_core::diagnostic::{Diagnosed, message};
 use std::path::{Path, PathBuf};
 
 /// A shipped design whose nodes take their rates from the profile.

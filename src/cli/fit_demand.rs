@@ -6,13 +6,13 @@ use super::output::{self, Output};
 use super::record_options::{self, RecordArguments};
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, DemandFit, DemandOptions};
-use crate::diagnostic::{Diagnosed, message};
-use crate::report::files::markdown::code_block;
-use crate::report::files::replace::replace;
-use crate::report::pictures;
-use crate::report::text::fit_demand as text;
-use crate::report::text::summary::fit_demand as summary;
 use clap::Args;
+use quorate_analysis::report::files::markdown::code_block;
+use quorate_analysis::report::files::replace::replace;
+use quorate_analysis::report::pictures;
+use quorate_analysis::report::text::fit_demand as text;
+use quorate_analysis::report::text::summary::fit_demand as summary;
+use quorate_core::diagnostic::{Diagnosed, message};
 use std::path::{Path, PathBuf};
 
 const HEADING: &str = "Fitting demand";
@@ -138,7 +138,7 @@ fn series(fit: &DemandFit, options: &DemandOptions, written: Option<&Path>) -> O
         .ok()
         .filter(|found| found.is_file())?
         .len();
-    if size > crate::scenario::disk::MAX_BYTES {
+    if size > quorate_core::scenario::disk::MAX_BYTES {
         return None;
     }
     let given = serde_json::to_value(options).ok()?;

@@ -11,11 +11,11 @@ use crate::api::{
     self, EngineName, GateCheckKind, GateInput, GateOptions, GateReport, GateVerdict, Nanos,
     Severity, SimulationOptions,
 };
-use crate::report::files::replace::{probe, replace};
-use crate::report::text::gate as text;
-use crate::report::text::summary::gate as summary;
-use crate::runner::analysis::gate::MAX_RUNS;
 use clap::{Args, ValueEnum};
+use quorate_analysis::report::files::replace::{probe, replace};
+use quorate_analysis::report::text::gate as text;
+use quorate_analysis::report::text::summary::gate as summary;
+use quorate_analysis::runner::analysis::gate::MAX_RUNS;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `quorate gate`.

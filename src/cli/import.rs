@@ -6,11 +6,11 @@ use super::progress::Progress;
 use super::{Ending, Failure, Outcome, invocation, output, presentation, say};
 use crate::api::import::sources::DEFAULT_PROFILE;
 use crate::api::{self, ClusterFacts, ConfigurationFiles, Import, ImportOptions};
-use crate::report::escape::terminal;
-use crate::report::files::replace::replace;
-use crate::report::text::numbers::counted;
-use crate::report::text::summary::import::{self as summary, Imported};
+use crate::render::import_summary::{self as summary, Imported};
 use clap::{Args, ValueEnum};
+use quorate_analysis::report::escape::terminal;
+use quorate_analysis::report::files::replace::replace;
+use quorate_analysis::report::text::numbers::counted;
 use std::path::{Path, PathBuf};
 
 /// Where configuration files are.
@@ -201,4 +201,5 @@ fn save(file: &Path, scenario: &str) -> Result<(), Failure> {
         .map_err(|error| format!("cannot write {}: {error}", file.display()).into())
 }
 
-crate::compat::old_names!(cli_import);
+#[cfg(not(test))]
+pub use super::compat::import::*;

@@ -2,9 +2,9 @@
 //! record of them that results carry.
 
 use super::Arguments;
-use crate::report::files::json::{FILES, Settings};
 use clap::parser::ValueSource;
 use clap::{ArgAction, ArgMatches, CommandFactory, FromArgMatches};
+use quorate_analysis::report::files::json::{FILES, Settings};
 use serde_json::Value;
 use std::ffi::OsString;
 use std::sync::OnceLock;

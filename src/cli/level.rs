@@ -1,12 +1,13 @@
 //! `--effort`: scales the number of replications where no other option fixes it.
 
 use super::say;
-pub use crate::runner::request::Preset;
-use crate::runner::request::STEP;
 use clap::Args;
+pub use quorate_analysis::runner::request::Preset;
+use quorate_analysis::runner::request::STEP;
 use std::time::Duration;
 
-crate::compat::old_names!(cli_level);
+#[cfg(not(test))]
+pub use super::compat::level::*;
 
 /// The option, for commands that count replications.
 #[derive(Clone, Copy, Debug, Default, Args)]

@@ -8,17 +8,18 @@ use super::progress::Progress;
 use super::threads::ThreadOptions;
 use super::{Ending, Outcome};
 use crate::api::{self, CapacityAnalysis, LoadOptions};
-use crate::report::pictures;
-use crate::report::text::load as text;
-use crate::report::text::numbers::trimmed_percent;
-use crate::report::text::summary::load::{self as summary, State};
-use crate::scenario::{Scenario, units};
 use clap::Args;
+use quorate_analysis::report::pictures;
+use quorate_analysis::report::text::load as text;
+use quorate_analysis::report::text::numbers::trimmed_percent;
+use quorate_analysis::report::text::summary::load::{self as summary, State};
+use quorate_core::scenario::{Scenario, units};
 use std::path::PathBuf;
 
 pub use crate::api::LossOrder;
 
-crate::compat::old_names!(cli_load);
+#[cfg(not(test))]
+pub use super::compat::load::*;
 
 /// The availability that is suggested for a service without a claim.
 const DEFAULT_TARGET: f64 = 0.999;

@@ -51,14 +51,17 @@ mod threads;
 pub mod verify;
 
 use crate::api;
-pub use crate::runner::Failure;
 use clap::{Parser, Subcommand};
+pub use quorate_analysis::runner::Failure;
 use std::ffi::OsString;
 use std::io::Write;
 use std::process::ExitCode;
 use std::time::Instant;
 
-crate::compat::old_names!(cli);
+#[cfg(not(test))]
+mod compat;
+#[cfg(not(test))]
+pub use crate::scenario::disk as files;
 
 /// How many nines does this cluster really have, and why not more?
 #[derive(Debug, Parser)]

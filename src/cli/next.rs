@@ -2,8 +2,8 @@
 
 use super::invocation;
 use super::options::ScenarioOptions;
-use crate::report::escape::shell_word;
-use crate::scenario::Scenario;
+use quorate_analysis::report::escape::shell_word;
+use quorate_core::scenario::Scenario;
 use std::fmt;
 use std::path::Path;
 

@@ -5,15 +5,16 @@ use super::threads::ThreadOptions;
 use super::{Failure, say};
 use crate::api::options::{MAX_DURATION_YEARS, MAX_YEARS, REPLICATIONS, STATES};
 use crate::api::{self, Design, DesignOptions, Severity, SimulationOptions, Source};
-use crate::automaton::Nanos;
-use crate::report::text::numbers::counted;
-use crate::runner::RunOutcome;
-pub use crate::runner::request::{EngineName as Engine, RareMethod};
-use crate::scenario::{Scenario, units};
 use clap::{Args, ValueEnum};
+use quorate_analysis::report::text::numbers::counted;
+use quorate_analysis::runner::RunOutcome;
+pub use quorate_analysis::runner::request::{EngineName as Engine, RareMethod};
+use quorate_core::automaton::Nanos;
+use quorate_core::scenario::{Scenario, units};
 use std::path::{Path, PathBuf};
 
-crate::compat::old_names!(cli_options);
+#[cfg(not(test))]
+pub use super::compat::options::*;
 
 /// How a result is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -3,12 +3,12 @@
 
 use super::standing::{self, Place};
 use super::{Failure, interrupted, invocation, progress, say};
-use crate::report::files::json;
-use crate::report::files::lock::Lock;
-use crate::report::files::replace::{prepare, replace};
-use crate::report::pictures;
-use crate::report::pictures::plot::Chart;
-use crate::runner::RunOutcome;
+use quorate_analysis::report::files::json;
+use quorate_analysis::report::files::lock::Lock;
+use quorate_analysis::report::files::replace::{prepare, replace};
+use quorate_analysis::report::pictures;
+use quorate_analysis::report::pictures::plot::Chart;
+use quorate_analysis::runner::RunOutcome;
 use serde::Serialize;
 use std::cell::OnceCell;
 use std::fs;

@@ -9,9 +9,9 @@ use super::say::FLAGS;
 use super::targets::{self, Target};
 use super::{Ending, Failure, Outcome};
 use crate::api::{self, Nanos, PlanOptions, PlanReport};
-use crate::report::text::plan as text;
-use crate::report::text::summary::plan as summary;
 use clap::Args;
+use quorate_analysis::report::text::plan as text;
+use quorate_analysis::report::text::summary::plan as summary;
 use std::path::PathBuf;
 
 /// Arguments of `quorate plan`.

@@ -3,12 +3,12 @@
 use super::next::Next;
 use super::{invocation, say};
 use crate::api::Assumed;
-use crate::diagnostic::{Diagnostic, Language, Wording};
-use crate::report::text::assumptions;
-use crate::report::text::summary::Summary;
 use anstream::stream::RawStream;
 use anstream::{AutoStream, ColorChoice};
 use clap::{Arg, ArgAction};
+use quorate_analysis::report::text::assumptions;
+use quorate_analysis::report::text::summary::Summary;
+use quorate_core::diagnostic::{Diagnostic, Language, Wording};
 
 /// `--details` and `--lang`, for `#[command(args = ...)]`. They are not fields, because programs
 /// fill in the structs of arguments.

@@ -7,9 +7,9 @@
 use super::level::LevelOptions;
 use super::say;
 use crate::api::Diagnostic;
-use crate::automaton::Nanos;
-use crate::runner::{ProgressObserver, RunError};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use quorate_analysis::runner::{ProgressObserver, RunError};
+use quorate_core::automaton::Nanos;
 use std::io::IsTerminal;
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::sync::{Arc, OnceLock};

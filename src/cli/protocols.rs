@@ -3,9 +3,9 @@
 use super::options::Format;
 use super::{Ending, Outcome, output};
 use crate::api::{self, ProtocolsOptions};
-use crate::report::files::json;
-use crate::report::text::protocols as report;
 use clap::Args;
+use quorate_analysis::report::files::json;
+use quorate_analysis::report::text::protocols as report;
 
 /// Arguments of `quorate protocols`.
 #[derive(Clone, Debug, Args)]

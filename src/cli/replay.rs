@@ -7,13 +7,13 @@ use super::progress::Progress;
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, presentation, say};
 use crate::api::{self, Replay, ReplayOptions, Source};
-use crate::diagnostic::Diagnostic;
-use crate::report::files::markdown::code_block;
-use crate::report::files::replace::replace;
-use crate::report::files::trace;
-use crate::report::pictures;
-use crate::report::text::{replay as text, replay_load, summary};
 use clap::Args;
+use quorate_analysis::report::files::markdown::code_block;
+use quorate_analysis::report::files::replace::replace;
+use quorate_analysis::report::files::trace;
+use quorate_analysis::report::pictures;
+use quorate_analysis::report::text::{replay as text, replay_load, summary};
+use quorate_core::diagnostic::Diagnostic;
 use std::path::PathBuf;
 
 /// Arguments of `quorate replay`.

@@ -5,9 +5,10 @@ use super::progress::Progress;
 use super::sweep_json::JsonStream;
 use super::{Ending, Failure, Outcome, output, presentation, say};
 use crate::api::{Columns, Error, FinishedRows, PointSink, Sweep, SweepPoint};
-use crate::report::text::summary::scores::{Scores, Space};
-use crate::report::text::{assumptions, summary, sweep_table};
+use crate::render::{sweep_summary, sweep_table};
 use clap::{Args, ValueEnum};
+use quorate_analysis::report::text::assumptions;
+use quorate_analysis::report::text::summary::scores::{Scores, Space};
 use std::io::{IsTerminal, stdout};
 use std::path::PathBuf;
 
@@ -131,7 +132,7 @@ impl Printer<'_> {
                 is_complete: scores.is_complete(),
             })
         });
-        let summary = |wording| summary::sweep::of(&scores, wording);
+        let summary = |wording| sweep_summary::of(&scores, wording);
         Ok(presentation::human_assuming(
             &rows.assumed(),
             summary,

@@ -6,15 +6,16 @@ use super::output::{self, Output};
 use super::progress::Progress;
 use super::{Ending, Failure, Outcome, presentation, say};
 use crate::api::{self, RunOptions};
-use crate::report::files::{csv, markdown};
-use crate::report::text::summary::{self, claim};
-use crate::report::text::table;
-use crate::runner::RunOutcome;
 use clap::Args;
+use quorate_analysis::report::files::{csv, markdown};
+use quorate_analysis::report::text::summary::{self, claim};
+use quorate_analysis::report::text::table;
+use quorate_analysis::runner::RunOutcome;
 use std::path::{Path, PathBuf};
 use std::slice;
 
-crate::compat::old_names!(cli_run);
+#[cfg(not(test))]
+pub use super::compat::run::*;
 
 /// Arguments of `quorate run`.
 #[derive(Clone, Debug, Args)]

@@ -2,7 +2,7 @@
 //! and errors.
 
 use crate::api::{Diagnostic, Severity};
-use crate::diagnostic::{Language, Wording};
+use quorate_core::diagnostic::{Language, Wording};
 use std::sync::atomic::{AtomicU8, Ordering};
 
 /// Diagnostics as the command line shows them: `rel_err` is `--rel-err`.

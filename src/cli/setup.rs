@@ -1,10 +1,10 @@
 //! Shell completions, manual pages, and a schema for editors.
 
 use super::{Arguments, Ending, Outcome, output, say};
-use crate::report::files::json;
-use crate::report::files::schema;
+use crate::render::schema;
 use clap::{Args, CommandFactory};
 use clap_complete::Shell;
+use quorate_analysis::report::files::json;
 use std::path::PathBuf;
 
 /// Arguments of `quorate completions`.

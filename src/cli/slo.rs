@@ -8,10 +8,10 @@ use super::targets::{self, Target};
 use super::{Ending, Outcome};
 use super::{invocation, presentation};
 use crate::api::{self, Nanos, SloOptions, SloReport};
-use crate::diagnostic::Diagnosed;
-use crate::report::text::slo as text;
-use crate::report::text::summary::slo as summary;
 use clap::Args;
+use quorate_analysis::report::text::slo as text;
+use quorate_analysis::report::text::summary::slo as summary;
+use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
 
 /// Arguments of `quorate slo`.

@@ -9,10 +9,10 @@ use super::report::date;
 use super::targets::{self, Target};
 use super::{Ending, Outcome};
 use crate::api::{self, SolveForOptions, SolveForReport};
-use crate::diagnostic::Diagnosed;
-use crate::report::text::solve_for as text;
-use crate::report::text::summary::solve_for as summary;
 use clap::Args;
+use quorate_analysis::report::text::solve_for as text;
+use quorate_analysis::report::text::summary::solve_for as summary;
+use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
 
 /// Arguments of `quorate solve-for`.

@@ -13,9 +13,9 @@ use super::{
 use crate::api::{
     self, MergeOptions, Nanos, ReproduceOptions, SimulationOptions, Source, StudyOptions,
 };
-use crate::report::files::json;
-use crate::report::text::{summary, sweep_table};
+use crate::render::{sweep_summary, sweep_table};
 use clap::{Args, Parser, Subcommand};
+use quorate_analysis::report::files::json;
 use std::path::{Path, PathBuf};
 
 /// Points in the table on the terminal, where the folder has them all.
@@ -178,7 +178,7 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
         Format::Human => presentation::human_assuming(
             &result.assumed,
             |wording| {
-                summary::sweep::reproduced(
+                sweep_summary::reproduced(
                     result.point.point,
                     result.agrees,
                     table,

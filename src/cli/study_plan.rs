@@ -4,9 +4,9 @@ use super::options::EffortOptions;
 use super::progress::Progress;
 use super::{Ending, Outcome, output};
 use crate::api::{self, Source, StudyOptions};
-use crate::report::files::json;
-use crate::report::text::study_cost;
+use crate::render::study_cost;
 use clap::Args;
+use quorate_analysis::report::files::json;
 use std::path::PathBuf;
 
 /// Arguments of `quorate study plan`.

@@ -2,8 +2,8 @@
 
 use super::{Failure, output, progress};
 use crate::api::{Sweep, SweepPoint};
-use crate::report::files::json;
-use crate::runner::outcome::SCHEMA;
+use quorate_analysis::report::files::json;
+use quorate_analysis::runner::outcome::SCHEMA;
 use serde_json::{Value, json};
 
 /// Begins with the first point, so that nothing is printed where nothing can be computed.

@@ -9,9 +9,9 @@ use super::threads::ThreadOptions;
 use super::{Ending, Outcome, presentation};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, Verification, VerifyOptions};
-use crate::diagnostic::Diagnosed;
-use crate::report::text::{summary, verify as text};
 use clap::Args;
+use quorate_analysis::report::text::{summary, verify as text};
+use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
 
 /// Arguments of `quorate verify`.

@@ -3,15 +3,15 @@
 use super::exercise::{Ask, Task};
 use super::{opened, period, reply};
 use crate::api::{self, Design, DesignOptions, Estimate, Progress, RunOptions, Source};
-use crate::automaton::Nanos;
-use crate::diagnostic::{Diagnostic, Language, Severity, message};
-use crate::report::causes::main_cause;
-use crate::report::text::layout::folded;
-use crate::report::text::replay::said;
-use crate::runner::RunError;
-use crate::runner::analysis::replay::{self, Event, Replay, Timeline};
-use crate::scenario::faults::{self, Action, Fault, FaultScript, Verb, When};
-use crate::scenario::{Files, Scenario};
+use quorate_analysis::report::causes::main_cause;
+use quorate_analysis::report::text::layout::folded;
+use quorate_analysis::report::text::replay::said;
+use quorate_analysis::runner::RunError;
+use quorate_analysis::runner::analysis::replay::{self, Event, Replay, Timeline};
+use quorate_core::automaton::Nanos;
+use quorate_core::diagnostic::{Diagnostic, Language, Severity, message};
+use quorate_core::scenario::faults::{self, Action, Fault, FaultScript, Verb, When};
+use quorate_core::scenario::{Files, Scenario};
 use std::collections::BTreeSet;
 
 /// The name of the scenario in errors.
@@ -100,7 +100,7 @@ impl Findings {
 #[derive(Debug, thiserror::Error)]
 pub enum TaskError {
     #[error("{0}")]
-    Scenario(#[from] Box<crate::scenario::error::ScenarioError>),
+    Scenario(#[from] Box<quorate_core::scenario::error::ScenarioError>),
     #[error("{0}")]
     Run(#[from] RunError),
     #[error("{0}")]

@@ -10,13 +10,13 @@ use super::language::Language;
 use super::opened::{Opened, Readable, shipped_beside};
 use super::scene::{self, Scene, numbers};
 use crate::api::{Design, DesignOptions, Source};
-use crate::automaton::Nanos;
-use crate::engine::replay::Plan;
-use crate::model::{Model, build, with_width};
-use crate::protocol;
-use crate::scenario::library::{self, ShippedFiles};
-use crate::scenario::template::{Answers, FAILS_EVERY, REPAIR, Template};
-use crate::scenario::{ComponentKind, Scenario, faults};
+use quorate_core::automaton::Nanos;
+use quorate_core::scenario::library::{self, ShippedFiles};
+use quorate_core::scenario::template::{Answers, FAILS_EVERY, REPAIR, Template};
+use quorate_core::scenario::{ComponentKind, Scenario, faults};
+use quorate_engine::engine::replay::Plan;
+use quorate_model::model::{Model, build, with_width};
+use quorate_model::protocol;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -196,7 +196,7 @@ impl Bench {
         });
         let mut notes = self.design.diagnostics().to_vec();
         if !scenario.ranges().is_empty() {
-            notes.push(crate::diagnostic::Diagnostic::note(
+            notes.push(quorate_core::diagnostic::Diagnostic::note(
                 "assumed-central-values",
             ));
         }

@@ -1,7 +1,7 @@
 //! Diagnostics in the form that the page shows.
 
 use super::rounding::rounded_json;
-use crate::diagnostic::{Diagnostic, Language, Wording};
+use quorate_core::diagnostic::{Diagnostic, Language, Wording};
 use serde_json::{Value, json};
 
 /// Each diagnostic with its text in both languages, so that a result that the page keeps follows

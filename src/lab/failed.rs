@@ -2,8 +2,8 @@
 
 use super::answer::TaskError;
 use crate::api;
-use crate::runner::RunError;
-use crate::scenario::error::ScenarioError;
+use quorate_analysis::runner::RunError;
+use quorate_core::scenario::error::ScenarioError;
 use serde_json::{Value, json};
 
 /// Why there is no answer.

@@ -6,10 +6,10 @@ use super::answer::{
 use super::exercise::{Ask, Exercise, Task};
 use super::{reply, tell};
 use crate::api::{Estimate, Progress};
-use crate::automaton::Nanos;
-use crate::diagnostic::{Diagnostic, Language, message};
-use crate::report::text::replay::{node_list, said, state};
-use crate::scenario::{Files, Scenario};
+use quorate_analysis::report::text::replay::{node_list, said, state};
+use quorate_core::automaton::Nanos;
+use quorate_core::diagnostic::{Diagnostic, Language, message};
+use quorate_core::scenario::{Files, Scenario};
 use serde::Serialize;
 
 /// An answer that is offered.

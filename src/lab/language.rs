@@ -1,15 +1,15 @@
 //! The texts of the lab in English or Korean, from `models/*/words.toml` and `assets/lab/korean.toml`.
 
-use crate::automaton::Reason;
-use crate::data::words;
-use crate::diagnostic;
-use crate::runner::conditions;
-use crate::scenario::Scenario;
-use crate::scenario::error::Result;
-use crate::scenario::fault_words::FaultWords;
-use crate::scenario::library;
-use crate::scenario::template::{TEMPLATES, Template};
-use crate::scenario::waits::WaitWords;
+use quorate_analysis::runner::conditions;
+use quorate_core::automaton::Reason;
+use quorate_core::data::words;
+use quorate_core::diagnostic;
+use quorate_core::scenario::Scenario;
+use quorate_core::scenario::error::Result;
+use quorate_core::scenario::fault_words::FaultWords;
+use quorate_core::scenario::library;
+use quorate_core::scenario::template::{TEMPLATES, Template};
+use quorate_core::scenario::waits::WaitWords;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -152,8 +152,8 @@ impl Language {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::automaton::NodeSet;
-    use crate::protocol::{CATALOGUE, about};
+    use quorate_core::automaton::NodeSet;
+    use quorate_model::protocol::{CATALOGUE, about};
 
     fn korean() -> Language {
         Language::named("ko").expect("sound texts")
@@ -194,8 +194,8 @@ mod tests {
             assert!(korean.waits.of(kind, timer, "").is_some(), "{kind}.{timer}");
         }
         let files = [
-            include_str!("../scenario/fault_words.rs"),
-            include_str!("../scenario/gray/words.rs"),
+            include_str!("../../crates/quorate-core/src/scenario/fault_words.rs"),
+            include_str!("../../crates/quorate-core/src/scenario/gray/words.rs"),
         ];
         let code = files
             .map(|code| code.split_once("fn describe").expect("the function").1)

@@ -1,10 +1,10 @@
 //! The user's file that the lab was started with, and copies of the files that it names.
 
-use crate::model::{build, with_width};
-use crate::protocol::CATALOGUE;
-use crate::scenario::library::ShippedFiles;
-use crate::scenario::snapshot::Snapshot;
-use crate::scenario::{Files, encoding, read};
+use quorate_core::scenario::library::ShippedFiles;
+use quorate_core::scenario::snapshot::Snapshot;
+use quorate_core::scenario::{Files, encoding, read};
+use quorate_model::model::{build, with_width};
+use quorate_model::protocol::CATALOGUE;
 use std::sync::Arc;
 
 /// A scenario or an exercise. Requests read these copies and never the disk, so a page cannot

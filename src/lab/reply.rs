@@ -1,6 +1,6 @@
 //! Reads what a student has typed, in English or Korean. `None` means that it is not understood.
 
-use crate::scenario::units;
+use quorate_core::scenario::units;
 use std::collections::BTreeSet;
 
 /// The words for each state, and for yes and no, without spaces, hyphens and underscores.

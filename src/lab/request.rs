@@ -10,9 +10,9 @@ use super::language::Language;
 use super::opened::Opened;
 use super::results::variation_of;
 use super::{quiz, study};
-use crate::report::page::LANGUAGES;
-use crate::scenario::library;
-use crate::scenario::template::TEMPLATES;
+use quorate_analysis::report::page::LANGUAGES;
+use quorate_core::scenario::library;
+use quorate_core::scenario::template::TEMPLATES;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -7,10 +7,10 @@ use super::language::Language;
 use super::opened::Opened;
 use super::rounding::rounded;
 use crate::api::{self, Estimate, NoProgress, RunOptions};
-use crate::report::causes;
-use crate::report::failovers::Failovers;
-use crate::report::text::numbers::percent;
-use crate::runner::causes::RootCause;
+use quorate_analysis::report::causes;
+use quorate_analysis::report::failovers::Failovers;
+use quorate_analysis::report::text::numbers::percent;
+use quorate_analysis::runner::causes::RootCause;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 

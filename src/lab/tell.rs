@@ -3,12 +3,12 @@
 use super::answer::Answer;
 use super::exercise::Task;
 use super::results::Results;
-use crate::diagnostic::{Diagnostic, Language, message};
-use crate::report::escape::table_row;
-use crate::report::escape::{csv_cell, terminal};
-use crate::report::files::csv::Rows;
-use crate::report::text::layout::{folded, plain_table};
-use crate::report::text::replay::{node_list, said, state};
+use quorate_analysis::report::escape::table_row;
+use quorate_analysis::report::escape::{csv_cell, terminal};
+use quorate_analysis::report::files::csv::Rows;
+use quorate_analysis::report::text::layout::{folded, plain_table};
+use quorate_analysis::report::text::replay::{node_list, said, state};
+use quorate_core::diagnostic::{Diagnostic, Language, message};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
@@ -45,8 +45,8 @@ pub fn question(task: &Task) -> String {
 /// For an answer that cannot be understood.
 pub fn not_understood(language: &str) -> &'static str {
     match language_of(language) {
-        Language::English => "That is not a valid answer. Type ? for a hint",
         Language::Korean => "올바른 형식의 답이 아닙니다. ?를 입력하면 힌트가 나옵니다",
+        _ => "That is not a valid answer. Type ? for a hint",
     }
 }
 
@@ -128,8 +128,8 @@ fn seconds(low: f64, high: f64) -> Diagnostic {
 /// The correct answer as JSON and the lab page have it. States are in English in every language.
 pub fn right(right: &Answer, language: &str) -> String {
     let (no_node, to) = match language_of(language) {
-        Language::English => ("nobody", "to"),
         Language::Korean => ("없음", "~"),
+        _ => ("nobody", "to"),
     };
     match right {
         Answer::State(state) => state.replace('_', " "),

@@ -1,12 +1,12 @@
 //! Which rows of a batch have a demand, and how busy their designs are.
 
 use super::batch::Batch;
-use crate::engine::loss::Loss;
-use crate::report::files::sweep::Row;
-use crate::report::text::sweep_table::SweepTable;
-use crate::runner::analysis::load::{self, Question};
-use crate::runner::parallel;
-use crate::scenario::Scenario;
+use crate::render::sweep_table::SweepTable;
+use quorate_analysis::report::files::sweep::Row;
+use quorate_analysis::runner::analysis::load::{self, Question};
+use quorate_analysis::runner::parallel;
+use quorate_core::scenario::Scenario;
+use quorate_engine::engine::loss::Loss;
 use std::collections::HashMap;
 
 /// The load at one point.

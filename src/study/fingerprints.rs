@@ -5,9 +5,9 @@
 //! or from the manifest of a study, which has the texts themselves.
 
 use super::manifest::Manifest;
-use crate::automaton::fnv::fnv1a;
-use crate::diagnostic::Diagnostic;
-use crate::scenario::meaning::Meaning;
+use quorate_core::automaton::fnv::fnv1a;
+use quorate_core::diagnostic::Diagnostic;
+use quorate_core::scenario::meaning::Meaning;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 

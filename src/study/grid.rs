@@ -4,8 +4,8 @@
 //! same point on every machine that shares a sweep.
 
 use super::points::Points;
-use crate::diagnostic::Diagnostic;
-use crate::scenario::study::Combinations;
+use quorate_core::diagnostic::Diagnostic;
+use quorate_core::scenario::study::Combinations;
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 use std::ops::RangeInclusive;

@@ -20,10 +20,10 @@ pub mod shard;
 mod spool;
 pub mod store;
 
-use crate::diagnostic::{Diagnostic, Severity};
+use quorate_core::diagnostic::{Diagnostic, Severity};
 
 /// The observer of a batch.
-pub trait Host: crate::runner::ProgressObserver {
+pub trait Host: quorate_analysis::runner::ProgressObserver {
     /// Something good to know, beside the result.
     fn note(&self, text: &str);
 

@@ -4,13 +4,13 @@ use super::batch::{Batch, Script, Source};
 use super::manifest::{Content, Input, Manifest, SCHEMA};
 use super::points::Points;
 use super::store::Plan;
-use crate::automaton::fnv::fnv1a;
-use crate::report::files::sweep::Columns;
-use crate::runner::Failure;
-use crate::runner::request::{EngineName, Request};
-use crate::scenario::disk::{DiskFiles, read_text};
-use crate::scenario::study::Study;
-use crate::scenario::{Files, encoding, faults};
+use quorate_analysis::report::files::sweep::Columns;
+use quorate_analysis::runner::Failure;
+use quorate_analysis::runner::request::{EngineName, Request};
+use quorate_core::automaton::fnv::fnv1a;
+use quorate_core::scenario::disk::{DiskFiles, read_text};
+use quorate_core::scenario::study::Study;
+use quorate_core::scenario::{Files, encoding, faults};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -138,7 +138,7 @@ impl Opened {
         self.seen.push(seen.clone());
         let files = ReadOnce { disk, seen };
         #[cfg(feature = "history")]
-        let files = crate::history::demand::Fitting::new(files);
+        let files = quorate_analysis::history::demand::Fitting::new(files);
         let files = Box::new(files);
         self.sources.push(Source { name, text, files });
     }

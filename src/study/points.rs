@@ -1,7 +1,7 @@
 //! What a sweep and a study have in common: points in a fixed order, each a scenario with some values
 //! set in it.
 
-use crate::scenario::study::{FAULTS, FigureKind, PROFILE, SCENARIO, Study};
+use quorate_core::scenario::study::{FAULTS, FigureKind, PROFILE, SCENARIO, Study};
 
 /// All points, counted from 0.
 pub trait Points: Sync {

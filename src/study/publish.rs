@@ -4,14 +4,14 @@
 use super::Host;
 use super::points::Points;
 use super::store::Store;
-use crate::diagnostic::Diagnostic;
-use crate::report::files::replace::{replace, replace_with};
-use crate::report::page::study::page_assuming;
-use crate::report::pictures::plot::Chart;
-use crate::report::pictures::{self, study::Samples};
-use crate::runner::Failure;
-use crate::runner::assumptions::Assumed;
-use crate::scenario::study::{FigureKind, FigureSpec, Study};
+use quorate_analysis::report::files::replace::{replace, replace_with};
+use quorate_analysis::report::page::study::page_assuming;
+use quorate_analysis::report::pictures::plot::Chart;
+use quorate_analysis::report::pictures::{self, study::Samples};
+use quorate_analysis::runner::Failure;
+use quorate_analysis::runner::assumptions::Assumed;
+use quorate_core::diagnostic::Diagnostic;
+use quorate_core::scenario::study::{FigureKind, FigureSpec, Study};
 use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
@@ -38,8 +38,11 @@ pub fn parquet(
 ) -> io::Result<()> {
     #[cfg(feature = "parquet")]
     {
-        let mut writer =
-            crate::report::files::parquet::Writer::new(store.columns(), &points.values(), file)?;
+        let mut writer = quorate_analysis::report::files::parquet::Writer::new(
+            store.columns(),
+            &points.values(),
+            file,
+        )?;
         store.each(&mut |_, row| writer.add(row))?;
         writer.finish()
     }

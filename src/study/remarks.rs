@@ -2,10 +2,10 @@
 
 use super::Host;
 use super::points::Points;
-use crate::automaton::fnv::fnv1a;
-use crate::diagnostic::{Diagnostic, Severity};
-use crate::report::files::sweep::{Columns, Row};
-use crate::scenario::Scenario;
+use quorate_analysis::report::files::sweep::{Columns, Row};
+use quorate_core::automaton::fnv::fnv1a;
+use quorate_core::diagnostic::{Diagnostic, Severity};
+use quorate_core::scenario::Scenario;
 use std::collections::{HashMap, HashSet};
 
 /// Distinct remarks that are shown at most.

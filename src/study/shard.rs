@@ -3,11 +3,11 @@
 use super::batch::Batch;
 use super::manifest::{self, Manifest};
 use super::{Host, fingerprints, store};
-use crate::diagnostic::Diagnostic;
-use crate::engine::event_loop::EventLoop;
-use crate::model::{build, with_width};
-use crate::runner::{Failure, ProgressObserver, parallel};
-use crate::scenario::Scenario;
+use quorate_analysis::runner::{Failure, ProgressObserver, parallel};
+use quorate_core::diagnostic::Diagnostic;
+use quorate_core::scenario::Scenario;
+use quorate_engine::engine::event_loop::EventLoop;
+use quorate_model::model::{build, with_width};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::path::PathBuf;

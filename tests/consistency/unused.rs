@@ -170,7 +170,7 @@ fn templates_have_no_input_without_effect() {
 #[test]
 fn every_rule_names_parameters_that_exist() {
     let rules = CATALOGUE.iter().flat_map(|(kind, model)| {
-        let text = std::fs::read_to_string(format!("models/{kind}/parameters.toml"));
+        let text = std::fs::read_to_string(format!("models/{kind}/metadata.toml"));
         let file: toml::Table = text.unwrap_or_default().parse().expect("TOML");
         let rules = file
             .get("unused")

@@ -333,7 +333,7 @@ fn files_are_short() {
 #[test]
 fn every_parameter_has_a_source() {
     for (kind, text) in CATALOGUE {
-        let file = format!("models/{kind}.toml");
+        let file = format!("models/{kind}/parameters.toml");
         let defaults = document::parse(&file, text).unwrap_or_else(|e| panic!("{e}"));
         let own = document::parse("own", "").unwrap_or_else(|e| panic!("{e}"));
         let parameters =

@@ -91,10 +91,7 @@ fn every_replacement_text_has_something_to_replace() {
         .iter()
         .zip(CATALOGUE)
     {
-        let path = format!(
-            "{}/models/{kind}/parameters.toml",
-            env!("CARGO_MANIFEST_DIR")
-        );
+        let path = format!("{}/models/{kind}/metadata.toml", env!("CARGO_MANIFEST_DIR"));
         let text = std::fs::read_to_string(path).unwrap_or_default();
         let file: toml::Table = text.parse().expect("TOML");
         let keys = |table: &str| {

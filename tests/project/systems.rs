@@ -16,7 +16,7 @@ const DATA_FILES: [&str; 11] = [
     "import.toml",
     "keywords.toml",
     "operations.toml",
-    "parameters.toml",
+    "metadata.toml",
     "schema.toml",
     "template.jinja",
     "words.toml",
@@ -273,7 +273,7 @@ fn a_data_folder_is_about_its_own_system() {
                 "{folder}: [{table}]"
             );
         }
-        let described = data(folder, "parameters.toml");
+        let described = data(folder, "metadata.toml");
         assert!(
             model.is_some() || described.is_empty(),
             "{folder} has no parameters"

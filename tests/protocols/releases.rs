@@ -79,7 +79,7 @@ fn options_name_parameters_and_presets_that_exist() {
             .expect("a kind")
             .protocols
             .remove(0);
-        let data = case.data("parameters.toml");
+        let data = case.data("metadata.toml");
         for option in data
             .get("option")
             .and_then(toml::Value::as_array)

@@ -1,4 +1,4 @@
-//! `audit` of a scenario: every trap of `models/KIND/parameters.toml` against its example.
+//! `audit` of a scenario: every trap of `models/KIND/metadata.toml` against its example.
 
 use crate::support::catalogue::Case;
 use quorate::api::{self, AuditOptions, Design, DesignOptions, NoProgress, Source};
@@ -28,7 +28,7 @@ fn finds_each_trap_in_its_example(kind: &Case) {
         let list = table.get(key).and_then(toml::Value::as_array);
         list.cloned().unwrap_or_default()
     };
-    let parameters = kind.data("parameters.toml");
+    let parameters = kind.data("metadata.toml");
     let traps = listed(&parameters, "trap");
     let is_textbook = parameters["basis"][kind.kind]["evidence"].as_str() == Some("literature");
     assert!(

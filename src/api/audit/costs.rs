@@ -1,11 +1,11 @@
 //! The cost of a finding: the downtime that its fix saves when it is applied alone.
 
 use crate::api::{Design, Diagnostic, Error, Progress, SimulationOptions};
-use crate::configuration::audit::{Finding, Mended};
-use crate::estimate::Estimate;
-use crate::report::text::audit::Cost;
-use crate::runner::analysis::advise::{Candidate, Tried, search};
-use crate::scenario::advice::{Catalogue, Proposal};
+use crate::render::audit::Cost;
+use quorate_analysis::runner::analysis::advise::{Candidate, Tried, search};
+use quorate_core::scenario::advice::{Catalogue, Proposal};
+use quorate_engine::estimate::Estimate;
+use quorate_import::configuration::audit::{Finding, Mended};
 
 /// The default number of replications of the design and of each fix is capped at this.
 const REPLICATIONS: u64 = 200;

@@ -3,12 +3,12 @@
 
 use super::costs::{instances, proposals};
 use crate::api::{Design, Error};
-use crate::configuration::audit::{Finding, Mended, Rules, trap_conditions, traps};
-use crate::configuration::source::{Place, Source};
-use crate::data::import::scenario_table;
-use crate::data::parameters::Trap;
-use crate::scenario::ProtocolSpec;
-use crate::scenario::advice::Proposal;
+use quorate_core::data::parameters::Trap;
+use quorate_core::scenario::ProtocolSpec;
+use quorate_core::scenario::advice::Proposal;
+use quorate_import::configuration::audit::{Finding, Mended, Rules, trap_conditions, traps};
+use quorate_import::configuration::source::{Place, Source};
+use quorate_import::data::import::scenario_table;
 use std::sync::Arc;
 
 /// A finding in a scenario.

@@ -1,8 +1,8 @@
 //! From a part of the model back to the line that defines it.
 
-use crate::configuration::item::Item;
-use crate::configuration::site::Site;
-use crate::configuration::source::{Place, Source};
+use quorate_import::configuration::item::Item;
+use quorate_import::configuration::site::Site;
+use quorate_import::configuration::source::{Place, Source};
 use std::sync::Arc;
 
 /// The user's input.

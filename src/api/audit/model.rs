@@ -3,15 +3,17 @@
 use super::costs::Costs;
 use super::lines::Lines;
 use crate::api::{Design, Diagnostic};
-use crate::automaton::{Distribution, Nanos};
-use crate::configuration::audit::Finding;
-use crate::configuration::audit::model_rules::{self as rules, ModelRule};
-use crate::configuration::draft::HOST_SUFFIX;
-use crate::diagnostic::{Language, Wording, message};
-use crate::report::text::audit::{Cost, FindingReport};
-use crate::runner::analysis::advise::Candidate;
-use crate::runner::analysis::explore::harm::single_points::{Loss, SinglePoint, SinglePoints};
-use crate::scenario::{CLIENTS, Scenario};
+use crate::render::audit::{Cost, FindingReport};
+use quorate_analysis::runner::analysis::advise::Candidate;
+use quorate_analysis::runner::analysis::explore::harm::single_points::{
+    Loss, SinglePoint, SinglePoints,
+};
+use quorate_core::automaton::{Distribution, Nanos};
+use quorate_core::diagnostic::{Language, Wording, message};
+use quorate_core::scenario::{CLIENTS, Scenario};
+use quorate_import::configuration::audit::Finding;
+use quorate_import::configuration::audit::model_rules::{self as rules, ModelRule};
+use quorate_import::configuration::draft::HOST_SUFFIX;
 
 /// A service with a higher unavailability is a finding.
 const MAX_UNAVAILABILITY: f64 = 0.01;

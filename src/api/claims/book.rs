@@ -1,12 +1,12 @@
 //! Finds claims files, and reads the designs and fault scripts that they name.
 
 use crate::api::{Design, DesignOptions, Diagnostic, Error, Source};
-use crate::runner::analysis::claims::Scripts;
-use crate::scenario::advice::Overrides;
-use crate::scenario::claims::circumstances::Catalogue;
-use crate::scenario::claims::{self, Binding, ClaimBook, DesignSpec};
-use crate::scenario::disk::DiskFiles;
-use crate::scenario::faults;
+use quorate_analysis::runner::analysis::claims::Scripts;
+use quorate_core::scenario::advice::Overrides;
+use quorate_core::scenario::claims::circumstances::Catalogue;
+use quorate_core::scenario::claims::{self, Binding, ClaimBook, DesignSpec};
+use quorate_core::scenario::disk::DiskFiles;
+use quorate_core::scenario::faults;
 use std::path::{Path, PathBuf};
 
 /// The name of a claims file in a folder.

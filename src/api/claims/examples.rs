@@ -2,11 +2,11 @@
 
 use super::book::Inputs;
 use crate::api::{ClaimReport, Error, ExampleReport, NearestReport, NoProgress, VariantReport};
-use crate::report::text::target::assignments;
-use crate::runner::analysis::claims::{Answer, Example, GrayEvidence, Nearest};
-use crate::runner::analysis::replay::{self, Question};
-use crate::scenario::claims::ClaimBook;
-use crate::scenario::faults;
+use quorate_analysis::report::text::target::assignments;
+use quorate_analysis::runner::analysis::claims::{Answer, Example, GrayEvidence, Nearest};
+use quorate_analysis::runner::analysis::replay::{self, Question};
+use quorate_core::scenario::claims::ClaimBook;
+use quorate_core::scenario::faults;
 
 pub(super) struct Reporter<'a> {
     pub book: &'a ClaimBook,
@@ -34,10 +34,12 @@ impl Reporter<'_> {
     fn nearest(&self, nearest: &Nearest) -> Result<NearestReport, Error> {
         let example = self.replay(nearest.fact.example.as_ref(), nearest.elsewhere)?;
         let design = self.inputs.design(nearest.design, None);
-        let variant = example.is_none().then(|| VariantReport {
-            scenario: design.source().name().to_owned(),
-            profile: design.options().profile.clone(),
-            set: assignments(&[&design.options().set[..], &nearest.set].concat()),
+        let variant = example.is_none().then(|| {
+            VariantReport::new(
+                design.source().name().to_owned(),
+                design.options().profile.clone(),
+                assignments(&[&design.options().set[..], &nearest.set].concat()),
+            )
         });
         Ok(NearestReport {
             variant,

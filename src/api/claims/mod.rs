@@ -8,13 +8,13 @@ use super::options::{check_range, check_replications};
 use super::{
     ClaimReport, ClaimsReport, DesignOptions, Diagnostic, Error, Preset, Progress, settings,
 };
-use crate::report::escape::terminal;
-use crate::runner::analysis::claims::{self as analysis, Elsewhere, Settings, Task};
-use crate::runner::assumptions::{Assumed, Basis};
-use crate::scenario::claims::ClaimSpec;
-use crate::scenario::nearest::suggestion;
 use book::{Book, Inputs};
 use examples::Reporter;
+use quorate_analysis::report::escape::terminal;
+use quorate_analysis::runner::analysis::claims::{self as analysis, Elsewhere, Settings, Task};
+use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_core::scenario::claims::ClaimSpec;
+use quorate_core::scenario::nearest::suggestion;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 use std::path::Path;

@@ -38,7 +38,7 @@ impl Design {
     /// Whether its model can be built, which checks the values that only a protocol understands.
     #[cfg(feature = "terminal")]
     pub(crate) fn builds(&self) -> bool {
-        use crate::model::{build, with_width};
+        use quorate_model::model::{build, with_width};
         with_width!(self.scenario(), W => build::model::<W>(self.scenario(), self.files()).is_ok())
     }
 }

@@ -1,7 +1,7 @@
 //! The options that settle guesses: their checks, and the warnings about those without effect.
 
 use crate::api::{Diagnostic, Error};
-use crate::configuration::hints::{Hint, Hints, Members};
+use quorate_import::configuration::hints::{Hint, Hints, Members};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

@@ -3,14 +3,14 @@
 use super::source_map;
 use crate::cli::progress::{self, Progress};
 use crate::cli::{Failure, say};
-use crate::diagnostic::Language;
 use crate::lab::answer::{SCENARIO, SCRIPT, TaskError};
 use crate::lab::exercise::{self, Exercise};
 use crate::lab::key::Key;
-use crate::scenario::Files;
-use crate::scenario::disk::read_text;
-use crate::scenario::document::{self, Item, Value};
-use crate::scenario::error::ScenarioError;
+use quorate_core::diagnostic::Language;
+use quorate_core::scenario::Files;
+use quorate_core::scenario::disk::read_text;
+use quorate_core::scenario::document::{self, Item, Value};
+use quorate_core::scenario::error::ScenarioError;
 use std::path::Path;
 
 /// The fields that have a template for each language.

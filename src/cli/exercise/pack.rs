@@ -5,12 +5,12 @@ use super::file::ExerciseFile;
 use crate::api::CheckOptions;
 use crate::cli::{Ending, Failure, Outcome, say};
 use crate::lab::{answer, exercise};
-use crate::report::escape::{inside_script, terminal};
-use crate::report::files::replace::replace;
-use crate::scenario::Files;
-use crate::scenario::disk::read_text;
-use crate::scenario::library::ShippedFiles;
 use clap::Args;
+use quorate_analysis::report::escape::{inside_script, terminal};
+use quorate_analysis::report::files::replace::replace;
+use quorate_core::scenario::Files;
+use quorate_core::scenario::disk::read_text;
+use quorate_core::scenario::library::ShippedFiles;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 

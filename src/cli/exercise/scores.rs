@@ -2,8 +2,8 @@
 
 use crate::lab::exercise;
 use crate::lab::results::Results;
-use crate::report::escape::{table_row, terminal};
-use crate::report::text::layout::display_width;
+use quorate_analysis::report::escape::{table_row, terminal};
+use quorate_analysis::report::text::layout::display_width;
 use serde::Serialize;
 use std::fmt::Write;
 

@@ -2,16 +2,16 @@
 
 use super::file::ExerciseFile;
 use crate::cli::{Ending, Failure, Outcome, output};
-use crate::diagnostic::{Diagnostic, Language, message};
 use crate::lab::course;
 use crate::lab::key::Key;
 use crate::lab::results::SCHEMA;
-use crate::report::escape::markdown_cell;
-use crate::report::files::json;
-use crate::report::page::LANGUAGES;
-use crate::report::text::replay::said;
-use crate::scenario::disk::DiskFiles;
 use clap::{Args, ValueEnum};
+use quorate_analysis::report::escape::markdown_cell;
+use quorate_analysis::report::files::json;
+use quorate_analysis::report::page::LANGUAGES;
+use quorate_analysis::report::text::replay::said;
+use quorate_core::diagnostic::{Diagnostic, Language, message};
+use quorate_core::scenario::disk::DiskFiles;
 use serde::Serialize;
 use std::path::Path;
 

@@ -3,8 +3,8 @@
 //! Loops and conditions shift lines, so the template is filled in once more with a marker before
 //! each word. A marker holds the word's offset in the file.
 
-use crate::scenario::document::Item;
-use crate::scenario::error::{Origin, Place};
+use quorate_core::scenario::document::Item;
+use quorate_core::scenario::error::{Origin, Place};
 use std::fmt::Write;
 use std::ops::Range;
 

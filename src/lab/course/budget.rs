@@ -2,11 +2,11 @@
 
 use super::{Verdict, feedback};
 use crate::api::{self, NoProgress, RunOptions};
-use crate::diagnostic::message;
 use crate::lab::bench::Bench;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
-use crate::report::causes;
+use quorate_analysis::report::causes;
+use quorate_core::diagnostic::message;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 

@@ -1,12 +1,12 @@
 //! The files in `course/`; docs/course.md describes their keys.
 
 use super::{budget, faults};
-use crate::diagnostic::Language;
 use crate::lab::bench::{Bench, Subject};
 use crate::lab::failed::Failed;
 use include_dir::{Dir, include_dir};
 use minijinja::Environment;
 use minijinja::value::Serde;
+use quorate_core::diagnostic::Language;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 

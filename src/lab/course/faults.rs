@@ -2,11 +2,11 @@
 //! board shows, so the verdict cannot contradict the picture.
 
 use super::{Verdict, feedback};
-use crate::diagnostic::{Diagnostic, message};
 use crate::lab::bench::Bench;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
 use crate::lab::period::{self, length};
+use quorate_core::diagnostic::{Diagnostic, message};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 

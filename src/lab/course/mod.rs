@@ -6,9 +6,9 @@ mod faults;
 
 use super::failed::Failed;
 use super::language::Language;
-use crate::diagnostic::{self, Diagnostic, Wording};
 use chapter::{Chapter, Rules};
 use faults::Fault;
+use quorate_core::diagnostic::{self, Diagnostic, Wording};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

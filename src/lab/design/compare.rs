@@ -3,10 +3,10 @@
 //! A design wins a service only if the two ranges of its downtime do not overlap.
 
 use super::{figures, say};
-use crate::data::words::Text;
-use crate::diagnostic::{Diagnostic, message, numbers};
 use crate::lab::language::Language;
-use crate::runner::assumptions::is_omitted;
+use quorate_analysis::runner::assumptions::is_omitted;
+use quorate_core::data::words::Text;
+use quorate_core::diagnostic::{Diagnostic, message, numbers};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

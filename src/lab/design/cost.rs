@@ -1,11 +1,11 @@
 //! The yearly cost of a design's machines, at the prices that `plan` and `advise` assume.
 
 use super::{say, witness};
-use crate::diagnostic::message;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
-use crate::scenario::Scenario;
-use crate::scenario::advice::Costs;
+use quorate_core::diagnostic::message;
+use quorate_core::scenario::Scenario;
+use quorate_core::scenario::advice::Costs;
 use serde_json::{Value, json};
 
 pub(super) struct Cost {

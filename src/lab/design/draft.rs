@@ -3,7 +3,7 @@
 //! Paths are those of overrides: `node.db.count` is `count` in the `[[node]]` table named `db`.
 
 use super::Refusable;
-use crate::diagnostic::{Diagnostic, message};
+use quorate_core::diagnostic::{Diagnostic, message};
 use toml_edit::{ArrayOfTables, DocumentMut, Item, Table, TableLike, Value};
 
 /// The top-level lists whose tables are found by name.

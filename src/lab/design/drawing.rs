@@ -6,12 +6,12 @@ use super::edit::{self, Edit};
 use super::layout::Layout;
 use super::{say, sliders, witness};
 use crate::api::Design;
-use crate::diagnostic::{Diagnostic, message};
 use crate::lab::bench::Bench;
 use crate::lab::diagnostics;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
 use crate::lab::rounding::rounded;
+use quorate_core::diagnostic::{Diagnostic, message};
 use serde_json::{Value, json};
 
 pub(crate) fn describe(bench: &Bench, language: &Language) -> Result<Value, Failed> {

@@ -4,12 +4,12 @@ use super::draft::Draft;
 use super::layout::{Layout, merged};
 use super::{Refusable, machines, say, sites, sliders, witness};
 use crate::api::Design;
-use crate::diagnostic::{Diagnostic, message};
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
-use crate::model::{build, with_width};
-use crate::scenario::error::ScenarioError;
-use crate::scenario::refused;
+use quorate_core::diagnostic::{Diagnostic, message};
+use quorate_core::scenario::error::ScenarioError;
+use quorate_core::scenario::refused;
+use quorate_model::model::{build, with_width};
 use serde::{Deserialize, Serialize};
 
 /// One change to a design. Machines, groups and sites are given by name.

@@ -1,10 +1,10 @@
 //! Nines and downtime as texts, rounded as in the summary of a run.
 
-use crate::data::words::Text;
-use crate::diagnostic::Language;
-use crate::report::text::digits;
-use crate::report::text::forecast::{self, Spread};
-use crate::runner::outcome::ServiceOutcome;
+use quorate_analysis::report::text::digits;
+use quorate_analysis::report::text::forecast::{self, Spread};
+use quorate_analysis::runner::outcome::ServiceOutcome;
+use quorate_core::data::words::Text;
+use quorate_core::diagnostic::Language;
 use serde_json::{Value, json};
 
 /// Each figure with its range, which is empty for an exact result or a bound.

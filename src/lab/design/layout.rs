@@ -3,10 +3,10 @@
 use super::Refusable;
 use super::draft::Draft;
 use crate::api::Design;
-use crate::diagnostic::message;
-use crate::scenario::document::{self, Item, Value};
-use crate::scenario::error::Result;
-use crate::scenario::{ComponentKind, Scenario, extend, reader, resize};
+use quorate_core::diagnostic::message;
+use quorate_core::scenario::document::{self, Item, Value};
+use quorate_core::scenario::error::Result;
+use quorate_core::scenario::{ComponentKind, Scenario, extend, reader, resize};
 
 /// Edits do not grow a design beyond this size.
 const MAX_MACHINES: usize = 64;

@@ -3,9 +3,9 @@
 use super::draft::{Draft, not_editable};
 use super::layout::{Group, Layout};
 use super::{Refusable, sites};
-use crate::diagnostic::message;
-use crate::scenario::document::{Item, Value};
-use crate::scenario::{expression, overrides};
+use quorate_core::diagnostic::message;
+use quorate_core::scenario::document::{Item, Value};
+use quorate_core::scenario::{expression, overrides};
 
 pub(super) fn add(
     layout: &Layout,

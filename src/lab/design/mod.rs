@@ -22,7 +22,7 @@ pub(super) use edit::Edit;
 pub(super) use estimate::{Stage, estimate};
 
 use super::language::Language;
-use crate::diagnostic::{Diagnostic, Wording};
+use quorate_core::diagnostic::{Diagnostic, Wording};
 
 /// A result, or the reason why an edit is refused.
 type Refusable<T = ()> = Result<T, Box<Diagnostic>>;

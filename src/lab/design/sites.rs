@@ -3,9 +3,9 @@
 use super::Refusable;
 use super::draft::Draft;
 use super::layout::{Domain, Layout};
-use crate::diagnostic::{Diagnostic, message};
-use crate::scenario::document::{Item, Value};
-use crate::scenario::mean_times::{MTBF, MTTR};
+use quorate_core::diagnostic::{Diagnostic, message};
+use quorate_core::scenario::document::{Item, Value};
+use quorate_core::scenario::mean_times::{MTBF, MTTR};
 
 /// The failure times of a first site, as in the templates.
 const ASSUMED: [(&str, &str); 2] = [("mtbf", "5y"), ("mttr", "4h")];

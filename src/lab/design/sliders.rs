@@ -4,11 +4,11 @@ use super::Refusable;
 use super::draft::Draft;
 use super::layout::Layout;
 use super::sites::exponential_mean;
-use crate::automaton::Nanos;
-use crate::data::design;
-use crate::diagnostic::{Diagnostic, message};
-use crate::scenario::mean_times::expanded_path;
-use crate::scenario::{Component, reader, units};
+use quorate_core::automaton::Nanos;
+use quorate_core::data::design;
+use quorate_core::diagnostic::{Diagnostic, message};
+use quorate_core::scenario::mean_times::expanded_path;
+use quorate_core::scenario::{Component, reader, units};
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 60.0 * MINUTE;

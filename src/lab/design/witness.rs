@@ -3,10 +3,10 @@
 use super::draft::Draft;
 use super::layout::Layout;
 use super::{Refusable, machines, sites};
-use crate::data::design::{self, Role, Witness};
-use crate::diagnostic::message;
-use crate::scenario::document::Item;
-use crate::scenario::{ProtocolSpec, Scenario};
+use quorate_core::data::design::{self, Role, Witness};
+use quorate_core::diagnostic::message;
+use quorate_core::scenario::document::Item;
+use quorate_core::scenario::{ProtocolSpec, Scenario};
 
 /// The name of a new witness.
 const NAME: &str = "witness";

@@ -1,10 +1,10 @@
 //! The daemons of a design with their roles and messages, from `[[daemons]]` in `words.toml`.
 
-use crate::automaton::{Node, NodeSet, SetId, Step};
-use crate::data::words::{self, Role};
 use crate::lab::language::Language;
-use crate::model::Model;
-use crate::scenario::{ProtocolSpec, Scenario};
+use quorate_core::automaton::{Node, NodeSet, SetId, Step};
+use quorate_core::data::words::{self, Role};
+use quorate_core::scenario::{ProtocolSpec, Scenario};
+use quorate_model::model::Model;
 
 /// One condition on a node.
 enum Term<const W: usize> {

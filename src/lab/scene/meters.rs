@@ -1,14 +1,14 @@
 //! Vote meters: one for each protocol with a quorum, and for each service that is a plain majority.
 
 use super::daemons::name_of;
-use crate::automaton::evaluate::Test;
-use crate::automaton::voting::{Ballot, Voting};
-use crate::automaton::{Node, NodeSet, SetId, Step};
-use crate::data::words;
 use crate::lab::language::Language;
-use crate::model::Model;
-use crate::scenario::expression::Condition;
-use crate::scenario::{ProtocolSpec, Scenario};
+use quorate_core::automaton::evaluate::Test;
+use quorate_core::automaton::voting::{Ballot, Voting};
+use quorate_core::automaton::{Node, NodeSet, SetId, Step};
+use quorate_core::data::words;
+use quorate_core::scenario::expression::Condition;
+use quorate_core::scenario::{ProtocolSpec, Scenario};
+use quorate_model::model::Model;
 use serde_json::{Value, json};
 
 /// The nodes that count the same votes.

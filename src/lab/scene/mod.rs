@@ -5,14 +5,14 @@ mod daemons;
 mod meters;
 
 use super::language::Language;
-use crate::automaton::evaluate::Test;
-use crate::automaton::{Blueprint, Nanos, NodeSet, State, Step};
-use crate::engine::chronicle::Chronicle;
-use crate::engine::replication_lag::RunningLoss;
-use crate::model::Model;
-use crate::scenario::Scenario;
 use daemons::{Activity, Daemon};
 use meters::Meter;
+use quorate_core::automaton::evaluate::Test;
+use quorate_core::automaton::{Blueprint, Nanos, NodeSet, State, Step};
+use quorate_core::scenario::Scenario;
+use quorate_engine::engine::chronicle::Chronicle;
+use quorate_engine::engine::replication_lag::RunningLoss;
+use quorate_model::model::Model;
 use serde_json::{Value, json};
 
 /// Messages between more pairs of nodes are left out: no board could show them.

@@ -1,0 +1,22 @@
+//! Outage records: reading them, and estimating failure and repair rates from them.
+//!
+//! See docs/history.md. [`demand`] fits measured series of requests with the same readers.
+
+mod clean;
+pub mod demand;
+pub mod files;
+pub mod fit;
+mod logs;
+mod outage;
+mod planned;
+pub mod read;
+mod read_options;
+mod samples;
+mod spans;
+mod table;
+pub mod time;
+
+pub use outage::History;
+pub(crate) use outage::{Outage, Record, Unobserved};
+pub use read_options::ColumnNames;
+pub use read_options::ReadOptions;

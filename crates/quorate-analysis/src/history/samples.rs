@@ -1,0 +1,122 @@
+//! Measured time series as the readers give them, and what their names say about their unit.
+
+use super::ReadOptions;
+use super::table::header::words;
+use super::time::{Zone, duration};
+use crate::diagnostic::Diagnostic;
+
+/// The most series of all files together.
+pub(super) const MAX_SERIES: usize = 10_000;
+
+/// What the values of a series are.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Measure {
+    /// Requests in so many seconds.
+    Rate(f64),
+    /// Requests between one sample and the next.
+    Count,
+    /// Requests since the counter was last reset.
+    Counter,
+}
+
+/// The options of reading a series.
+#[derive(Clone, Debug, Default)]
+pub struct SampleOptions {
+    pub read: ReadOptions,
+    pub time_column: Option<String>,
+    pub value_column: Option<String>,
+    pub measure: Option<Measure>,
+}
+
+/// One series.
+pub(super) struct Samples {
+    pub name: String,
+    /// What its name or its cells say.
+    pub measure: Option<Measure>,
+    /// Instants and values, in any order.
+    pub points: Vec<(f64, f64)>,
+}
+
+/// The series of a file.
+#[derive(Default)]
+pub(super) struct Measured {
+    pub series: Vec<Samples>,
+    /// The zone that its times state.
+    pub zone: Option<Zone>,
+    /// Whether a value describes the time before it, as in Prometheus, and not the time after.
+    pub looks_back: bool,
+    /// Cells without a value.
+    pub missing: usize,
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+pub(super) fn too_many_series(file: &str) -> Diagnostic {
+    let error = Diagnostic::error("series-too-many").value("file", file);
+    error.value("limit", MAX_SERIES)
+}
+
+/// Whether a name has one of some words.
+pub(super) fn has_word(name: &str, list: &str) -> bool {
+    let is_listed = |word: &String| list.split_whitespace().any(|known| known == word);
+    words(name).iter().any(is_listed)
+}
+
+/// Whether a name is that of another quantity than requests.
+pub(super) fn is_other_quantity(name: &str) -> bool {
+    const OTHERS: &str = "latency duration ms millis milliseconds p50 p75 p90 p95 p99 p999 cpu \
+        memory mem bytes kb mb gb bps percent pct ratio utilisation utilization temperature 지연 \
+        응답시간 사용률";
+    let name = name.split('{').next().unwrap_or(name);
+    has_word(name, OTHERS) || name.contains('%')
+}
+
+impl Measure {
+    /// From the value of an option: `/s`, `/5min`, `count` or `counter`.
+    pub fn named(text: &str) -> Option<Measure> {
+        match text.trim().to_lowercase().as_str() {
+            "count" => Some(Measure::Count),
+            "counter" => Some(Measure::Counter),
+            "rate" => Some(Measure::Rate(1.0)),
+            other => Measure::in_name(other).filter(|one| matches!(one, Measure::Rate(_))),
+        }
+    }
+
+    /// What the name of a column, a query or the unit in a cell says.
+    pub fn in_name(name: &str) -> Option<Measure> {
+        // Labels may hold anything.
+        let parts = name.split(['{', '}']).step_by(2);
+        let name = parts.collect::<String>();
+        if name.contains("rate(") || name.contains("increase(") {
+            let window = name.split(['[', ']']).nth(1).and_then(duration::seconds);
+            return match window.filter(|seconds| *seconds > 0.0) {
+                _ if name.contains(['*', '/']) => None,
+                _ if name.contains("rate(") => Some(Measure::Rate(1.0)),
+                window => Some(window.map_or(Measure::Count, Measure::Rate)),
+            };
+        }
+        let words = words(&name.replace('/', " per "));
+        let period = |at: usize| {
+            let (first, second) = (words.get(at + 1)?, words.get(at + 2));
+            let both = || duration::seconds(&format!("{first}{}", second?));
+            let seconds = duration::unit_s(first).or_else(|| duration::seconds(first));
+            seconds.or_else(both).filter(|seconds| *seconds >= 1.0)
+        };
+        let is_per = |at: &usize| ["per", "pro", "par"].contains(&words[*at].as_str());
+        if let Some(seconds) = (0..words.len()).filter(is_per).find_map(period) {
+            return Some(Measure::Rate(seconds));
+        }
+        let korean = [("초당", 1.0), ("분당", 60.0), ("시간당", 3600.0)];
+        if let Some((_, seconds)) = korean.iter().find(|(word, _)| name.contains(word)) {
+            return Some(Measure::Rate(*seconds));
+        }
+        let by_word = [
+            ("rps qps tps reqps", Measure::Rate(1.0)),
+            ("rpm qpm tpm", Measure::Rate(60.0)),
+            ("rph qph", Measure::Rate(3600.0)),
+            ("counter cumulative 누적", Measure::Counter),
+            ("count hits pageviews anzahl 건수 요청수", Measure::Count),
+        ];
+        let found = by_word.iter().find(|(list, _)| has_word(&name, list));
+        found.map(|(_, measure)| *measure)
+    }
+}

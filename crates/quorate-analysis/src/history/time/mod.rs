@@ -1,0 +1,92 @@
+//! Dates, times of day, time zones and durations as people and programs write them.
+//!
+//! An instant is in seconds since 1970-01-01 00:00 UTC. A wall time is counted in the same way from
+//! the local date and time of day, and needs a [`Zone`] to become an instant.
+
+pub(crate) mod duration;
+pub mod number;
+mod stamp;
+mod zone;
+
+pub(crate) use stamp::{Stamp, time_of_day_s};
+pub use zone::Zone;
+
+use serde::{Deserialize, Serialize};
+
+pub(crate) const DAY_S: f64 = 86_400.0;
+
+/// The order of the numbers in a date such as `03/04/24`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum DateOrder {
+    /// Day, month, year.
+    Dmy,
+    /// Month, day, year.
+    Mdy,
+    /// Year, month, day.
+    Ymd,
+}
+
+impl DateOrder {
+    #[doc(hidden)]
+    pub const ALL: [DateOrder; 3] = [DateOrder::Dmy, DateOrder::Mdy, DateOrder::Ymd];
+
+    #[doc(hidden)]
+    pub fn name(self) -> &'static str {
+        ["dmy", "mdy", "ymd"][self as usize]
+    }
+}
+
+/// The wall time of a date and a time of day, if they exist.
+pub(crate) fn civil_s(
+    year: i32,
+    month: u32,
+    day: u32,
+    hour: u32,
+    minute: u32,
+    second: f64,
+) -> Option<f64> {
+    let is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
+    let days_in_month = match month {
+        2 => 28 + u32::from(is_leap),
+        4 | 6 | 9 | 11 => 30,
+        1..=12 => 31,
+        _ => return None,
+    };
+    let exists = (1900..=2200).contains(&year) && (1..=days_in_month).contains(&day);
+    if !exists || hour > 23 || minute > 59 || !(0.0..61.0).contains(&second) {
+        return None;
+    }
+    // Years are counted from March, so that the leap day comes last.
+    let year = year - i32::from(month <= 2);
+    let in_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
+    let days = year * 365 + year / 4 - year / 100 + year / 400 + in_year as i32 - 719_468;
+    Some(f64::from(days) * DAY_S + f64::from(hour * 3600 + minute * 60) + second)
+}
+
+/// The date of an instant in UTC: `2024-03-05`.
+pub(crate) fn date(instant_s: f64) -> String {
+    Zone::default().date(instant_s)
+}
+
+/// A word in small letters and without accents, for comparison with a list of words.
+pub(super) fn folded(text: &str) -> impl Iterator<Item = char> {
+    let plain = |letter| match letter {
+        'à' | 'â' | 'ä' => 'a',
+        'é' | 'è' | 'ê' | 'ë' => 'e',
+        'î' | 'ï' => 'i',
+        'ô' | 'ö' => 'o',
+        'ù' | 'û' | 'ü' => 'u',
+        'ç' => 'c',
+        other => other,
+    };
+    let is_accent = |c: &char| ('\u{300}'..='\u{36f}').contains(c);
+    let small = text.chars().flat_map(char::to_lowercase);
+    small.filter(move |c| !is_accent(c)).map(plain)
+}
+
+/// Splits a text after its leading characters of a kind.
+fn leading(text: &str, is_of_kind: impl Fn(char) -> bool) -> (&str, &str) {
+    text.split_at(text.find(|c| !is_of_kind(c)).unwrap_or(text.len()))
+}

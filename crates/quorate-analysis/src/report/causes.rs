@@ -1,0 +1,84 @@
+//! Root causes, failed conditions and mechanisms in words, in English and Korean.
+
+pub(crate) mod saved;
+
+use crate::data::words::{Text, phrase};
+use crate::diagnostic::Language;
+use crate::diagnostic::numbers::percent;
+#[cfg(feature = "terminal")]
+use crate::runner::causes::MechanismShare;
+use crate::runner::causes::{Causes, RootCause, UNKNOWN};
+use crate::runner::conditions;
+use crate::runner::outcome::CauseShare;
+
+/// Root causes in a sentence at most.
+const NAMED: usize = 3;
+/// The share of the downtime from which a root cause after the first is named.
+const NOTABLE: f64 = 0.1;
+
+/// The sentence that says why a service is down, without a full stop; none without downtime or if
+/// the root cause is not known.
+pub fn main_cause(causes: &Causes, language: Language) -> Option<String> {
+    Some(causes.main_cause.as_ref()?.get(language).to_owned())
+}
+
+/// A root cause in a few words.
+pub(crate) fn root(root: &RootCause, language: Language) -> String {
+    root.text().get(language).to_owned()
+}
+
+/// A mechanism. It completes "waiting for".
+#[cfg(feature = "terminal")]
+pub(crate) fn wait(wait: &MechanismShare, language: Language) -> String {
+    wait.text().get(language).to_owned()
+}
+
+/// A failed part of a service's expression, as a clause.
+pub(crate) fn condition(share: &CauseShare, language: Language) -> String {
+    let text = (share.text.clone()).unwrap_or_else(|| conditions::infer(&share.cause));
+    text.get(language).to_owned()
+}
+
+/// A root cause and, if there is one, the mechanism of most of its downtime.
+#[cfg(feature = "pictures")]
+pub(crate) fn legend(root: &RootCause, language: Language) -> String {
+    let is_most = |main: &&MechanismShare| main.kind != UNKNOWN && main.share > 0.5 * root.share;
+    let text = match root.mechanisms.first().filter(is_most) {
+        Some(main) => phrase("legend", &[("root", &root.text()), ("wait", &main.text())]),
+        None => root.text(),
+    };
+    text.get(language).to_owned()
+}
+
+/// A root cause with the share of its largest mechanism.
+pub fn with_share_of_wait(root: &RootCause, language: Language) -> String {
+    let Some(main) = root.mechanisms.first() else {
+        return self::root(root, language);
+    };
+    let share = Text::same(&percent(main.share / root.share));
+    let values = [
+        ("root", &root.text()),
+        ("share", &share),
+        ("wait", &main.text()),
+    ];
+    phrase("share_waiting", &values).get(language).to_owned()
+}
+
+/// The largest root causes with their mechanisms, as a sentence; none without downtime.
+pub(crate) fn sentence(causes: &Causes) -> Option<String> {
+    let (first, others) = causes.root_causes.split_first()?;
+    if first.kind == UNKNOWN && others.is_empty() {
+        return Some("Its root cause is not known.".to_owned());
+    }
+    let notable = others.iter().take_while(|root| root.share >= NOTABLE);
+    let told: Vec<String> = (std::iter::once(first).chain(notable).take(NAMED))
+        .map(|root| format!("{} {}", percent(root.share), with_mechanism(root)))
+        .collect();
+    let plural = if told.len() > 1 { "s" } else { "" };
+    Some(format!("Root cause{plural}: {}.", told.join("; ")))
+}
+
+/// A root cause, and what its outages mostly wait for.
+pub(crate) fn with_mechanism(root: &RootCause) -> String {
+    with_share_of_wait(root, Language::English)
+}

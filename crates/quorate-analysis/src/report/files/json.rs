@@ -1,0 +1,103 @@
+//! JSON with stable names, and in each result the settings that made it.
+
+use serde::Serialize;
+use serde_json::{Map, Value};
+
+/// What a command was asked for: its files, and the options that were given, by their names.
+pub type Settings = Map<String, Value>;
+
+/// The key under which a result has its settings.
+pub const SETTINGS: &str = "settings";
+
+/// The key under which settings have the files that were given.
+pub const FILES: &str = "files";
+
+/// Indented JSON with a newline at the end. What is not finite becomes `null`.
+#[cfg(feature = "studies")]
+pub fn indented(value: &impl Serialize) -> String {
+    with_settings(value, None)
+}
+
+/// The same with `settings` recorded in the result, in place of those that it has.
+pub fn with_settings(value: &impl Serialize, settings: Option<&Settings>) -> String {
+    let mut result =
+        serde_json::to_value(value).expect("results have text keys and no failing serializer");
+    if let Some(settings) = settings {
+        sign(&mut result, settings);
+    }
+    format!("{result:#}\n")
+}
+
+/// Whatever names the version that made it also names its settings. In a comparison each design
+/// does, as if it had been run alone.
+pub fn sign(result: &mut Value, settings: &Settings) {
+    let is_result = |value: &Value| value.get("version").is_some();
+    if is_result(result) || result.get(SETTINGS).is_some() {
+        result[SETTINGS] = Value::Object(settings.clone());
+    }
+    if is_result(result) {
+        return;
+    }
+    let designs = result.get_mut("designs").and_then(Value::as_array_mut);
+    let count = designs.as_ref().map_or(0, |designs| designs.len());
+    for (index, design) in designs.into_iter().flatten().enumerate() {
+        if is_result(design) {
+            let mut own = settings.clone();
+            // Each file gives the same number of designs: more than one if values are compared.
+            let files = settings.get(FILES).and_then(Value::as_array);
+            let file = files.and_then(|files| match design.get(VARIED) {
+                Some(_) => files.get(index * files.len() / count),
+                None => files.get(index),
+            });
+            own.insert(FILES.to_owned(), file.cloned().into_iter().collect());
+            own_values(&mut own, &design[VARIED]);
+            design[SETTINGS] = Value::Object(own);
+        }
+    }
+}
+
+/// The key of the compared values in a design of a comparison.
+pub const VARIED: &str = "varied";
+
+/// Replaces the lists among the overrides by the values of one design.
+fn own_values(settings: &mut Settings, varied: &Value) {
+    for (path, value) in varied.as_object().into_iter().flatten() {
+        let prefix = format!("{path}=");
+        let own = Value::from(format!("{prefix}{}", value.as_str().unwrap_or_default()));
+        let set = settings.entry("set").or_insert(Value::Array(Vec::new()));
+        let Some(set) = set.as_array_mut() else {
+            continue;
+        };
+        let is_list = |one: &Value| one.as_str().is_some_and(|one| one.starts_with(&prefix));
+        match set.iter().position(is_list) {
+            Some(place) => set[place] = own,
+            None => set.push(own),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn each_result_has_the_settings_that_made_it() {
+        let settings = json!({ "files": ["a.toml", "b.toml"], "seed": "7" });
+        let settings = settings.as_object().expect("an object");
+        let mut run = json!({ "schema": 1, "version": "0.1.0" });
+        sign(&mut run, settings);
+        assert_eq!(run["settings"]["seed"], "7");
+        let mut comparison =
+            json!({ "schema": 1, "designs": [{ "version": "1" }, { "version": "1" }] });
+        sign(&mut comparison, settings);
+        assert_eq!(
+            comparison["designs"][1]["settings"]["files"],
+            json!(["b.toml"])
+        );
+        assert_eq!(comparison.get("settings"), None);
+        let mut timeline = json!({ "schema": 1, "timeline": [] });
+        sign(&mut timeline, settings);
+        assert_eq!(timeline, json!({ "schema": 1, "timeline": [] }));
+    }
+}

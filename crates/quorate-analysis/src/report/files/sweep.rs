@@ -1,0 +1,627 @@
+//! Rows of a sweep: one for each point and service, each saying all that made it,
+//! so that it can be computed alone and put beside rows from other machines.
+//!
+//! A row is kept as the text that stands in the file: what was computed yesterday
+//! comes out tomorrow byte for byte. Files are read and written row by row, because those of
+//! large sweeps are long.
+
+use super::csv::{FORECAST_COLUMNS, forecast_cells};
+use crate::estimate::{Estimate, Quantiles};
+use crate::report::escape::csv_cell;
+use crate::runner::RunOutcome;
+use crate::runner::analysis::scripted::Scripted;
+use crate::runner::outcome::{SCHEMA, ServiceOutcome};
+use crate::scenario::study::{LOSS_MEASURES, MEASURES, SCRIPT_MEASURES};
+use serde_json::{Value, json};
+use std::io::{self, Read, Write};
+use std::sync::Arc;
+
+/// Columns in front of the swept paths.
+const FRONT: [&str; 2] = ["scenario", "profile"];
+/// Columns behind them that say how the numbers were made.
+const MADE: [&str; 12] = [
+    "version",
+    "fingerprint",
+    "engine",
+    "generator",
+    "seed",
+    "horizon_years",
+    "warm_up_s",
+    "rel_err",
+    "replications",
+    "confidence",
+    "events",
+    "service",
+];
+/// The last measures of a sweep in which some demand has a latency objective.
+const LATENCY: [&str; 4] = [
+    "latency_p50_s",
+    "latency_p95_s",
+    "latency_p99_s",
+    "latency_missed_share",
+];
+/// All that a point's numbers depend on, known before it is computed.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Making {
+    /// Hash of the scenario with its overrides.
+    pub fingerprint: String,
+    /// The engine.
+    pub engine: &'static str,
+    /// The random number generator.
+    pub generator: &'static str,
+    /// The seed.
+    pub seed: u64,
+    /// Simulated time of one replication.
+    pub horizon_years: f64,
+    /// Time before that which is not counted.
+    pub warm_up_s: f64,
+    /// The precision that is asked for.
+    pub rel_err: Option<f64>,
+    /// Replications: exactly so many, or at least where a precision is asked for.
+    pub replications: u64,
+    /// Confidence level.
+    pub confidence: f64,
+}
+
+/// The columns of one sweep.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Columns {
+    paths: Vec<String>,
+    /// What was found; each has an estimate and the ends of its interval.
+    measures: Arc<[&'static str]>,
+    /// Whether rows end with forecasts, because some point has uncertain inputs.
+    has_forecast: bool,
+    /// Whether the measures of [`LATENCY`] follow.
+    has_latency: bool,
+}
+
+/// One point and service. Sweeps have hundreds of thousands of them.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Row {
+    /// All cells, one after the other, and where each ends.
+    text: Box<str>,
+    ends: Box<[u32]>,
+    paths: usize,
+    has_forecast: bool,
+    measures: Arc<[&'static str]>,
+}
+
+impl Columns {
+    /// The columns of a sweep over these paths.
+    pub fn new(paths: Vec<String>) -> Columns {
+        Columns {
+            paths,
+            measures: MEASURES.into(),
+            has_forecast: false,
+            has_latency: false,
+        }
+    }
+
+    /// The same with other measures than all those of a run.
+    pub fn keeping(self, measures: &[&'static str]) -> Columns {
+        Columns {
+            measures: measures.into(),
+            ..self
+        }
+    }
+
+    /// Whether a forecast applies to any of the measures.
+    #[cfg(feature = "studies")]
+    #[doc(hidden)]
+    pub fn can_be_forecast(&self) -> bool {
+        let shares = [
+            "unavailability",
+            "request_availability",
+            "downtime_s_per_year",
+        ];
+        shares.iter().any(|name| self.measures.contains(name))
+    }
+
+    /// Appends the columns of forecasts.
+    #[cfg(feature = "studies")]
+    #[doc(hidden)]
+    pub fn add_forecast(&mut self) {
+        self.has_forecast = true;
+    }
+
+    /// Appends the columns of latency.
+    #[cfg(feature = "studies")]
+    #[doc(hidden)]
+    pub fn add_latency(&mut self) {
+        self.has_latency = true;
+    }
+
+    fn forecast_columns(&self) -> &'static [&'static str] {
+        if self.has_forecast {
+            &FORECAST_COLUMNS
+        } else {
+            &[]
+        }
+    }
+
+    /// The measures.
+    pub fn measures(&self) -> &[&'static str] {
+        &self.measures
+    }
+
+    /// The number of the path that has this column.
+    pub fn path_at(&self, column: usize) -> Option<usize> {
+        column
+            .checked_sub(FRONT.len())
+            .filter(|path| *path < self.paths.len())
+    }
+
+    /// The swept paths.
+    pub fn paths(&self) -> &[String] {
+        &self.paths
+    }
+
+    /// The first line of the file.
+    pub fn header(&self) -> ::csv::StringRecord {
+        let ends = ["", "_low", "_high"];
+        let with_ends = |name: &&str| ends.map(|end| format!("{name}{end}"));
+        let found = self.measures.iter().flat_map(with_ends);
+        let latency = LATENCY.iter().filter(|_| self.has_latency);
+        let fixed = |names: &[&str]| names.iter().map(|n| (*n).to_owned()).collect::<Vec<_>>();
+        fixed(&FRONT)
+            .into_iter()
+            .chain(self.paths.iter().map(|path| column_name(path)))
+            .chain(fixed(&MADE))
+            .chain(found)
+            .chain(["warnings".to_owned()])
+            .chain(fixed(self.forecast_columns()))
+            .chain(latency.flat_map(with_ends))
+            .collect()
+    }
+
+    /// The rows of a finished point.
+    pub fn rows(&self, values: &[String], making: &Making, run: &RunOutcome) -> Vec<Row> {
+        let made = Making {
+            fingerprint: making.fingerprint.clone(),
+            engine: run.engine,
+            generator: run.generator,
+            seed: run.seed,
+            horizon_years: run.horizon_years,
+            replications: run.replications,
+            confidence: run.confidence,
+            ..*making
+        };
+        let head = head(
+            (&run.scenario, run.profile.as_deref()),
+            values,
+            &made,
+            run.events,
+        );
+        let names = [&MEASURES[..], &LOSS_MEASURES].concat();
+        let row = |(name, service): &(String, ServiceOutcome)| {
+            let forecast = forecast_cells(service).take(self.forecast_columns().len());
+            let last = [run.warnings.len().to_string()].into_iter().chain(forecast);
+            let latency = self.has_latency.then(|| latency(service));
+            let last = last.chain(latency.into_iter().flatten().flatten().map(number));
+            self.row(&head, name, (&names, &found(service)), last)
+        };
+        run.services.iter().map(row).collect()
+    }
+
+    /// The same of a point with a fault script.
+    pub fn scripted_rows(&self, values: &[String], making: &Making, played: &Scripted) -> Vec<Row> {
+        let head = head(
+            (&played.scenario, played.profile.as_deref()),
+            values,
+            making,
+            played.events,
+        );
+        played
+            .services
+            .iter()
+            .map(|one| {
+                let found = [&one.interruption_s, &one.recovery_s, &one.up_at_end].map(ends);
+                self.row(
+                    &head,
+                    &one.name,
+                    (&SCRIPT_MEASURES, &found),
+                    ["0".to_owned()],
+                )
+            })
+            .collect()
+    }
+
+    fn row(
+        &self,
+        head: &[String],
+        service: &str,
+        (names, found): (&[&str], &[[f64; 3]]),
+        last: impl IntoIterator<Item = String>,
+    ) -> Row {
+        let mut cells = vec![service.to_owned()];
+        for measure in self.measures() {
+            let place = names.iter().position(|name| name == measure);
+            cells.extend(
+                place
+                    .map_or([f64::NAN; 3], |place| found[place])
+                    .map(number),
+            );
+        }
+        cells.extend(last);
+        Row::new(head.iter().chain(&cells).map(String::as_str), self)
+    }
+
+    /// Writes the rows as a file.
+    pub fn write<'a>(
+        &self,
+        mut file: impl Write,
+        rows: impl Iterator<Item = &'a Row>,
+    ) -> io::Result<()> {
+        let mut writer = ::csv::Writer::from_writer(&mut file);
+        writer.write_record(&self.header())?;
+        writer.flush()?;
+        drop(writer);
+        self.write_on(file, rows)
+    }
+
+    /// Writes more rows at the end of a file.
+    pub fn write_on<'a>(
+        &self,
+        file: impl Write,
+        rows: impl Iterator<Item = &'a Row>,
+    ) -> io::Result<()> {
+        let mut writer = ::csv::Writer::from_writer(file);
+        for row in rows {
+            for cell in row.cells() {
+                writer.write_field(csv_cell(cell).as_bytes())?;
+            }
+            writer.write_record(None::<&[u8]>)?;
+        }
+        writer.flush()
+    }
+
+    /// The rows as a file.
+    pub fn csv<'a>(&self, rows: impl Iterator<Item = &'a Row>) -> String {
+        let mut bytes = Vec::new();
+        self.write(&mut bytes, rows)
+            .expect("memory takes every row");
+        String::from_utf8(bytes).expect("records are text")
+    }
+
+    /// Reads a file of this sweep. Headers in between are skipped, so that the
+    /// files of several machines can simply be put one after the other.
+    pub fn read(&self, text: &str) -> Result<Vec<Row>, String> {
+        let mut rows = Vec::new();
+        self.read_each(&mut text.as_bytes(), &mut |row| {
+            rows.push(row);
+            Ok(())
+        })
+        .map_err(|error| error.to_string())?;
+        Ok(rows)
+    }
+
+    /// Reads a file of this sweep and hands each row on.
+    pub fn read_each(
+        &self,
+        file: &mut dyn Read,
+        each: &mut dyn FnMut(Row) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let header = self.header();
+        let mut reader = ::csv::ReaderBuilder::new()
+            .has_headers(false)
+            .flexible(true)
+            .from_reader(file);
+        let mut record = ::csv::StringRecord::new();
+        let mut index = 0;
+        loop {
+            if !reader.read_record(&mut record)? {
+                return Ok(());
+            }
+            if index == 0 && record != header {
+                return Err(io::Error::other(
+                    "it has other columns: it belongs to another sweep",
+                ));
+            }
+            if record != header {
+                let row = Row::new(record.iter().map(unguarded), self);
+                if !row.is_sound(header.len()) {
+                    return Err(io::Error::other(format!(
+                        "row {index} is no row of a sweep"
+                    )));
+                }
+                each(row)?;
+            }
+            index += 1;
+        }
+    }
+}
+
+/// The cells before the service.
+fn head(
+    (scenario, profile): (&str, Option<&str>),
+    values: &[String],
+    made: &Making,
+    events: u64,
+) -> Vec<String> {
+    let mut cells = vec![scenario.to_owned(), profile.unwrap_or_default().to_owned()];
+    cells.extend_from_slice(values);
+    cells.extend([
+        env!("CARGO_PKG_VERSION").to_owned(),
+        made.fingerprint.clone(),
+        made.engine.to_owned(),
+        made.generator.to_owned(),
+        made.seed.to_string(),
+        number(made.horizon_years),
+        number(made.warm_up_s),
+        made.rel_err.map(number).unwrap_or_default(),
+        made.replications.to_string(),
+        number(made.confidence),
+        events.to_string(),
+    ]);
+    cells
+}
+
+/// A cell without the apostrophe that keeps a spreadsheet from taking it for a formula.
+fn unguarded(cell: &str) -> &str {
+    cell.strip_prefix('\'')
+        .filter(|bare| csv_cell(bare) == cell)
+        .unwrap_or(cell)
+}
+
+fn ends(found: &Estimate) -> [f64; 3] {
+    [found.estimate, found.low, found.high]
+}
+
+/// A path that is also the name of a column in front gets a word before it.
+fn column_name(path: &str) -> String {
+    match FRONT.contains(&path) || MADE.contains(&path) || MEASURES.contains(&path) {
+        true => format!("set.{path}"),
+        false => path.to_owned(),
+    }
+}
+
+/// A number that reads back as the same number; what is unknown is empty.
+fn number(value: f64) -> String {
+    match value.is_finite() {
+        true => value.to_string(),
+        false => String::new(),
+    }
+}
+
+/// Estimate, low and high of everything in [`MEASURES`] and [`LOSS_MEASURES`].
+fn found(service: &ServiceOutcome) -> [[f64; 3]; 8] {
+    let lost = service.lost_writes;
+    let quantile =
+        |pick: fn(&Quantiles) -> [f64; 3]| service.failover_s.as_ref().map_or([f64::NAN; 3], pick);
+    [
+        ends(&service.unavailability),
+        ends(&service.request_availability),
+        ends(&service.downtime_s_per_year),
+        ends(&service.outages_per_year),
+        quantile(|q| [q.p50, q.intervals.p50[0], q.intervals.p50[1]]),
+        quantile(|q| [q.p99, q.intervals.p99[0], q.intervals.p99[1]]),
+        lost.map_or([f64::NAN; 3], |lost| ends(&lost.data_loss_events)),
+        lost.map_or([f64::NAN; 3], |lost| ends(&lost.lost_seconds)),
+    ]
+}
+
+/// Estimate, low and high of everything in [`LATENCY`].
+fn latency(service: &ServiceOutcome) -> [[f64; 3]; 4] {
+    let load = service.load.as_ref();
+    let found = load.and_then(|load| load.latency_s());
+    let [p50, p95, p99] = found.map_or([[f64::NAN; 3]; 3], |found| {
+        found
+            .with_intervals()
+            .map(|(at, [low, high])| [at, low, high])
+    });
+    let objective = load.and_then(|load| load.latency_objective.as_ref());
+    let missed = objective.map_or([f64::NAN; 3], |one| ends(&one.missed_share));
+    [p50, p95, p99, missed]
+}
+
+impl Row {
+    fn new<'c>(cells: impl Iterator<Item = &'c str>, columns: &Columns) -> Row {
+        let (mut text, mut ends) = (String::new(), Vec::new());
+        for cell in cells {
+            text.push_str(cell);
+            ends.push(text.len() as u32);
+        }
+        Row {
+            text: text.into(),
+            ends: ends.into(),
+            paths: columns.paths.len(),
+            has_forecast: columns.has_forecast,
+            measures: columns.measures.clone(),
+        }
+    }
+
+    /// The same row under another fingerprint, and with another spelling of its values if one is given.
+    #[cfg(feature = "studies")]
+    #[doc(hidden)]
+    pub fn relabelled(&self, columns: &Columns, fingerprint: &str, values: &[String]) -> Row {
+        let made = MADE.iter().position(|name| *name == "fingerprint");
+        let place = made.map(|at| FRONT.len() + self.paths + at);
+        let cells = self.cells().enumerate().map(|(at, cell)| {
+            let value = columns.path_at(at).and_then(|path| values.get(path));
+            match place == Some(at) {
+                true => fingerprint,
+                false => value.map_or(cell, String::as_str),
+            }
+        });
+        Row::new(cells, columns)
+    }
+
+    /// The cells, in the order of the columns.
+    fn cells(&self) -> impl Iterator<Item = &str> {
+        (0..self.ends.len()).map(|at| self.cell(at))
+    }
+
+    /// A cell; one that is not there is empty.
+    pub(super) fn cell(&self, at: usize) -> &str {
+        let end = |at: usize| {
+            self.ends
+                .get(at)
+                .map_or(self.text.len(), |end| *end as usize)
+        };
+        let begin = if at == 0 { 0 } else { end(at - 1) };
+        &self.text[begin..end(at)]
+    }
+
+    fn is_sound(&self, columns: usize) -> bool {
+        let numbers = ["seed", "replications", "events"];
+        self.ends.len() == columns
+            && numbers
+                .iter()
+                .all(|name| self.made(name).parse::<u64>().is_ok())
+            && self.made("confidence").parse::<f64>().is_ok()
+            && (FRONT.len() + self.paths + MADE.len()..columns)
+                .all(|at| self.cell(at).is_empty() || self.cell(at).parse::<f64>().is_ok())
+    }
+
+    /// The values of the swept paths.
+    pub fn values(&self) -> impl Iterator<Item = &str> {
+        self.cells().skip(FRONT.len()).take(self.paths)
+    }
+
+    /// Whether the run of its point gave any warning.
+    #[cfg(feature = "terminal")]
+    #[doc(hidden)]
+    pub fn has_warnings(&self) -> bool {
+        !matches!(self.cell(self.warnings_at()), "" | "0")
+    }
+
+    fn warnings_at(&self) -> usize {
+        FRONT.len() + self.paths + MADE.len() + 3 * self.measures.len()
+    }
+
+    /// Whether its table has the columns of forecasts, even if they are empty in this row.
+    #[cfg(feature = "pictures")]
+    pub(crate) fn is_among_forecasts(&self) -> bool {
+        self.has_forecast
+    }
+
+    /// The low end, median and high end of the forecast of its unavailability, or of its failed
+    /// requests. Without a demand, requests fail only in downtime.
+    #[cfg(feature = "pictures")]
+    #[doc(hidden)]
+    pub fn forecast(&self, by_requests: bool) -> Option<[f64; 3]> {
+        self.forecast_at(usize::from(by_requests))
+            .or(self.forecast_at(0))
+    }
+
+    fn forecast_at(&self, place: usize) -> Option<[f64; 3]> {
+        let number = |at: usize| {
+            self.cell(self.warnings_at() + 1 + 3 * place + at)
+                .parse()
+                .ok()
+        };
+        Some([number(0)?, number(1)?, number(2)?]).filter(|_| self.has_forecast)
+    }
+
+    /// The name of the scenario.
+    pub fn scenario(&self) -> &str {
+        self.cell(0)
+    }
+
+    /// The service.
+    pub fn service(&self) -> &str {
+        self.made("service")
+    }
+
+    /// The hash of the scenario with its overrides.
+    pub fn fingerprint(&self) -> &str {
+        self.made("fingerprint")
+    }
+
+    /// A cell that says how the row was made.
+    pub fn made(&self, name: &str) -> &str {
+        let at = MADE.iter().position(|column| *column == name);
+        at.map_or("", |at| self.cell(FRONT.len() + self.paths + at))
+    }
+
+    /// The share of time in which the service is down.
+    pub fn unavailability(&self) -> Estimate {
+        self.found("unavailability")
+    }
+
+    /// Seconds of downtime a year.
+    pub fn downtime(&self) -> Estimate {
+        self.found("downtime_s_per_year")
+    }
+
+    /// Any measure; no number where it was not kept.
+    pub fn found(&self, name: &str) -> Estimate {
+        let at = self.measures.iter().position(|column| *column == name);
+        let first = at.map_or(self.ends.len(), |at| {
+            FRONT.len() + self.paths + MADE.len() + 3 * at
+        });
+        let number = |at: usize| self.cell(at).parse().unwrap_or(f64::NAN);
+        Estimate {
+            estimate: number(first),
+            low: number(first + 1),
+            high: number(first + 2),
+            confidence: self.made("confidence").parse().unwrap_or(f64::NAN),
+        }
+    }
+
+    /// Would computing this again give the same row?
+    pub fn is_made_by(&self, making: &Making) -> bool {
+        let asked = making.rel_err.map(number).unwrap_or_default();
+        let replications: u64 = self.made("replications").parse().unwrap_or(0);
+        let enough = match making.rel_err {
+            Some(_) if making.replications > 0 => replications >= making.replications,
+            _ => replications == making.replications,
+        };
+        let expected = [
+            ("version", env!("CARGO_PKG_VERSION").to_owned()),
+            ("fingerprint", making.fingerprint.clone()),
+            ("engine", making.engine.to_owned()),
+            ("generator", making.generator.to_owned()),
+            ("seed", making.seed.to_string()),
+            ("horizon_years", number(making.horizon_years)),
+            ("warm_up_s", number(making.warm_up_s)),
+            ("rel_err", asked),
+            ("confidence", number(making.confidence)),
+        ];
+        enough && expected.iter().all(|(name, text)| self.made(name) == text)
+    }
+}
+
+/// A run as its rows remember it, under the names of a whole run.
+pub fn remembered(rows: &[Row]) -> Value {
+    let Some(first) = rows.first() else {
+        return Value::Null;
+    };
+    let count = |name: &str| first.made(name).parse::<u64>().ok();
+    let real = |name: &str| first.made(name).parse::<f64>().ok();
+    let services: serde_json::Map<String, Value> = rows
+        .iter()
+        .map(|row| {
+            let found = row
+                .measures
+                .iter()
+                .filter(|name| !name.starts_with("failover"));
+            let mut found: serde_json::Map<String, Value> = found
+                .map(|name| ((*name).to_owned(), json!(row.found(name))))
+                .collect();
+            for (place, key) in ["forecast", "request_forecast"].into_iter().enumerate() {
+                if let Some([low, median, high]) = row.forecast_at(place) {
+                    let range = json!({ "low": low, "median": median, "high": high });
+                    found.insert(key.to_owned(), range);
+                }
+            }
+            (row.service().to_owned(), Value::Object(found))
+        })
+        .collect();
+    json!({
+        "schema": SCHEMA,
+        "version": first.made("version"),
+        "scenario": first.scenario(),
+        "profile": Some(first.cell(1)).filter(|name| !name.is_empty()),
+        "fingerprint": first.fingerprint(),
+        "engine": first.made("engine"),
+        "generator": first.made("generator"),
+        "seed": count("seed"),
+        "replications": count("replications"),
+        "horizon_years": real("horizon_years"),
+        "events": count("events"),
+        "confidence": real("confidence"),
+        "services": services,
+        "kept": true,
+    })
+}

@@ -1,0 +1,389 @@
+//! The saved results that a report is made of: the JSON files of commands.
+
+use super::commands::command;
+use super::names::{Subject, names};
+use super::saved::{entries, experienced};
+use crate::diagnostic::saved;
+use crate::report::files::json::SETTINGS;
+use crate::runner::outcome::{SCHEMA, marks_static_model};
+use serde_json::{Map, Value, json};
+
+/// The kinds of results, by the names of their files. `plan`, `load`, `solve-for` and `capacity` are
+/// read too.
+pub const KINDS: [&str; 8] = [
+    "run", "compare", "claims", "advise", "explain", "reasons", "explore", "slo",
+];
+
+/// Every kind of result that a report reads. The length of [`KINDS`] is part of its public type.
+pub fn kinds() -> impl Iterator<Item = &'static str> {
+    KINDS
+        .into_iter()
+        .chain(["plan", "load", "solve-for", "capacity"])
+}
+
+/// The results of several commands.
+#[derive(Clone, Debug, Default)]
+pub struct Results {
+    /// In the order of [`kinds`], and within a kind as they were added.
+    documents: Vec<Document>,
+}
+
+/// What one command has found.
+#[derive(Clone, Debug)]
+struct Document {
+    kind: &'static str,
+    folder: String,
+    value: Value,
+}
+
+/// A design on the page, and where its numbers are.
+pub(super) struct Design<'a> {
+    pub name: String,
+    pub document: usize,
+    /// Its place in a comparison.
+    place: Option<usize>,
+    pub run: &'a Value,
+    /// The paired differences of its comparison.
+    pub differences: &'a Value,
+    /// Whether it is a static k-of-n model.
+    pub is_static: bool,
+}
+
+impl Design<'_> {
+    /// Whether both are results of one design. A comparison keeps all that it was asked to compare.
+    fn repeats(&self, other: &Design<'_>) -> bool {
+        let fingerprint = &self.run["fingerprint"];
+        let is_same = fingerprint.is_string() && *fingerprint == other.run["fingerprint"];
+        self.run == other.run || (is_same && self.document != other.document)
+    }
+
+    /// Which result of a design is shown: a complete one, then one with paired differences, then
+    /// the most precise.
+    fn merit(&self) -> (bool, bool, f64) {
+        let services = entries(&self.run["services"]).filter_map(|(_, one)| experienced(one));
+        let width: f64 = services.map(|one| one.share.high - one.share.low).sum();
+        (
+            self.run["interrupted"] != true,
+            self.place.is_some(),
+            -width,
+        )
+    }
+}
+
+impl Results {
+    /// Adds what is in a file `KIND.json`.
+    pub fn add(&mut self, kind: &str, text: &str) -> Result<(), String> {
+        self.add_from("", kind, text)
+    }
+
+    /// The same with the folder in which the file is, which tells results apart that differ
+    /// in nothing else. The same result twice counts once.
+    pub fn add_from(&mut self, folder: &str, kind: &str, text: &str) -> Result<(), String> {
+        let value: Value = serde_json::from_str(text)
+            .map_err(|error| format!("it is not valid JSON: {error}; run the command again"))?;
+        let has_schema = value
+            .get("schema")
+            .or_else(|| value["designs"][0].get("schema"));
+        if has_schema.and_then(Value::as_u64) != Some(u64::from(SCHEMA)) {
+            return Err(format!(
+                "its `schema` is not {SCHEMA}: it was written by another version, or is not a \
+                 result; run the command again"
+            ));
+        }
+        let Some((rank, kind)) = kinds().enumerate().find(|(_, known)| *known == kind) else {
+            let known = kinds().collect::<Vec<_>>().join(", ");
+            return Err(format!("a report cannot show `{kind}`; it shows {known}"));
+        };
+        let is_new = |old: &Document| old.kind != kind || old.value != value;
+        if self.documents.iter().all(is_new) {
+            let before = |old: &Document| kinds().position(|k| k == old.kind) <= Some(rank);
+            let at = self.documents.partition_point(before);
+            let document = Document {
+                kind,
+                folder: folder.to_owned(),
+                value,
+            };
+            self.documents.insert(at, document);
+        }
+        Ok(())
+    }
+
+    /// Is there nothing?
+    pub fn is_empty(&self) -> bool {
+        self.documents.is_empty()
+    }
+
+    /// The first result of a kind.
+    pub fn get(&self, kind: &str) -> Option<&Value> {
+        let mut documents = self.documents.iter();
+        let found = documents.find(|document| document.kind == kind);
+        found.map(|document| &document.value)
+    }
+
+    /// The data of the page: the first result of each kind under its name, all others under
+    /// `more`, and which design is where.
+    pub(super) fn data(&self) -> Map<String, Value> {
+        let mut data = Map::new();
+        let mut more = Vec::new();
+        let (names, designs) = (self.names(), self.designs());
+        let at = |index: usize| self.place_of(index);
+        for document in &self.documents {
+            if data.contains_key(document.kind) {
+                more.push(json!({ "kind": document.kind, "result": document.value }));
+            } else {
+                data.insert(document.kind.to_owned(), document.value.clone());
+            }
+        }
+        let competes = designs.iter().any(|design| !design.is_static);
+        let designs = designs.iter().map(|design| {
+            let by_requests: Vec<&str> = entries(&design.run["services"])
+                .filter(|(_, service)| experienced(service).is_some_and(|one| one.is_by_requests))
+                .map(|(name, _)| name)
+                .collect();
+            json!({
+                "name": design.name,
+                "by_requests": by_requests,
+                "claim": competes && design.is_static,
+                "kind": self.documents[design.document].kind,
+                "result": at(design.document),
+                "place": design.place,
+            })
+        });
+        data.insert("designs".to_owned(), designs.collect());
+        data.insert("names".to_owned(), self.titles(&names));
+        data.insert("more".to_owned(), Value::Array(more));
+        data
+    }
+
+    /// Which of its kind a document is.
+    fn place_of(&self, index: usize) -> usize {
+        let kind = self.documents[index].kind;
+        let before = self.documents[..index].iter();
+        before.filter(|document| document.kind == kind).count()
+    }
+
+    /// The designs of runs and comparisons, with names that tell them apart.
+    pub(super) fn designs(&self) -> Vec<Design<'_>> {
+        let named = self.runs().into_iter().zip(self.names());
+        named.map(|(run, name)| Design { name, ..run }).collect()
+    }
+
+    /// Every result with the name of its design: the runs, then the results of other commands.
+    pub(super) fn all(&self) -> impl Iterator<Item = (String, &Value)> {
+        let runs = self.runs().into_iter().map(|design| design.run);
+        let others = self.others().map(|(_, document)| &document.value);
+        self.names().into_iter().zip(runs.chain(others))
+    }
+
+    /// The results of a command other than `run` and `compare`, with the names of their designs.
+    pub(super) fn of_kind(&self, kind: &'static str) -> impl Iterator<Item = (String, &Value)> {
+        let named = self.all().skip(self.runs().len()).zip(self.others());
+        named.filter_map(move |(named, (_, document))| (document.kind == kind).then_some(named))
+    }
+
+    /// The services of all designs.
+    #[cfg(feature = "terminal")]
+    #[doc(hidden)]
+    pub fn services(&self) -> Vec<&str> {
+        let runs = self.runs().into_iter();
+        let services = runs.flat_map(|design| entries(&design.run["services"]));
+        let names: std::collections::BTreeSet<&str> = services.map(|(name, _)| name).collect();
+        names.into_iter().collect()
+    }
+
+    /// The designs under the names of their scenarios, each once.
+    fn runs(&self) -> Vec<Design<'_>> {
+        let mut found: Vec<Design<'_>> = Vec::new();
+        for (document, Document { kind, value, .. }) in self.documents.iter().enumerate() {
+            let compared = value["designs"].as_array().into_iter().flatten();
+            let runs: Vec<(Option<usize>, &Value)> = match *kind {
+                "run" => vec![(None, value)],
+                "compare" => compared
+                    .enumerate()
+                    .map(|(i, run)| (Some(i), run))
+                    .collect(),
+                _ => Vec::new(),
+            };
+            for (place, run) in runs {
+                let design = Design {
+                    name: run["scenario"].as_str().unwrap_or_default().to_owned(),
+                    document,
+                    place,
+                    run,
+                    differences: &value["differences"],
+                    is_static: is_arithmetic(run),
+                };
+                let mut repeated = found.iter().filter(|known| design.repeats(known));
+                if repeated.all(|known| design.merit() > known.merit()) {
+                    found.retain(|known| !design.repeats(known));
+                    found.push(design);
+                }
+            }
+        }
+        found
+    }
+
+    /// Names of the designs, then of the other results that are about one scenario.
+    fn names(&self) -> Vec<String> {
+        let folder = |document: usize| self.documents[document].folder.as_str();
+        let designs = self.runs();
+        let designs = designs.iter().map(|design| Subject {
+            result: design.run,
+            folder: Some(folder(design.document)),
+        });
+        let others = self.others().map(|(_, document)| Subject {
+            result: &document.value,
+            folder: None,
+        });
+        names(&designs.chain(others).collect::<Vec<_>>())
+    }
+
+    fn others(&self) -> impl Iterator<Item = (usize, &Document)> {
+        let documents = self.documents.iter().enumerate();
+        documents.filter(|(_, document)| !["run", "compare"].contains(&document.kind))
+    }
+
+    /// The names of the results that are no runs, by kind.
+    fn titles(&self, names: &[String]) -> Value {
+        let mut titles: Map<String, Value> = Map::new();
+        let names = &names[self.runs().len()..];
+        for ((_, document), name) in self.others().zip(names) {
+            let of_kind = titles.entry(document.kind).or_insert_with(|| json!([]));
+            if let Value::Array(of_kind) = of_kind {
+                of_kind.push(json!(name));
+            }
+        }
+        Value::Object(titles)
+    }
+
+    pub(super) fn title(&self) -> String {
+        let document = self
+            .get("claims")
+            .and_then(|value| value["claims"][0]["document"].as_str());
+        if let Some(document) = document {
+            return document.to_owned();
+        }
+        let mut names = self.names();
+        match self.runs().len() {
+            0 => {
+                names.sort();
+                names.dedup();
+            }
+            designs => names.truncate(designs),
+        }
+        names.join(", ")
+    }
+
+    /// The commands that make these results again.
+    pub(super) fn commands(&self) -> Vec<String> {
+        let documents = self.documents.iter();
+        let mut all: Vec<String> = documents.map(|d| command(d.kind, &d.value)).collect();
+        all.dedup();
+        all
+    }
+
+    /// Are there results that do not say with which settings they were made?
+    pub(super) fn has_old(&self) -> bool {
+        let mut documents = self.documents.iter();
+        documents.any(|document| {
+            let first = document.value["designs"][0].get(SETTINGS);
+            document.value.get(SETTINGS).or(first).is_none()
+        })
+    }
+}
+
+/// Whether a run is of a static k-of-n model.
+fn is_arithmetic(run: &Value) -> bool {
+    let is_noted = saved::diagnostics(run).iter().any(marks_static_model);
+    is_noted || (run.get(SETTINGS).is_none() && looks_arithmetic(run))
+}
+
+/// The same for a result that does not say so: all its downtime is attributed to nodes, and it has
+/// no failover.
+fn looks_arithmetic(run: &Value) -> bool {
+    let services = run["services"].as_object();
+    let services: Vec<&Value> = services.into_iter().flat_map(|all| all.values()).collect();
+    let causes = services
+        .iter()
+        .flat_map(|service| service["attribution"].as_array());
+    let mut causes = causes.flatten().filter_map(|one| one["cause"].as_str());
+    let has_no_failover = services
+        .iter()
+        .all(|service| service["failover_s"].is_null());
+    !services.is_empty() && has_no_failover && causes.all(speaks_of_nodes)
+}
+
+fn speaks_of_nodes(cause: &str) -> bool {
+    const WORDS: [&str; 6] = ["any", "all", "count", "majority", "and", "or"];
+    let is_part = |c: char| c.is_alphanumeric() || c == '_' || c == '.';
+    cause == "every node down"
+        || cause
+            .split(|c| !is_part(c))
+            .filter(|word| word.starts_with(char::is_alphabetic))
+            .all(|word| word.starts_with("node.") || WORDS.contains(&word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn run(scenario: &str, nodes: u64, cause: &str) -> String {
+        json!({
+            "schema": 1, "scenario": scenario, "nodes": nodes,
+            "services": { "web": { "attribution": [{ "cause": cause, "share": 1.0 }], "failover_s": null } },
+        })
+        .to_string()
+    }
+
+    #[test]
+    fn what_is_no_result_is_refused_with_what_to_do() {
+        let mut found = Results::default();
+        assert!(
+            found
+                .add("run", "{")
+                .is_err_and(|e| e.contains("not valid JSON"))
+        );
+        assert!(
+            found
+                .add("run", "{\"schema\": 99}")
+                .is_err_and(|e| e.contains("another version"))
+        );
+        assert!(found.is_empty());
+        assert!(
+            found
+                .add("run", "{\"schema\": 1, \"scenario\": \"pair\"}")
+                .is_ok()
+        );
+        assert_eq!(found.title(), "pair");
+    }
+
+    #[test]
+    fn runs_of_one_scenario_are_both_there_and_the_same_run_is_there_once() {
+        let mut found = Results::default();
+        for (folder, nodes) in [("a", 3), ("b", 5), ("c", 5)] {
+            let text = run("pair", nodes, "vip");
+            found.add_from(folder, "run", &text).expect("a result");
+        }
+        let data = found.data();
+        assert_eq!(data["designs"].as_array().map(Vec::len), Some(2));
+        assert_eq!(data["designs"][0]["name"], "pair (3 nodes)");
+        assert_eq!(data["designs"][1]["name"], "pair (5 nodes)");
+        assert_eq!(data["more"][0]["result"]["nodes"], 5);
+    }
+
+    #[test]
+    fn old_arithmetic_is_known_by_what_it_found() {
+        let mut found = Results::default();
+        found
+            .add("run", &run("sum", 4, "count(node.up) >= 2"))
+            .expect("a result");
+        let alone = found.data();
+        assert_eq!(alone["designs"][0]["claim"], false, "it has no rival");
+        found
+            .add("run", &run("real", 4, "vip & node.up"))
+            .expect("a result");
+        let data = found.data();
+        assert_eq!(data["designs"][0]["claim"], true);
+        assert_eq!(data["designs"][1]["claim"], false);
+    }
+}

@@ -1,0 +1,122 @@
+//! A report: the results of several commands in one HTML file that needs nothing else, in two
+//! languages.
+//!
+//! The first page is composed here (`first`, `study`) as finished text. The saved results are
+//! embedded as JSON, and the script in `assets/report/script/` lays out the first page and draws
+//! the details from them. It never turns text into markup.
+
+mod assumed;
+mod commands;
+mod document;
+mod first;
+mod found;
+mod names;
+mod phrases;
+mod saved;
+mod sheet;
+#[cfg(feature = "studies")]
+pub mod study;
+mod uncertain;
+
+#[cfg(feature = "terminal")]
+pub use found::kinds;
+pub use found::{KINDS, Results};
+
+use crate::diagnostic::{Language, Wording};
+use crate::scenario::advice::Costs;
+use document::Document;
+use serde_json::{Value, json};
+
+/// The languages of a page.
+pub const LANGUAGES: [&str; 2] = ["en", "ko"];
+
+/// The options of a report.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// Its title; without it the names of the designs.
+    pub title: Option<String>,
+    /// The language in which it opens: one of [`LANGUAGES`].
+    pub language: &'static str,
+    /// The service that the recommendation is for; without it all services count.
+    pub service: Option<String>,
+}
+
+/// All that the page shows, as data.
+pub fn data(found: &Results, figure: Option<&str>, settings: &Settings) -> Value {
+    data_with(found, figure, settings, None, Wording::NEUTRAL)
+}
+
+/// The page as text, from the results and a figure of the comparison (SVG), if there is one. It
+/// has no date of its own, and shows the day on which it is opened.
+pub fn render(found: &Results, figure: Option<&str>, settings: &Settings) -> String {
+    html(&data(found, figure, settings), settings.language, None)
+}
+
+/// Like [`data`], with a price list and a spelling of options.
+pub fn data_with(
+    found: &Results,
+    figure: Option<&str>,
+    settings: &Settings,
+    costs: Option<&Costs>,
+    wording: Wording,
+) -> Value {
+    let mut data = found.data();
+    let title = settings.title.clone().unwrap_or_else(|| found.title());
+    data.insert("title".to_owned(), json!(title));
+    data.insert("commands".to_owned(), json!(found.commands()));
+    data.insert("old".to_owned(), json!(found.has_old()));
+    data.insert("service".to_owned(), json!(settings.service));
+    data.insert("figure".to_owned(), json!(figure));
+    for (key, language) in [("english", Language::English), ("korean", Language::Korean)] {
+        let results = found.all().map(|(_, result)| result);
+        let phrases = phrases::of(results, language);
+        data.insert(key.to_owned(), Value::Object(phrases));
+    }
+    let sheets = sheet::in_each_language(wording, |words| {
+        let page = first::Composer {
+            found,
+            words,
+            service: settings.service.as_deref(),
+            costs,
+        };
+        page.sheet()
+    });
+    data.insert("summary".to_owned(), sheets);
+    Value::Object(data)
+}
+
+/// The page of such data. The date is no part of the data, so that they stay the same every day.
+pub fn html(data: &Value, language: &str, date: Option<&str>) -> String {
+    let document = Document {
+        data,
+        language,
+        date,
+        figures: &figures(data),
+    };
+    document.html()
+}
+
+/// Demand against capacity for each result of `capacity`, as SVG. Drawing it again keeps the
+/// markup of saved files out of the page.
+#[cfg(feature = "terminal")]
+fn figures(data: &Value) -> Vec<String> {
+    let more = saved::list(&data["more"]).filter(|one| one["kind"] == "capacity");
+    let results = [&data["capacity"]]
+        .into_iter()
+        .chain(more.map(|one| &one["result"]));
+    let drawn = results.filter_map(|result| {
+        let plan = serde_json::from_value(result.clone()).ok()?;
+        crate::report::pictures::capacity::chart(&plan)?.svg().ok()
+    });
+    drawn.collect()
+}
+
+#[cfg(not(feature = "terminal"))]
+fn figures(_: &Value) -> Vec<String> {
+    Vec::new()
+}
+
+/// The first sentence of the page with these data.
+pub fn headline<'a>(data: &'a Value, language: &str) -> &'a str {
+    saved::text(&data["summary"][language]["answers"][0]["text"])
+}

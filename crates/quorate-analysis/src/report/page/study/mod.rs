@@ -1,0 +1,48 @@
+//! The page of a study: the answer to its question, then its figures and its best designs.
+//!
+//! It has no date, because the files of a study are the same however and whenever it was run.
+
+mod answer;
+mod points;
+mod tables;
+
+use super::document::Document;
+use super::sheet::in_each_language;
+use crate::diagnostic::Wording;
+use crate::report::pictures::plot::{Chart, PlotError};
+use crate::report::pictures::study::Samples;
+use crate::runner::assumptions::Assumed;
+use points::Findings;
+use serde_json::json;
+
+/// The page, when so many points are done.
+pub fn page(
+    samples: &Samples<'_>,
+    done: usize,
+    figures: &[(String, Chart)],
+) -> Result<String, PlotError> {
+    page_assuming(samples, done, figures, &Assumed::default())
+}
+
+/// The same with what its points assume.
+pub fn page_assuming(
+    samples: &Samples<'_>,
+    done: usize,
+    figures: &[(String, Chart)],
+    assumed: &Assumed,
+) -> Result<String, PlotError> {
+    let figures: Result<Vec<String>, _> = figures.iter().map(|(_, chart)| chart.svg()).collect();
+    let findings = Findings::new(samples, done);
+    let data = json!({
+        "title": samples.study.name,
+        "study": true,
+        "summary": in_each_language(Wording::NEUTRAL, |words| answer::sheet(&findings, assumed, words)),
+    });
+    let document = Document {
+        data: &data,
+        language: super::LANGUAGES[0],
+        date: None,
+        figures: &figures?,
+    };
+    Ok(document.html())
+}

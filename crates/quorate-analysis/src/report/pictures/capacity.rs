@@ -1,0 +1,44 @@
+//! The figure of `quorate capacity`.
+
+use super::plot::{Caption, Chart, Delivery, Outlook, Rate};
+use crate::report::text::capacity as text;
+use crate::runner::analysis::capacity::result::{
+    CapacityPlan, Expansion, ExpansionKind, Purchase, RatePoint,
+};
+use crate::runner::analysis::capacity::trend::DAYS_PER_YEAR;
+
+/// Demand against capacity over time; none without requests.
+pub fn chart(plan: &CapacityPlan) -> Option<Chart> {
+    let rate = |one: &RatePoint| Rate {
+        day: one.days,
+        value: one.per_s,
+        band: one.range_per_s,
+    };
+    let delivery = |one: &Purchase| Delivery {
+        day: one.needed_days.max(one.lead_time_days),
+        ordered: (one.lead_time_days > 0.0).then_some(one.order_days.max(0.0)),
+        label: label(&one.expansion),
+    };
+    let loss = text::loss(plan.lost);
+    Outlook {
+        caption: Caption {
+            title: format!("{}: demand and capacity {loss}", plan.scenario),
+            subtitle: text::basis(plan).to_string(),
+        },
+        day_zero: text::day_zero(plan).map(|origin| origin.to_string()),
+        horizon_days: plan.years * DAYS_PER_YEAR,
+        demand: plan.demand.iter().map(rate).collect(),
+        capacity: plan.capacity.iter().map(rate).collect(),
+        deliveries: plan.purchases.iter().map(delivery).collect(),
+        shortfall_day: plan.first_shortfall_days,
+    }
+    .chart()
+}
+
+fn label(one: &Expansion) -> String {
+    match one.kind {
+        ExpansionKind::AddServers => format!("+{} {}", one.servers, one.group),
+        ExpansionKind::LargerServers => format!("{} size {}", one.group, one.size),
+        ExpansionKind::RaiseAutoscaleMax => format!("{} max {}", one.group, one.total),
+    }
+}

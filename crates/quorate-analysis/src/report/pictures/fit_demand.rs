@@ -1,0 +1,154 @@
+//! The figures of a fitted series: demand over time, and its week.
+
+use super::calendar;
+use super::plot::{Caption, Chart, Scale, Series, SeriesChart, Shape, Unit};
+use crate::automaton::Nanos;
+use crate::diagnostic::Language;
+use crate::history::demand::{DemandDay, DemandFit};
+use crate::report::text::fit_demand::{self as text, DAYS, rate, round_length};
+
+const AXIS: &str = "requests per second";
+/// The forecast reaches this share of the series' length ahead, in this many steps.
+const AHEAD: f64 = 0.25;
+const STEPS: u32 = 120;
+
+/// Each figure by its name; none if the series has nothing to show in it.
+pub fn charts(fit: &DemandFit) -> [(&'static str, Option<Chart>); 2] {
+    [
+        ("demand-over-time", over_time(fit)),
+        ("demand-shape", shape(fit)),
+    ]
+}
+
+fn caption(fit: &DemandFit, title: &str) -> Caption {
+    let (mean, peak) = (rate(fit.mean_per_s.estimate), rate(fit.peak_per_s.estimate));
+    let growth = fit.growth.map_or("growth unknown".to_owned(), |found| {
+        let range = text::growth_range(found.future, Language::English);
+        format!("growth {} a year ({range})", text::growth(found.estimate))
+    });
+    Caption {
+        title: title.to_owned(),
+        subtitle: format!(
+            "mean {mean} and peak {peak} on {} · {growth}",
+            text::last_day(fit)
+        ),
+    }
+}
+
+fn over_time(fit: &DemandFit) -> Option<Chart> {
+    let (from_s, now_s) = (fit.days.first()?.time_s, fit.days.last()?.time_s);
+    let today = now_s - from_s;
+    let daily = |of: fn(&DemandDay) -> f64| {
+        Vec::from_iter(fit.days.iter().map(|day| (day.time_s - from_s, of(day))))
+    };
+    let peak = fit.peak_per_s;
+    let ahead_s = fit.growth.map_or(0.0, |_| AHEAD * today);
+    let band = Vec::from_iter(fit.growth.iter().flat_map(|growth| {
+        let logs = [growth.future.low, growth.future.high].map(libm::log1p);
+        (0..STEPS).map(move |step| {
+            let [left, right] =
+                [step, step + 1].map(|at| ahead_s * f64::from(at) / f64::from(STEPS));
+            let years = left / Nanos::SECONDS_PER_YEAR;
+            let centre = peak.estimate * libm::exp(years * logs[0].midpoint(logs[1]));
+            let of_peak = libm::log(peak.high / peak.estimate);
+            let factor = libm::exp(libm::hypot(of_peak, years * (logs[1] - logs[0]) / 2.0));
+            [
+                today + left,
+                today + right,
+                centre / factor,
+                centre * factor,
+            ]
+        })
+    }));
+    let one_off = fit
+        .one_off_peaks
+        .iter()
+        .map(|one| (one.time_s - from_s, one.highest_per_s));
+    let highest = daily(|day| day.highest_per_s);
+    let tops = highest
+        .iter()
+        .map(|point| point.1)
+        .chain(band.iter().map(|part| part[3]));
+    let top = tops.fold(peak.high, f64::max);
+    let has_hours = fit.shape_step_hours < 24;
+    let highest_name = format!("highest {} of each day", round_length(fit.peak_window_s));
+    let series = [
+        ("peak ahead, 90% range", 3, Shape::Boxes(band)),
+        (
+            if has_hours { "daily mean" } else { "measured" },
+            0,
+            Shape::Points(daily(|day| day.mean_per_s)),
+        ),
+        (
+            &highest_name,
+            2,
+            Shape::Points(if has_hours { highest } else { Vec::new() }),
+        ),
+        ("fitted mean", 1, Shape::Line(daily(|day| day.trend_per_s))),
+        (
+            "one-off peak, left out",
+            4,
+            Shape::Points(one_off.collect()),
+        ),
+        (
+            "fitted peak, 90% range",
+            3,
+            Shape::Intervals(vec![[today, peak.low, peak.estimate, peak.high]]),
+        ),
+    ];
+    let chart = SeriesChart {
+        caption: caption(fit, "Demand over time: series and fit"),
+        x: calendar::axis((from_s, now_s + ahead_s), &fit.zone)?,
+        y: Scale::new(AXIS, Unit::Number, &[0.0, top])?,
+        series: series.map(Series::from).into(),
+        notes: Vec::new(),
+    };
+    Some(chart.chart())
+}
+
+fn shape(fit: &DemandFit) -> Option<Chart> {
+    let (step, mean) = (fit.shape_step_hours as f64, fit.mean_per_s.estimate);
+    let hours = Some(step * fit.shape.len() as f64).filter(|_| fit.shape.len() > 1)?;
+    let (mut band, mut line) = (Vec::new(), Vec::new());
+    for (index, slot) in fit.shape.iter().enumerate() {
+        let left = step * index as f64;
+        band.push([left, left + step, mean * slot.low, mean * slot.high]);
+        line.push((left + step / 2.0, mean * slot.estimate));
+    }
+    let ticks = match hours > 24.0 {
+        true => Vec::from_iter(
+            (0..)
+                .zip(DAYS)
+                .map(|(day, name)| (f64::from(24 * day), name.to_owned())),
+        ),
+        false => Vec::from_iter((0..=8).map(|at| (f64::from(3 * at), format!("{:02}:00", 3 * at)))),
+    };
+    let peak = fit.peak_per_s.estimate;
+    let top = band.iter().map(|part| part[3]).fold(peak, f64::max);
+    let series = [
+        ("90% range", 0, Shape::Boxes(band)),
+        ("fitted mean of that time", 0, Shape::Line(line)),
+        (
+            "fitted peak",
+            3,
+            Shape::Line(vec![(0.0, peak), (hours, peak)]),
+        ),
+    ];
+    let title = if hours > 24.0 {
+        "Demand through the week"
+    } else {
+        "Demand through the day"
+    };
+    let chart = SeriesChart {
+        caption: caption(fit, title),
+        x: Scale::new(
+            &format!("time ({})", fit.time_zone),
+            Unit::Levels(ticks),
+            &[0.0, hours],
+        )?,
+        y: Scale::new(AXIS, Unit::Number, &[0.0, top])?,
+        series: series.map(Series::from).into(),
+        notes: Vec::new(),
+    };
+    Some(chart.chart())
+}

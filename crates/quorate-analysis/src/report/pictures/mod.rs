@@ -1,0 +1,20 @@
+//! Figures: what each command draws, and how anything is drawn (`plot`).
+
+#[cfg(feature = "terminal")]
+pub mod backtest;
+#[cfg(feature = "terminal")]
+mod calendar;
+#[cfg(feature = "terminal")]
+pub mod capacity;
+pub mod designs;
+#[cfg(feature = "terminal")]
+pub mod fit;
+#[cfg(feature = "terminal")]
+pub mod fit_demand;
+pub mod load;
+pub mod plan;
+pub mod plot;
+#[cfg(feature = "terminal")]
+pub mod replay;
+pub mod study;
+pub mod sweep;

@@ -1,0 +1,101 @@
+//! The figure of `quorate replay`: the load of one service over time.
+
+use super::plot::{Caption, Chart, Scale, Series, Shape, Stacked, Unit};
+use crate::runner::analysis::replay::{Event, Replay, Sample};
+
+/// The line of one quantity, in pieces where it is undefined. Only the first piece has the name.
+fn line(
+    name: &str,
+    style: usize,
+    samples: &[Sample],
+    of: fn(&Sample) -> Option<f64>,
+) -> Vec<Series> {
+    let pieces = samples.split(|sample| of(sample).is_none());
+    let points = |piece: &[Sample]| {
+        let points: Vec<(f64, f64)> =
+            (piece.iter().filter_map(|one| Some((one.t_s, of(one)?)))).collect();
+        // Only the ends of a level stretch, whose joints would show.
+        let levels = points.chunk_by(|a, b| a.1 == b.1);
+        let mut ends: Vec<_> = levels
+            .flat_map(|level| [level[0], level[level.len() - 1]])
+            .collect();
+        ends.dedup();
+        ends
+    };
+    let pieces = pieces.filter(|piece| piece.len() > 1).map(points);
+    let names = std::iter::once(name).chain(std::iter::repeat(""));
+    (names
+        .zip(pieces)
+        .map(|(name, points)| (name, style, Shape::Line(points)).into()))
+    .collect()
+}
+
+/// `None` without anything to draw. The axis includes the `anchors`.
+fn panel(
+    name: &str,
+    unit: Unit,
+    anchors: &[f64],
+    lines: Vec<Series>,
+) -> Option<(Scale, Vec<Series>)> {
+    let mut values = anchors.to_vec();
+    for series in &lines {
+        if let Shape::Line(points) = &series.shape {
+            values.extend(points.iter().map(|(_, value)| value));
+        }
+    }
+    Some((Scale::from_zero(name, unit, &values)?, lines))
+}
+
+/// Requests, utilisation, queue and latency of a service in the first simulation run.
+pub fn chart(replay: &Replay, service: &str, samples: &[Sample]) -> Option<Chart> {
+    let timeline = replay.timelines.first()?;
+    let is_retried = samples
+        .iter()
+        .any(|one| one.attempts_per_s > 1.001 * one.requests_per_s);
+    let mut requests = match is_retried {
+        true => line("attempts, with retries", 1, samples, |one| {
+            Some(one.attempts_per_s)
+        }),
+        false => Vec::new(),
+    };
+    requests.extend(line("requests", 0, samples, |one| Some(one.requests_per_s)));
+    requests.extend(line("goodput", 2, samples, |one| Some(one.goodput_per_s)));
+    let utilisation = line("", 0, samples, |one| Some(one.utilisation));
+    let queue = line("", 0, samples, |one| Some(one.queue));
+    let mut latency = line("p99 latency", 3, samples, |one| {
+        Some(one.latency_s?.p99).filter(|s| s.is_finite())
+    });
+    latency.extend(line("median latency", 4, samples, |one| {
+        Some(one.latency_s?.p50).filter(|s| s.is_finite())
+    }));
+    let panels = [
+        panel("requests per second", Unit::Number, &[0.0], requests),
+        panel(
+            "offered utilisation of the busiest node",
+            Unit::Share,
+            &[0.0, 1.0],
+            utilisation,
+        ),
+        panel("queued requests", Unit::Number, &[0.0], queue),
+        panel(
+            "latency of successful requests",
+            Unit::Seconds,
+            &[],
+            latency,
+        ),
+    ];
+    let faults = timeline.events().filter_map(|(t_s, event)| match event {
+        Event::Fault(text) => Some((t_s, text.clone())),
+        _ => None,
+    });
+    let stacked = Stacked {
+        caption: Caption {
+            title: format!("{}: load of {service} over time", replay.scenario),
+            subtitle: format!("fault script: {}", replay.script),
+        },
+        x: Scale::new("time", Unit::Seconds, &[0.0, timeline.until_s()])?,
+        panels: panels.into_iter().flatten().collect(),
+        marks: faults.collect(),
+    };
+    Some(stacked.chart())
+}

@@ -1,0 +1,618 @@
+//! The benefit and cost of single changes of a design: as text, JSON, CSV and Markdown.
+
+pub mod over_ranges;
+
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnosed, Diagnostic, Language, Wording, diagnosed};
+use crate::estimate::Estimate;
+use crate::report::changes;
+use crate::report::escape::table_row;
+use crate::report::escape::{csv_cell, markdown_cell, shell_word};
+use crate::report::files::csv::Rows;
+use crate::report::files::json::Settings;
+use crate::report::text::layout;
+use crate::report::text::layout::{folded, plain_table};
+use crate::report::text::numbers;
+use crate::report::text::target::{self, Meaning};
+use crate::runner::analysis::advise::over_ranges::ChangeForecast;
+use crate::runner::analysis::advise::ranking::{Alternative, Ranking};
+use crate::runner::analysis::advise::{Advice, Tried, Worth, worst};
+use crate::runner::analysis::uncertain::DesignForecast;
+use crate::runner::assumptions::Assumed;
+use crate::runner::causes::Causes;
+use crate::runner::description::Description;
+use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
+use crate::runner::requests::ExcessFailures;
+use serde::Serialize;
+use std::fmt::{self, Write};
+
+const MINUTES: f64 = Nanos::SECONDS_PER_YEAR / 60.0;
+
+/// Single changes of a design, ranked by what they save. `Display` gives the text for people.
+#[derive(Clone, Debug, Serialize)]
+pub struct AdviceReport {
+    /// Version of this format.
+    pub schema: u32,
+    /// Version of the program.
+    pub version: &'static str,
+    /// The name of the scenario.
+    pub scenario: String,
+    /// The engine that made the numbers.
+    pub engine: &'static str,
+    /// The seed of all streams.
+    pub seed: u64,
+    /// Replications of each run.
+    pub replications: u64,
+    /// Simulated years of each run.
+    pub simulated_years: f64,
+    /// Confidence level of all intervals.
+    pub confidence: f64,
+    /// Was it stopped before it was complete?
+    pub interrupted: bool,
+    /// The currency of costs.
+    pub currency: String,
+    /// The service by which changes are ranked.
+    pub service: String,
+    /// Whether they are ranked by the downtime or by the failed requests that they save.
+    pub ranked_by: Meaning,
+    /// The share of its requests that fail, where it has a demand.
+    pub failed_share: Option<Estimate>,
+    /// Its forecasts without any change, if the design has ranges.
+    #[serde(flatten)]
+    pub forecast: Option<DesignForecast>,
+    /// How the downtime of that service was found, what is doubtful about it, and why it is the
+    /// one.
+    pub notes: Vec<String>,
+    /// The services of the design as it is.
+    #[serde(serialize_with = "in_order")]
+    pub baseline: Vec<(String, Now)>,
+    /// The changes, the most worth first; then those that could not be tried.
+    pub changes: Vec<ChangeReport>,
+    /// Set if a change that the advice depends on could not be evaluated.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure: Option<Diagnostic>,
+    /// `notes` as data, and the diagnostics of the designs.
+    pub diagnostics: Vec<Diagnostic>,
+    /// The failed requests that downtime does not explain, if they are most.
+    #[serde(skip)]
+    pub(crate) excess_failures: Option<ExcessFailures>,
+    /// The structure and failure model of the design, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub design: Option<Description>,
+    /// The inputs and options that produced it.
+    #[serde(skip_serializing_if = "Settings::is_empty")]
+    pub settings: Settings,
+    /// What the result assumes and leaves out. In JSON its two lists are at the top level.
+    #[serde(flatten)]
+    pub assumed: Assumed,
+}
+
+diagnosed!(AdviceReport, notes);
+
+/// A service of the design as it is.
+#[derive(Clone, Debug, Serialize)]
+pub struct Now {
+    /// Minutes down in a year.
+    pub downtime_minutes_per_year: Estimate,
+    /// Downtime by root cause and by mechanism.
+    #[serde(flatten)]
+    pub causes: Causes,
+    /// Downtime by the part of the service's expression that was false, largest share first.
+    pub attribution: Vec<CauseShare>,
+}
+
+/// One change.
+#[derive(Clone, Debug, Serialize)]
+pub struct ChangeReport {
+    /// A short name.
+    pub id: String,
+    /// What is different.
+    pub text: String,
+    /// The overrides, as `PATH=VALUE`, that produce this design from the scenario file.
+    pub set: Vec<String>,
+    /// Where nodes were added or removed.
+    pub placement: Vec<String>,
+    /// Could it be tried?
+    pub applies: bool,
+    /// Replications simulated for it: fewer if they already decided its saving.
+    pub replications: u64,
+    /// Why not, where it could not.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub because: Option<String>,
+    /// The service by which it is ranked.
+    pub service: String,
+    /// Minutes of that service down in a year, with the change.
+    pub downtime_minutes_per_year: Option<Estimate>,
+    /// Minutes in a year that it saves.
+    pub saved_minutes_per_year: Option<Estimate>,
+    /// The share of requests that fail with the change, where they were simulated.
+    pub failed_share: Option<Estimate>,
+    /// The share of requests that it saves from failing.
+    pub saved_failed_share: Option<Estimate>,
+    /// What it does over the ranges, if it is among the changes that matter most.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub over_ranges: Option<ChangeForecast>,
+    /// What it costs in a year more than the design as it is.
+    pub cost_per_year: Option<f64>,
+    /// That over the minutes that it saves.
+    pub cost_per_minute: Option<f64>,
+    /// What it saves of each service.
+    #[serde(serialize_with = "in_order")]
+    pub services: Vec<(String, ServiceChange)>,
+    /// What it is ranked by: minutes of downtime, or of requests, that it saves in a year.
+    #[serde(skip)]
+    pub(crate) gain: Option<Estimate>,
+    /// `because` as data, where it names an option.
+    #[serde(skip)]
+    rejection: Option<Diagnostic>,
+}
+
+/// What a change does to one service.
+#[derive(Clone, Debug, Serialize)]
+pub struct ServiceChange {
+    /// Minutes down in a year, with the change.
+    pub downtime_minutes_per_year: Estimate,
+    /// Minutes in a year that it saves.
+    pub saved_minutes_per_year: Estimate,
+}
+
+impl AdviceReport {
+    /// A report that ranks by one service: the one that is down for the longest time where
+    /// none is asked for.
+    pub fn new(advice: Advice, service: Option<&str>, currency: &str) -> AdviceReport {
+        let run = &advice.baseline;
+        let is_chosen = service.is_none();
+        let ranked_by = Meaning::of(advice.ranks_by_requests);
+        let service = service.map_or_else(|| worst(run), str::to_owned);
+        let remarks = run.remarks_on(&service);
+        let mut changes: Vec<ChangeReport> = advice
+            .tried
+            .iter()
+            .map(|tried| ChangeReport::of(tried, &service, ranked_by))
+            .collect();
+        changes.sort_by(|a, b| b.saved().total_cmp(&a.saved()));
+        let mut report = AdviceReport {
+            schema: SCHEMA,
+            version: run.version,
+            scenario: run.scenario.clone(),
+            engine: run.engine,
+            seed: run.seed,
+            replications: run.replications,
+            simulated_years: run.simulated_years,
+            confidence: run.confidence,
+            interrupted: advice.interrupted,
+            currency: currency.to_owned(),
+            service,
+            ranked_by,
+            failed_share: advice.failed_share,
+            forecast: None,
+            notes: Vec::new(),
+            baseline: run
+                .services
+                .iter()
+                .map(|(name, service)| {
+                    let now = Now {
+                        downtime_minutes_per_year: service.unavailability.scaled(MINUTES),
+                        causes: service.causes.clone(),
+                        attribution: service.attribution.clone(),
+                    };
+                    (name.clone(), now)
+                })
+                .collect(),
+            changes,
+            failure: None,
+            diagnostics: Vec::new(),
+            excess_failures: None,
+            design: None,
+            settings: Settings::new(),
+            assumed: Assumed::default(),
+        };
+        report.diagnose(remarks);
+        if is_chosen {
+            report.note_default_service();
+        }
+        report
+    }
+
+    /// A report that also says how each change is reproduced.
+    #[doc(hidden)]
+    pub fn of(ranking: Ranking, currency: &str) -> AdviceReport {
+        let mut report = AdviceReport::new(ranking.advice, Some(&ranking.service), currency);
+        report.excess_failures = ranking.excess_failures;
+        if ranking.is_default_service {
+            report.note_default_service();
+        }
+        for one in &ranking.alternatives {
+            for change in report.changes.iter_mut().filter(|c| c.id == one.id) {
+                change.set = target::assignments(&one.set);
+                change.rejection = one.rejection().cloned();
+                change.placement = one.placement.iter().map(ToString::to_string).collect();
+            }
+        }
+        report.forecast = ranking.over_ranges.baseline;
+        report.diagnose(ranking.over_ranges.diagnostics);
+        for (id, effect) in ranking.over_ranges.changes {
+            let is_it = |one: &&mut ChangeReport| one.id == id && one.over_ranges.is_none();
+            if let Some(change) = report.changes.iter_mut().find(is_it) {
+                change.over_ranges = Some(effect);
+            }
+        }
+        if !report.interrupted {
+            let is_needed = ranking.is_selection || !report.changes.iter().any(ChangeReport::helps);
+            let alternatives = ranking.alternatives.iter();
+            let mut required = alternatives.filter(|one| one.has_to_run(is_needed));
+            report.failure = required.find_map(|one| report.failure_of(one));
+        }
+        report
+    }
+
+    /// The lowest whole number of nines, from three on, above the availability of the ranked service.
+    #[cfg(feature = "terminal")]
+    #[doc(hidden)]
+    pub fn next_nine(&self) -> Option<f64> {
+        let (_, now) = self
+            .baseline
+            .iter()
+            .find(|(name, _)| *name == self.service)?;
+        let down = now.downtime_minutes_per_year.estimate / MINUTES;
+        let down = self.failed_share.map_or(down, |failed| failed.estimate);
+        let mut allowed = (3..=10).map(|nines| 10f64.powi(-nines));
+        Some(1.0 - allowed.find(|allowed| *allowed < down)?)
+    }
+
+    /// Says which service was chosen, if there was a choice.
+    fn note_default_service(&mut self) {
+        if self.baseline.len() > 1 {
+            self.diagnose([Diagnostic::note("advise-default-service").service(&self.service)]);
+        }
+    }
+
+    fn failure_of(&self, alternative: &Alternative) -> Option<Diagnostic> {
+        let mut changes = self.changes.iter().filter(|one| one.id == alternative.id);
+        let reason = changes.find_map(|change| change.because.as_deref())?;
+        let failure = Diagnostic::error("advise-change-failed").value("id", &alternative.id);
+        Some(match alternative.rejection() {
+            Some(rejection) => failure.value("reason", rejection),
+            None => failure.value("reason", reason),
+        })
+    }
+}
+
+impl fmt::Display for AdviceReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&human_worded(self, Wording::NEUTRAL))?;
+        write!(f, "{}", self.assumed)
+    }
+}
+
+impl ChangeReport {
+    fn of(tried: &Tried, service: &str, ranked_by: Meaning) -> ChangeReport {
+        let worth: &[Worth] = tried.found.as_deref().unwrap_or_default();
+        let asked = worth.iter().find(|worth| worth.service == service);
+        let saved = asked.map(|worth| worth.saved_minutes);
+        let saved_failed_share = tried.requests.map(|requests| requests.saved_share);
+        let gain = match ranked_by {
+            Meaning::Time => saved,
+            Meaning::Requests => saved_failed_share.map(|share| share.scaled(MINUTES)),
+        };
+        let per_minute = gain
+            .filter(|saved| saved.low > 0.0)
+            .zip(tried.cost_per_year);
+        ChangeReport {
+            id: tried.id.clone(),
+            text: tried.text.clone(),
+            set: Vec::new(),
+            placement: Vec::new(),
+            failed_share: tried.requests.map(|requests| requests.failed_share),
+            saved_failed_share,
+            over_ranges: None,
+            gain,
+            rejection: None,
+            applies: tried.found.is_ok(),
+            replications: tried.replications,
+            because: tried.found.as_ref().err().cloned(),
+            service: service.to_owned(),
+            downtime_minutes_per_year: asked.map(|worth| worth.downtime_minutes),
+            saved_minutes_per_year: saved,
+            cost_per_year: tried.cost_per_year,
+            cost_per_minute: per_minute.map(|(saved, cost)| cost / saved.estimate),
+            services: worth
+                .iter()
+                .map(|worth| {
+                    let change = ServiceChange {
+                        downtime_minutes_per_year: worth.downtime_minutes,
+                        saved_minutes_per_year: worth.saved_minutes,
+                    };
+                    (worth.service.clone(), change)
+                })
+                .collect(),
+        }
+    }
+
+    /// Where it stands: by what it saves; what could not be tried comes last.
+    fn saved(&self) -> f64 {
+        self.gain.map_or(f64::NEG_INFINITY, |saved| saved.estimate)
+    }
+
+    /// Whether its saving is statistically significant.
+    #[doc(hidden)]
+    pub fn helps(&self) -> bool {
+        self.gain.is_some_and(|saved| saved.low > 0.0)
+    }
+
+    /// Whether its harm is statistically significant.
+    pub(crate) fn hurts(&self) -> bool {
+        self.gain.is_some_and(|saved| saved.high < 0.0)
+    }
+
+    /// The other services whose saving passes a test.
+    pub(crate) fn names<'c>(&'c self, what: impl Fn(&Estimate) -> bool + 'c) -> Vec<&'c str> {
+        let others = self
+            .services
+            .iter()
+            .filter(|(name, _)| *name != self.service);
+        others
+            .filter(|(_, change)| what(&change.saved_minutes_per_year))
+            .map(|(name, _)| name.as_str())
+            .collect()
+    }
+}
+
+/// Sentences and a table for people.
+pub fn human_worded(report: &AdviceReport, wording: Wording) -> String {
+    let mut text = folded(&lead(report));
+    let forecasts = over_ranges::table(report);
+    if !forecasts.is_empty() {
+        let _ = writeln!(text, "{forecasts}With every input at its central value:");
+    }
+    let mut table = plain_table();
+    let money = format!("cost\n{}/year", report.currency);
+    let per = format!("{} per\nmin saved", report.currency);
+    table.set_header(["change", left(report), "saving\nper year", &money, &per]);
+    let told = |change: &&ChangeReport| change.helps() || change.hurts();
+    for change in report.changes.iter().filter(told) {
+        table.add_row(row(change, report.ranked_by));
+    }
+    for column in table.column_iter_mut() {
+        column.set_padding((0, 1));
+    }
+    layout::fit(&mut table, 100);
+    let _ = writeln!(text, "{table}");
+    text.push_str(&folded(&remarks(report, wording)));
+    // The options are not folded, so that they can be copied.
+    let helpful = report.changes.iter().filter(|change| change.helps());
+    let shown = helpful.enumerate().filter(|(rank, change)| {
+        !change.set.is_empty() && (*rank == 0 || report.ranked_by == Meaning::Requests)
+    });
+    for (_, change) in shown {
+        let set = |one: &String| wording.option("set", Some(&shell_word(one)));
+        let options = Vec::from_iter(change.set.iter().map(set)).join(" ");
+        let _ = writeln!(text, "To run the design with {}: {options}", change.id);
+    }
+    text
+}
+
+/// The downtime, its root causes, and the change with the largest saving.
+fn lead(report: &AdviceReport) -> String {
+    let name = &report.service;
+    let mut text = format!("{}: {}", report.scenario, over_ranges::lead(report));
+    if report.forecast.is_some() {
+        text.push_str("At the central values, ");
+    }
+    if let Some((_, now)) = report.baseline.iter().find(|(service, _)| service == name) {
+        let down = minutes(now.downtime_minutes_per_year.estimate);
+        let _ = write!(text, "{name} is down {down} per year.");
+        if let Some(sentence) = crate::report::causes::sentence(&now.causes) {
+            let _ = write!(text, " {sentence}");
+        }
+    }
+    if let Some(failed) = &report.failed_share {
+        let _ = write!(
+            text,
+            " Its request availability is {}",
+            numbers::availability(failed).0
+        );
+        text.push_str(match report.ranked_by {
+            Meaning::Time => "; changes are ranked by downtime.",
+            Meaning::Requests => {
+                ". Downtime does not show all failed requests, so changes are ranked by those, \
+                 expressed as the equivalent time of full outage."
+            }
+        });
+    }
+    let untried = report
+        .changes
+        .iter()
+        .filter(|change| !change.applies)
+        .count();
+    match report.changes.iter().find(|change| change.helps()) {
+        Some(best) => {
+            let saved = best.gain.map_or(0.0, |saved| saved.estimate);
+            let _ = writeln!(
+                text,
+                " Largest saving: {} ({} per year).",
+                best.text,
+                minutes(saved)
+            );
+        }
+        None if untried > 0 => {
+            let _ = writeln!(
+                text,
+                " None of the evaluated changes improves it; {} could not be evaluated.",
+                numbers::counted(untried, "change")
+            );
+        }
+        None => text.push_str(" No single change that was tried improves it.\n"),
+    }
+    text
+}
+
+/// The heading of what is left with a change.
+fn left(report: &AdviceReport) -> &'static str {
+    match report.ranked_by {
+        Meaning::Time => "downtime",
+        Meaning::Requests => "request availability",
+    }
+}
+
+fn row(change: &ChangeReport, ranked_by: Meaning) -> Vec<String> {
+    let left = match ranked_by {
+        Meaning::Time => change
+            .downtime_minutes_per_year
+            .map(|down| minutes(down.estimate)),
+        Meaning::Requests => change
+            .failed_share
+            .map(|failed| numbers::availability(&failed).0),
+    };
+    let saved = change.gain.map_or(String::new(), |saved| {
+        let (value, interval) = numbers::signed_duration(&saved.scaled(60.0));
+        format!("{value}\n({interval})")
+    });
+    let money =
+        |value: Option<f64>| value.map_or("?".to_owned(), |value| numbers::significant(value, 3));
+    vec![
+        format!("{}: {}", change.id, change.text),
+        left.unwrap_or_default(),
+        saved,
+        money(change.cost_per_year),
+        change
+            .cost_per_minute
+            .map_or(String::new(), |value| numbers::significant(value, 2)),
+    ]
+}
+
+fn minutes(value: f64) -> String {
+    numbers::length(60.0 * value)
+}
+
+fn remarks(report: &AdviceReport, wording: Wording) -> String {
+    let mut text = String::new();
+    let none: Vec<&str> = report
+        .changes
+        .iter()
+        .filter(|change| change.applies && !change.helps() && !change.hurts())
+        .map(|change| change.id.as_str())
+        .collect();
+    if !none.is_empty() {
+        let _ = writeln!(
+            text,
+            "no statistically significant effect on {}: {}",
+            report.service,
+            none.join(", ")
+        );
+    }
+    for change in &report.changes {
+        if let Some(reason) = &change.because {
+            let worded = change.rejection.as_ref().map(|one| one.text(wording));
+            let reason = worded.as_ref().unwrap_or(reason);
+            let _ = writeln!(text, "{} was not evaluated: {reason}", change.id);
+            continue;
+        }
+        for sentence in &change.placement {
+            let _ = writeln!(text, "{}: {sentence}", change.id);
+        }
+        let fails_more = change
+            .saved_failed_share
+            .is_some_and(|saved| saved.high < 0.0);
+        if let (Some(failed), true, Meaning::Time) =
+            (&change.failed_share, fails_more, report.ranked_by)
+        {
+            let left = numbers::availability(failed).0;
+            let _ = writeln!(text, "{} lowers request availability to {left}", change.id);
+        }
+        let worse = change.names(|saved| saved.high < 0.0);
+        if !worse.is_empty() {
+            let _ = writeln!(text, "{} adds downtime to: {}", change.id, worse.join(", "));
+        }
+        let risk = changes::risk(&change.id, Language::English);
+        if let Some(risk) = risk.filter(|_| change.helps() && change.cost_per_year.is_some()) {
+            let _ = writeln!(text, "{} {risk}", change.id);
+        }
+        let better = change.names(|saved| saved.low > 0.0);
+        if !better.is_empty() {
+            let _ = writeln!(text, "{} also helps: {}", change.id, better.join(", "));
+        }
+    }
+    for note in report
+        .diagnostics
+        .iter()
+        .filter(|one| AdviceReport::is_listed(one))
+    {
+        let _ = writeln!(text, "note: {}", note.text(wording));
+    }
+    // A change that affects no service has no replications.
+    let counts = report.changes.iter().map(|change| change.replications);
+    let fewest = counts.filter(|replications| *replications > 0).min();
+    let most = numbers::grouped(report.replications);
+    let _ = writeln!(
+        text,
+        "(each change is compared alone with the unchanged design, in {} simulation runs with common \
+         random numbers; the built-in prices are assumptions, see {})",
+        match fewest.filter(|fewest| *fewest < report.replications) {
+            Some(fewest) => format!("{} to {most}", numbers::grouped(fewest)),
+            None => most,
+        },
+        wording.option("cost", None)
+    );
+    if report.interrupted {
+        text.push_str("interrupted: not every change was evaluated\n");
+    }
+    text
+}
+
+/// The table for documents.
+pub fn markdown_worded(report: &AdviceReport, wording: Wording) -> String {
+    let mut text = format!(
+        "| change | {} | saving per year | cost per year | cost per minute saved |\n| --- | --- | --- | --- | --- |\n",
+        left(report)
+    );
+    for change in report.changes.iter().filter(|change| change.applies) {
+        text += &table_row(row(change, report.ranked_by));
+    }
+    let forecasts = over_ranges::rows(report);
+    if !forecasts.is_empty() {
+        let header = table_row(over_ranges::HEADER.map(str::to_owned).to_vec());
+        let rows: String = forecasts.into_iter().map(table_row).collect();
+        text = format!(
+            "{header}| --- | --- | --- |\n{rows}\nWith every input at its central value:\n\n{text}"
+        );
+    }
+    for line in lead(report).lines().chain(remarks(report, wording).lines()) {
+        let _ = writeln!(text, "\n{}", markdown_cell(line));
+    }
+    text
+}
+
+/// A row for each change and service, in minutes a year.
+pub fn csv(report: &AdviceReport) -> String {
+    let mut rows = Rows::new([
+        "change",
+        "service",
+        "downtime_minutes",
+        "saved_minutes",
+        "saved_low",
+        "saved_high",
+        "cost_per_year",
+        "failed_share",
+        "failed_low",
+        "failed_high",
+    ]);
+    for change in &report.changes {
+        for (service, worth) in &change.services {
+            let mut row = Vec::from([&change.id, service].map(|text| csv_cell(text).into_owned()));
+            row.push(worth.downtime_minutes_per_year.estimate.to_string());
+            row.extend(target::cells(Some(worth.saved_minutes_per_year)));
+            row.push(
+                change
+                    .cost_per_year
+                    .map_or(String::new(), |cost| cost.to_string()),
+            );
+            row.extend(target::cells(
+                change.failed_share.filter(|_| *service == change.service),
+            ));
+            rows.add(row);
+        }
+    }
+    rows.text()
+}

@@ -1,0 +1,125 @@
+//! The assumptions of a result in words: in brief for a summary, and in full.
+
+use super::layout::folded;
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::report::escape;
+use crate::runner::assumptions::{Assumed, abridged, readable};
+use serde_json::Value;
+use std::fmt;
+
+/// The lists, as they follow the details of a result.
+impl fmt::Display for Assumed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&details(self, Wording::NEUTRAL))
+    }
+}
+
+/// Both lists, after an empty line.
+pub fn details(assumed: &Assumed, wording: Wording) -> String {
+    let text = |text: &Diagnostic| escape::terminal(&text.text(wording)).into_owned();
+    let mut lines = Vec::new();
+    if !assumed.assumptions.is_empty() {
+        lines.extend([String::new(), text(&message("assumptions-title"))]);
+        let entries = grouped(&assumed.assumptions);
+        lines.extend((entries.iter()).map(|one| format!("- {}", text(&readable(one)))));
+    }
+    if !assumed.not_modelled.is_empty() {
+        let causes = Vec::from_iter(assumed.not_modelled.iter().map(readable));
+        let sentence = message("assumptions-all-omitted").value("causes", causes);
+        lines.extend([String::new(), text(&sentence) + "."]);
+    }
+    folded(&lines.join("\n"))
+}
+
+/// The entries, with those that differ only in their name as one.
+pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
+    let mut groups: Vec<(Diagnostic, Vec<Value>)> = Vec::new();
+    for entry in entries {
+        let mut entry = entry.clone();
+        let name = entry.values.remove("name");
+        match groups.iter_mut().find(|(known, _)| *known == entry) {
+            Some((_, names)) => names.extend(name),
+            None => groups.push((entry, Vec::from_iter(name))),
+        }
+    }
+    let named = |(entry, names): (Diagnostic, Vec<Value>)| match names.is_empty() {
+        true => entry,
+        false => entry.value("name", abridged(&names)),
+    };
+    groups.into_iter().map(named).collect()
+}
+
+/// One line each for the date of the demand and the failure rates, if they matter, and one
+/// for the causes that are left out, with
+/// as many as fit.
+#[cfg(feature = "terminal")]
+pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
+    use super::layout::{WIDTH, display_width};
+    let line = |text: &Diagnostic| format!("{}.", escape::terminal(&text.text(wording)));
+    // Causes that only some designs lack come last.
+    let is_partial =
+        |one: &&Diagnostic| one.values.contains_key(crate::runner::assumptions::DESIGNS);
+    let (partial, common): (Vec<_>, Vec<_>) = assumed.not_modelled.iter().partition(is_partial);
+    let causes = Vec::from_iter(common.into_iter().chain(partial).map(readable));
+    let first = |count: usize| {
+        let text = match causes.len() - count {
+            0 => message("assumptions-omitted"),
+            more => message("assumptions-omitted-and-more").value("count", more),
+        };
+        line(&text.value("causes", &causes[..count]))
+    };
+    let fits = |line: &String| display_width(line) <= usize::from(WIDTH);
+    let omitted = (1..=causes.len()).rev().map(first).find(fits);
+    let omitted = omitted.or_else(|| (!causes.is_empty()).then(|| first(1)));
+    let rates = rates(assumed).map(|text| line(&text));
+    let date = date_of_demand(assumed).map(|text| line(&text));
+    date.into_iter().chain(rates).chain(omitted).collect()
+}
+
+/// The date of a growing demand, if all designs share it.
+#[cfg(feature = "terminal")]
+fn date_of_demand(assumed: &Assumed) -> Option<Diagnostic> {
+    let entries = assumed.assumptions.iter();
+    let mut common =
+        entries.filter(|one| !one.values.contains_key(crate::runner::assumptions::DESIGNS));
+    common.find_map(|one| match one.code.as_str() {
+        "assumed-demand-today" => Some(message("assumptions-demand-today").value("text", one)),
+        "assumed-demand-series" => Some(message("assumptions-demand-series").value("text", one)),
+        "assumed-demand-after" | "assumed-demand-series-after" => Some(readable(one)),
+        _ => None,
+    })
+}
+
+/// Where the failure rates come from, and what the intervals cover.
+#[cfg(feature = "terminal")]
+fn rates(assumed: &Assumed) -> Option<Diagnostic> {
+    let with = |code: &'static str| assumed.assumptions.iter().filter(move |one| one.is(code));
+    let has = |code| with(code).next().is_some();
+    let profiles = with("assumed-profile-rates").filter_map(|one| one.values.get("profile"));
+    let (profiles, mixed) = (
+        Vec::from_iter(profiles),
+        Vec::from_iter(with("assumed-mixed-rates")),
+    );
+    let source = match (&profiles[..], &mixed[..], has("assumed-scenario-rates")) {
+        ([], [], true) => message("assumptions-of-scenario"),
+        ([profile], [], false) => message("assumptions-of-profile").value("profile", profile),
+        ([], [mixed], false) => (message("assumptions-of-both"))
+            .value("own", mixed.values.get("own"))
+            .value("profile", mixed.values.get("profile")),
+        ([], [], false) if !has("assumed-varies") || !has("assumed-node") => {
+            return has("assumed-central-values")
+                .then(|| message("assumptions-central-values-only"));
+        }
+        _ => message("assumptions-of-each-design"),
+    };
+    let text = if has("assumed-other-inputs-exact") {
+        let mut names = Vec::from_iter(with("assumed-range").map(|one| one.values.get("name")));
+        names.dedup();
+        message("assumptions-with-ranges").value("count", names.len())
+    } else if has("assumed-central-values") {
+        message("assumptions-at-central-values")
+    } else {
+        message("assumptions-exact")
+    };
+    Some(text.value("source", source))
+}

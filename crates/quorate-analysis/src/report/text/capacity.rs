@@ -1,0 +1,506 @@
+//! A capacity plan as text: the phrases and tables that its summary shares with the details, CSV
+//! and Markdown.
+
+use super::layout::{folded, plain_table};
+use super::numbers::{grouped, length, significant, trimmed_percent};
+use super::{digits, forecast};
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::report::escape::{self, csv_cell, markdown_cell};
+use crate::report::files::csv::Rows;
+use crate::runner::analysis::capacity::result::{
+    Bottleneck, CapacityPlan, DayRange, Expansion, ExpansionKind, Headroom, LimitedResource, Lost,
+    Purchase, ShortfallReason,
+};
+use serde_json::Value;
+use std::fmt;
+
+const NONE: &str = "-";
+/// A longer list of nodes is given as a count.
+const MOST_NAMED: usize = 4;
+
+/// A header and rows.
+pub(crate) type Cells = (Vec<String>, Vec<Vec<String>>);
+
+/// A date, rounded towards today.
+fn day(days: f64) -> f64 {
+    (days + 1e-6).floor()
+}
+
+fn whole(value: f64) -> String {
+    grouped(value.round() as u64)
+}
+
+/// A headroom in whole percent, rounded down.
+fn percent(headroom: f64) -> f64 {
+    (100.0 * headroom + 1e-6).floor()
+}
+
+/// `with one node lost`.
+pub(crate) fn loss(lost: Lost) -> Diagnostic {
+    match lost {
+        Lost::Nodes(0) => message("capacity-with-all-up"),
+        Lost::Nodes(count) => message("capacity-with-nodes-lost").value("count", count),
+        _ => message("capacity-with-zone-lost").value("is_zone", lost == Lost::Zone),
+    }
+}
+
+/// `N+1`.
+fn loss_label(lost: Lost) -> Diagnostic {
+    match lost {
+        Lost::Nodes(0) => message("capacity-label-all-up"),
+        Lost::Nodes(count) => message("capacity-label-nodes").value("count", count),
+        _ => message("capacity-label-zone").value("is_zone", lost == Lost::Zone),
+    }
+}
+
+fn bottleneck(one: &Bottleneck) -> Diagnostic {
+    match one.resource {
+        LimitedResource::Latency => message("capacity-of-latency").value("service", &one.service),
+        resource => (message("capacity-of-node").value("tier", &one.tier))
+            .value("node", &one.node)
+            .value("is_cpu", resource == LimitedResource::Cpu),
+    }
+}
+
+fn expansion(one: &Expansion) -> Diagnostic {
+    let text = match one.kind {
+        ExpansionKind::AddServers => message("capacity-add-servers"),
+        ExpansionKind::LargerServers => message("capacity-larger-servers"),
+        ExpansionKind::RaiseAutoscaleMax => message("capacity-raise-max"),
+    };
+    (text.value("group", &one.group).value("total", one.total))
+        .value("servers", one.servers)
+        .value("size", one.size)
+}
+
+fn nodes(names: &[String]) -> Diagnostic {
+    match names.len().checked_sub(MOST_NAMED + 1) {
+        None => message("list-whole").value("items", names),
+        Some(more) => {
+            (message("list-cut").value("items", &names[..MOST_NAMED - 1])).value("more", more + 2)
+        }
+    }
+}
+
+/// `120 to 340`; a date that has passed counts as today.
+fn days_range(range: &DayRange) -> Diagnostic {
+    let end = |days: f64| day(days.max(0.0));
+    match (range.low.map(end), range.high.map(end)) {
+        (Some(low), Some(high)) if low == high => {
+            message("capacity-days-exactly").value("day", low)
+        }
+        (Some(low), Some(high)) => {
+            (message("capacity-days-between").value("low", low)).value("high", high)
+        }
+        (Some(low), None) => message("capacity-days-from").value("low", low),
+        (None, _) => message("capacity-days-never"),
+    }
+}
+
+/// What day 0 is, unless it is today.
+pub(crate) fn day_zero(plan: &CapacityPlan) -> Option<Diagnostic> {
+    let text = match (&plan.series_end, plan.after_days > 0.0) {
+        (None, false) => return None,
+        (None, true) => message("capacity-origin-after"),
+        (Some(end), false) => message("capacity-origin-series").value("date", end),
+        (Some(end), true) => message("capacity-origin-series-after").value("date", end),
+    };
+    Some(text.value("days", plan.after_days.round()))
+}
+
+/// Whether demand fits, but not for another day.
+fn is_at_limit(row: &Headroom) -> bool {
+    row.headroom.map(percent) == Some(0.0) && row.shortfall_days.map(day) == Some(0.0)
+}
+
+/// The answer: when the capacity runs out, and what to do first.
+pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
+    let Some(row) = plan.planned_loss() else {
+        return Vec::new();
+    };
+    let verdict = match (plan.first_shortfall_reason, plan.first_shortfall_days) {
+        (ShortfallReason::ServiceDown, _) if row.lost_nodes.is_empty() => {
+            message("capacity-verdict-never-up").services(&row.down)
+        }
+        (ShortfallReason::ServiceDown, _) => (message("capacity-verdict-down").services(&row.down))
+            .value("nodes", nodes(&row.lost_nodes)),
+        (ShortfallReason::UnknownGrowth, _) => message("capacity-verdict-unknown-growth"),
+        (ShortfallReason::NoGrowth, _) if plan.growth_per_year.is_some_and(|one| one < 0.0) => {
+            message("capacity-verdict-falls")
+        }
+        (ShortfallReason::NoGrowth, _) => message("capacity-verdict-no-growth"),
+        (_, None) => message("capacity-verdict-lasts").value("years", plan.years),
+        _ if is_at_limit(row) => {
+            message("capacity-verdict-at-limit").value("demand", rate(plan.peak_per_s))
+        }
+        (_, Some(0.0)) => message("capacity-verdict-short")
+            .value("capacity", row.capacity_per_s.map(rate))
+            .value("demand", rate(plan.peak_per_s)),
+        (_, Some(days)) if day_zero(plan).is_some() => {
+            message("capacity-verdict-runs-out-on").value("days", day(days))
+        }
+        (_, Some(days)) => message("capacity-verdict-runs-out").value("days", day(days)),
+    };
+    let verdict = (verdict.value("design", &plan.scenario)).value("loss", loss(plan.lost));
+    let mut all = vec![verdict];
+    if let Some(range) = &plan.first_shortfall_range_days
+        && row.down.is_empty()
+        && range.low.is_some()
+        && range.high != Some(0.0)
+    {
+        all.push(message("capacity-verdict-range").value("range", days_range(range)));
+    }
+    let purchases = plan.purchases.iter();
+    if let Some(first) = purchases.min_by(|a, b| a.order_days.total_cmp(&b.order_days)) {
+        let order = match day(first.order_days) {
+            ..=0.0 => message("capacity-order-now"),
+            days => message("capacity-order-by").value("days", days),
+        };
+        let is_due = |one: &&Purchase| one.order_days <= first.order_days.max(0.0);
+        let due = plan.purchases.iter().filter(is_due).take(MOST_NAMED);
+        all.push(order.value(
+            "what",
+            Vec::from_iter(due.map(|one| expansion(&one.expansion))),
+        ));
+    }
+    let has_dates = plan.growth_per_year.is_some() || plan.first_shortfall_days > Some(0.0);
+    all.extend(day_zero(plan).filter(|_| has_dates).map(|origin| {
+        match plan.after_days == 0.0 && plan.growth_per_year.is_some() {
+            true => message("capacity-days-count-until-today").value("origin", origin),
+            false => message("capacity-days-count").value("origin", origin),
+        }
+    }));
+    all
+}
+
+fn rate(per_s: f64) -> String {
+    match per_s {
+        100.0.. => whole(per_s),
+        _ => digits::number(&digits::exact(per_s)),
+    }
+}
+
+/// One sentence for each loss, then what else the schedule means.
+pub(crate) fn findings(plan: &CapacityPlan) -> Vec<Diagnostic> {
+    let mut all = Vec::from_iter(plan.losses.iter().map(finding));
+    let objectives = plan.planned_loss().into_iter().flat_map(|row| &row.latency);
+    if let Some(one) = objectives.min_by(|a, b| a.headroom.total_cmp(&b.headroom)) {
+        let text = match one.shortfall_days {
+            _ if percent(one.headroom) < 0.0 => message("capacity-latency-missed"),
+            Some(days) => message("capacity-latency-until").value("days", day(days)),
+            None => message("capacity-latency-holds"),
+        };
+        let today = match one.latency_s {
+            Some(seconds) => message("capacity-latency-time").value("time", seconds),
+            None => message("capacity-latency-unbounded"),
+        };
+        let text = (text.value("loss", loss(plan.lost))).value("service", &one.service);
+        all.push((text.value("today", today)).value("percent", trimmed_percent(one.share)));
+    }
+    // A warning explains the groups that cannot be resized.
+    let refusals = (plan.diagnostics.iter()).filter(|one| one.is("capacity-cannot-resize"));
+    let mut named = Vec::from_iter(refusals.filter_map(|one| one.values.get("group")?.as_str()));
+    for one in &plan.purchases {
+        let Expansion { kind, group, .. } = &one.expansion;
+        if *kind == ExpansionKind::LargerServers && !named.contains(&group.as_str()) {
+            named.push(group);
+            let larger = message("capacity-more-do-not-help").value("group", group);
+            all.push(larger.value("days", day(one.needed_days)));
+        }
+    }
+    let differs = |days: [Option<f64>; 2]| days[0].map(day) != days[1].map(day);
+    let main = plan
+        .inputs
+        .first()
+        .filter(|one| differs(one.shortfall_days));
+    if let Some(input) = main.filter(|_| plan.inputs.len() > 1) {
+        let named = forecast::input(&input.input, &input.between);
+        all.push(message("capacity-main-input").value("input", named));
+    }
+    all
+}
+
+fn finding(row: &Headroom) -> Diagnostic {
+    let remedy = match &row.needs_today {
+        Some(needs) => {
+            message("capacity-needs").value("what", Vec::from_iter(needs.iter().map(expansion)))
+        }
+        None => message("capacity-nothing-helps"),
+    };
+    let text = match (row.headroom, row.shortfall_days) {
+        (None, _) if row.lost_nodes.is_empty() => {
+            message("capacity-row-never-up").services(&row.down)
+        }
+        (None, _) => (message("capacity-row-down").services(&row.down))
+            .value("nodes", nodes(&row.lost_nodes)),
+        (Some(headroom), _) if percent(headroom) < 0.0 => {
+            message("capacity-row-short").value("percent", -percent(headroom))
+        }
+        _ if is_at_limit(row) => message("capacity-row-at-limit"),
+        (Some(_), Some(days)) => message("capacity-row-lasts").value("days", day(days)),
+        (Some(_), None) => message("capacity-row-fits"),
+    };
+    let label = match row.is_sampled && row.down.is_empty() {
+        true => message("capacity-label-sampled").value("label", loss_label(row.lost)),
+        false => loss_label(row.lost),
+    };
+    (text.value("label", label).value("remedy", remedy))
+        .value("headroom", row.headroom.map(percent))
+        .value("bottleneck", row.bottleneck.as_ref().map(bottleneck))
+}
+
+/// The purchases.
+pub(crate) fn schedule(plan: &CapacityPlan, wording: Wording) -> Cells {
+    let text = |text: Diagnostic| text.text(wording);
+    let has_range = plan.first_shortfall_range_days.is_some();
+    let header = [
+        Some(message("capacity-column-purchase")),
+        Some(message("capacity-column-order")),
+        has_range.then(|| message("capacity-column-range")),
+        Some(message("capacity-column-needed")),
+        Some(message("capacity-column-cost").value("currency", &plan.currency)),
+        Some(message("capacity-column-cumulative")),
+    ];
+    let date = |days: f64| match (days < 0.0, day(days)) {
+        (true, _) => text(message("capacity-day-overdue")),
+        (_, 0.0) => text(message("capacity-day-now")),
+        (_, days) => text(message("capacity-day").value("day", days)),
+    };
+    let row = |one: &Purchase| {
+        let cells = [
+            Some(text(expansion(&one.expansion))),
+            Some(date(one.order_days)),
+            one.order_range_days.map(|range| text(days_range(&range))),
+            Some(date(one.needed_days)),
+            Some(one.cost.map_or(NONE.to_owned(), whole)),
+            Some(whole(one.cumulative_cost)),
+        ];
+        cells.into_iter().flatten().collect()
+    };
+    let header = header.into_iter().flatten().map(text).collect();
+    (header, plan.purchases.iter().map(row).collect())
+}
+
+/// What the dates and costs of the schedule mean.
+pub(crate) fn legend(plan: &CapacityPlan) -> Vec<Diagnostic> {
+    let lead_times = plan.purchases.iter().map(|one| one.lead_time_days);
+    let mut lead_times = Vec::from_iter(lead_times.map(f64::ceil));
+    lead_times.sort_by(f64::total_cmp);
+    lead_times.dedup();
+    let lead_time = match lead_times[..] {
+        [] => return Vec::new(),
+        [0.0] => message("capacity-legend-no-lead-time"),
+        _ => message("capacity-legend-lead-time").value("days", lead_times),
+    };
+    let mut all = vec![match day_zero(plan) {
+        Some(_) => lead_time,
+        None => message("capacity-legend-from-today").value("text", lead_time),
+    }];
+    let costs = match plan.has_assumed_prices {
+        true => message("capacity-legend-assumed-cost"),
+        false => message("capacity-legend-cost"),
+    };
+    all.push(costs.value("years", plan.years));
+    let notes = plan.diagnostics.iter().filter(|one| is_in_legend(one));
+    all.extend(notes.map(|one| message("capacity-legend-note").value("text", one)));
+    all
+}
+
+fn is_in_legend(note: &Diagnostic) -> bool {
+    note.is("capacity-price-of-larger") || note.is("capacity-quorum-pairs")
+}
+
+/// The demand and the limits that all figures rest on.
+pub(crate) fn basis(plan: &CapacityPlan) -> Diagnostic {
+    let basis = match plan.growth_per_year {
+        Some(growth) => message("capacity-basis")
+            .value("growth", format!("{:+}", (1000.0 * growth).round() / 10.0)),
+        None => message("capacity-basis-unknown-growth"),
+    };
+    let objectives = plan.losses.iter().take(1).flat_map(|row| &row.latency);
+    let mut limits = vec![message("capacity-limit").value("percent", trimmed_percent(plan.limit))];
+    limits.extend(objectives.take(2).map(|one| {
+        (message("capacity-objective").value("percent", trimmed_percent(one.share)))
+            .value("under", one.under_s)
+    }));
+    (basis.value("demand", rate(plan.peak_per_s))).value("limits", limits)
+}
+
+/// Each tier and latency objective after each loss.
+fn headrooms(plan: &CapacityPlan) -> Cells {
+    let header = [
+        "loss",
+        "service",
+        "limit",
+        "today",
+        "headroom",
+        "reached on day",
+    ];
+    let mut rows = Vec::new();
+    for row in &plan.losses {
+        let label = loss_label(row.lost).to_string();
+        let mut add =
+            |service: &str, limit: String, today: String, room: Option<(f64, Option<f64>)>| {
+                let headroom = room.map_or(NONE.to_owned(), |one| format!("{:+}%", percent(one.0)));
+                let days = room.and_then(|one| one.1);
+                let days = days.map_or(NONE.to_owned(), |days| whole(day(days)));
+                rows.push(vec![
+                    label.clone(),
+                    service.to_owned(),
+                    limit,
+                    today,
+                    headroom,
+                    days,
+                ]);
+            };
+        for service in &row.down {
+            add(service, NONE.to_owned(), "down".to_owned(), None);
+        }
+        for one in &row.tiers {
+            let resource = match one.resource {
+                LimitedResource::Memory => "memory",
+                _ => "CPU",
+            };
+            let limit = format!("{} tier: {resource} of {}", one.tier, one.node);
+            let today = format!("{}%", significant(100.0 * one.utilisation, 3));
+            add(
+                &one.service,
+                limit,
+                today,
+                Some((one.headroom, one.shortfall_days)),
+            );
+        }
+        for one in &row.latency {
+            let limit = format!(
+                "p{} under {}",
+                trimmed_percent(one.share),
+                length(one.under_s)
+            );
+            let today = one.latency_s.map_or("unbounded".to_owned(), length);
+            add(
+                &one.service,
+                limit,
+                today,
+                Some((one.headroom, one.shortfall_days)),
+            );
+        }
+    }
+    (header.map(str::to_owned).to_vec(), rows)
+}
+
+/// The first shortfall at the ends of each range.
+fn inputs(plan: &CapacityPlan) -> Cells {
+    let header = [
+        "uncertain input",
+        "low",
+        "shortfall on day",
+        "high",
+        "shortfall on day",
+    ];
+    let rows = plan.inputs.iter().map(|one| {
+        let [low, high] = one.between.clone();
+        let [a, b] = (one.shortfall_days).map(|days| days.map_or(NONE.into(), |d| whole(day(d))));
+        vec![one.input.clone(), low, a, high, b]
+    });
+    (header.map(str::to_owned).to_vec(), rows.collect())
+}
+
+/// Sentences and tables in turn, each written by the given function.
+fn document(
+    plan: &CapacityPlan,
+    wording: Wording,
+    paragraph: fn(Vec<String>) -> String,
+    table: fn(Cells) -> String,
+) -> String {
+    let sentences = |all: Vec<Diagnostic>| {
+        let sentence = |one: &Diagnostic| format!("{}.", one.text(wording).trim_end_matches('.'));
+        (!all.is_empty()).then(|| paragraph(all.iter().map(sentence).collect()))
+    };
+    let table = |cells: Cells| (!cells.1.is_empty()).then(|| table(cells));
+    let remarks = (plan.diagnostics.iter()).filter(|one| !one.is_about_input());
+    let remarks = remarks.filter(|one| !is_in_legend(one));
+    let remarks = remarks.map(|one| message("capacity-legend-note").value("text", one));
+    let blocks = [
+        sentences([answer(plan), vec![basis(plan)]].concat()),
+        table(headrooms(plan)),
+        sentences(findings(plan)),
+        table(schedule(plan, wording)),
+        sentences(legend(plan)),
+        table(inputs(plan)),
+        sentences(remarks.collect()),
+    ];
+    let blocks = blocks.iter().flatten().map(|block| block.trim_end());
+    Vec::from_iter(blocks).join("\n\n") + "\n"
+}
+
+/// All tables and remarks, for a terminal.
+pub fn human(plan: &CapacityPlan, wording: Wording) -> String {
+    fn safe(texts: Vec<String>) -> Vec<String> {
+        let safe = |text: &String| escape::terminal(text).into_owned();
+        texts.iter().map(safe).collect()
+    }
+    let table = |(header, rows): Cells| {
+        let mut table = plain_table();
+        table.set_header(safe(header));
+        table.add_rows(rows.into_iter().map(safe));
+        table.to_string()
+    };
+    document(plan, wording, |all| folded(&safe(all).join("\n")), table)
+}
+
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+pub fn markdown(plan: &CapacityPlan) -> String {
+    let list = |all: Vec<String>| {
+        let items = all.iter().map(|one| format!("- {}\n", markdown_cell(one)));
+        items.collect()
+    };
+    let table = |(header, rows): Cells| {
+        let line = |cells: &Vec<String>| {
+            let cells = Vec::from_iter(cells.iter().map(|cell| markdown_cell(cell).to_string()));
+            format!("| {} |\n", cells.join(" | "))
+        };
+        let rule = format!("|{}\n", " --- |".repeat(header.len()));
+        line(&header) + &rule + &rows.iter().map(line).collect::<String>()
+    };
+    document(plan, Wording::NEUTRAL, list, table)
+}
+
+/// One row for each purchase.
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+pub fn csv(plan: &CapacityPlan) -> String {
+    const COLUMNS: [(&str, &str); 17] = [
+        ("group", "/group"),
+        ("kind", "/kind"),
+        ("servers", "/servers"),
+        ("total", "/total"),
+        ("size", "/size"),
+        ("tier", "/bottleneck/tier"),
+        ("resource", "/bottleneck/resource"),
+        ("order_days", "/order_days"),
+        ("order_low_days", "/order_range_days/low"),
+        ("order_high_days", "/order_range_days/high"),
+        ("needed_days", "/needed_days"),
+        ("needed_low_days", "/needed_range_days/low"),
+        ("needed_high_days", "/needed_range_days/high"),
+        ("cost_once", "/cost_once"),
+        ("cost_per_year", "/cost_per_year"),
+        ("cost", "/cost"),
+        ("cumulative_cost", "/cumulative_cost"),
+    ];
+    let mut rows = Rows::new(COLUMNS.map(|(name, _)| name));
+    for purchase in &plan.purchases {
+        let purchase = serde_json::to_value(purchase).unwrap_or_default();
+        rows.add(COLUMNS.map(|(_, path)| match purchase.pointer(path) {
+            Some(Value::String(text)) => csv_cell(text).to_string(),
+            Some(Value::Number(number)) => number.to_string(),
+            _ => String::new(),
+        }));
+    }
+    rows.text()
+}
+
+impl fmt::Display for CapacityPlan {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", human(self, Wording::NEUTRAL), self.assumed)
+    }
+}

@@ -1,0 +1,580 @@
+//! The verdicts on claims: as text, Markdown, CSV and JSON.
+
+mod quantities;
+mod reasons;
+
+use crate::diagnostic::{Diagnostic, Language, Wording};
+use crate::estimate::Estimate;
+use crate::report::escape::{csv_cell, markdown_cell, terminal};
+use crate::report::files::csv::Rows;
+use crate::report::files::json::Settings;
+use crate::report::text::numbers::counted;
+use crate::runner::analysis::claims::{About, Answer, Fact, Measured, Nearest, Truth, Verdict};
+use crate::runner::analysis::replay::Timeline;
+use crate::runner::assumptions::Assumed;
+use crate::runner::outcome::SCHEMA;
+use crate::scenario::claims::Binding;
+use reasons::{because, condition, decided_by};
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::fmt::{self, Write};
+
+/// The file name prefix of the script of a counter-example.
+const COUNTEREXAMPLE: &str = "counterexample";
+/// The file name prefix of the script of the nearest change that breaks a claim.
+const NEAREST: &str = "nearest";
+/// The file name prefix of the script of the gray failure that breaks a claim.
+const GRAY: &str = "gray";
+
+/// The verdicts on the claims of one or several documents. `Display` gives the text for people.
+#[derive(Clone, Debug, Serialize)]
+pub struct ClaimsReport {
+    /// Version of this format.
+    pub schema: u32,
+    /// Version of the program.
+    pub version: &'static str,
+    /// Was the check stopped before it was complete?
+    pub interrupted: bool,
+    /// Claims by verdict.
+    pub summary: BTreeMap<&'static str, usize>,
+    /// The claims, document by document, in their order.
+    pub claims: Vec<ClaimReport>,
+    /// The diagnostics of the designs.
+    pub diagnostics: Vec<Diagnostic>,
+    /// The inputs and options that produced it.
+    #[serde(skip_serializing_if = "Settings::is_empty")]
+    pub settings: Settings,
+    /// What the result assumes and leaves out. In JSON its two lists are at the top level.
+    #[serde(flatten)]
+    pub assumed: Assumed,
+}
+
+/// One claim.
+#[derive(Clone, Debug, Serialize)]
+pub struct ClaimReport {
+    /// What the document is about.
+    pub document: String,
+    /// A short name.
+    pub id: String,
+    /// The document.
+    pub source: String,
+    /// The place in it.
+    pub section: String,
+    /// The claim in words.
+    pub text: String,
+    /// What it was bound to, case by case.
+    pub holds: Vec<String>,
+    /// The verdict.
+    pub verdict: Verdict,
+    /// The evidence, for engineers.
+    pub because: String,
+    /// The whole reason in plain sentences.
+    pub(crate) reason: Reason,
+    /// Where it depends: on what.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub condition: Option<String>,
+    /// Where it is undecided: what would decide.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub decided_by: Option<String>,
+    /// What was measured.
+    pub measured: Vec<MeasuredReport>,
+    /// The cases of the claim, where it has several.
+    pub cases: Vec<CaseReport>,
+    /// A replay that shows why it does not hold.
+    pub counterexample: Option<ExampleReport>,
+    /// The nearest change of the circumstances that breaks it, where it holds as it is said.
+    pub nearest_change: Option<NearestReport>,
+    /// The changes that it withstands, each as a clause that follows "if".
+    pub withstands: Vec<String>,
+    /// The first broken path, gray failure or bad release that breaks a supported claim.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub gray_failure: Option<NearestReport>,
+    /// The gray failures to which a reaction is not modelled, each as a clause that follows "if".
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unknown_if: Vec<String>,
+    /// The warnings about measured values that `because` mentions, and `decided_by`, as data.
+    pub diagnostics: Vec<Diagnostic>,
+    /// `decided_by`, to be worded for a front end.
+    #[serde(skip)]
+    pub(crate) what_decides: Option<Diagnostic>,
+}
+
+/// The reason for a verdict, in each language.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Reason {
+    pub en: String,
+    pub ko: String,
+}
+
+/// A change of the circumstances that breaks a claim.
+#[derive(Clone, Debug, Serialize)]
+pub struct NearestReport {
+    /// The change as a clause that follows "not if".
+    #[serde(rename = "if")]
+    pub words: String,
+    /// Whether it is common enough to make the verdict `depends`.
+    pub ordinary: bool,
+    /// What is found then.
+    pub because: String,
+    /// The design whose run shows it, if no fault script does.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub variant: Option<VariantReport>,
+    /// The shell command that runs `variant`. Only the command line sets it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub command: Option<String>,
+    /// A replay that shows it.
+    pub counterexample: Option<ExampleReport>,
+}
+
+/// A design, as the inputs that reproduce it.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct VariantReport {
+    /// The scenario file.
+    pub scenario: String,
+    /// The failure profile, if it is not the scenario's own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub profile: Option<String>,
+    /// The overrides, as `PATH=VALUE`.
+    pub set: Vec<String>,
+}
+
+impl VariantReport {
+    #[doc(hidden)]
+    pub fn new(scenario: String, profile: Option<String>, set: Vec<String>) -> Self {
+        VariantReport {
+            scenario,
+            profile,
+            set,
+        }
+    }
+}
+
+impl NearestReport {
+    /// What was found, with a replay or the command of a run.
+    pub fn new(
+        nearest: &Nearest,
+        counterexample: Option<ExampleReport>,
+        command: Option<String>,
+    ) -> NearestReport {
+        NearestReport {
+            words: nearest.words.clone(),
+            ordinary: nearest.ordinary,
+            because: because(std::slice::from_ref(&nearest.fact), Verdict::Refuted),
+            variant: None,
+            command,
+            counterexample,
+        }
+    }
+}
+
+/// One case of a claim.
+#[derive(Clone, Debug, Serialize)]
+pub struct CaseReport {
+    /// Its name.
+    pub case: String,
+    /// What became of it.
+    pub verdict: Verdict,
+}
+
+/// One measured value.
+#[derive(Clone, Debug, Serialize)]
+pub struct MeasuredReport {
+    /// What was measured.
+    pub what: String,
+    /// The design.
+    pub design: String,
+    /// The engine.
+    pub engine: &'static str,
+    /// `s` or nothing.
+    pub unit: &'static str,
+    /// The value.
+    pub value: Estimate,
+}
+
+/// A fault script with its timeline, which `replay` reproduces.
+#[derive(Clone, Debug, Serialize)]
+pub struct ExampleReport {
+    /// The file of the scenario.
+    pub scenario: String,
+    /// Its failure profile, where it is not its own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub profile: Option<String>,
+    /// What is changed in it.
+    pub set: Vec<String>,
+    /// The fault script.
+    pub script: String,
+    /// The seed.
+    pub seed: u64,
+    /// The replication.
+    pub replication: u64,
+    /// The shell command that replays it. Only the command line sets it, when it saves the script.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub command: Option<String>,
+    /// Everything that happens.
+    pub timeline: serde_json::Value,
+    /// The same for people.
+    #[serde(skip)]
+    pub lines: String,
+}
+
+impl ExampleReport {
+    /// An example with its timeline; only `signals` and `services` are shown.
+    pub fn new(
+        scenario: String,
+        set: Vec<String>,
+        script: String,
+        seed: u64,
+        timeline: &Timeline,
+        signals: &[String],
+        services: &[String],
+    ) -> ExampleReport {
+        ExampleReport {
+            scenario,
+            profile: None,
+            set,
+            script,
+            seed,
+            replication: timeline.replication(),
+            command: None,
+            timeline: timeline.lines_as_json(services, signals),
+            lines: timeline.lines(services, Some(signals)),
+        }
+    }
+}
+
+impl ClaimsReport {
+    /// A report of these claims.
+    pub fn new(claims: Vec<ClaimReport>, interrupted: bool) -> ClaimsReport {
+        let count = |verdict| {
+            claims
+                .iter()
+                .filter(|claim| claim.verdict == verdict)
+                .count()
+        };
+        ClaimsReport {
+            schema: SCHEMA,
+            version: env!("CARGO_PKG_VERSION"),
+            interrupted,
+            summary: Verdict::ALL
+                .map(|verdict| (verdict.word(), count(verdict)))
+                .into(),
+            claims,
+            diagnostics: Vec::new(),
+            settings: Settings::new(),
+            assumed: Assumed::default(),
+        }
+    }
+}
+
+impl fmt::Display for ClaimsReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&human_worded(self, false, Wording::NEUTRAL))?;
+        write!(f, "{}", self.assumed)
+    }
+}
+
+impl ClaimReport {
+    /// What became of a claim of a document, with an example where there is one.
+    pub fn new(
+        document: &str,
+        answer: &Answer<'_>,
+        example: Option<ExampleReport>,
+        nearest: Option<NearestReport>,
+    ) -> ClaimReport {
+        let (claim, judged) = (answer.claim, &answer.judged);
+        let facts = &judged.facts;
+        let (holds, because) = match &claim.binding {
+            Binding::Unbound(reason) => (Vec::new(), reason.clone()),
+            Binding::Holds(cases) => {
+                let holds = cases.iter().map(|case| case.text.clone()).collect();
+                (holds, because(facts, judged.verdict))
+            }
+        };
+        let what_decides = (judged.verdict == Verdict::Undecided).then(|| decided_by(facts));
+        let notes = facts.iter().flat_map(measured).flat_map(|one| &one.note);
+        let mut diagnostics: Vec<Diagnostic> = Vec::new();
+        for diagnostic in notes.chain(&what_decides) {
+            if !diagnostics.contains(diagnostic) {
+                diagnostics.push(diagnostic.clone());
+            }
+        }
+        ClaimReport {
+            document: document.to_owned(),
+            id: claim.id.clone(),
+            source: claim.source.clone(),
+            section: claim.section.clone(),
+            text: claim.text.clone(),
+            holds,
+            verdict: judged.verdict,
+            because,
+            reason: Reason {
+                en: reasons::plain(answer, Language::English),
+                ko: reasons::plain(answer, Language::Korean),
+            },
+            condition: (judged.verdict == Verdict::Depends).then(|| match &nearest {
+                Some(nearest) => nearest.condition(),
+                None => condition(&judged.cases, facts),
+            }),
+            decided_by: what_decides.as_ref().map(ToString::to_string),
+            measured: facts
+                .iter()
+                .flat_map(measured)
+                .map(MeasuredReport::of)
+                .collect(),
+            cases: judged.cases.iter().map(CaseReport::of).collect(),
+            counterexample: example,
+            nearest_change: nearest,
+            withstands: judged.withstands.clone(),
+            gray_failure: None,
+            unknown_if: Vec::new(),
+            diagnostics,
+            what_decides,
+        }
+    }
+
+    /// Adds the warnings about its gray failures. A missing rule is why it is undecided, if it is.
+    #[cfg(feature = "files")]
+    #[doc(hidden)]
+    pub fn add_gray_warnings(&mut self, warnings: Vec<Diagnostic>) {
+        use crate::diagnostic::message;
+        use crate::runner::analysis::claims::is_missing_rule;
+
+        for warning in warnings {
+            if !self.diagnostics.contains(&warning) {
+                self.because += &format!("; {warning}");
+                self.diagnostics.push(warning);
+            }
+        }
+        let missing = Vec::from_iter(self.diagnostics.iter().filter(|one| is_missing_rule(one)));
+        if missing.is_empty() || self.verdict != Verdict::Undecided {
+            return;
+        }
+        let reason = message("evidence-missing-rule").value("warnings", missing);
+        let [en, ko] = [Language::English, Language::Korean]
+            .map(|language| reason.text(Wording::neutral(language)) + ".");
+        self.reason = Reason { en, ko };
+        let decides = Diagnostic::note("claims-needs-gray-rule");
+        let earlier = self.what_decides.replace(decides.clone());
+        self.diagnostics.retain(|one| Some(one) != earlier.as_ref());
+        self.decided_by = Some(decides.to_string());
+        self.diagnostics.push(decides);
+    }
+
+    /// Its replays, each with the prefix of its file name.
+    pub fn examples(&self) -> impl Iterator<Item = (&'static str, &ExampleReport)> {
+        let nearest = self.nearest_change.iter().flat_map(|n| &n.counterexample);
+        let own = self.counterexample.iter().map(|own| (COUNTEREXAMPLE, own));
+        let gray = self.gray_failure.iter().flat_map(|one| &one.counterexample);
+        own.chain(nearest.map(|nearest| (NEAREST, nearest)))
+            .chain(gray.map(|gray| (GRAY, gray)))
+    }
+
+    /// Like [`ClaimReport::examples`], mutably.
+    pub fn examples_mut(&mut self) -> impl Iterator<Item = (&'static str, &mut ExampleReport)> {
+        let nearest = self.nearest_change.iter_mut();
+        let nearest = nearest.flat_map(|n| &mut n.counterexample);
+        let own = self.counterexample.iter_mut();
+        let own = own.map(|own| (COUNTEREXAMPLE, own));
+        let gray = self
+            .gray_failure
+            .iter_mut()
+            .flat_map(|one| &mut one.counterexample);
+        own.chain(nearest.map(|nearest| (NEAREST, nearest)))
+            .chain(gray.map(|gray| (GRAY, gray)))
+    }
+
+    /// What is told after the reason.
+    fn details(&self, wording: Wording) -> impl Iterator<Item = String> {
+        let holds = self.verdict == Verdict::Supported;
+        let nearest = self.nearest_change.as_ref().filter(|_| holds);
+        let nearest = nearest.map(|nearest| format!("it no longer holds if {}", nearest.words));
+        let tried = self.withstands.len();
+        let none = holds && nearest.is_none() && tried > 0;
+        let none = none.then(|| match &self.withstands[..] {
+            [one] => format!("it also holds if {one}"),
+            [first, ..] => format!(
+                "it also holds if {first}, and under {}",
+                counted(tried - 1, "other variation")
+            ),
+            [] => String::new(),
+        });
+        [
+            self.condition.clone(),
+            (self.what_decides.as_ref()).map(|one| format!("to decide it: {}", one.text(wording))),
+            nearest,
+            none,
+            (self.gray_failure.as_ref()).map(|one| format!("it does not hold if {}", one.words)),
+            (!self.unknown_if.is_empty()).then(|| {
+                format!(
+                    "not modelled: whether it holds if {}",
+                    self.unknown_if.join(", or if ")
+                )
+            }),
+        ]
+        .into_iter()
+        .flatten()
+    }
+}
+
+impl NearestReport {
+    fn condition(&self) -> String {
+        format!(
+            "it holds as stated, but not if {}: {}",
+            self.words, self.because
+        )
+    }
+}
+
+impl CaseReport {
+    fn of((case, truth): &(String, Truth)) -> CaseReport {
+        CaseReport {
+            case: case.clone(),
+            verdict: truth.verdict(),
+        }
+    }
+}
+
+impl MeasuredReport {
+    fn of(measured: &Measured) -> MeasuredReport {
+        MeasuredReport {
+            what: measured.what.clone(),
+            design: measured.design.clone(),
+            engine: measured.engine,
+            unit: if measured.seconds { "s" } else { "" },
+            value: measured.value,
+        }
+    }
+}
+
+fn measured(fact: &Fact) -> &[Measured] {
+    match &fact.about {
+        About::Values(comparison) => &comparison.measured,
+        _ => &[],
+    }
+}
+
+/// Verdicts with their reasons for people.
+pub fn human_worded(report: &ClaimsReport, examples: bool, wording: Wording) -> String {
+    let mut text = String::new();
+    let mut document = "";
+    for claim in &report.claims {
+        if claim.document != document {
+            document = &claim.document;
+            let line = format!("{document}: {}", summary(report, document));
+            let _ = writeln!(text, "{}", terminal(&line));
+        }
+        let line = format!(
+            "{:<6} {:<9}  {}",
+            claim.id,
+            claim.verdict.word(),
+            claim.text
+        );
+        text.push_str(&hanging(&line));
+        text.push_str(&indented(&claim.because));
+        for detail in claim.details(wording) {
+            text.push_str(&indented(&detail));
+        }
+        if let Some(example) = claim.counterexample.as_ref().filter(|_| examples) {
+            for line in example.lines.lines() {
+                let _ = writeln!(text, "{}", terminal(line));
+            }
+            text.push('\n');
+        }
+    }
+    if report.interrupted {
+        text.push_str("interrupted: the remaining claims were not checked\n");
+    }
+    text
+}
+
+/// Where the words of a claim begin, and of what is said of it.
+const INDENT: usize = 18;
+const WIDTH: usize = 100;
+
+fn indented(detail: &str) -> String {
+    hanging(&format!("{:INDENT$}{detail}", ""))
+}
+
+/// A line that is broken between words; what is continued is indented.
+fn hanging(line: &str) -> String {
+    let line = terminal(line);
+    let mut text = String::new();
+    let mut length = 0;
+    for (index, word) in line.split(' ').enumerate() {
+        let long = word.chars().count();
+        if index > 0 && length > INDENT && length + 1 + long > WIDTH {
+            let _ = write!(text, "\n{:INDENT$}", "");
+            length = INDENT;
+        } else if index > 0 {
+            text.push(' ');
+            length += 1;
+        }
+        text.push_str(word);
+        length += long;
+    }
+    text.push('\n');
+    text
+}
+
+fn summary(report: &ClaimsReport, document: &str) -> String {
+    let claims = || {
+        report
+            .claims
+            .iter()
+            .filter(|claim| claim.document == document)
+    };
+    let counts: Vec<String> = Verdict::ALL
+        .into_iter()
+        .map(|verdict| {
+            (
+                verdict,
+                claims().filter(|claim| claim.verdict == verdict).count(),
+            )
+        })
+        .filter(|(_, count)| *count > 0)
+        .map(|(verdict, count)| format!("{count} {}", verdict.word()))
+        .collect();
+    format!(
+        "{}: {}",
+        counted(claims().count(), "claim"),
+        counts.join(", ")
+    )
+}
+
+/// A row for each claim.
+pub fn markdown_worded(report: &ClaimsReport, wording: Wording) -> String {
+    let mut text = String::from("| id | claim | verdict | reason |\n| --- | --- | --- | --- |\n");
+    for claim in &report.claims {
+        let because: Vec<String> = std::iter::once(claim.because.clone())
+            .chain(claim.details(wording))
+            .collect();
+        let _ = writeln!(
+            text,
+            "| {} | {} | {} | {} |",
+            markdown_cell(&claim.id),
+            markdown_cell(&claim.text),
+            claim.verdict.word(),
+            markdown_cell(&because.join("; "))
+        );
+    }
+    text
+}
+
+/// A row for each claim.
+pub fn csv(report: &ClaimsReport) -> String {
+    let mut rows = Rows::new(["document", "id", "verdict", "text", "because", "not_if"]);
+    for claim in &report.claims {
+        let nearest = claim.nearest_change.as_ref();
+        let row: [&str; 6] = [
+            &claim.document,
+            &claim.id,
+            claim.verdict.word(),
+            &claim.text,
+            &claim.because,
+            nearest.map_or("", |nearest| &nearest.words),
+        ];
+        rows.add(row.map(csv_cell));
+    }
+    rows.text()
+}

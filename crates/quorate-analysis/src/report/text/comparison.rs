@@ -1,0 +1,178 @@
+//! Several designs side by side, and what differs between them.
+//!
+//! The designs ran on the same random numbers, see [`crate::runner::paired`].
+
+use super::digits;
+use super::forecast::{self, Spread};
+use crate::diagnostic::Language;
+use crate::estimate::Estimate;
+use crate::runner::RunOutcome;
+use crate::runner::forecast::{BreakEven, Forecast};
+use crate::runner::paired::{failed_share, unavailability};
+use serde::Serialize;
+
+/// Several designs and their paired differences.
+#[derive(Clone, Debug, Serialize)]
+pub struct Comparison {
+    /// Version of this format.
+    pub schema: u32,
+    /// The designs, as they were given.
+    pub designs: Vec<RunOutcome>,
+    /// `a` minus `b` for each pair and each service that both have.
+    pub differences: Vec<Difference>,
+}
+
+/// What one design has more of than another.
+#[derive(Clone, Debug, Serialize)]
+pub struct Difference {
+    /// The first design.
+    pub a: String,
+    /// The second design.
+    pub b: String,
+    /// The service.
+    pub service: String,
+    /// Unavailability of `a` minus unavailability of `b`.
+    pub unavailability: Estimate,
+    /// The same for the share of failed requests, where both have a demand.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failed_share: Option<Estimate>,
+}
+
+/// How a design `a` fares against a design `b` when both have the same inputs in each plausible case.
+#[derive(Clone, Debug, Serialize)]
+pub struct Odds {
+    /// The share of cases in which `a` is better; a tie counts as half.
+    pub probability_a_better: f64,
+    /// `a` minus `b`.
+    pub forecast: Spread,
+    /// `a` divided by `b`, unless `b` is zero in some case.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ratio_forecast: Option<Spread>,
+    /// The values of single inputs at which the two change places, the most probable first.
+    pub break_evens: Vec<BreakEven>,
+}
+
+impl Odds {
+    pub fn of(a: &Forecast, b: &Forecast) -> Odds {
+        let probability_a_better = a.probability_better(b);
+        let ratios = Vec::from_iter(a.cases().iter().zip(b.cases()).map(|(a, b)| a / b));
+        let has_ratio = ratios.iter().all(|ratio| ratio.is_finite());
+        let forecast = excess(a, b);
+        let is_equal = forecast.low == 0.0 && forecast.high == 0.0;
+        let can_flip = probability_a_better > 0.0 && probability_a_better < 1.0 && !is_equal;
+        Odds {
+            probability_a_better,
+            forecast,
+            ratio_forecast: has_ratio.then(|| Spread::of_cases(ratios)),
+            break_evens: if can_flip {
+                a.break_evens_with(b)
+            } else {
+                Vec::new()
+            },
+        }
+    }
+
+    /// What `a` saves, as its median and its range. A loss has a minus sign.
+    pub fn saving(&self, is_by_requests: bool, language: Language) -> (String, String) {
+        let text = |excess: f64| {
+            let sign = if excess > 0.0 { "-" } else { "" };
+            match is_by_requests {
+                true => format!("{sign}{}", forecast::percent(excess.abs())),
+                false => format!("{sign}{}", forecast::downtime(excess.abs())),
+            }
+        };
+        let Spread { low, median, high } = self.forecast;
+        (
+            text(median),
+            digits::range(&text(high), &text(low), language),
+        )
+    }
+}
+
+/// `a` minus `b` over the plausible cases. Rounding errors count as no difference.
+pub(crate) fn excess(a: &Forecast, b: &Forecast) -> Spread {
+    let excess = |(a, b): (&f64, &f64)| {
+        if (a - b).abs() <= 1e-9 * a {
+            0.0
+        } else {
+            a - b
+        }
+    };
+    Spread::of_cases(a.cases().iter().zip(b.cases()).map(excess).collect())
+}
+
+/// Whether a service is ranked by failed requests, because downtime would hide them in some design.
+pub(crate) fn is_by_requests(designs: &[RunOutcome], service: &str) -> bool {
+    let mut results = designs.iter().filter_map(|design| design.service(service));
+    results.any(|one| {
+        one.failures_beyond_downtime().is_some() || one.forecast_beyond_downtime().is_some()
+    })
+}
+
+/// The forecast by which a design is ranked. Without a demand, requests fail only in downtime.
+pub(crate) fn contested<'a>(
+    design: &'a RunOutcome,
+    service: &str,
+    is_by_requests: bool,
+) -> Option<&'a Forecast> {
+    let service = design.service(service)?;
+    let requests = service.request_forecast.as_ref().filter(|_| is_by_requests);
+    requests.or(service.forecast.as_ref())
+}
+
+impl Comparison {
+    /// The odds of a difference by time and by requests, where both designs have that forecast.
+    #[doc(hidden)]
+    pub fn odds(&self, difference: &Difference) -> [Option<Odds>; 2] {
+        let service = |name: &String| {
+            let design = self.designs.iter().find(|one| one.scenario == *name)?;
+            design.service(&difference.service)
+        };
+        let Some((a, b)) = service(&difference.a).zip(service(&difference.b)) else {
+            return [None, None];
+        };
+        let pairs = [
+            (&a.forecast, &b.forecast),
+            (&a.request_forecast, &b.request_forecast),
+        ];
+        pairs.map(|(a, b)| Some(Odds::of(a.as_ref()?, b.as_ref()?)))
+    }
+
+    /// Compares every design with every later one.
+    pub fn new(designs: Vec<RunOutcome>) -> Comparison {
+        let mut differences = Vec::new();
+        for (i, a) in designs.iter().enumerate() {
+            for b in &designs[i + 1..] {
+                differences.extend(compare(a, b));
+            }
+        }
+        Comparison {
+            schema: crate::runner::outcome::SCHEMA,
+            designs,
+            differences,
+        }
+    }
+}
+
+/// Does a design only repeat an arithmetic of nodes, while another one has something in it that
+/// must react? Then it is the claim that the others are held against and does not compete.
+/// Where all are arithmetic, that is what is compared.
+pub fn is_claim(design: &RunOutcome, designs: &[RunOutcome]) -> bool {
+    design.is_arithmetic() && !designs.iter().all(RunOutcome::is_arithmetic)
+}
+
+fn compare(a: &RunOutcome, b: &RunOutcome) -> Vec<Difference> {
+    let mut found = Vec::new();
+    for (service, _) in &a.services {
+        if let Some(unavailability) = unavailability(a, b, service) {
+            found.push(Difference {
+                a: a.scenario.clone(),
+                b: b.scenario.clone(),
+                service: service.clone(),
+                unavailability,
+                failed_share: failed_share(a, b, service),
+            });
+        }
+    }
+    found
+}

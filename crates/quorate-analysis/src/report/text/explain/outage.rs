@@ -1,0 +1,181 @@
+//! An [`OutageReport`] as text: the changes from the root cause until the service is back.
+
+use crate::diagnostic::{Diagnostic, Language, message};
+use crate::report::text::numbers;
+use crate::report::text::replay::{Lines, node_list, said, signal_value, state};
+use crate::runner::analysis::explain::outage::{COMPONENT, OutageReport, OutageWait, RootEvent};
+use crate::runner::analysis::replay::Event;
+use crate::runner::causes::{root_text, wait_text};
+use crate::scenario::dependency;
+use std::collections::BTreeMap;
+use std::fmt::{self, Write};
+
+/// The signal that says which nodes are up.
+const NODE_UP: &str = "node.up";
+/// Times that differ by less than this are equal up to rounding.
+const SAME_INSTANT_S: f64 = 1e-6;
+
+impl fmt::Display for OutageReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&human(self))?;
+        write!(f, "{}", self.assumed)
+    }
+}
+
+/// The timeline as text, followed by the critical path.
+pub fn human(report: &OutageReport) -> String {
+    human_in(report, Language::English)
+}
+
+/// [`human`] in a language.
+pub fn human_in(report: &OutageReport, language: Language) -> String {
+    let outage = &report.outage;
+    let title = match outage.is_over {
+        true => message("outage-title"),
+        false => message("outage-title-unfinished"),
+    };
+    let title = title
+        .value("scenario", &report.scenario)
+        .value("number", outage.number)
+        .value("service", &report.service)
+        .value("run", outage.replication)
+        .value("began", outage.began_s)
+        .value("lasted", outage.lasted_s);
+    let mut text = format!("{}\n", said(&title, language));
+    let mut lines = Lines::default();
+    if let Some(root) = &report.root_cause {
+        let line = match root.t_s < 0.0 {
+            true => message("outage-earlier-root").value("earlier", -root.t_s),
+            false => message("outage-root"),
+        };
+        let line = said(&line.value("cause", root_cause(root, language)), language);
+        lines.add(just_before(root), format!("** {line}"));
+    }
+    let mut before: BTreeMap<&str, &[String]> = BTreeMap::new();
+    for (t_s, event) in report.timeline.events() {
+        let words = match event {
+            Event::Signal(name, nodes) if report.signals.contains(name) => {
+                match before.insert(name, nodes) {
+                    Some(known) => change(name, known, nodes, language),
+                    None if name.starts_with(COMPONENT) && !nodes.is_empty() => continue,
+                    None => format!("   {name}: {}", signal_value(name, nodes, language)),
+                }
+            }
+            Event::Service(name, word, _) if *name == report.service => {
+                format!("=> {name}: {}", said(&state(word, 1.0), language))
+            }
+            Event::Fault(fault) => fault.clone(),
+            _ => continue,
+        };
+        lines.add(t_s, words);
+    }
+    lines.explain(report.timeline.incidents(), report.reasons.iter(), language);
+    text += &lines.text(|t_s| format!("{:>15}", clock(t_s)));
+    if !outage.waited_for.is_empty() {
+        let _ = writeln!(text, "{}", said(&message("outage-critical-path"), language));
+    }
+    for one in &outage.waited_for {
+        let lasted = numbers::length(one.lasted_s);
+        let _ = match language {
+            Language::English => writeln!(
+                text,
+                "{lasted:>15}  {}: {}",
+                one.rule.part,
+                wait(one, language)
+            ),
+            _ => writeln!(text, "{lasted:>15}  {}", wait(one, language)),
+        };
+    }
+    text
+}
+
+/// A time at which the root cause sorts before the changes of its instant.
+pub(in crate::report::text) fn just_before(root: &RootEvent) -> f64 {
+    root.t_s - SAME_INSTANT_S
+}
+
+pub(in crate::report::text) fn root_cause(root: &RootEvent, language: Language) -> String {
+    let text = root_text(root.kind, &root.subject);
+    text.map_or_else(|| root.cause.clone(), |text| text.get(language).to_owned())
+}
+
+/// What was waited for, and on which node.
+pub(in crate::report::text) fn wait(wait: &OutageWait, language: Language) -> String {
+    let rule = &wait.rule;
+    let text = wait_text(&rule.kind, &rule.timer, &rule.about);
+    let words = text.map_or_else(|| rule.words.clone(), |text| text.get(language).to_owned());
+    match &wait.node {
+        Some(node) => format!("{words} [{node}]"),
+        None => words,
+    }
+}
+
+/// Hours, minutes, seconds and milliseconds; nothing for a time before the timeline.
+pub(in crate::report::text) fn clock(t_s: f64) -> String {
+    if t_s < -2.0 * SAME_INSTANT_S {
+        return String::new();
+    }
+    let ms = (t_s * 1e3).round() as u64;
+    let (s, min, h) = (ms / 1000 % 60, ms / 60_000 % 60, ms / 3_600_000);
+    match h {
+        0 => format!("{min:02}:{s:02}.{:03}", ms % 1000),
+        h => format!("{h}:{min:02}:{s:02}.{:03}", ms % 1000),
+    }
+}
+
+/// The nodes that a signal has lost and gained.
+fn difference<'a>(before: &'a [String], now: &'a [String]) -> [Vec<&'a String>; 2] {
+    [(before, now), (now, before)]
+        .map(|(of, without)| of.iter().filter(|node| !without.contains(node)).collect())
+}
+
+/// The kind of entry and the sentences for a change of nodes or of a shared component; none for
+/// any other signal.
+pub(in crate::report::text) fn hardware_change(
+    signal: &str,
+    before: &[String],
+    now: &[String],
+    language: Language,
+) -> Option<(Diagnostic, String)> {
+    let what = match now.is_empty() {
+        true => message("outage-component-fails"),
+        false => message("outage-component-back"),
+    };
+    if let Some(name) = dependency::of_signal(signal) {
+        let what = what.value("component", message("dependency-named").value("name", name));
+        return Some((message("timeline-dependency"), said(&what, language)));
+    }
+    if let Some(component) = signal.strip_prefix(COMPONENT) {
+        let text = said(&what.value("component", component), language);
+        return Some((message("timeline-component"), text));
+    }
+    let sentences = [message("outage-nodes-down"), message("outage-nodes-up")];
+    let text = || about_nodes(sentences, difference(before, now), language).join("; ");
+    (signal == NODE_UP).then(|| (message("timeline-node"), text()))
+}
+
+/// Each sentence about its nodes, if there are any.
+fn about_nodes(
+    sentences: [Diagnostic; 2],
+    nodes: [Vec<&String>; 2],
+    language: Language,
+) -> Vec<String> {
+    let pairs = sentences.into_iter().zip(nodes);
+    let pairs = pairs.filter(|(_, nodes)| !nodes.is_empty());
+    pairs
+        .map(|(sentence, nodes)| said(&sentence.value("nodes", nodes), language))
+        .collect()
+}
+
+/// What is new about a signal.
+fn change(name: &str, before: &[String], now: &[String], language: Language) -> String {
+    if let Some((_, text)) = hardware_change(name, before, now, language) {
+        return format!("** {text}");
+    }
+    let words = [
+        message("outage-signal-without"),
+        message("outage-signal-with"),
+    ];
+    let words = about_nodes(words, difference(before, now), language).join(", ");
+    format!("   {name} {words}: {}", node_list(now, language))
+}

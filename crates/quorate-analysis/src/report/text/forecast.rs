@@ -1,0 +1,204 @@
+//! Forecasts, probabilities and uncertain inputs as short texts, with at most two digits.
+//!
+//! Everything takes plain numbers, so that live and saved results read the same.
+
+use super::digits::{self, range};
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, Language, message};
+use crate::estimate::Estimate;
+use crate::report::ranking::{ClaimStatus, Experienced};
+use crate::runner::forecast::{BreakEven, Forecast};
+use crate::runner::outcome::ServiceOutcome;
+use serde::{Deserialize, Serialize};
+
+/// The share of plausible cases that decides a claim or a ranking: all but one tail of a forecast.
+pub(crate) const DECISIVE: f64 = 0.95;
+
+/// The 5th, 50th and 95th percentile of a share of time or of requests.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Spread {
+    pub low: f64,
+    pub median: f64,
+    pub high: f64,
+}
+
+impl From<&Forecast> for Spread {
+    fn from(forecast: &Forecast) -> Spread {
+        Spread {
+            low: forecast.low,
+            median: forecast.median,
+            high: forecast.high,
+        }
+    }
+}
+
+impl From<[f64; 3]> for Spread {
+    fn from([low, median, high]: [f64; 3]) -> Spread {
+        Spread { low, median, high }
+    }
+}
+
+impl Spread {
+    /// The percentiles of one value for each plausible case. There must be a case.
+    pub fn of_cases(mut cases: Vec<f64>) -> Spread {
+        cases.sort_by(f64::total_cmp);
+        let [low, median, high] =
+            [0.05, 0.5, 0.95].map(|rank| cases[(rank * cases.len() as f64) as usize]);
+        Spread { low, median, high }
+    }
+
+    /// The same numbers, for code that ranks or draws intervals.
+    pub fn as_interval(self) -> Estimate {
+        Estimate {
+            low: self.low,
+            high: self.high,
+            ..Estimate::exact(self.median, 0.9)
+        }
+    }
+
+    /// Downtime per year: `8.1 to 52 s`, `40 s to 3.5 h`.
+    pub fn downtime(self, language: Language) -> String {
+        let (low, high) = (downtime(self.low), downtime(self.high));
+        match (low.rsplit_once(' '), high.rsplit_once(' ')) {
+            (Some((number, unit)), Some((_, other))) if unit == other && low != high => {
+                range(number, &high, language)
+            }
+            _ => ends(low, high, language),
+        }
+    }
+
+    /// Availability, the pessimistic end first: `99.97% to 99.9984%`.
+    pub fn availability(self, language: Language) -> String {
+        ends(availability(self.high), availability(self.low), language)
+    }
+
+    /// Nines, the pessimistic end first: `3.5 to 4.8`.
+    pub fn nines(self, language: Language) -> String {
+        ends(nines(self.high), nines(self.low), language)
+    }
+
+    /// The share itself, as for failed requests: `0.012% to 1.5%`.
+    pub fn percent(self, language: Language) -> String {
+        ends(percent(self.low), percent(self.high), language)
+    }
+}
+
+fn ends(first: String, second: String, language: Language) -> String {
+    match first == second {
+        true => first,
+        false => range(&first, &second, language),
+    }
+}
+
+/// A value of which two digits are shown.
+pub fn rough(value: f64) -> Estimate {
+    Estimate {
+        low: value - 1e-4 * value.abs(),
+        high: value + 1e-4 * value.abs(),
+        ..digits::exact(value)
+    }
+}
+
+/// An unavailability as downtime per year: `19 s`.
+pub fn downtime(unavailability: f64) -> String {
+    digits::duration(&rough(unavailability * Nanos::SECONDS_PER_YEAR))
+}
+
+/// An unavailability as an availability, rounded down: `99.9984%`.
+pub(crate) fn availability(unavailability: f64) -> String {
+    digits::availability(&rough(unavailability))
+}
+
+/// An unavailability as nines, rounded down: `4.7`.
+pub fn nines(unavailability: f64) -> String {
+    digits::nines(&rough(unavailability))
+}
+
+/// A share in percent: `0.012%`.
+pub(crate) fn percent(share: f64) -> String {
+    digits::percent(&rough(share))
+}
+
+/// A non-negative number: `3.4`, `1,200`.
+pub(crate) fn number(value: f64) -> String {
+    // Unlike 365 days, a factor of 208 has no reason to keep its third digit.
+    let value = if (100.0..1000.0).contains(&value) {
+        (value / 10.0).round() * 10.0
+    } else {
+        value
+    };
+    digits::number(&rough(value))
+}
+
+/// A share of the plausible cases, for a table: `73%`, `> 99%`, `< 1%`. A sample of cases never
+/// shows that something is certain or impossible.
+pub(crate) fn probability_cell(probability: f64) -> String {
+    match probability {
+        p if p > 0.99 => "> 99%".to_owned(),
+        p if p < 0.01 => "< 1%".to_owned(),
+        // Towards 50%, so that 94.6% does not read as the 95% that decides.
+        p if p > 0.5 => format!("{}%", (100.0 * p + 1e-9).floor()),
+        p => format!("{}%", (100.0 * p - 1e-9).ceil()),
+    }
+}
+
+/// The same for a sentence: `73%`, `over 99%`, `under 1%`.
+pub(crate) fn probability(probability: f64) -> Diagnostic {
+    match probability {
+        p if p > 0.99 => message("probability-over-99"),
+        p if p < 0.01 => message("probability-under-1"),
+        p => message("probability-plain").value("percent", probability_cell(p)),
+    }
+}
+
+/// An uncertain input with its range: `node.db.mtbf (1y to 5y)`.
+pub(crate) fn input(name: &str, between: &[String; 2]) -> Diagnostic {
+    (message("input-with-range").value("input", name))
+        .value("low", &between[0])
+        .value("high", &between[1])
+}
+
+/// The condition under which a decision flips: `node.db.mtbf is below 1.3y (12% likely)`.
+pub(crate) fn break_even(found: &BreakEven) -> Diagnostic {
+    (message("input-beyond").value("input", &found.input))
+        .value("above", found.above)
+        .value("value", &found.value)
+        .value("probability", probability(found.probability))
+}
+
+/// The status of a service's claim. With uncertain inputs, only its probability decides it.
+pub(crate) fn claim_status(service: &ServiceOutcome) -> Option<ClaimStatus> {
+    let claimed = service.claimed?;
+    Some(match service.claim_probability {
+        Some(p) if p >= DECISIVE => ClaimStatus::Holds,
+        Some(p) if p <= 1.0 - DECISIVE => ClaimStatus::Fails,
+        _ if service.has_ranges => ClaimStatus::Undecided,
+        _ => ClaimStatus::of(&Experienced::of(service).share, claimed),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_range_has_two_digits_and_names_a_shared_unit_once() {
+        let seconds = |low: f64, high: f64| {
+            let [low, high] = [low, high].map(|end| end / Nanos::SECONDS_PER_YEAR);
+            let median = low;
+            Spread { low, median, high }
+        };
+        let english = Language::English;
+        assert_eq!(seconds(8.123, 52.4).downtime(english), "8.1 to 52 s");
+        assert_eq!(seconds(40.2, 12_600.0).downtime(english), "40 s to 3.5 h");
+        assert_eq!(seconds(40.2, 40.3).downtime(english), "40 s");
+        assert_eq!(seconds(0.0, 0.0).availability(english), "> 99.9999999999%");
+        assert_eq!(seconds(310.0, 3100.0).nines(english), "4.0 to 5.0");
+    }
+
+    #[test]
+    fn a_probability_is_never_certain() {
+        let texts = [0.0, 0.054, 0.5, 0.946, 0.99, 1.0].map(|p| probability(p).to_string());
+        assert_eq!(texts, ["under 1%", "6%", "50%", "94%", "99%", "over 99%"]);
+    }
+}

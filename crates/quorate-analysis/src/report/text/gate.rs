@@ -1,0 +1,501 @@
+//! The result of `gate` in words: the sentences and cells that the summary, the details, Markdown
+//! and JUnit share.
+
+use super::layout::{WIDTH, fit, folded, plain_table};
+use super::numbers::trimmed_percent;
+use super::{assumptions, digits, forecast, target};
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
+use crate::estimate::Estimate;
+use crate::report::escape;
+use crate::report::files::junit::{self, Case, Outcome};
+use crate::runner::analysis::gate::result::{
+    GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateVerdict,
+};
+use std::fmt;
+
+/// Stands for a figure that does not exist.
+const NONE: &str = "-";
+
+impl GateReport {
+    /// A short summary for a pull request, in Markdown.
+    pub fn markdown(&self, wording: Wording) -> String {
+        let words = Words::new(self, wording);
+        let line = |text: &Diagnostic| escape::markdown_cell(&words.text(text));
+        let mut blocks = vec![format!("### {}", line(&words.headline()))];
+        let findings = words.ranked().into_iter();
+        let findings = findings.filter(|check| check.verdict == self.verdict);
+        let findings = findings.filter(|_| self.verdict != GateVerdict::Pass);
+        let sentences = findings.map(|check| words.sentence(check));
+        let sentences = Vec::from_iter(sentences.chain(words.advice()));
+        let items = |all: &[Diagnostic]| {
+            let items = all.iter().map(|one| format!("- {}.", line(one)));
+            items.collect::<Vec<_>>().join("\n")
+        };
+        blocks.push(items(&sentences));
+        let (header, rows) = words.table(false);
+        let rule = format!("|{}\n", " --- |".repeat(header.len()));
+        let rows: String = rows.iter().map(escape::table_row).collect();
+        blocks.push(
+            (escape::table_row(header) + &rule + &rows)
+                .trim_end()
+                .to_owned(),
+        );
+        let cautions = words.cautions().into_iter();
+        let cautions = cautions.map(|one| message("summary-caution").value("text", one));
+        blocks.push(items(&Vec::from_iter(cautions)));
+        let legend = [words.subject()].into_iter().chain(words.legend());
+        let legend = Vec::from_iter(legend.map(|one| line(&one) + "."));
+        blocks.push(legend.join(" "));
+        blocks.retain(|block| !block.is_empty());
+        blocks.join("\n\n") + "\n"
+    }
+
+    /// JUnit XML with a test case for each check. An undecided check is an error there, because CI
+    /// systems show a skipped test as harmless.
+    pub fn junit(&self, wording: Wording) -> String {
+        let words = Words::new(self, wording);
+        let context = [words.subject()].into_iter().chain(words.legend());
+        let context = context.chain(words.cautions()).map(|one| words.text(&one));
+        let case = |check: &GateCheck| {
+            let advice = words
+                .advice()
+                .filter(|_| check.verdict == GateVerdict::Undecided);
+            let lines = [words.sentence(check)].into_iter().chain(advice);
+            let (kind, measure) = (identifier(&check.kind), identifier(&check.measure));
+            Case {
+                // Names do not change with the language or the figures: CI systems track them.
+                class: format!("quorate.{}", check.service),
+                name: match check.kind {
+                    GateCheckKind::Presence => format!("{}: {kind}", check.service),
+                    _ => format!("{}: {kind} ({measure})", check.service),
+                },
+                outcome: match check.verdict {
+                    GateVerdict::Pass => Outcome::Passed,
+                    GateVerdict::Fail => Outcome::Failure(kind),
+                    GateVerdict::Undecided => Outcome::Error("undecided".to_owned()),
+                },
+                lines: lines.map(|one| words.text(&one)).collect(),
+            }
+        };
+        let cases = Vec::from_iter(self.checks.iter().map(case));
+        junit::suite(SUITE, &cases, &Vec::from_iter(context))
+    }
+
+    /// All checks with their intervals, and all remarks.
+    pub fn details(&self, wording: Wording) -> String {
+        let words = Words::new(self, wording);
+        let line = |text: Diagnostic| format!("{}.\n", escape::terminal(&words.text(&text)));
+        let cells = |row: Vec<String>| {
+            Vec::from_iter(row.iter().map(|cell| escape::terminal(cell).into_owned()))
+        };
+        let (header, rows) = words.table(true);
+        let mut table = plain_table();
+        table.set_header(cells(header));
+        table.add_rows(rows.into_iter().map(cells));
+        fit(&mut table, WIDTH);
+        let head: String = [words.headline(), words.subject()].map(line).concat();
+        let sentences = words
+            .ranked()
+            .into_iter()
+            .map(|check| words.sentence(check));
+        let foot = (sentences.chain(words.advice()).chain(words.legend()))
+            .chain([words.budget()])
+            .chain(self.diagnostics.iter().cloned());
+        let foot: String = foot.map(line).collect();
+        format!("{}{}\n{}", folded(&head), table.trim_fmt(), folded(&foot))
+    }
+}
+
+/// The text that the command line prints with all details.
+impl fmt::Display for GateReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.details(Wording::NEUTRAL))?;
+        f.write_str(&assumptions::details(&self.assumed, Wording::NEUTRAL))
+    }
+}
+
+const SUITE: &str = "quorate gate";
+
+/// The Markdown and the JUnit XML of a gate that could not run.
+#[cfg(feature = "terminal")]
+pub fn of_error(reason: &str, wording: Wording) -> (String, String) {
+    let title = message("gate-error").text(wording);
+    let detail = message("gate-error-reason").value("reason", reason);
+    let detail = escape::markdown_cell(&detail.text(wording));
+    let case = Case {
+        class: "quorate".to_owned(),
+        name: "gate".to_owned(),
+        outcome: Outcome::Error("error".to_owned()),
+        lines: vec![reason.to_owned()],
+    };
+    let markdown = format!("### {title}\n\n{detail}\n");
+    (markdown, junit::suite(SUITE, &[case], &[]))
+}
+
+/// A duration as it is typed in an option, rounded up to a whole number of its unit.
+fn typed(seconds: f64) -> String {
+    let units = [(3600.0, "h"), (60.0, "min")];
+    let fitting = units.into_iter().find(|(unit, _)| seconds >= 5.0 * unit);
+    let (unit, name) = fitting.unwrap_or((1.0, "s"));
+    format!("{}{name}", (seconds / unit).ceil())
+}
+
+/// The name of a variant in JSON.
+fn identifier(variant: &impl serde::Serialize) -> String {
+    let value = serde_json::to_value(variant).unwrap_or_default();
+    value.as_str().unwrap_or_default().to_owned()
+}
+
+/// A report in one language.
+pub(crate) struct Words<'a> {
+    report: &'a GateReport,
+    wording: Wording,
+    language: Language,
+}
+
+impl<'a> Words<'a> {
+    pub fn new(report: &'a GateReport, wording: Wording) -> Words<'a> {
+        Words {
+            report,
+            wording,
+            language: wording.language(),
+        }
+    }
+
+    pub fn text(&self, text: &Diagnostic) -> String {
+        text.text(self.wording)
+    }
+
+    /// The checks, failed ones first and passed ones last.
+    pub fn ranked(&self) -> Vec<&'a GateCheck> {
+        let mut checks = Vec::from_iter(&self.report.checks);
+        checks.sort_by_key(|check| check.verdict);
+        checks
+    }
+
+    pub fn headline(&self) -> Diagnostic {
+        let GateReport {
+            checks, verdict, ..
+        } = self.report;
+        let headline = match verdict {
+            GateVerdict::Pass => message("gate-passed"),
+            GateVerdict::Fail => message("gate-failed"),
+            GateVerdict::Undecided => message("gate-undecided"),
+        };
+        let count = checks.iter().filter(|one| one.verdict == *verdict).count();
+        headline.value("count", count).value("total", checks.len())
+    }
+
+    fn subject(&self) -> Diagnostic {
+        let subject = match &self.report.baseline {
+            Some(baseline) => message("gate-subject-against").value("baseline", baseline),
+            None => message("gate-subject"),
+        };
+        subject.value("scenario", &self.report.scenario)
+    }
+
+    /// The outcome of one check, with the interval that decides it.
+    pub fn sentence(&self, check: &GateCheck) -> Diagnostic {
+        use {GateCheckKind::*, GateVerdict::*};
+        let sentence = match (check.kind, check.verdict, check.method) {
+            (Presence, ..) => message("gate-service-gone"),
+            (_, _, None) => message("gate-not-checked"),
+            (_, _, Some(GateMethod::Identical)) => message("gate-identical"),
+            (Target, Pass, _) => message("gate-target-met"),
+            (Target, Fail, _) => message("gate-target-missed"),
+            (Target, Undecided, _) => message("gate-target-open"),
+            (Regression, Pass, _) => message("gate-regression-none"),
+            (Regression, Fail, _) => message("gate-regression-found"),
+            (Regression, Undecided, _) => message("gate-regression-open"),
+        };
+        let found = match check.kind {
+            Target => self.value(check, check.value, true),
+            _ => self.change(check, true),
+        };
+        sentence
+            .value("service", self.label(check))
+            .value("what", self.quantity(check))
+            .value("found", found)
+            .value("limit", self.limit(check))
+    }
+
+    /// Why checks are undecided, and what would decide them.
+    pub fn advice(&self) -> Option<Diagnostic> {
+        let report = self.report;
+        let open = || (report.checks.iter()).filter(|one| one.verdict == GateVerdict::Undecided);
+        open().next()?;
+        let needed = |check: &GateCheck| {
+            let high = check.change?.high * Nanos::SECONDS_PER_YEAR;
+            (check.measure != GateMeasure::Latency && high < Nanos::SECONDS_PER_YEAR)
+                .then_some(high)
+        };
+        let needed: Option<Vec<f64>> = open().map(needed).collect();
+        let advice = match needed {
+            _ if report.interrupted => message("target-interrupted"),
+            _ if report.verdict == GateVerdict::Fail => message("gate-stopped-early"),
+            Some(all) => {
+                let seconds = all.into_iter().fold(1.0, f64::max);
+                message("gate-advice-tolerance").value("tolerance", typed(seconds))
+            }
+            None => message("gate-advice"),
+        };
+        Some(advice)
+    }
+
+    /// The header and a row for each check, without columns that are empty.
+    pub fn table(&self, in_full: bool) -> (Vec<String>, Vec<Vec<String>>) {
+        let header = [
+            "column-service",
+            "gate-column-check",
+            "gate-column-result",
+            "gate-column-baseline",
+            "gate-column-design",
+            "gate-column-change",
+            "gate-column-limit",
+            "gate-column-method",
+        ];
+        let row = |check: &GateCheck| {
+            let method = check.method.filter(|_| in_full);
+            vec![
+                self.label(check).to_owned(),
+                self.text(&self.quantity(check)),
+                self.text(&result(check.verdict)),
+                self.value(check, check.baseline, in_full),
+                self.value(check, check.value, in_full),
+                self.change(check, false),
+                self.limit(check),
+                method.map_or(NONE.to_owned(), |one| self.text(&method_name(one))),
+            ]
+        };
+        let mut rows = Vec::from_iter(self.ranked().into_iter().map(row));
+        let mut header = Vec::from(header.map(|code| self.text(&message(code))));
+        for column in (1..header.len()).rev() {
+            if rows.iter().all(|row| row[column] == NONE) {
+                header.remove(column);
+                rows.iter_mut().for_each(|row| drop(row.remove(column)));
+            }
+        }
+        (header, rows)
+    }
+
+    /// How the figures were obtained.
+    pub fn legend(&self) -> Vec<Diagnostic> {
+        let report = self.report;
+        let mut methods = Vec::new();
+        for method in report.checks.iter().filter_map(|check| check.method) {
+            if !methods.contains(&method) {
+                methods.push(method);
+            }
+        }
+        let is_sampled = |method: &GateMethod| match method {
+            GateMethod::Identical => false,
+            GateMethod::Solve => report.over_ranges,
+            _ => true,
+        };
+        let has_intervals = methods.iter().any(is_sampled);
+        let mut legend = Vec::new();
+        if let Some(tolerance) = report.tolerance {
+            let downtime = digits::exact(tolerance.downtime_s_per_year);
+            let text = match (tolerance.relative > 0.0, downtime.estimate > 0.0) {
+                (_, false) => message("gate-tolerance-relative"),
+                (false, true) => message("gate-tolerance-downtime"),
+                (true, true) => message("gate-tolerance-both"),
+            };
+            let percent = digits::number(&digits::exact(100.0 * tolerance.relative));
+            legend
+                .push((text.value("percent", percent)).value("time", digits::duration(&downtime)));
+        }
+        if report.over_ranges && has_intervals {
+            legend.push(match report.required_probability {
+                Some(_) => message("gate-legend-probability"),
+                None => message("gate-legend-ranges"),
+            });
+        }
+        let described = |method: GateMethod| match method {
+            GateMethod::Simulate => message("gate-method-runs").value("runs", report.replications),
+            other => method_name(other),
+        };
+        if !methods.is_empty() {
+            let text = match has_intervals {
+                true => message("gate-legend-sampled"),
+                false => message("gate-legend-method"),
+            };
+            let methods = Vec::from_iter(methods.into_iter().map(described));
+            let level = trimmed_percent(report.confidence);
+            legend.push(text.value("methods", methods).value("level", level));
+        }
+        legend
+    }
+
+    fn budget(&self) -> Diagnostic {
+        let report = self.report;
+        let budget = match report.max_events {
+            Some(most) => message("gate-budget-events").value("max_events", most),
+            None => message("gate-budget"),
+        };
+        budget
+            .value("runs", report.replications)
+            .value("max_runs", report.max_replications)
+            .value("events", report.events)
+            .value("seed", report.seed)
+    }
+
+    /// The warnings, and the notes without which the verdict would be misread.
+    pub fn cautions(&self) -> Vec<Diagnostic> {
+        let matters = |one: &&Diagnostic| {
+            one.severity != Severity::Note
+                || one.is("gate-static-model")
+                || one.is("import-no-model")
+        };
+        let all = self.report.diagnostics.iter();
+        all.filter(matters).cloned().collect()
+    }
+
+    fn label(&self, check: &'a GateCheck) -> &'a str {
+        let label = self.report.labels.get(&check.service);
+        label.map_or(&check.service, |label| label.get(self.language))
+    }
+
+    fn quantity(&self, check: &GateCheck) -> Diagnostic {
+        use {GateCheckKind::*, GateMeasure::*};
+        let name = match (check.kind, check.measure) {
+            (Presence, _) => message("gate-check-presence"),
+            (Target, Time) => message("gate-check-availability"),
+            (Target, Requests) => message("gate-check-successful"),
+            (Target, Latency) => message("gate-check-fast"),
+            (Regression, Time) => message("gate-check-downtime"),
+            (Regression, Requests) => message("gate-check-failed"),
+            (Regression, Latency) => message("gate-check-slow"),
+        };
+        let time = digits::exact(check.latency_s.unwrap_or_default());
+        name.value("time", digits::duration(&time))
+    }
+
+    /// A bad share: as a good share beside a target, and otherwise as it is.
+    fn value(&self, check: &GateCheck, value: Option<Estimate>, in_full: bool) -> String {
+        let Some(value) = value else {
+            return NONE.to_owned();
+        };
+        if let Some(share) = check.target_probability {
+            let cell = forecast::probability_cell;
+            let shown = self.with_interval(cell(share.estimate), &share, in_full, &cell);
+            return self.text(&message("gate-cell-cases").value("share", shown));
+        }
+        if let (GateCheckKind::Target, Some(goal)) = (check.kind, check.target) {
+            let shown = match check.verdict {
+                GateVerdict::Pass => target::not_below(digits::availability(&value), &value, goal),
+                _ => digits::availability(&value),
+            };
+            let reversed = Estimate {
+                low: value.high,
+                high: value.low,
+                ..value
+            };
+            let in_full = in_full && !shown.starts_with('>');
+            return self.with_interval(shown, &reversed, in_full, &forecast::availability);
+        }
+        let shown = match check.measure {
+            GateMeasure::Time => digits::duration(&value.scaled(Nanos::SECONDS_PER_YEAR)),
+            _ => digits::percent(&value),
+        };
+        let in_full = in_full && !digits::is_bound(&value);
+        self.with_interval(shown, &value, in_full, &|end| size(check, end))
+    }
+
+    fn change(&self, check: &GateCheck, in_full: bool) -> String {
+        match check.change {
+            None => NONE.to_owned(),
+            Some(_) if check.method == Some(GateMethod::Identical) => {
+                self.text(&message("gate-cell-identical"))
+            }
+            Some(change) => {
+                let shown = match check.measure {
+                    GateMeasure::Time => {
+                        digits::signed_duration(&change.scaled(Nanos::SECONDS_PER_YEAR))
+                    }
+                    _ => signed(check, change.estimate),
+                };
+                self.with_interval(shown, &change, in_full, &|end| signed(check, end))
+            }
+        }
+    }
+
+    fn limit(&self, check: &GateCheck) -> String {
+        match (check.kind, check.target, check.limit) {
+            (GateCheckKind::Target, Some(goal), _) => {
+                let text = match self.report.required_probability {
+                    Some(share) => {
+                        message("gate-cell-in-cases").value("share", trimmed_percent(share))
+                    }
+                    None => message("gate-cell-target"),
+                };
+                self.text(&text.value("percent", trimmed_percent(goal)))
+            }
+            (_, _, Some(limit)) => match self.report.tolerance.zip(check.baseline) {
+                // A fraction of a baseline that was hardly seen is not a known amount.
+                Some((tolerance, baseline))
+                    if digits::is_bound(&baseline)
+                        && tolerance.relative > 0.0
+                        && limit <= tolerance.relative * baseline.estimate =>
+                {
+                    let percent = digits::number(&digits::exact(100.0 * tolerance.relative));
+                    self.text(&message("gate-cell-relative").value("percent", percent))
+                }
+                _ => signed(check, limit),
+            },
+            _ => NONE.to_owned(),
+        }
+    }
+
+    fn with_interval(
+        &self,
+        shown: String,
+        value: &Estimate,
+        in_full: bool,
+        end: &dyn Fn(f64) -> String,
+    ) -> String {
+        let (low, high) = (end(value.low), end(value.high));
+        match in_full && low != high {
+            true => format!("{shown} ({})", digits::range(&low, &high, self.language)),
+            false => shown,
+        }
+    }
+}
+
+/// A bad share with two digits, in the unit of a check.
+fn size(check: &GateCheck, share: f64) -> String {
+    match check.measure {
+        GateMeasure::Time => forecast::downtime(share),
+        _ => forecast::percent(share),
+    }
+}
+
+fn signed(check: &GateCheck, share: f64) -> String {
+    // A change of nearly everything is a plain number, not a bound.
+    let text = size(check, share.abs()).replace("> ", "");
+    match share {
+        _ if text.starts_with('<') => size(check, 0.0),
+        _ if share < 0.0 => format!("-{text}"),
+        _ if share > 0.0 => format!("+{text}"),
+        _ => text,
+    }
+}
+
+fn result(verdict: GateVerdict) -> Diagnostic {
+    match verdict {
+        GateVerdict::Pass => message("gate-result-pass"),
+        GateVerdict::Fail => message("gate-result-fail"),
+        GateVerdict::Undecided => message("gate-result-undecided"),
+    }
+}
+
+fn method_name(method: GateMethod) -> Diagnostic {
+    match method {
+        GateMethod::Identical => message("gate-method-identical"),
+        GateMethod::Solve => message("gate-method-solve"),
+        GateMethod::Simulate => message("gate-method-simulate"),
+        GateMethod::Rare => message("gate-method-rare"),
+        GateMethod::Forecast => message("gate-method-forecast"),
+    }
+}

@@ -1,0 +1,43 @@
+//! What people read: tables and sentences, one file for each command, and what they share.
+
+pub mod advise;
+pub mod assumptions;
+#[cfg(feature = "history")]
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+pub mod backtest;
+pub mod capacity;
+pub mod claims;
+pub mod comparison;
+pub mod data_loss;
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+pub mod digits;
+pub mod explain;
+pub mod explore;
+#[cfg(feature = "history")]
+pub mod fit;
+#[cfg(feature = "history")]
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+pub mod fit_demand;
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
+pub mod forecast;
+pub mod forecast_table;
+pub mod gate;
+pub mod harm;
+pub mod layout;
+pub mod load;
+pub mod numbers;
+pub mod plan;
+pub mod planned;
+pub mod protocols;
+pub(crate) mod recovery;
+pub mod replay;
+pub mod replay_load;
+pub mod sentence;
+pub mod slo;
+pub mod solve_for;
+#[cfg(feature = "terminal")]
+pub mod summary;
+pub mod sweep;
+pub mod table;
+pub mod target;
+pub mod verify;

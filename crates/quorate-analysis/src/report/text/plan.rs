@@ -1,0 +1,538 @@
+//! Which design meets the targets for the least money: for people, as JSON, and as a figure.
+
+mod capacity;
+mod forecasts;
+mod table;
+
+pub use super::target::Meaning;
+pub use table::human_worded;
+pub use table::markdown_worded;
+
+use super::target::{self, LatencyGoal};
+use crate::diagnostic::{Diagnosed, Diagnostic, Wording};
+use crate::estimate::Estimate;
+use crate::report::escape::csv_cell;
+use crate::report::files::csv::Rows;
+use crate::report::files::json::Settings;
+#[cfg(feature = "pictures")]
+use crate::report::pictures::plot::Chart;
+use crate::report::text::numbers;
+use crate::runner::analysis::loss_scope::LossScope;
+use crate::runner::analysis::plan::peak::{self, BusiestHour};
+use crate::runner::analysis::plan::probability::CentralRun;
+use crate::runner::analysis::plan::{Assessed, NEGLIGIBLE, Planned, TargetKind, Targets, Unknown};
+use crate::runner::analysis::uncertain::TargetForecast;
+use crate::runner::assumptions::Assumed;
+use crate::runner::description::Description;
+use crate::runner::outcome::{SCHEMA, in_order};
+use serde::Serialize;
+use std::fmt;
+use std::sync::Arc;
+
+/// The code of the note that `why_service` holds instead of `notes`.
+const DEFAULT_SERVICE: &str = "plan-default-service";
+/// The code of the warning that repeats the `unknown` entries of undecided designs.
+const TARGET_UNKNOWN: &str = "plan-target-unknown";
+
+/// The designs that were tried, and the cheapest that meets the targets. `Display` gives the text
+/// for people.
+#[derive(Clone, Debug, Serialize)]
+pub struct PlanReport {
+    /// Version of this format.
+    pub schema: u32,
+    /// Version of the program.
+    pub version: &'static str,
+    /// The name of the scenario.
+    pub scenario: String,
+    /// The engine that made the numbers.
+    pub engine: &'static str,
+    /// The seed of all streams.
+    pub seed: u64,
+    /// Replications of each run.
+    pub replications: u64,
+    /// Was it stopped before it was complete?
+    pub interrupted: bool,
+    /// The currency of costs.
+    pub currency: String,
+    /// What was asked for.
+    pub target: TargetReport,
+    /// The latency objective, if the service has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub latency: Option<LatencyGoal>,
+    /// The number of lost nodes with which it has to hold in the busiest hour.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub latency_lost: Option<usize>,
+    /// With a latency objective: the target that rules out the next cheaper size.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub binding: Option<TargetKind>,
+    /// For N+0, N+1 and N+2, the index in `designs` of the cheapest that meets the targets and has
+    /// that many spare nodes. Empty unless the busiest hour was examined.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub best_with_spares: Vec<Option<usize>>,
+    /// The probability with which a design has to meet the availability target. Without it, designs
+    /// are judged at the central values.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub required_probability: Option<f64>,
+    /// The forecast of the recommended design, or else of the closest.
+    #[serde(flatten)]
+    pub forecast: Option<TargetForecast>,
+    /// Whether the designs have ranges.
+    #[serde(skip)]
+    pub(crate) has_ranges: bool,
+    /// Why this service, if the user named none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why_service: Option<String>,
+    /// Every design that was tried, the cheapest first.
+    pub designs: Vec<DesignReport>,
+    /// The index in `designs` of the cheapest one that meets the targets.
+    pub best: Option<usize>,
+    /// What the search left out.
+    pub notes: Vec<String>,
+    /// Set if this is no answer: a design that should have run did not, or none could be run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure: Option<Diagnostic>,
+    /// `notes` and `why_service` as data, and the diagnostics of the design.
+    pub diagnostics: Vec<Diagnostic>,
+    /// The nodes that the capacity analysis loses, where these are not all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub loss_scope: Option<LossScope>,
+    /// The structure and failure model of the design, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub design: Option<Description>,
+    /// The inputs and options that produced it.
+    #[serde(skip_serializing_if = "Settings::is_empty")]
+    pub settings: Settings,
+    /// What the result assumes and leaves out. In JSON its two lists are at the top level.
+    #[serde(flatten)]
+    pub assumed: Assumed,
+}
+
+/// What was asked for.
+#[derive(Clone, Debug, Serialize)]
+pub struct TargetReport {
+    /// The service.
+    pub service: String,
+    /// Its availability.
+    pub availability: f64,
+    /// Whether that is a share of requests or of time.
+    pub means: Meaning,
+    /// The 99th percentile of failovers, in seconds.
+    pub failover_p99_s: Option<f64>,
+    /// The limit on the utilisation of the busiest node at the daily peak.
+    pub utilisation: Option<f64>,
+    /// The number of lost nodes with which that limit has to hold.
+    pub lost: Option<usize>,
+}
+
+/// One design.
+#[derive(Clone, Debug, Serialize)]
+pub struct DesignReport {
+    /// Nodes of the first group.
+    pub nodes: u64,
+    /// The size of every group.
+    #[serde(serialize_with = "in_order")]
+    pub groups: Vec<(String, u64)>,
+    /// The overrides, as `PATH=VALUE`, that produce this design from the scenario file.
+    pub set: Vec<String>,
+    /// Where nodes were added or removed.
+    pub placement: Vec<String>,
+    /// The changes that it has, by their names in the catalogue of advice.
+    pub changes: Vec<String>,
+    /// The same in words.
+    pub change_texts: Vec<String>,
+    /// False where its changes neither lower the unavailability nor meet another target.
+    pub has_effect: bool,
+    /// What it costs in a year.
+    pub cost_per_year: f64,
+    /// Share of time in which the service is not up.
+    pub unavailability: Option<Estimate>,
+    /// Share of requests that fail, where the service has a demand.
+    pub failed_share: Option<Estimate>,
+    /// Share of requests that miss the latency objective, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub missed_share: Option<Estimate>,
+    /// The 99th percentile of the latency in seconds, with a latency objective or a growing demand.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub latency_p99_s: Option<f64>,
+    /// Likewise, the busiest hour with 0, 1 and 2 nodes lost.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub busiest_hour: Vec<BusiestHour>,
+    /// The k of N+k: the most of those losses that it bears. None if not even with all nodes up.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub spares: Option<usize>,
+    /// Its forecast, if it has ranges and is shown or was needed for the search.
+    #[serde(flatten)]
+    pub forecast: Option<TargetForecast>,
+    /// What a forecast needs, until the plan is complete.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub central: Option<Arc<CentralRun>>,
+    /// The 99th percentile of failovers, in seconds.
+    pub failover_p99_s: Option<f64>,
+    /// The busiest node at the daily peak after the losses.
+    pub utilisation: Option<f64>,
+    /// Does it meet every target, with the safe ends of the intervals or the required probability?
+    pub meets: bool,
+    /// The same in a word that tells a miss from an unknown.
+    pub verdict: Verdict,
+    /// The targets that could not be evaluated, and why.
+    pub unknown: Vec<Unknown>,
+    /// The targets that it misses, or why it could not be run.
+    pub why_not: Option<String>,
+    /// How the availability was found, and what is doubtful about it.
+    pub remarks: Vec<String>,
+    /// `remarks` as data.
+    pub diagnostics: Vec<Diagnostic>,
+    /// Whether it is on the Pareto front: no cheaper design is as good.
+    pub pareto: bool,
+    /// The targets that it does not meet, without reasons.
+    #[serde(skip)]
+    brief_misses: Vec<String>,
+    /// The targets that it is known to miss.
+    #[serde(skip)]
+    pub(crate) missed: Vec<TargetKind>,
+}
+
+/// What became of a design.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Verdict {
+    /// It meets every target.
+    Met,
+    /// It misses at least one.
+    Missed,
+    /// It misses none, but at least one could not be evaluated.
+    Unknown,
+    /// There is no such design, or the real software would refuse it.
+    Impossible,
+    /// It failed to build or to run.
+    Error,
+}
+
+impl Verdict {
+    fn of(assessed: &Assessed) -> Verdict {
+        match &assessed.found {
+            Err(_) if assessed.is_error => Verdict::Error,
+            Err(_) => Verdict::Impossible,
+            Ok(found) if found.misses.is_empty() => Verdict::Met,
+            Ok(found) if found.misses.len() == found.unknown.len() => Verdict::Unknown,
+            Ok(_) => Verdict::Missed,
+        }
+    }
+
+    fn word(self) -> &'static str {
+        match self {
+            Verdict::Met => "met",
+            Verdict::Missed => "missed",
+            Verdict::Unknown => "unknown",
+            Verdict::Impossible => "impossible",
+            Verdict::Error => "error",
+        }
+    }
+}
+
+/// How the numbers were made.
+pub struct Making<'a> {
+    /// The name of the scenario.
+    pub scenario: &'a str,
+    /// The seed of all streams.
+    pub seed: u64,
+    /// Replications of each run.
+    pub replications: u64,
+    /// The currency of costs.
+    pub currency: &'a str,
+    /// Why this service, if the user named none.
+    pub why_service: Option<String>,
+}
+
+impl PlanReport {
+    /// A report of what was tried.
+    pub fn new(planned: &Planned, targets: &Targets, making: &Making<'_>) -> PlanReport {
+        let mut designs: Vec<DesignReport> = planned.tried.iter().map(DesignReport::of).collect();
+        designs.sort_by(|a, b| {
+            let by_cost = a.cost_per_year.total_cmp(&b.cost_per_year);
+            by_cost.then(a.down().total_cmp(&b.down()))
+        });
+        let mut least = f64::INFINITY;
+        for design in designs.iter_mut().filter(|design| design.has_effect) {
+            design.pareto = design.down() < least * (1.0 - NEGLIGIBLE);
+            if design.pareto {
+                least = design.down();
+            }
+        }
+        let by_requests = designs.iter().any(|design| design.failed_share.is_some());
+        let mut report = PlanReport {
+            schema: SCHEMA,
+            version: env!("CARGO_PKG_VERSION"),
+            scenario: making.scenario.to_owned(),
+            engine: "simulate",
+            seed: making.seed,
+            replications: making.replications,
+            interrupted: planned.interrupted,
+            currency: making.currency.to_owned(),
+            target: TargetReport {
+                service: targets.service.clone(),
+                availability: targets.availability,
+                means: Meaning::of(by_requests),
+                failover_p99_s: targets.failover_s,
+                utilisation: targets.utilisation.map(|(limit, _)| limit),
+                lost: targets.utilisation.map(|(_, lost)| lost),
+            },
+            latency: None,
+            latency_lost: None,
+            binding: None,
+            best_with_spares: Vec::new(),
+            required_probability: None,
+            forecast: None,
+            has_ranges: designs.iter().any(|design| design.central.is_some()),
+            why_service: making.why_service.clone(),
+            best: designs.iter().position(|design| design.meets),
+            designs,
+            notes: Vec::new(),
+            failure: None,
+            diagnostics: Vec::new(),
+            loss_scope: None,
+            design: None,
+            settings: Settings::new(),
+            assumed: Assumed::default(),
+        };
+        report.diagnose(planned.diagnostics.iter().cloned());
+        let undecided = (report.designs.iter()).filter(|one| one.verdict == Verdict::Unknown);
+        let unknown: Vec<_> = undecided
+            .flat_map(|one| &one.unknown)
+            .map(warning_of)
+            .collect();
+        report.diagnose(unknown);
+        report.failure = report.find_failure().filter(|_| !planned.interrupted);
+        report
+    }
+
+    /// Says which service was chosen.
+    #[doc(hidden)]
+    pub fn note_default_service(&mut self) {
+        let note = Diagnostic::note(DEFAULT_SERVICE).service(&self.target.service);
+        self.why_service = Some(note.to_string());
+        self.diagnose([note]);
+    }
+
+    /// The confidence level of the intervals; `None` if no design could be run.
+    pub fn confidence(&self) -> Option<f64> {
+        let down = self.designs.iter().find_map(|one| one.unavailability)?;
+        Some(down.confidence)
+    }
+
+    /// The recommended design. Without one, the closest: among those that miss the fewest targets,
+    /// the cheapest that is practically the best at the target that they miss.
+    #[doc(hidden)]
+    pub fn featured(&self) -> Option<&DesignReport> {
+        if let Some(best) = self.best {
+            return self.designs.get(best);
+        }
+        let evaluated =
+            (self.designs.iter()).filter(|one| one.has_effect && one.judged().is_some());
+        let misses = |one: &&DesignReport| (one.missed.len(), one.unknown.len());
+        let first = evaluated.clone().min_by_key(misses)?;
+        let figure = |one: &DesignReport| match first.missed.first() {
+            None => 0.0,
+            Some(TargetKind::Failover) => one.failover_p99_s.unwrap_or(f64::INFINITY),
+            Some(TargetKind::Utilisation) => one.utilisation.unwrap_or(f64::INFINITY),
+            Some(TargetKind::Latency) => one.missed_share.map_or(f64::INFINITY, |it| it.estimate),
+            Some(TargetKind::PeakLatency) => one.missed_at_peak(self.latency_lost),
+            Some(_) => one.down(),
+        };
+        let mut rivals = evaluated.filter(|one| misses(one) == misses(&first));
+        let least = rivals.clone().map(figure).fold(f64::INFINITY, f64::min);
+        rivals.find(|one| figure(one) * (1.0 - NEGLIGIBLE) <= least)
+    }
+
+    /// The designs worth comparing, the cheapest first.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn shown(&self) -> Vec<&DesignReport> {
+        table::shown(self)
+    }
+
+    fn find_failure(&self) -> Option<Diagnostic> {
+        let mut designs = self.designs.iter();
+        let none_ran = self.designs.iter().all(|one| one.unavailability.is_none());
+        let failed = designs.find(|design| none_ran || design.verdict == Verdict::Error)?;
+        let reason = failed.why_not.as_deref().unwrap_or_default();
+        let failure = Diagnostic::error("plan-design-failed").value("name", failed.name());
+        Some(failure.value("reason", reason))
+    }
+}
+
+/// Says why a target could not be evaluated.
+fn warning_of(unknown: &Unknown) -> Diagnostic {
+    Diagnostic::warning(TARGET_UNKNOWN)
+        .value("target", unknown.target.to_string())
+        .value("reason", &unknown.diagnostic)
+}
+
+impl Diagnosed for PlanReport {
+    fn diagnostic_fields(
+        &mut self,
+    ) -> (
+        &mut Vec<Diagnostic>,
+        &mut Vec<String>,
+        Option<&mut Vec<String>>,
+    ) {
+        (&mut self.diagnostics, &mut self.notes, None)
+    }
+
+    fn is_listed(diagnostic: &Diagnostic) -> bool {
+        !diagnostic.is_about_input()
+            && !diagnostic.is(DEFAULT_SERVICE)
+            && !diagnostic.is(TARGET_UNKNOWN)
+    }
+}
+
+impl fmt::Display for PlanReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&human_worded(self, Wording::NEUTRAL))?;
+        write!(f, "{}", self.assumed)
+    }
+}
+
+impl DesignReport {
+    fn of(assessed: &Assessed) -> DesignReport {
+        let found = assessed.found.as_ref().ok();
+        let misses = found
+            .map(|found| found.misses.join(", "))
+            .filter(|m| !m.is_empty());
+        DesignReport {
+            nodes: assessed.nodes,
+            groups: assessed.groups.clone(),
+            set: target::assignments(&assessed.set),
+            placement: assessed.placement.clone(),
+            change_texts: assessed
+                .changes
+                .iter()
+                .map(|one| one.text.clone())
+                .collect(),
+            has_effect: assessed.has_effect,
+            failed_share: found.and_then(|found| found.failed_share),
+            missed_share: found
+                .and_then(|found| found.latency)
+                .map(|missed| missed.share),
+            latency_p99_s: found.and_then(|found| found.latency_p99_s),
+            busiest_hour: found.map_or(Vec::new(), |found| found.peak.clone()),
+            spares: found.and_then(|found| peak::spares(&found.peak)),
+            forecast: found.and_then(|found| found.forecast.clone()),
+            central: found.and_then(|found| found.central.clone()),
+            verdict: Verdict::of(assessed),
+            unknown: found.map_or(Vec::new(), |found| found.unknown.clone()),
+            changes: assessed
+                .changes
+                .iter()
+                .map(|change| change.id.clone())
+                .collect(),
+            cost_per_year: assessed.cost_per_year,
+            unavailability: found.map(|found| found.unavailability),
+            failover_p99_s: found.and_then(|found| found.failover_s).map(|(p99, _)| p99),
+            utilisation: found.and_then(|found| found.utilisation),
+            meets: found.is_some_and(|found| found.misses.is_empty()),
+            remarks: found.map_or(Vec::new(), |found| found.remarks.clone()),
+            why_not: misses.or(assessed.found.as_ref().err().cloned()),
+            pareto: false,
+            diagnostics: found.map_or(Vec::new(), |found| found.diagnostics.clone()),
+            missed: found.map_or(Vec::new(), |found| found.missed.clone()),
+            brief_misses: found.map_or(Vec::new(), |found| found.brief_misses.clone()),
+        }
+    }
+
+    /// The unavailability that the target is about.
+    pub(crate) fn judged(&self) -> Option<Estimate> {
+        self.failed_share.or(self.unavailability)
+    }
+
+    fn down(&self) -> f64 {
+        self.judged().map_or(f64::INFINITY, |down| down.estimate)
+    }
+
+    /// E.g. `3 nodes + on-call`, or `2 web, 2 db`.
+    pub(crate) fn name(&self) -> String {
+        let size = match self.groups.len() {
+            0 | 1 => numbers::counted(self.nodes as usize, "node"),
+            _ => self.sizes(", "),
+        };
+        [&[size], &self.changes[..]].concat().join(" + ")
+    }
+
+    fn sizes(&self, separator: &str) -> String {
+        let sizes = self.groups.iter().map(|(group, n)| format!("{n} {group}"));
+        sizes.collect::<Vec<_>>().join(separator)
+    }
+}
+
+/// A row for each design.
+pub fn csv(report: &PlanReport) -> String {
+    let mut header = vec![
+        "nodes",
+        "changes",
+        "cost_per_year",
+        "unavailability",
+        "low",
+        "high",
+        "failover_p99_s",
+        "utilisation",
+        "meets",
+        "pareto",
+        "failed_share",
+        "failed_low",
+        "failed_high",
+        "service",
+        "groups",
+        "verdict",
+        "why_not",
+    ];
+    if report.shows_peak() {
+        header.extend(target::MISSED_COLUMNS);
+        header.extend(["latency_p99_s", "peak_latency_p99_s", "spares"]);
+    }
+    let mut rows = Rows::with_header(&header);
+    let number = |value: Option<f64>| value.map_or(String::new(), |value| value.to_string());
+    for design in &report.designs {
+        let mut row = vec![
+            design.nodes.to_string(),
+            design.changes.join(" "),
+            design.cost_per_year.to_string(),
+        ];
+        row.extend(target::cells(design.unavailability));
+        row.extend([design.failover_p99_s, design.utilisation].map(number));
+        row.extend([design.meets, design.pareto].map(|flag| flag.to_string()));
+        row.extend(target::cells(design.failed_share));
+        let why_not = design.why_not.as_deref().unwrap_or_default();
+        let texts = [
+            &report.target.service,
+            &design.sizes("; "),
+            design.verdict.word(),
+            why_not,
+        ];
+        row.extend(texts.map(|text| csv_cell(text).into_owned()));
+        if report.shows_peak() {
+            let at_peak = design
+                .hour(report.lost_shown())
+                .and_then(|hour| hour.latency_p99_s);
+            row.extend(target::cells(design.missed_share));
+            row.extend(
+                [
+                    design.latency_p99_s,
+                    at_peak,
+                    design.spares.map(|k| k as f64),
+                ]
+                .map(number),
+            );
+        }
+        rows.add(row);
+    }
+    rows.text()
+}
+
+/// The Pareto front as a figure: what each cost buys at best. None where there are fewer than two
+/// designs on it.
+#[cfg(feature = "pictures")]
+pub fn front(report: &PlanReport, confidence: f64) -> Option<Chart> {
+    crate::report::pictures::plan::chart(report, confidence)
+}

@@ -1,0 +1,101 @@
+//! The capacity in a plan: the target that binds, and what N+1 and N+2 in the busiest hour cost.
+
+use super::{DesignReport, PlanReport};
+use crate::diagnostic::{Wording, message};
+use crate::report::text::target::{self, LatencyGoal};
+use crate::runner::analysis::latency_target::Missed;
+use crate::runner::analysis::plan::TargetKind;
+use crate::runner::analysis::plan::peak::{BusiestHour, SPARES};
+
+impl PlanReport {
+    /// Records the latency objective and the lost nodes with which it had to hold, and draws the
+    /// conclusions.
+    #[doc(hidden)]
+    pub fn add_capacity(&mut self, latency: Option<LatencyGoal>, lost: Option<usize>) {
+        (self.latency, self.latency_lost) = (latency, lost);
+        self.binding = self.find_binding();
+        if self.designs.iter().any(|one| !one.busiest_hour.is_empty()) {
+            let cheapest =
+                |k| (self.designs.iter()).position(|one| one.meets && one.spares >= Some(k));
+            self.best_with_spares = (0..=SPARES).map(cheapest).collect();
+        }
+    }
+
+    pub(crate) fn shows_peak(&self) -> bool {
+        !self.best_with_spares.is_empty()
+    }
+
+    /// The number of lost nodes for which tables show the busiest hour.
+    pub(crate) fn lost_shown(&self) -> usize {
+        self.latency_lost.unwrap_or(1)
+    }
+
+    /// Judged by the cheaper size that comes closest to the targets, or else by the featured design.
+    fn find_binding(&self) -> Option<TargetKind> {
+        let (goal, featured) = (self.latency?, self.featured()?);
+        let is_rival = |one: &&DesignReport| {
+            let is_cheaper = one.cost_per_year < featured.cost_per_year;
+            featured.meets && is_cheaper && one.changes.is_empty() && one.failed_share.is_some()
+        };
+        let rivals = self.designs.iter().rev().filter(is_rival);
+        let design = rivals
+            .min_by_key(|one| one.missed.len())
+            .unwrap_or(featured);
+        let missed = Missed {
+            target: goal.objective,
+            share: design.missed_share?,
+        };
+        let is_yearly = |kind| {
+            matches!(
+                kind,
+                &TargetKind::Latency | &TargetKind::RequestAvailability
+            )
+        };
+        if !design.missed.is_empty() && !design.missed.iter().any(is_yearly) {
+            return design
+                .missed
+                .iter()
+                .copied()
+                .find(|kind| *kind == TargetKind::PeakLatency);
+        }
+        Some(
+            match missed.binds(&design.failed_share?, 1.0 - self.target.availability) {
+                true => TargetKind::Latency,
+                false => TargetKind::RequestAvailability,
+            },
+        )
+    }
+}
+
+impl DesignReport {
+    pub(crate) fn hour(&self, lost: usize) -> Option<&BusiestHour> {
+        self.busiest_hour.get(lost)
+    }
+
+    pub(super) fn missed_at_peak(&self, lost: Option<usize>) -> f64 {
+        let missed = lost.and_then(|lost| self.hour(lost)?.missed_share);
+        missed.unwrap_or(1.0)
+    }
+
+    /// The 99th percentile of the latency in the busiest hour with so many nodes lost.
+    pub(crate) fn peak_cell(&self, lost: usize, wording: Wording) -> String {
+        match self.hour(lost) {
+            _ if self.busiest_hour.is_empty() => target::latency(None),
+            Some(hour) if hour.is_up && hour.utilisation < 1.0 => {
+                target::latency(hour.latency_p99_s)
+            }
+            // The latency of the requests that get through would flatter it.
+            Some(hour) if hour.is_up => message("plan-peak-overloaded").text(wording),
+            _ => message("plan-peak-down").text(wording),
+        }
+    }
+
+    /// `N+1`.
+    pub(crate) fn spares_cell(&self, wording: Wording) -> String {
+        match self.spares {
+            Some(spares) => format!("N+{spares}"),
+            None if self.busiest_hour.is_empty() => "-".to_owned(),
+            None => message("plan-no-spares").text(wording),
+        }
+    }
+}

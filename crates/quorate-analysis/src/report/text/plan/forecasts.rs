@@ -1,0 +1,77 @@
+//! The forecasts in a plan: which designs get one, and how they are shown.
+
+use super::{DesignReport, Meaning, PlanReport, table};
+use crate::diagnostic::{Diagnostic, Language, message};
+use crate::report::text::forecast::{self, Spread};
+use crate::runner::analysis::modification::group_sizes;
+use crate::runner::analysis::plan::probability::CentralRun;
+use crate::runner::analysis::uncertain::{Forecasted, TargetForecast};
+use crate::scenario::Scenario;
+use std::sync::Arc;
+
+impl PlanReport {
+    /// The places and runs of the designs that are shown, or are `scenario` itself, and that have
+    /// ranges but no forecast.
+    #[doc(hidden)]
+    pub fn to_forecast(&self, scenario: &Scenario) -> Vec<(usize, Arc<CentralRun>)> {
+        let (shown, sizes) = (table::shown(self), group_sizes(scenario));
+        let is_wanted = |(_, one): &(usize, &DesignReport)| {
+            let is_current = one.changes.is_empty() && one.groups == sizes;
+            one.forecast.is_none() && (is_current || shown.iter().any(|it| std::ptr::eq(*it, *one)))
+        };
+        let wanted = self.designs.iter().enumerate().filter(is_wanted);
+        let runs = wanted.filter_map(|(place, one)| Some((place, one.central.clone()?)));
+        runs.collect()
+    }
+
+    /// Adds the forecasts of the designs at these places, and releases the runs of all.
+    #[doc(hidden)]
+    pub fn add_forecasts(
+        &mut self,
+        forecasts: impl Iterator<Item = (usize, Forecasted<TargetForecast>)>,
+    ) {
+        for (place, (forecast, diagnostics)) in forecasts {
+            let design = &mut self.designs[place];
+            design.forecast = forecast;
+            for diagnostic in diagnostics {
+                if !design.diagnostics.contains(&diagnostic) {
+                    design.remarks.push(diagnostic.to_string());
+                    design.diagnostics.push(diagnostic);
+                }
+            }
+        }
+        self.designs.iter_mut().for_each(|one| one.central = None);
+        self.forecast = self.featured().and_then(|one| one.forecast.clone());
+    }
+
+    /// The forecast of a design as an availability, of what the target is about.
+    pub(crate) fn forecast_text(&self, design: &DesignReport, language: Language) -> String {
+        let by_requests = self.target.means == Meaning::Requests;
+        let text = |found: &TargetForecast| {
+            Spread::from(found.design.of(by_requests)).availability(language)
+        };
+        design.forecast.as_ref().map_or("-".to_owned(), text)
+    }
+}
+
+impl DesignReport {
+    /// The probability that it meets the availability target, if it has a forecast.
+    pub(crate) fn probability(&self) -> Option<f64> {
+        self.forecast.as_ref().map(|one| one.target_probability)
+    }
+
+    pub(crate) fn probability_cell(&self) -> String {
+        (self.probability()).map_or("-".to_owned(), forecast::probability_cell)
+    }
+
+    /// The same as a sentence.
+    pub(crate) fn odds(&self) -> Diagnostic {
+        match self.probability() {
+            Some(known) if self.missed_share.is_some() => {
+                message("plan-odds-with-latency").value("probability", forecast::probability(known))
+            }
+            Some(known) => message("plan-odds").value("probability", forecast::probability(known)),
+            None => message("plan-odds-unknown"),
+        }
+    }
+}

@@ -1,0 +1,526 @@
+//! The reference of all protocols: `quorate protocols`, and the tables of docs/protocols.md.
+
+use crate::automaton::variables::full_name;
+use crate::data::parameters::{self, Description, Evidence, ReleaseOption};
+use crate::protocol::{self, About, CATALOGUE};
+use crate::report::escape::{csv_cell, markdown_cell};
+use crate::report::files::csv::Rows;
+use crate::report::text::layout;
+use crate::scenario::defaults::{PRESET, on_one_line, presets};
+use crate::scenario::document;
+use crate::scenario::error::Result;
+use crate::scenario::parameters::{Parameter, Parameters};
+use crate::scenario::release::Release;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+/// Something that a scenario can name, with what it says.
+#[derive(Clone, Debug, Serialize)]
+pub struct Entry {
+    /// As scenarios write it; NAME is that of the instance.
+    pub name: String,
+    /// What it is.
+    pub says: String,
+}
+
+/// A parameter with its default.
+#[derive(Clone, Debug, Serialize)]
+pub struct Default {
+    /// As scenarios write it below `[protocol.NAME]`.
+    pub name: String,
+    /// Other names of it.
+    pub also: Vec<String>,
+    /// As TOML.
+    pub default: String,
+    /// What it is, where its name and its source do not say it.
+    pub says: String,
+    /// Where the default comes from.
+    pub source: String,
+    /// The unit of a bare number, where the daemon's own files give it as one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unit: Option<String>,
+    /// What the real software refuses.
+    pub limits: Vec<String>,
+    /// Other defaults of later releases.
+    pub later: Vec<Later>,
+}
+
+/// What a release of the software changed.
+#[derive(Clone, Debug, Serialize)]
+pub struct Later {
+    /// The first release that has it.
+    pub since: Release,
+    /// As TOML.
+    pub default: String,
+    /// Where that stands.
+    pub source: String,
+}
+
+/// One kind of protocol.
+#[derive(Clone, Debug, Serialize)]
+pub struct Protocol {
+    /// `kind` in a scenario.
+    pub kind: &'static str,
+    /// The real system.
+    pub system: &'static str,
+    /// The version that the model was checked against.
+    pub version: &'static str,
+    /// What is modelled.
+    pub models: &'static str,
+    /// What is not.
+    pub leaves_out: &'static str,
+    /// Where the facts come from.
+    pub evidence: &'static str,
+    /// The faults that it understands.
+    pub faults: &'static str,
+    /// Node sets, and levels, for expressions.
+    pub signals: Vec<Entry>,
+    /// What operators and fault scripts can do.
+    pub actions: Vec<Entry>,
+    /// All of them.
+    pub parameters: Vec<Default>,
+    /// Other kinds with these rules and defaults of their own.
+    pub presets: Vec<Entry>,
+    /// The evidence for the kind, then for each of its presets.
+    pub basis: Vec<Basis>,
+}
+
+/// What the model of a kind or preset rests on.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Basis {
+    /// `kind` in a scenario.
+    pub kind: String,
+    /// Whether it was measured, or read from source code, a manual or the literature.
+    pub evidence: Evidence,
+    /// What was measured or read.
+    pub of: String,
+    /// Where the evidence is weaker; may be empty.
+    pub caveat: String,
+    /// The releases whose behaviour is modelled, each range as `first to last`.
+    pub releases: Vec<String>,
+}
+
+impl Basis {
+    fn of(kind: &str, texts: &Description) -> Option<Basis> {
+        let basis = texts.basis.get(kind)?;
+        let range = |pair: &[String]| match pair[0] == pair[1] {
+            true => pair[0].clone(),
+            false => pair.join(" to "),
+        };
+        Some(Basis {
+            kind: kind.to_owned(),
+            evidence: basis.evidence,
+            of: basis.of.clone(),
+            caveat: (basis.caveat.as_ref()).map_or(String::new(), |text| text.en.clone()),
+            releases: basis.checked.chunks_exact(2).map(range).collect(),
+        })
+    }
+
+    fn word(&self) -> &'static str {
+        match self.evidence {
+            Evidence::Measured => "measured",
+            Evidence::Source => "read from source",
+            Evidence::Manual => "from the manual",
+            _ => "from the literature",
+        }
+    }
+
+    fn sentence(&self) -> String {
+        let text = format!("{}: {}", self.word(), self.of);
+        match self.caveat.is_empty() {
+            true => text,
+            false => format!("{text} ({})", self.caveat),
+        }
+    }
+}
+
+/// Every kind, in the order of the catalogue.
+pub fn all() -> Result<Vec<Protocol>> {
+    let described = CATALOGUE.iter().filter_map(|(kind, model)| {
+        let about = protocol::about(kind)?;
+        Some(describe(kind, kind, about, model))
+    });
+    described.collect()
+}
+
+/// The kind of this name, which may be a preset of another one.
+pub fn named(name: &str) -> Result<Option<Protocol>> {
+    let found = CATALOGUE.iter().find_map(|(rules, model)| {
+        let kind = presets(model).chain([*rules]).find(|kind| *kind == name)?;
+        let about = protocol::about(rules)?;
+        Some(describe(kind, rules, about, model))
+    });
+    found.transpose()
+}
+
+impl Protocol {
+    fn basis_of(&self, kind: &str) -> Option<&Basis> {
+        self.basis.iter().find(|one| one.kind == kind)
+    }
+
+    /// Its kind, and those of its presets.
+    pub fn kinds(&self) -> impl Iterator<Item = &str> {
+        [self.kind]
+            .into_iter()
+            .chain(self.presets.iter().map(|one| one.name.as_str()))
+    }
+}
+
+fn describe(
+    kind: &'static str,
+    rules: &'static str,
+    about: &About,
+    model: &str,
+) -> Result<Protocol> {
+    let texts = parameters::of(rules);
+    let defaults = document::parse(&format!("models/{kind}/parameters.toml"), model)?;
+    let nothing = document::parse(kind, "")?;
+    let parameters = Parameters::described(kind, &defaults, rules, &nothing, Some(texts))?;
+    let in_force = Parameters::described(kind, &defaults, kind, &nothing, Some(texts))?;
+    let preset = |name: &str| {
+        let heading = model.find(&format!("[{PRESET}{name}]")).unwrap_or(0);
+        let comment = comment_before(model, heading + 1);
+        entry(name, texts.presets.get(name).unwrap_or(&comment))
+    };
+    let signals = about.signals.iter().flat_map(|(before, signals)| {
+        let entry = |(name, says)| entry(&full_name(before, name), says);
+        signals.iter().copied().map(entry)
+    });
+    let declared: BTreeMap<_, _> = parameters.templates().chain(parameters.iter()).collect();
+    let described = |(path, one)| {
+        let (place, mut default) = default(path, declared.get(path).unwrap_or(&one), one, texts);
+        default.unit = in_force.unit(path).map(str::to_owned);
+        let options = texts.option.iter();
+        let options = options.filter(|option| option.parameter == path && option.concerns(kind));
+        default
+            .limits
+            .extend(options.map(|option| availability(option, kind)));
+        (place, default)
+    };
+    let all = in_force.templates().chain(in_force.iter());
+    let mut found: Vec<(usize, Default)> = all.map(described).collect();
+    // In the order of the file, which puts together what belongs together.
+    found.sort_by_key(|(place, _)| *place);
+    Ok(Protocol {
+        kind,
+        system: about.system,
+        version: about.version,
+        models: about.models,
+        leaves_out: about.leaves_out,
+        evidence: about.evidence,
+        faults: about.faults,
+        signals: signals.collect(),
+        presets: presets(model).map(preset).collect(),
+        basis: ([rules].into_iter().chain(presets(model)))
+            .filter_map(|kind| Basis::of(kind, texts))
+            .collect(),
+        actions: about
+            .actions
+            .iter()
+            .map(|(name, says)| entry(name, says))
+            .collect(),
+        parameters: found.into_iter().map(|(_, parameter)| parameter).collect(),
+    })
+}
+
+/// The releases that have an option.
+fn availability(option: &ReleaseOption, kind: &str) -> String {
+    let releases = match (&option.since, &option.removed) {
+        (Some(since), Some(removed)) => {
+            format!("exists from release {since}, and was removed in {removed}")
+        }
+        (Some(since), None) => format!("needs release {since}"),
+        (None, Some(removed)) => format!("was removed in release {removed}"),
+        (None, None) => format!("does not exist in {kind}"),
+    };
+    let value = (option.value.as_ref()).map_or(String::new(), |value| format!("{value} "));
+    format!("{value}{releases} ({})", option.source)
+}
+
+/// Doc comments begin with a space and have one for each line.
+fn entry(name: &str, says: &str) -> Entry {
+    Entry {
+        name: name.to_owned(),
+        says: says.trim().to_owned(),
+    }
+}
+
+/// A parameter with its place in the file of the model, where comments say what it is.
+fn default(
+    path: &str,
+    declared: &Parameter,
+    parameter: &Parameter,
+    texts: &Description,
+) -> (usize, Default) {
+    let origin = &declared.item.origin;
+    let text = &origin.source.text;
+    let later = parameter.later.iter().map(|later| Later {
+        since: later.since.clone(),
+        default: on_one_line(&later.item),
+        source: texts.source(&later.source),
+    });
+    let name = path.replace('*', "NAME");
+    let described = texts.descriptions.get(&name).cloned();
+    let limits = parameter.limits.iter();
+    let default = Default {
+        name,
+        also: Vec::from_iter(parameter.also.iter().map(|name| name.replace('*', "NAME"))),
+        unit: None,
+        default: on_one_line(&parameter.item),
+        says: described.unwrap_or_else(|| comment_before(text, origin.span.start)),
+        source: texts.source(&parameter.source),
+        limits: limits
+            .map(|limit| texts.source(&limit.to_string()))
+            .collect(),
+        later: later.collect(),
+    };
+    (origin.span.start, default)
+}
+
+/// The lines of comment directly above the parameter whose value begins here.
+fn comment_before(text: &str, value: usize) -> String {
+    let mut above = text[..value].lines().rev().skip(1).peekable();
+    // `value = ...` below a heading of its own.
+    above.next_if(|line| line.starts_with('['));
+    let mut lines: Vec<&str> = above
+        .map_while(|line| line.strip_prefix('#'))
+        .map(str::trim)
+        .collect();
+    lines.reverse();
+    lines.join(" ")
+}
+
+/// The kinds, one line or two each.
+pub fn list(protocols: &[Protocol]) -> String {
+    let mut text = String::new();
+    for one in protocols {
+        let tag = |kind| {
+            (one.basis_of(kind)).map_or(String::new(), |basis| format!("[{}] ", basis.word()))
+        };
+        let about = format!("{}{}: {}", tag(one.kind), full(one), one.models);
+        let _ = writeln!(text, "{:20} {}", one.kind, layout::wrapped(&about, 21, 21));
+        for preset in &one.presets {
+            let _ = writeln!(
+                text,
+                "  {:18} {}",
+                preset.name,
+                layout::wrapped(&(tag(&preset.name) + &preset.says), 21, 21)
+            );
+        }
+    }
+    if let Some(one) = protocols.first() {
+        let _ = writeln!(
+            text,
+            "For signals, actions and parameters, run quorate protocols KIND, e.g. quorate protocols {}",
+            one.kind
+        );
+    }
+    text
+}
+
+fn full(one: &Protocol) -> String {
+    format!("{} {}", one.system, one.version).trim().to_owned()
+}
+
+/// One kind with all that a scenario can say of it.
+pub fn detail(one: &Protocol) -> String {
+    let mut text = String::new();
+    let mut line = |indent: usize, line: &str| {
+        let line = layout::wrapped(line, indent, indent + 4);
+        let _ = writeln!(text, "{:indent$}{line}", "");
+    };
+    match (
+        one.presets.iter().find(|preset| preset.name == one.kind),
+        one.basis.first(),
+    ) {
+        (Some(preset), Some(rules)) => {
+            line(0, &format!("{}: {}", one.kind, preset.says));
+            line(2, &format!("a preset of the kind {}", rules.kind));
+        }
+        _ => line(0, &format!("{}: {}", one.kind, full(one))),
+    }
+    line(2, &format!("modelled: {}", one.models));
+    line(2, &format!("not modelled: {}", one.leaves_out));
+    if let Some(basis) = one.basis_of(one.kind) {
+        line(2, &format!("evidence: {}", basis.sentence()));
+        if !basis.releases.is_empty() {
+            line(2, &format!("releases: {}", basis.releases.join(", ")));
+        }
+    }
+    line(2, &format!("supported faults: {}", one.faults));
+    let mut part = |title: &str, entries: &[(String, Vec<String>)]| {
+        if !entries.is_empty() {
+            line(0, "");
+            line(0, title);
+        }
+        for (entry, more) in entries {
+            line(2, entry);
+            more.iter().for_each(|more| line(4, more));
+        }
+    };
+    let named = |entries: &[Entry]| -> Vec<(String, Vec<String>)> {
+        let line = |one: &Entry| (format!("{}: {}", one.name, one.says), Vec::new());
+        entries.iter().map(line).collect()
+    };
+    part(
+        "Presets: kinds that use this model with other defaults",
+        &named(&one.presets),
+    );
+    part(
+        "Signals, for expressions such as any(NAME.SIGNAL); NAME comes from [protocol.NAME]",
+        &named(&one.signals),
+    );
+    part(
+        "Actions for operators and fault scripts",
+        &named(&one.actions),
+    );
+    let parameters = one.parameters.iter().map(|one| {
+        let more = [one.says.clone(), format!("source: {}", one.source)].into_iter();
+        let later = (one.later.iter()).map(|later| {
+            format!(
+                "since {}: {} ({})",
+                later.since, later.default, later.source
+            )
+        });
+        let also = one.also.iter().map(|name| format!("alias: {name}"));
+        let more = more
+            .chain(also)
+            .chain(
+                one.unit
+                    .iter()
+                    .map(|unit| format!("a bare number is in {unit}")),
+            )
+            .chain(later)
+            .chain(one.limits.iter().cloned());
+        let more = more.filter(|text| !text.is_empty());
+        (format!("{} = {}", one.name, one.default), more.collect())
+    });
+    part(
+        "Parameters and their defaults (lab: measured by this project on the real software)",
+        &parameters.collect::<Vec<_>>(),
+    );
+    text
+}
+
+/// One row for each signal, action and parameter.
+pub fn csv(protocols: &[Protocol]) -> String {
+    let mut rows = Rows::new(["kind", "what", "name", "default", "says", "source"]);
+    let mut write = |row: [&str; 6]| rows.add(row.map(csv_cell));
+    for one in protocols {
+        for signal in &one.signals {
+            write([one.kind, "signal", &signal.name, "", &signal.says, ""]);
+        }
+        for action in &one.actions {
+            write([one.kind, "action", &action.name, "", &action.says, ""]);
+        }
+        for found in &one.parameters {
+            let (says, source) = (&found.says, &found.source);
+            write([
+                one.kind,
+                "parameter",
+                &found.name,
+                &found.default,
+                says,
+                source,
+            ]);
+        }
+    }
+    rows.text()
+}
+
+/// All signals and actions as tables of Markdown.
+pub fn markdown(protocols: &[Protocol]) -> String {
+    let cell = markdown_cell;
+    let mut text =
+        "| kind | system | modelled | not modelled |\n| --- | --- | --- | --- |\n".to_owned();
+    for one in protocols {
+        let cells = [one.system, one.models, one.leaves_out];
+        let cells = cells.map(cell).join(" | ");
+        let _ = writeln!(text, "| [`{0}`](#{0}) | {cells} |", one.kind);
+    }
+    text += "\n| kind or preset | evidence | releases |\n| --- | --- | --- |\n";
+    for basis in protocols.iter().flat_map(|one| &one.basis) {
+        let (evidence, releases) = (cell(&basis.sentence()), basis.releases.join(", "));
+        let _ = writeln!(text, "| `{}` | {evidence} | {releases} |", basis.kind);
+    }
+    for one in protocols {
+        let _ = write!(text, "\n### {}\n\n{}.\n\n", one.kind, full(one));
+        let _ = write!(text, "Supported faults: {}\n\n", one.faults);
+        text += "| signal | meaning |\n| --- | --- |\n";
+        for signal in &one.signals {
+            let _ = writeln!(text, "| `{}` | {} |", signal.name, cell(&signal.says));
+        }
+        if !one.actions.is_empty() {
+            text += "\n| action | effect |\n| --- | --- |\n";
+            for action in &one.actions {
+                let _ = writeln!(text, "| `{}` | {} |", action.name, cell(&action.says));
+            }
+        }
+        if !one.presets.is_empty() {
+            text += "\n| preset (`kind`) | has the defaults of |\n| --- | --- |\n";
+            for preset in &one.presets {
+                let _ = writeln!(text, "| `{}` | {} |", preset.name, cell(&preset.says));
+            }
+        }
+        text += &releases(one);
+    }
+    text
+}
+
+/// What `release = "..."` changes, if anything.
+fn releases(one: &Protocol) -> String {
+    let mut changes: Vec<(&Later, &Default)> = (one.parameters.iter())
+        .flat_map(|parameter| parameter.later.iter().map(move |later| (later, parameter)))
+        .collect();
+    if changes.is_empty() {
+        return String::new();
+    }
+    changes.sort_by_key(|(later, _)| later.since.order());
+    let mut text = "\n| since release | parameter | old default | new default | source |\n\
+                    | --- | --- | --- | --- | --- |\n"
+        .to_owned();
+    for (later, parameter) in changes {
+        let cells = [&later.default, &later.source].map(|text| markdown_cell(text));
+        let before = markdown_cell(&parameter.default);
+        let (since, name) = (&later.since, &parameter.name);
+        let _ = writeln!(
+            text,
+            "| {since} | `{name}` | {before} | {} | {} |",
+            cells[0], cells[1]
+        );
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_comment_above_a_parameter_says_what_it_is() {
+        let text = "# The model.\n\n# How long,\n# and why.\na = { value = 1 }\nb = { value = 2 }\n# Third.\n[c]\nvalue = 3\n";
+        let at = |value: &str| comment_before(text, text.find(value).expect("there"));
+        assert_eq!(at("1 }"), "How long, and why.");
+        assert_eq!(at("2 }"), "");
+        assert_eq!(at("3\n"), "Third.");
+    }
+
+    #[test]
+    fn every_protocol_says_what_its_signals_and_actions_are() {
+        let all = all().expect("sound models");
+        assert_eq!(all.len(), CATALOGUE.len());
+        for one in all {
+            assert!(
+                !one.signals.is_empty() && !one.parameters.is_empty(),
+                "{}",
+                one.kind
+            );
+            for entry in one.signals.iter().chain(&one.actions) {
+                let sentence = entry.says.ends_with('.') && !entry.says.contains("  ");
+                assert!(sentence, "{} {}: {}", one.kind, entry.name, entry.says);
+            }
+        }
+    }
+}

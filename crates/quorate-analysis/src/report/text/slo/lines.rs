@@ -1,0 +1,117 @@
+//! The SLOs of a report as one list: for each service its availability, then its latency.
+
+use crate::diagnostic::{Diagnostic, Language};
+use crate::estimate::Estimate;
+use crate::report::text::forecast::Spread;
+use crate::report::text::numbers::trimmed_percent;
+use crate::runner::analysis::latency_target::LatencyTarget;
+use crate::runner::analysis::slo::{BreachRisk, Period, SloReport};
+#[cfg(feature = "terminal")]
+use crate::{runner::analysis::slo::own_target, scenario::Scenario};
+
+/// One SLO of one service.
+pub struct Line<'a> {
+    pub service: &'a str,
+    /// The share that has to be good.
+    pub target: f64,
+    /// None for an availability target.
+    pub latency: Option<LatencyTarget>,
+    /// `time`, `requests` or `latency`.
+    pub measure: &'static str,
+    pub month: &'a Period,
+    pub year: Option<&'a Period>,
+    pub over_ranges: Option<BreachRisk>,
+    /// The forecast of the bad share, and the probability that it meets the target.
+    forecast: Option<(Spread, f64)>,
+}
+
+impl Line<'_> {
+    /// `99.9%` or `99% < 300 ms`.
+    pub fn cell(&self) -> Diagnostic {
+        let cell = match self.latency {
+            Some(latency) => latency.about("slo-cell-latency"),
+            None => crate::diagnostic::message("slo-cell-availability"),
+        };
+        cell.value("percent", trimmed_percent(self.target))
+    }
+
+    /// The range of the expected good share, and the probability that it meets the target.
+    pub fn expected(&self, language: Language) -> Option<(String, f64)> {
+        (self.forecast).map(|(spread, odds)| (spread.availability(language), odds))
+    }
+
+    pub fn periods(&self) -> impl Iterator<Item = (&'static str, &Period)> {
+        std::iter::once(("month", self.month)).chain(self.year.map(|year| ("year", year)))
+    }
+
+    /// The probability that a month, a quarter and a year breach it over the ranges.
+    pub fn risks(&self) -> [Option<Estimate>; 3] {
+        self.over_ranges.map_or([None; 3], |risk| {
+            [
+                risk.month_breach_probability,
+                risk.quarter_breach_probability,
+                risk.year_breach_probability,
+            ]
+        })
+    }
+}
+
+pub(super) fn all(report: &SloReport) -> Vec<Line<'_>> {
+    let mut lines = Vec::new();
+    for (service, objective) in &report.services {
+        let forecast = report.forecast(service);
+        let expected = forecast.and_then(|found| found.expected.as_ref());
+        lines.push(Line {
+            service,
+            target: objective.target,
+            latency: None,
+            measure: objective.measure,
+            month: &objective.month,
+            year: objective.year.as_ref(),
+            over_ranges: forecast.map(|found| found.over_ranges),
+            forecast: expected.map(|found| {
+                let spread = Spread::from(found.design.of(objective.counts_requests()));
+                (spread, found.target_probability)
+            }),
+        });
+        let expected = expected.and_then(|found| found.design.latency_forecast.as_ref());
+        lines.extend(report.latency(service).map(|budget| Line {
+            service,
+            target: budget.target.share,
+            latency: Some(budget.target),
+            measure: "latency",
+            month: &budget.month,
+            year: budget.year.as_ref(),
+            over_ranges: budget.over_ranges,
+            forecast: expected.map(|found| (Spread::from(&found.missed_share), found.probability)),
+        }));
+    }
+    lines
+}
+
+/// The SLOs, the one most at risk first. Beside a latency objective, an availability target that
+/// neither an option (`has_target`) nor the scenario states comes last.
+#[cfg(feature = "terminal")]
+pub fn by_risk<'a>(report: &'a SloReport, scenario: &Scenario, has_target: bool) -> Vec<Line<'a>> {
+    let mut lines = all(report);
+    let risk = |line: &Line<'_>| {
+        let is_stated =
+            has_target || line.latency.is_some() || own_target(scenario, line.service).is_some();
+        [
+            f64::from(is_stated || report.latency.is_empty()),
+            line.risks()[0].map_or(0.0, |risk| risk.estimate),
+            line.month.breach_probability.estimate,
+            line.month.budget_used.estimate,
+        ]
+    };
+    lines.sort_by(|a, b| {
+        let mut orders = risk(b)
+            .into_iter()
+            .zip(risk(a))
+            .map(|(b, a)| b.total_cmp(&a));
+        orders
+            .find(|order| order.is_ne())
+            .unwrap_or(std::cmp::Ordering::Equal)
+    });
+    lines
+}

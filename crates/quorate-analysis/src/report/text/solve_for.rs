@@ -1,0 +1,567 @@
+//! The value that just reaches a target: for people, as a table, and as JSON.
+
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed, message};
+use crate::estimate::Estimate;
+use crate::report::escape::{csv_cell, markdown_cell};
+use crate::report::files::csv::Rows;
+use crate::report::files::json::Settings;
+use crate::report::text::layout::{folded, plain_table};
+use crate::report::text::target::{self, LatencyGoal, Meaning};
+use crate::report::text::{digits, numbers};
+#[cfg(feature = "terminal")]
+use crate::runner::analysis::latency_target::{self, Missed};
+use crate::runner::analysis::plan::TargetKind;
+use crate::runner::analysis::solve_for::answer::{Answer, Trial};
+use crate::runner::analysis::solve_for::demand::HighestDemand;
+use crate::runner::analysis::solve_for::{Solved, Tried, meets};
+use crate::runner::assumptions::Assumed;
+use crate::runner::description::Description;
+use crate::runner::outcome::SCHEMA;
+use serde::ser::Error as _;
+use serde::{Serialize, Serializer};
+use std::fmt::{self, Write};
+
+/// What was asked, and how it was answered.
+pub struct About<'a> {
+    /// The name of the scenario.
+    pub scenario: &'a str,
+    /// The service that is to reach the target.
+    pub service: &'a str,
+    /// Whether it was chosen by default among several.
+    pub why_service: bool,
+    /// Its availability.
+    pub target: f64,
+    /// What is sought, as it was asked for.
+    pub what: &'a str,
+    /// The paths that are varied, and their values as they are.
+    pub settings: Vec<(String, String)>,
+    /// The same as they reach the target.
+    pub set: Vec<(String, String)>,
+    /// The downtime with exactly these.
+    pub check: Option<Estimate>,
+    /// The seed of all streams.
+    pub seed: u64,
+    /// Replications of each run.
+    pub replications: u64,
+    /// Was it stopped before it was complete?
+    pub interrupted: bool,
+}
+
+/// The value of a setting that just reaches a target. `Display` gives the text for people.
+#[derive(Clone, Debug, Serialize)]
+#[serde(remote = "Self")]
+pub struct SolveForReport {
+    /// Version of this format.
+    pub schema: u32,
+    /// Version of the program.
+    pub version: &'static str,
+    /// The name of the scenario.
+    pub scenario: String,
+    /// The service that is to reach the target.
+    pub service: String,
+    /// Its availability.
+    pub target: f64,
+    /// Whether the target is about requests or time.
+    pub target_means: Meaning,
+    /// What was sought.
+    pub what: String,
+    /// Does any value reach the target?
+    pub reached: bool,
+    /// The factor on the present value, or the count that is needed.
+    pub at: Option<Estimate>,
+    /// The settings that were varied.
+    pub turned: Vec<Turned>,
+    /// The unavailability with these settings as they are written here.
+    pub unavailability: Option<Estimate>,
+    /// The share of requests that fail with them, where the service has a demand.
+    pub failed_share: Option<Estimate>,
+    /// The latency objective, if the service has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub latency: Option<LatencyGoal>,
+    /// The share of requests that miss it with these settings.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub missed_share: Option<Estimate>,
+    /// With a latency objective: the target that decides the answer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub binding: Option<TargetKind>,
+    /// The answer, if the demand was sought.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub demand: Option<HighestDemand>,
+    /// If the days of `demand` count from the end of a measured series, that date.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub series_end: Option<String>,
+    /// Everything that was tried.
+    pub tried: Vec<TriedReport>,
+    /// With a latency objective: the requests that miss it in each of `tried`, where JSON has them.
+    #[serde(skip)]
+    pub tried_missed_shares: Vec<Estimate>,
+    /// Whether numbers of the load were varied.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub is_of_load: bool,
+    /// The seed of all streams.
+    pub seed: u64,
+    /// Replications of each run.
+    pub replications: u64,
+    /// Was it stopped before it was complete?
+    pub interrupted: bool,
+    /// What a reader should know.
+    pub notes: Vec<String>,
+    /// `notes` as data, and the diagnostics of the design.
+    pub diagnostics: Vec<Diagnostic>,
+    /// The structure and failure model of the design, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub design: Option<Description>,
+    /// The inputs and options that produced it.
+    #[serde(skip_serializing_if = "Settings::is_empty")]
+    pub settings: Settings,
+    /// What the result assumes and leaves out. In JSON its two lists are at the top level.
+    #[serde(flatten)]
+    pub assumed: Assumed,
+}
+
+diagnosed!(SolveForReport, notes);
+
+// Programs fill in a `TriedReport`, so it cannot gain fields; its JSON object can.
+impl Serialize for SolveForReport {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        let whole = SolveForReport::serialize(self, serde_json::value::Serializer);
+        let mut whole = whole.map_err(S::Error::custom)?;
+        let tried = whole["tried"].as_array_mut().into_iter().flatten();
+        for (tried, missed) in tried.zip(&self.tried_missed_shares) {
+            tried["missed_share"] = serde_json::to_value(missed).map_err(S::Error::custom)?;
+        }
+        whole.serialize(to)
+    }
+}
+
+/// A setting that was varied.
+#[derive(Clone, Debug, Serialize)]
+pub struct Turned {
+    /// Its override path.
+    pub path: String,
+    /// Its value as it is.
+    pub now: String,
+    /// Its value where the target is reached.
+    pub then: Option<String>,
+}
+
+/// A value that was tried.
+#[derive(Clone, Debug, Serialize)]
+pub struct TriedReport {
+    /// The factor on the present value, or a count.
+    pub at: f64,
+    /// Share of time in which the service is not up.
+    pub unavailability: Estimate,
+    /// Share of requests that fail, where the service has a demand.
+    pub failed_share: Option<Estimate>,
+    /// The values as overrides, `PATH=VALUE`.
+    pub set: Vec<String>,
+}
+
+impl SolveForReport {
+    /// A report of an answer.
+    pub fn new(solved: &Solved, about: About<'_>) -> SolveForReport {
+        let mut tried = solved.tried.clone();
+        tried.sort_by(|a, b| a.at.total_cmp(&b.at));
+        let then = |path: &String| {
+            let mut set = about.set.iter();
+            set.find(|(of, _)| of == path)
+                .map(|(_, value)| value.clone())
+        };
+        let turned = about.settings.iter().map(|(path, now)| Turned {
+            path: path.clone(),
+            now: now.clone(),
+            then: then(path),
+        });
+        let mut notes = Vec::new();
+        if solved.at.is_none() {
+            notes.push(why_not(solved, &about));
+        }
+        if about.why_service {
+            notes.push(Diagnostic::note("solve-for-default-service").service(about.service));
+        }
+        let mut report = SolveForReport {
+            schema: SCHEMA,
+            version: env!("CARGO_PKG_VERSION"),
+            scenario: about.scenario.to_owned(),
+            service: about.service.to_owned(),
+            target: about.target,
+            target_means: Meaning::Time,
+            failed_share: None,
+            latency: None,
+            missed_share: None,
+            binding: None,
+            demand: None,
+            tried_missed_shares: Vec::new(),
+            is_of_load: false,
+            series_end: None,
+            what: about.what.to_owned(),
+            reached: solved.at.is_some(),
+            at: solved.at,
+            turned: turned.collect(),
+            unavailability: about.check.or_else(|| of(solved)),
+            tried: tried.iter().map(TriedReport::of).collect(),
+            seed: about.seed,
+            replications: about.replications,
+            interrupted: about.interrupted,
+            notes: Vec::new(),
+            diagnostics: Vec::new(),
+            design: None,
+            settings: Settings::new(),
+            assumed: Assumed::default(),
+        };
+        report.diagnose(notes);
+        report
+    }
+
+    /// A report of a search, with the time and request figures of every trial.
+    #[doc(hidden)]
+    pub fn of(
+        answer: Answer,
+        mut about: About<'_>,
+        latency: Option<LatencyGoal>,
+    ) -> SolveForReport {
+        let Answer {
+            mut solved,
+            chosen,
+            mut trials,
+            notes,
+            demand,
+            ..
+        } = answer;
+        let allowed = 1.0 - about.target;
+        let judged = |trial: &Trial| Tried {
+            at: trial.at,
+            unavailability: trial.judged(allowed),
+        };
+        solved.tried = trials.iter().map(judged).collect();
+        solved.at = solved.at.filter(|_| chosen.is_some());
+        if let Some(chosen) = &chosen {
+            // A node group that keeps its size is not among the overrides.
+            about.set = [&chosen.set[..], &about.settings].concat();
+            about.check = Some(chosen.unavailability);
+        }
+        let mut report = SolveForReport::new(&solved, about);
+        report.target_means = Meaning::of(
+            latency.is_some() || trials.iter().any(|trial| trial.failed_share.is_some()),
+        );
+        (report.latency, report.demand) = (latency, demand);
+        report.binding = binding(&trials, chosen.as_ref(), allowed);
+        trials.sort_by(|a, b| a.at.total_cmp(&b.at));
+        let tried = |trial: &Trial| TriedReport {
+            at: trial.at,
+            unavailability: trial.unavailability,
+            failed_share: trial.failed_share,
+            set: target::assignments(&trial.set),
+        };
+        report.tried = trials.iter().map(tried).collect();
+        let missed = trials.iter().filter_map(|trial| trial.missed);
+        report.tried_missed_shares = missed.map(|missed| missed.share).collect();
+        if notes.iter().any(|one| one.is("latency-unreachable")) {
+            report.edit_diagnostics(|all| all.retain(|one| !one.is("solve-for-nothing-ran")));
+        } else if report.binding == Some(TargetKind::Latency) {
+            let note =
+                Diagnostic::note("solve-for-latency-not-reached").value("what", &report.what);
+            let is_about_downtime = |one: &&mut Diagnostic| one.is("solve-for-not-reached");
+            report.edit_diagnostics(|all| {
+                all.iter_mut()
+                    .filter(is_about_downtime)
+                    .for_each(|one| *one = note.clone())
+            });
+        }
+        if let Some(chosen) = chosen {
+            report.failed_share = chosen.failed_share;
+            report.missed_share = chosen.missed.map(|missed| missed.share);
+            report.edit_diagnostics(|all| drop(all.splice(0..0, chosen.remarks)));
+        }
+        report.diagnose(notes);
+        report
+    }
+
+    /// One unavailability for all targets, from that of the availability target and the requests
+    /// that miss the latency objective.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn judged(&self, down: Estimate, missed: Option<Estimate>) -> Estimate {
+        let missed = self.latency.zip(missed).map(|(goal, share)| Missed {
+            target: goal.objective,
+            share,
+        });
+        latency_target::joint(down, 1.0 - self.target, missed)
+    }
+
+    /// Each trial with the requests that miss the latency objective in it.
+    pub(crate) fn trials(&self) -> impl Iterator<Item = (&TriedReport, Option<Estimate>)> {
+        let missed = |index: usize| self.tried_missed_shares.get(index).copied();
+        (self.tried.iter().enumerate()).map(move |(index, tried)| (tried, missed(index)))
+    }
+
+    /// The trial that comes closest to the targets.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn closest(&self) -> Option<(&TriedReport, Option<Estimate>)> {
+        let down = |(one, missed): &(&TriedReport, _)| self.judged(one.judged(), *missed).estimate;
+        self.trials().min_by(|a, b| down(a).total_cmp(&down(b)))
+    }
+
+    /// Whether whole numbers were varied, rather than one factor on the present values.
+    pub(crate) fn is_count(&self) -> bool {
+        self.turned.iter().all(|one| one.now.parse::<u64>().is_ok())
+    }
+}
+
+impl fmt::Display for SolveForReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&human(self))?;
+        write!(f, "{}", self.assumed)
+    }
+}
+
+impl TriedReport {
+    /// The unavailability that the target is about.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn judged(&self) -> Estimate {
+        self.failed_share.unwrap_or(self.unavailability)
+    }
+
+    fn of(tried: &Tried) -> TriedReport {
+        TriedReport {
+            at: tried.at,
+            unavailability: tried.unavailability,
+            failed_share: None,
+            set: Vec::new(),
+        }
+    }
+}
+
+/// The target that is nearer to its limit in the nearest trial that does not meet them; without an
+/// answer, in the best. None without a latency objective.
+fn binding(trials: &[Trial], chosen: Option<&Trial>, allowed: f64) -> Option<TargetKind> {
+    let distance = |trial: &&Trial| match chosen {
+        Some(chosen) => libm::log(trial.at / chosen.at).abs(),
+        None => trial.judged(allowed).estimate,
+    };
+    let others = trials
+        .iter()
+        .filter(|trial| !meets(&trial.judged(allowed), allowed));
+    let nearest = others.min_by(|a, b| distance(a).total_cmp(&distance(b)));
+    let trial = nearest.or(chosen)?;
+    // A target is met by the upper end of its interval.
+    let missed = trial.missed?;
+    let is_latency = missed.share.high / missed.target.allowed() >= trial.down().high / allowed;
+    Some(match is_latency {
+        true => TargetKind::Latency,
+        false => TargetKind::RequestAvailability,
+    })
+}
+
+/// The highest demand in words. Rates are rounded down to three digits.
+pub(crate) fn demand_in_words(demand: &HighestDemand) -> Diagnostic {
+    let words = match demand.peak_requests_per_s > demand.requests_per_s {
+        true => message("solve-demand-with-peak").value("peak", rate(demand.peak_requests_per_s)),
+        false => message("solve-demand-constant"),
+    };
+    (words.value("mean", rate(demand.requests_per_s))).value("factor", rate(demand.factor))
+}
+
+/// A number rounded down to three digits.
+pub(crate) fn rate(value: f64) -> String {
+    let unit = libm::pow(
+        10.0,
+        libm::log10(value.max(f64::MIN_POSITIVE)).floor() - 2.0,
+    );
+    digits::number(&digits::exact((value / unit + 1e-6).floor() * unit))
+}
+
+/// When growth reaches the highest demand. `date` is that day, if the caller has a calendar. Days
+/// count from `series_end`, or else from today.
+pub(crate) fn when_reached(days: f64, date: Option<&str>, series_end: Option<&str>) -> Diagnostic {
+    let sentence = match (date, series_end) {
+        (_, None) if days == 0.0 => message("solve-demand-exceeded"),
+        (_, Some(_)) if days == 0.0 => message("solve-demand-series-exceeded"),
+        (Some(date), None) => message("solve-demand-date").value("date", date),
+        (Some(date), Some(_)) => message("solve-demand-series-date").value("date", date),
+        (None, None) => message("solve-demand-days"),
+        (None, Some(_)) => message("solve-demand-series-days"),
+    };
+    sentence.value("days", days).value("end", series_end)
+}
+
+/// The downtime of the count that was found.
+fn of(solved: &Solved) -> Option<Estimate> {
+    let at = solved.at?.estimate;
+    let mut tried = solved.tried.iter();
+    Some(tried.find(|one| one.at == at)?.unavailability)
+}
+
+fn why_not(solved: &Solved, about: &About<'_>) -> Diagnostic {
+    let allowed = 1.0 - about.target;
+    let down = |one: &Tried| one.unavailability.estimate;
+    let best = solved
+        .tried
+        .iter()
+        .min_by(|a, b| down(a).total_cmp(&down(b)));
+    let Some(best) = best else {
+        return Diagnostic::warning("solve-for-nothing-ran");
+    };
+    let is_met = |one: &Tried| meets(&one.unavailability, allowed);
+    let reason = if solved.tried.iter().all(is_met) {
+        Diagnostic::note("solve-for-always-met")
+    } else if down(best) <= allowed {
+        Diagnostic::warning("solve-for-intervals-too-wide")
+    } else {
+        Diagnostic::note("solve-for-not-reached")
+            .value("best", numbers::availability(&best.unavailability).0)
+    };
+    reason.service(about.service).value("what", about.what)
+}
+
+/// The answer in a sentence, and what was tried.
+pub fn human(report: &SolveForReport) -> String {
+    let mut text = folded(&lead(report));
+    let mut table = plain_table();
+    let first = match report.is_count() {
+        true => report.what.clone(),
+        false => format!("factor on {}", report.what),
+    };
+    let mut header = Vec::from(match report.target_means {
+        Meaning::Time => [first.as_str(), "availability", "downtime/year"],
+        Meaning::Requests => [first.as_str(), "request availability", "time availability"],
+    });
+    header.extend(report.latency.map(|_| "requests in time"));
+    table.set_header(header);
+    for (tried, missed) in report.trials() {
+        let time = numbers::one_line(numbers::availability(&tried.unavailability));
+        let seconds = tried.unavailability.scaled(Nanos::SECONDS_PER_YEAR);
+        let value = match (report.is_count(), report.turned.len()) {
+            (true, 1) => tried.at.to_string(),
+            (true, _) if tried.set.is_empty() => "unchanged".to_owned(),
+            (true, _) => tried.set.join("\n"),
+            (false, _) => numbers::significant(tried.at, 3),
+        };
+        let cells = match &tried.failed_share {
+            Some(failed) => [
+                value,
+                numbers::one_line(numbers::availability(failed)),
+                time,
+            ],
+            None => [value, time, numbers::one_line(numbers::duration(&seconds))],
+        };
+        let in_time = missed.map(|missed| numbers::availability(&missed).0);
+        table.add_row(Vec::from_iter(cells.into_iter().chain(in_time)));
+    }
+    for column in table.column_iter_mut() {
+        column.set_padding((0, 2));
+    }
+    let _ = writeln!(text, "{table}");
+    for note in &report.notes {
+        text.push_str(&folded(&format!("Note: {}.", note.trim_end_matches('.'))));
+    }
+    if report.interrupted {
+        text.push_str("interrupted: the search is incomplete\n");
+    }
+    text
+}
+
+fn asked(report: &SolveForReport) -> String {
+    let target = target::sentence(
+        &report.service,
+        (report.target, report.target_means),
+        report.latency,
+    );
+    format!("{}: {target}.", report.scenario)
+}
+
+fn lead(report: &SolveForReport) -> String {
+    let (asked, what) = (asked(report), &report.what);
+    let Some(at) = report.at else {
+        return format!("{asked} No break-even value of {what} was found.\n");
+    };
+    let mut text = format!("{asked} It is met with:\n");
+    for one in &report.turned {
+        if let Some(then) = &one.then {
+            let _ = writeln!(text, "  {} = {then} (now {})", one.path, one.now);
+        }
+    }
+    let reached = |down: &Estimate| target::availability(down, report.target);
+    let _ = match (&report.failed_share, &report.unavailability) {
+        (Some(failed), Some(down)) => writeln!(
+            text,
+            "That gives {} of requests, and {} of the time.",
+            reached(failed),
+            numbers::availability(down).0
+        ),
+        (_, Some(down)) => writeln!(text, "That gives {}.", reached(down)),
+        (_, None) => Ok(()),
+    };
+    if let Some((goal, missed)) = report.latency.zip(report.missed_share) {
+        let in_time = target::availability(&missed, goal.objective.share);
+        let _ = writeln!(text, "{in_time} of requests succeed in time.");
+    }
+    if let Some(demand) = &report.demand {
+        let _ = writeln!(text, "The highest demand is {}.", demand_in_words(demand));
+        text.extend(demand.days.map(|days| {
+            format!(
+                "{}.\n",
+                when_reached(days, None, report.series_end.as_deref())
+            )
+        }));
+    }
+    if !report.is_count() {
+        let [at, low, high] = [at.estimate, at.low, at.high].map(|x| numbers::significant(x, 3));
+        let _ = writeln!(
+            text,
+            "The break-even point is {at} times the current value (confidence interval {low} to \
+             {high}); the answer lies on its safe side."
+        );
+    }
+    text
+}
+
+/// A row for each value that was tried.
+pub fn csv(report: &SolveForReport) -> String {
+    let mut header = vec![
+        "at",
+        "unavailability",
+        "low",
+        "high",
+        "failed_share",
+        "failed_low",
+        "failed_high",
+        "service",
+        "set",
+    ];
+    header.extend(report.latency.iter().flat_map(|_| target::MISSED_COLUMNS));
+    let mut rows = Rows::with_header(&header);
+    for (tried, missed) in report.trials() {
+        let mut row = vec![tried.at.to_string()];
+        row.extend(target::cells(Some(tried.unavailability)));
+        row.extend(target::cells(tried.failed_share));
+        row.extend([&report.service, &tried.set.join(" ")].map(|text| csv_cell(text).into_owned()));
+        row.extend(report.latency.iter().flat_map(|_| target::cells(missed)));
+        rows.add(row);
+    }
+    rows.text()
+}
+
+/// The settings that reach the target, for documents.
+pub fn markdown(report: &SolveForReport) -> String {
+    let mut text =
+        String::from("| setting | current value | required value |\n| --- | --- | --- |\n");
+    for one in &report.turned {
+        let then = one.then.as_deref().unwrap_or("not reached");
+        let cells = [&one.path, &one.now, then].map(markdown_cell);
+        let _ = writeln!(text, "| {} |", cells.join(" | "));
+    }
+    let demand =
+        (report.demand).map(|one| format!("The highest demand is {}.", demand_in_words(&one)));
+    for line in std::iter::once(&asked(report))
+        .chain(&demand)
+        .chain(&report.notes)
+    {
+        let _ = writeln!(text, "\n{}", markdown_cell(line));
+    }
+    text
+}

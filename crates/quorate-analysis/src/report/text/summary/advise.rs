@@ -1,0 +1,321 @@
+//! The summary of `advise`: the best change, and the others that help.
+
+use super::design::{listed, request_cause};
+use super::targets::{self, LINES, NONE, money};
+use super::{Summary, SummaryTable, Tone, digits};
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::estimate::Estimate;
+use crate::report::text::advise::over_ranges::{self, when_it_helps};
+use crate::report::text::advise::{AdviceReport, ChangeReport, Now};
+use crate::report::text::forecast;
+use crate::report::text::target::Meaning;
+use crate::report::{causes, changes};
+use crate::runner::analysis::advise::over_ranges::Helps;
+use crate::scenario::Scenario;
+
+/// Changes in the table at most.
+const ROWS: usize = 8;
+/// Changes that get a sentence on the input that decides whether they help, at most.
+const CONDITIONAL: usize = 2;
+
+pub fn of(report: &AdviceReport, scenario: &Scenario, wording: Wording) -> Summary {
+    let language = wording.language();
+    let advice = Advice {
+        report,
+        scenario,
+        language,
+        helpful: report.changes.iter().filter(|one| one.helps()).collect(),
+    };
+    let mut summary = Summary::new(wording, LINES);
+    targets::note_interruption(&mut summary, report.interrupted);
+    advice.add_verdict(&mut summary);
+    summary.table(advice.table(&summary));
+    advice.add_conditional(&mut summary);
+    if let Some(excess) = report.excess_failures {
+        let cause = request_cause(excess, advice.service());
+        summary.finding(&message("advise-main-cause").value("cause", cause));
+    }
+    let now = advice.now().filter(|_| report.ranked_by == Meaning::Time);
+    if let Some(cause) = now.and_then(|now| causes::main_cause(&now.causes, language)) {
+        summary.finding(&message("advise-main-cause").value("cause", cause));
+    }
+    if let Some(omitted) = advice.omitted() {
+        summary.finding(&omitted);
+    }
+    if (report.diagnostics.iter()).any(|one| one.is("advise-default-service")) {
+        summary.finding(&message("advise-chosen-service").value("service", advice.service()));
+    }
+    if let Some(best) = advice.helpful.first() {
+        let effects = advice.side_effects(best, &summary);
+        if !effects.is_empty() {
+            summary.caution(&message("advise-first-change").value("effects", effects));
+        }
+    }
+    targets::caution_if_static(&mut summary, scenario);
+    targets::add_cautions(&mut summary, &report.diagnostics, scenario, language);
+    summary
+}
+
+struct Advice<'a> {
+    report: &'a AdviceReport,
+    scenario: &'a Scenario,
+    language: Language,
+    /// The changes with a statistically significant saving, the largest first.
+    helpful: Vec<&'a ChangeReport>,
+}
+
+fn duration(minutes: &Estimate) -> String {
+    digits::duration(&minutes.scaled(60.0))
+}
+
+/// A significant saving, which is never shown as a bound.
+fn saving(minutes: &Estimate) -> String {
+    let text = digits::signed_duration(&minutes.scaled(60.0));
+    text.trim_start_matches('+').to_owned()
+}
+
+impl Advice<'_> {
+    fn service(&self) -> &str {
+        self.scenario.label(&self.report.service, self.language)
+    }
+
+    fn now(&self) -> Option<&Now> {
+        let mut services = self.report.baseline.iter();
+        let (_, now) = services.find(|(name, _)| *name == self.report.service)?;
+        Some(now)
+    }
+
+    /// The downtime or the failed requests of the unchanged design.
+    fn before(&self) -> String {
+        match self.report.ranked_by {
+            Meaning::Time => self
+                .now()
+                .map(|now| duration(&now.downtime_minutes_per_year)),
+            Meaning::Requests => self.report.failed_share.as_ref().map(digits::percent),
+        }
+        .unwrap_or_default()
+    }
+
+    /// What a change saves, and what remains.
+    fn effect(&self, change: &ChangeReport) -> [String; 2] {
+        match self.report.ranked_by {
+            Meaning::Time => [
+                change.saved_minutes_per_year.as_ref().map(saving),
+                change.downtime_minutes_per_year.as_ref().map(duration),
+            ],
+            Meaning::Requests => [change.saved_failed_share, change.failed_share]
+                .map(|share| share.as_ref().map(digits::percent)),
+        }
+        .map(Option::unwrap_or_default)
+    }
+
+    /// The range of what a change saves, and in which cases it helps.
+    fn effect_over_ranges(&self, change: &ChangeReport, summary: &Summary) -> [String; 2] {
+        let Some(effect) = &change.over_ranges else {
+            let central =
+                message("value-at-central-values").value("value", &self.effect(change)[0]);
+            return [summary.text(&central), NONE.to_owned()];
+        };
+        let probability = forecast::probability_cell(effect.probability_helps);
+        let label = match effect.helps {
+            Helps::Always => Some(message("advise-helps-always")),
+            Helps::Depends => Some(message("advise-helps-depends")),
+            Helps::Unclear => Some(message("advise-helps-unclear")),
+            Helps::Never => None,
+        };
+        let label = label.map(|label| summary.text(&label.value("probability", &probability)));
+        let (saved, means) = (effect.saved_minutes_per_year, self.report.ranked_by);
+        [
+            over_ranges::saving(saved, means, self.language),
+            label.unwrap_or(probability),
+        ]
+    }
+
+    /// Names the inputs that decide whether changes help. The verdict does so for the best one.
+    fn add_conditional(&self, summary: &mut Summary) {
+        let is_best = |one: &ChangeReport| {
+            self.helpful
+                .first()
+                .is_some_and(|it| std::ptr::eq(*it, one))
+        };
+        let conditional = self.report.changes.iter().filter_map(|change| {
+            let effect = change.over_ranges.as_ref()?;
+            (effect.helps == Helps::Depends && !is_best(change)).then_some((change, effect))
+        });
+        for (change, effect) in conditional.take(CONDITIONAL) {
+            let sentence = message("advise-depends").value("change", self.title(change));
+            summary.finding(&sentence.value("effect", when_it_helps(effect, self.language)));
+        }
+    }
+
+    fn title(&self, change: &ChangeReport) -> String {
+        let title = match change.cost_per_year {
+            Some(_) => changes::title(&change.id, &change.set, self.language),
+            None => {
+                let design = message("advise-other-design").value("name", &change.id);
+                Some(design.text(Wording::neutral(self.language)))
+            }
+        };
+        title.unwrap_or_else(|| change.text.clone())
+    }
+
+    fn add_verdict(&self, summary: &mut Summary) {
+        let report = self.report;
+        let is_time = report.ranked_by == Meaning::Time;
+        if report.failure.is_some() {
+            summary.verdict(Tone::Undecided, &message("advise-incomplete"));
+        }
+        if let Some(now) = &report.forecast {
+            let range = over_ranges::amount(now.of(!is_time), report.ranked_by, self.language);
+            let lead = message("advise-forecast-lead").value("service", self.service());
+            let tone = match self.helpful.is_empty() {
+                true => Tone::Undecided,
+                false => Tone::Neutral,
+            };
+            summary.verdict(tone, &lead.value("is_time", is_time).value("range", range));
+        }
+        let Some(best) = self.helpful.first() else {
+            let none = match report.changes.iter().any(|change| change.applies) {
+                true => message("advise-nothing-helps"),
+                false => message("advise-nothing-evaluated"),
+            };
+            let now = match is_time {
+                true => message("advise-downtime-now"),
+                false => message("advise-failures-now"),
+            };
+            summary.verdict(Tone::Undecided, &none.value("service", self.service()));
+            if report.forecast.is_none() {
+                summary.verdict(Tone::Undecided, &now.value("before", self.before()));
+            }
+            return;
+        };
+        let rivals = |other: &&ChangeReport| {
+            let gains = other.gain.zip(best.gain);
+            gains.is_some_and(|(other, best)| other.high >= best.low)
+        };
+        let headline = match self.helpful[1..].iter().any(rivals) {
+            true => message("advise-one-of-the-best"),
+            false => message("advise-best"),
+        };
+        let headline = headline.value("service", self.service());
+        summary.verdict(Tone::Neutral, &headline.value("change", self.title(best)));
+        let price = match best.cost_per_year {
+            None => message("advise-cost-unknown"),
+            Some(cost) => message("advise-cost")
+                .value("amount", money(cost.abs()))
+                .value("is_saving", cost < 0.0),
+        };
+        let [saved, after] = self.effect(best);
+        let effect = match &best.over_ranges {
+            Some(effect) => message("advise-saves-range")
+                .value("effect", when_it_helps(effect, self.language))
+                .value("saved", self.effect_over_ranges(best, summary)[0].clone())
+                .value("is_time", is_time),
+            None if is_time => message("advise-saves-downtime").value("saved", saved),
+            None => message("advise-saves-requests"),
+        };
+        let effect = effect.value("before", self.before()).value("after", after);
+        let price = price.value("currency", &report.currency);
+        summary.verdict(Tone::Neutral, &effect.value("cost", price));
+    }
+
+    /// What speaks against a change, each as a phrase.
+    fn side_effects(&self, change: &ChangeReport, summary: &Summary) -> Vec<String> {
+        let mut effects = Vec::new();
+        let harmed = change.names(|saved| saved.high < 0.0).into_iter();
+        let harmed = Vec::from_iter(harmed.map(|name| self.scenario.label(name, self.language)));
+        if !harmed.is_empty() {
+            effects.push(summary.text(&message("advise-harms").value("services", listed(&harmed))));
+        }
+        let is_worse = |saved: Option<Estimate>| saved.is_some_and(|saved| saved.high < 0.0);
+        if is_worse(change.saved_failed_share) {
+            effects.push(summary.text(&message("advise-fails-requests")));
+        }
+        if is_worse(change.saved_minutes_per_year) {
+            effects.push(summary.text(&message("advise-harms").value("services", self.service())));
+        }
+        if change.cost_per_year.is_some() {
+            effects.extend(changes::risk(&change.id, self.language));
+        }
+        effects
+    }
+
+    fn table(&self, summary: &Summary) -> SummaryTable {
+        let effect = match self.report.ranked_by {
+            Meaning::Time => ["advise-column-saved", "advise-column-left"],
+            Meaning::Requests => [
+                "advise-column-requests-saved",
+                "advise-column-requests-left",
+            ],
+        };
+        let cost = message("target-column-cost").value("currency", &self.report.currency);
+        let has_ranges = self.report.forecast.is_some();
+        let [saved, after] = match has_ranges {
+            true => [
+                message("advise-column-saved-range")
+                    .value("is_time", self.report.ranked_by == Meaning::Time),
+                message("advise-column-helps"),
+            ],
+            false => effect.map(message),
+        };
+        let header = [message("advise-column-change"), saved, after, cost];
+        let mut notes: Vec<String> = Vec::new();
+        let mut rows = Vec::new();
+        for change in self.helpful.iter().take(ROWS) {
+            let mut title = self.title(change);
+            for effect in self.side_effects(change, summary) {
+                let place = notes.iter().position(|known| *known == effect);
+                let place = place.unwrap_or_else(|| {
+                    notes.push(effect);
+                    notes.len() - 1
+                });
+                title += &format!(" [{}]", place + 1);
+            }
+            let [saved, after] = match has_ranges {
+                true => self.effect_over_ranges(change, summary),
+                false => self.effect(change),
+            };
+            let cost = change.cost_per_year.map_or(NONE.to_owned(), money);
+            rows.push(vec![title, saved, after, cost]);
+        }
+        let notes = (1..)
+            .zip(notes)
+            .map(|(number, note)| format!("[{number}] {note}"));
+        let notes = Vec::from_iter(notes).join("; ");
+        let cases = has_ranges.then(|| summary.text(&message("advise-legend-ranges")));
+        let legend = [
+            notes,
+            cases.unwrap_or_default(),
+            summary.text(&message("advise-legend")),
+        ];
+        SummaryTable {
+            header: header.iter().map(|one| summary.text(one)).collect(),
+            rows,
+            numeric: vec![1, 2, 3],
+            legend: legend.into_iter().filter(|line| !line.is_empty()).collect(),
+        }
+    }
+
+    /// Counts the changes that the table does not show.
+    fn omitted(&self) -> Option<Diagnostic> {
+        let all = &self.report.changes;
+        let harmful = all.iter().filter(|change| change.hurts()).count();
+        let untried = all.iter().filter(|change| !change.applies).count();
+        let counts = [
+            (
+                "advise-count-smaller",
+                self.helpful.len().saturating_sub(ROWS),
+            ),
+            ("advise-count-harmful", harmful),
+            (
+                "advise-count-idle",
+                all.len() - self.helpful.len() - harmful - untried,
+            ),
+            ("advise-count-untried", untried),
+        ];
+        let counts = counts.into_iter().filter(|(_, count)| *count > 0);
+        let counts =
+            Vec::from_iter(counts.map(|(code, count)| message(code).value("count", count)));
+        (!counts.is_empty()).then(|| message("advise-omitted").value("counts", counts))
+    }
+}

@@ -1,0 +1,206 @@
+//! The summary of `backtest`: the replayed downtime of each service, beside its forecast.
+
+use super::design::shortened;
+use super::targets::{self, LINES, NONE};
+use super::{Summary, SummaryTable, Tone, digits};
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::estimate::Estimate;
+use crate::report::text::backtest::{causes, length, members, method, some_of, verdict};
+use crate::report::text::forecast::Spread;
+use crate::runner::analysis::backtest::{
+    Backtest, BacktestMethod, BacktestService, BacktestVerdict,
+};
+use crate::scenario::Scenario;
+
+/// The outages of named nodes that are listed.
+const LISTED: usize = 5;
+
+pub fn of(result: &Backtest, scenario: &Scenario, wording: Wording) -> Summary {
+    let (language, services) = (wording.language(), result.ranked());
+    let mut summary = Summary::new(wording, LINES);
+    targets::note_interruption(&mut summary, result.interrupted);
+    if let Some((name, worst)) = services.first() {
+        if result.split.is_some() {
+            compare(&mut summary, result);
+        }
+        let label = scenario.label(name, language);
+        summary.verdict(
+            Tone::Neutral,
+            &headline(result, worst).value("service", label),
+        );
+        describe_example(&mut summary, result, (label, worst));
+    }
+    let table = table(&summary, result, scenario, language);
+    summary.table(table);
+    if !result.not_replayed.is_empty() {
+        let causes = some_of(result.not_replayed.iter().cloned());
+        summary.finding(&message("backtest-left-out").value("causes", causes));
+    }
+    let applies = |one: &&Diagnostic| services.iter().any(|(name, _)| one.concerns(name));
+    let diagnostics = result.diagnostics.iter().filter(applies);
+    let diagnostics = diagnostics.filter(|one| !one.is("backtest-interrupted"));
+    // Which rows count as outages decides every figure, and there is room for few cautions.
+    let mut diagnostics = Vec::from_iter(diagnostics);
+    diagnostics.sort_by_key(|one| !one.code.starts_with("record-severities"));
+    targets::add_cautions(&mut summary, diagnostics, scenario, language);
+    targets::caution_if_static(&mut summary, scenario);
+    summary
+}
+
+fn headline(result: &Backtest, service: &BacktestService) -> Diagnostic {
+    let (from, to) = result.dates();
+    let sentence = match result.method {
+        _ if service.unavailability.high == 0.0 => message("backtest-never-down"),
+        BacktestMethod::Named => {
+            let total = service.downtime_s_per_year.scaled(result.years);
+            message("backtest-named").value("downtime", digits::duration(&total))
+        }
+        _ => (message("backtest-average").value("nodes", result.nodes.len()))
+            .value("downtime", digits::duration(&service.downtime_s_per_year)),
+    };
+    sentence.value("from", from).value("to", to)
+}
+
+/// How many of the replayed values the forecasts contain.
+fn compare(summary: &mut Summary, result: &Backtest) {
+    let services = result.ranked();
+    let count = |verdict| {
+        let with_verdict = services
+            .iter()
+            .filter(|(_, one)| one.verdict == Some(verdict));
+        with_verdict.count()
+    };
+    let (within, above) = (
+        count(BacktestVerdict::Within),
+        count(BacktestVerdict::Above),
+    );
+    let tone = match above {
+        0 if within == services.len() => Tone::Good,
+        0 => Tone::Undecided,
+        _ => Tone::Bad,
+    };
+    let sentence = message("backtest-contained").value("split", result.dates().0);
+    summary.verdict(
+        tone,
+        &sentence
+            .value("count", within)
+            .value("total", services.len()),
+    );
+}
+
+/// The longest outages of named nodes, or the worst group of a fleet.
+fn describe_example(
+    summary: &mut Summary,
+    result: &Backtest,
+    (label, service): (&str, &BacktestService),
+) {
+    let run = &service.example;
+    if run.outage_count == 0 {
+        return;
+    }
+    let sentence = match result.method {
+        BacktestMethod::Named => message("backtest-median-run"),
+        _ => message("backtest-worst-group").value("nodes", members(run)),
+    };
+    let sentence = sentence
+        .value("service", label)
+        .value("count", run.outage_count);
+    summary.finding(&sentence.value("downtime", length(run.downtime_s)));
+    if result.method != BacktestMethod::Named {
+        return;
+    }
+    for outage in run.longest(LISTED) {
+        let line = message(match outage.planned {
+            true => "backtest-outage-planned",
+            false => "backtest-outage",
+        });
+        let line = line.value("start", result.zone.date_and_time(outage.start_s));
+        let causes = Some(causes(outage)).filter(|text| !text.is_empty());
+        let line = line.value("causes", causes.as_deref().unwrap_or(NONE));
+        summary.finding(&line.value("length", length(outage.duration_s)));
+    }
+}
+
+type Column<'a> = (Diagnostic, Box<dyn Fn(&BacktestService) -> String + 'a>);
+
+fn column<'a>(header: Diagnostic, cell: impl Fn(&BacktestService) -> String + 'a) -> Column<'a> {
+    (header, Box::new(cell))
+}
+
+fn table(
+    summary: &Summary,
+    result: &Backtest,
+    scenario: &Scenario,
+    language: Language,
+) -> SummaryTable {
+    let services = result.ranked();
+    // A forecast is of failures alone.
+    let downtime = |one: &BacktestService| -> Estimate {
+        match result.split {
+            Some(_) => one.unplanned_unavailability.scaled(Nanos::SECONDS_PER_YEAR),
+            None => one.downtime_s_per_year,
+        }
+    };
+    let interval = |one: &BacktestService| digits::duration_interval(&downtime(one), language);
+    let (mut columns, mut legend) = (Vec::new(), vec![method(result)]);
+    if let Some(split) = &result.split {
+        columns.push(column(message("backtest-column-forecast"), |one| {
+            let range = one.forecast.as_ref().map(Spread::from);
+            range.map_or(NONE.to_owned(), |range| range.downtime(language))
+        }));
+        legend.push(message("backtest-legend-forecast").value("failures", split.failures));
+        legend.extend((result.planned_outages > 0).then(|| message("backtest-legend-unplanned")));
+    }
+    let header = match result.split {
+        Some(_) => message("backtest-column-replayed"),
+        None => message("column-downtime"),
+    };
+    columns.push(column(header, |one| digits::duration(&downtime(one))));
+    if services.iter().any(|(_, one)| !interval(one).is_empty()) {
+        let level = digits::number(&digits::exact(100.0 * scenario.run.confidence));
+        columns.push(column(
+            message("column-interval").value("level", level),
+            interval,
+        ));
+    }
+    if result.split.is_some() {
+        columns.push(column(message("backtest-column-verdict"), |one| {
+            summary.text(&verdict(one.verdict.unwrap_or(BacktestVerdict::Unknown)))
+        }));
+    } else {
+        columns.push(column(message("column-availability"), |one| {
+            match one.unavailability.high > 0.0 {
+                true => digits::availability(&one.unavailability),
+                false => NONE.to_owned(),
+            }
+        }));
+        columns.push(column(message("column-outages"), |one| {
+            digits::number(&one.outages_per_year)
+        }));
+    }
+    if result.planned_outages > 0 && result.split.is_none() {
+        columns.push(column(message("column-planned"), |one| {
+            digits::duration(&one.planned_downtime_s_per_year)
+        }));
+    }
+    if result.method != BacktestMethod::Named {
+        columns.push(column(message("backtest-column-spared"), |one| {
+            digits::percent(&one.share_without_downtime)
+        }));
+        legend.push(message("backtest-legend-spared"));
+    }
+    let row = |(name, service): &&(String, BacktestService)| {
+        let cells = columns.iter().map(|(_, cell)| cell(service));
+        let label = shortened(scenario.label(name, language));
+        std::iter::once(label).chain(cells).collect()
+    };
+    let first = message("column-service");
+    let header = std::iter::once(&first).chain(columns.iter().map(|(header, _)| header));
+    SummaryTable {
+        header: header.map(|one| summary.text(one)).collect(),
+        rows: services.iter().map(row).collect(),
+        numeric: (1..=columns.len()).collect(),
+        legend: legend.iter().map(|line| summary.text(line)).collect(),
+    }
+}

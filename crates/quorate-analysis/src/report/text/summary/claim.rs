@@ -1,0 +1,207 @@
+//! The verdict on the availability that a scenario claims for its services.
+
+use super::{Tone, digits};
+use crate::diagnostic::{Diagnostic, Language, message};
+use crate::estimate::Estimate;
+use crate::report::ranking::{ClaimStatus, Experienced};
+use crate::report::text::forecast::{self, Spread};
+use crate::report::text::numbers::trimmed_percent;
+use crate::runner::RunOutcome;
+use crate::runner::outcome::ServiceOutcome;
+use std::cmp::Ordering;
+
+/// The unavailability that users see: by requests where more of them fail than downtime explains.
+pub(super) fn experienced(service: &ServiceOutcome) -> Estimate {
+    Experienced::of(service).share
+}
+
+/// The services of a design, least available first.
+pub fn worst_first(design: &RunOutcome) -> Vec<&(String, ServiceOutcome)> {
+    let mut services: Vec<_> = design.services.iter().collect();
+    let key = |service: &ServiceOutcome| match service.experienced_forecast() {
+        Some(forecast) => forecast.median,
+        None => digits::shown_value(&experienced(service)).abs(),
+    };
+    services.sort_by(|(_, a), (_, b)| key(b).total_cmp(&key(a)));
+    services
+}
+
+/// The service whose downtime is explained, from services in the order of [`worst_first`]. Of those
+/// that are practically as bad as the worst it is the first in the scenario, because a service that
+/// combines others is defined after them, and their names say more.
+pub fn to_explain<'a>(
+    design: &'a RunOutcome,
+    services: &[&'a (String, ServiceOutcome)],
+) -> Option<&'a (String, ServiceOutcome)> {
+    let worst = *services.first()?;
+    let is_as_bad = |(name, service): &&(String, ServiceOutcome)| {
+        let is_listed = services.iter().any(|(listed, _)| listed == name);
+        is_listed && experienced(service).estimate >= 0.99 * experienced(&worst.1).estimate
+    };
+    design.services.iter().find(is_as_bad).or(Some(worst))
+}
+
+/// The status of the claim for a service, if it has one.
+pub(super) fn status(service: &ServiceOutcome) -> Option<ClaimStatus> {
+    forecast::claim_status(service)
+}
+
+/// A status in a word or two.
+pub(super) fn status_text(status: ClaimStatus) -> Diagnostic {
+    match status {
+        ClaimStatus::Holds => message("claim-status-holds"),
+        ClaimStatus::Undecided => message("claim-status-undecided"),
+        ClaimStatus::Fails => message("claim-status-fails"),
+    }
+}
+
+/// The claim of a design that matters most: the highest of those with the worst status.
+#[derive(Clone, Copy)]
+pub(crate) struct Claim<'a> {
+    pub design: &'a RunOutcome,
+    pub status: ClaimStatus,
+    availability: f64,
+}
+
+impl<'a> Claim<'a> {
+    pub fn of(design: &'a RunOutcome) -> Option<Claim<'a>> {
+        let claims = design.services.iter().filter_map(|(_, service)| {
+            Some(Claim {
+                design,
+                status: status(service)?,
+                availability: service.claimed?,
+            })
+        });
+        claims.max_by(Claim::by_importance)
+    }
+
+    pub fn by_importance(&self, other: &Claim<'_>) -> Ordering {
+        (self.status.cmp(&other.status)).then(self.availability.total_cmp(&other.availability))
+    }
+
+    pub fn tone(&self) -> Tone {
+        match self.status {
+            ClaimStatus::Holds => Tone::Good,
+            ClaimStatus::Undecided => Tone::Undecided,
+            ClaimStatus::Fails => Tone::Bad,
+        }
+    }
+
+    /// The services with this claim and this status, least available first.
+    pub fn services(&self) -> Vec<&'a (String, ServiceOutcome)> {
+        let mut services = worst_first(self.design);
+        services.retain(|(_, service)| {
+            service.claimed == Some(self.availability) && status(service) == Some(self.status)
+        });
+        services
+    }
+
+    /// The claim and its design, for a list.
+    pub fn brief(&self) -> Diagnostic {
+        self.named(message("claim-in-brief"))
+    }
+
+    /// The verdict with the figures that decide it.
+    pub fn sentence(&self, language: Language) -> Diagnostic {
+        let services = self.services();
+        let worst = services[0];
+        if worst.1.has_ranges {
+            return self.under_uncertainty(language);
+        }
+        let down = |(_, service): &(String, ServiceOutcome)| experienced(service).estimate;
+        let best = services
+            .iter()
+            .min_by(|a, b| down(a).total_cmp(&down(b)))
+            .unwrap_or(&worst);
+        let total = self.design.services.len();
+        let label = |name: &str| self.design.label(name, language).to_owned();
+        let sentence = match (self.status, services.len()) {
+            (ClaimStatus::Undecided, _) => message("claim-undecided"),
+            (ClaimStatus::Holds, 1) => message("claim-holds"),
+            (ClaimStatus::Holds, _) => message("claim-holds-for-several"),
+            (ClaimStatus::Fails, 1) => message("claim-fails"),
+            (ClaimStatus::Fails, count) if count == total => message("claim-fails-for-all"),
+            (ClaimStatus::Fails, _) => message("claim-fails-for-several"),
+        };
+        (self.named(sentence))
+            .value("count", services.len())
+            .value("total", total)
+            .value("service", label(&worst.0))
+            .value("reached", self.reached(&worst.1))
+            .value("best_reached", self.reached(&best.1))
+    }
+
+    /// Of [`Claim::services`], the one that is least likely to meet the claim.
+    pub fn deciding(&self) -> &'a (String, ServiceOutcome) {
+        let services = self.services();
+        let probability = |one: &ServiceOutcome| one.claim_probability.unwrap_or(1.0);
+        let least = services
+            .iter()
+            .min_by(|a, b| probability(&a.1).total_cmp(&probability(&b.1)));
+        least.unwrap_or(&services[0])
+    }
+
+    fn under_uncertainty(&self, language: Language) -> Diagnostic {
+        let (name, service) = self.deciding();
+        let named = |sentence| {
+            self.named(sentence)
+                .value("service", self.design.label(name, language))
+        };
+        let Some((range, probability)) = service
+            .experienced_forecast()
+            .zip(service.claim_probability)
+        else {
+            return named(message("claim-without-forecast"))
+                .value("reached", self.reached(service));
+        };
+        let sentence = match self.status {
+            ClaimStatus::Holds => message("claim-probably-holds"),
+            ClaimStatus::Undecided => message("claim-depends-on-inputs"),
+            ClaimStatus::Fails => message("claim-probably-fails"),
+        };
+        let measure = match service.forecast_beyond_downtime() {
+            Some(_) => message("claim-reached-by-requests"),
+            None => message("claim-reached-by-time"),
+        };
+        let reached = measure.value("availability", Spread::from(range).availability(language));
+        (named(sentence).value("reached", reached))
+            .value("probability", forecast::probability(probability))
+    }
+
+    /// The value of one input at which an undecided claim is just met.
+    pub fn break_even(&self) -> Option<Diagnostic> {
+        let service = (self.status == ClaimStatus::Undecided).then(|| &self.deciding().1)?;
+        let found = service
+            .experienced_forecast()?
+            .break_evens(1.0 - self.availability);
+        let found = found.first()?;
+        Some(
+            (message("claim-break-even").value("input", &found.input)).value("value", &found.value),
+        )
+    }
+
+    fn named(&self, sentence: Diagnostic) -> Diagnostic {
+        let claim = format!("{}%", trimmed_percent(self.availability));
+        sentence
+            .value("claim", claim)
+            .value("design", &self.design.scenario)
+    }
+
+    fn reached(&self, service: &ServiceOutcome) -> Diagnostic {
+        let mut down = experienced(service);
+        // "More than 99.9%" would not show why a claim fails, so a wide estimate is named as such.
+        let is_rough = self.status == ClaimStatus::Fails && digits::is_bound(&down);
+        if is_rough {
+            down.high = down.low + down.estimate;
+        }
+        let measure = match service.failures_beyond_downtime() {
+            Some(_) => message("claim-reached-by-requests"),
+            None => message("claim-reached-by-time"),
+        };
+        let reached = measure.value("availability", digits::availability(&down));
+        match is_rough {
+            true => message("claim-reached-roughly").value("reached", reached),
+            false => reached,
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! The summary of `claims`: how many claims are refuted, which ones, and why.
+
+use super::targets::{self, LINES};
+use super::{Summary, SummaryTable, Tone};
+use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
+use crate::report::text::claims::{ClaimReport, ClaimsReport};
+use crate::report::text::layout::{WIDTH, display_width};
+use crate::runner::analysis::claims::Verdict;
+
+/// The verdicts, the most urgent first.
+const ORDER: [Verdict; 5] = [
+    Verdict::Refuted,
+    Verdict::Undecided,
+    Verdict::Depends,
+    Verdict::Supported,
+    Verdict::Unbound,
+];
+/// Ids in the verdict at most.
+const IDS: usize = 8;
+/// Reasons below the table at most, and the columns that they may take together.
+const REASONS: usize = 3;
+const REASONS_WIDTH: usize = 650;
+/// Columns of an id in the table at most.
+const ID_WIDTH: usize = 24;
+/// Columns of a row besides the id and the claim.
+const ROW_OVERHEAD: usize = 20;
+
+/// The claims, the most urgent first.
+pub fn by_urgency(report: &ClaimsReport) -> Vec<&ClaimReport> {
+    let mut claims = Vec::from_iter(&report.claims);
+    claims.sort_by_key(|claim| ORDER.iter().position(|verdict| *verdict == claim.verdict));
+    claims
+}
+
+fn label(verdict: Verdict) -> Diagnostic {
+    message(match verdict {
+        Verdict::Supported => "claims-supported",
+        Verdict::Refuted => "claims-refuted",
+        Verdict::Depends => "claims-conditional",
+        Verdict::Undecided => "claims-undecided",
+        Verdict::Unbound => "claims-not-testable",
+    })
+}
+
+/// The beginning of a text, in at most `width` columns.
+fn clipped(text: &str, width: usize) -> String {
+    let text = Vec::from_iter(text.split_whitespace()).join(" ");
+    if display_width(&text) <= width {
+        return text;
+    }
+    let mut used = 0;
+    let fits = |letter: &char| {
+        used += display_width(letter.encode_utf8(&mut [0; 4]));
+        used < width
+    };
+    format!(
+        "{}…",
+        String::from_iter(text.chars().take_while(fits)).trim_end()
+    )
+}
+
+pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
+    let claims = by_urgency(report);
+    let mut summary = Summary::new(wording, LINES);
+    targets::note_interruption(&mut summary, report.interrupted);
+    add_verdict(&mut summary, &claims);
+    let id = |claim: &ClaimReport| clipped(&claim.id, ID_WIDTH);
+    let id_width = claims
+        .iter()
+        .map(|claim| display_width(&id(claim)))
+        .fold(2, usize::max);
+    let row = |claim: &&ClaimReport| {
+        let text = clipped(&claim.text, usize::from(WIDTH) - ROW_OVERHEAD - id_width);
+        vec![id(claim), summary.text(&label(claim.verdict)), text]
+    };
+    let header = ["claims-column-id", "claims-column-verdict", "column-claim"];
+    let table = SummaryTable {
+        header: header.map(|code| summary.text(&message(code))).into(),
+        rows: claims.iter().map(row).collect(),
+        ..SummaryTable::default()
+    };
+    summary.table(table);
+    let mut room = REASONS_WIDTH;
+    for (place, claim) in claims.iter().take(REASONS).enumerate() {
+        let reason = match wording.language() {
+            Language::Korean => &claim.reason.ko,
+            _ => &claim.reason.en,
+        };
+        if place > 0 && display_width(reason) > room {
+            break;
+        }
+        let reason = clipped(reason, room);
+        room -= display_width(&reason);
+        summary.finding(
+            &message("claims-reason")
+                .value("id", id(claim))
+                .value("reason", reason),
+        );
+    }
+    for claim in &claims {
+        let warnings = (claim.diagnostics.iter()).filter(|one| one.severity != Severity::Note);
+        for text in claim.what_decides.iter().chain(warnings) {
+            summary.caution(
+                &message("claims-reason")
+                    .value("id", id(claim))
+                    .value("reason", text),
+            );
+        }
+    }
+    let fragile = report
+        .claims
+        .iter()
+        .filter(|one| one.gray_failure.is_some());
+    let ids = Vec::from_iter(fragile.map(|one| clipped(&one.id, ID_WIDTH)));
+    if !ids.is_empty() {
+        let ids = super::timeline::at_most(ids, wording.language());
+        summary.finding(&message("claims-broken-by-gray-failure").value("ids", ids));
+    }
+    for warning in (report.diagnostics.iter()).filter(|one| one.severity != Severity::Note) {
+        summary.caution(warning);
+    }
+    summary
+}
+
+fn add_verdict(summary: &mut Summary, claims: &[&ClaimReport]) {
+    let with = |verdict| claims.iter().filter(move |claim| claim.verdict == verdict);
+    let count = |verdict| with(verdict).count();
+    let (total, refuted) = (claims.len(), count(Verdict::Refuted));
+    let ids = with(Verdict::Refuted)
+        .take(IDS)
+        .map(|claim| clipped(&claim.id, ID_WIDTH));
+    let ids = match refuted.saturating_sub(IDS) {
+        0 => message("list-whole"),
+        more => message("list-cut").value("more", more),
+    }
+    .value("items", Vec::from_iter(ids));
+    let is_open = count(Verdict::Undecided) + count(Verdict::Depends) > 0;
+    let tone = match refuted {
+        0 if is_open || count(Verdict::Supported) == 0 => Tone::Undecided,
+        0 => Tone::Good,
+        _ => Tone::Bad,
+    };
+    let headline = match claims {
+        [only] => message("claims-one")
+            .value("id", clipped(&only.id, ID_WIDTH))
+            .value("verdict", label(only.verdict)),
+        [] => message("claims-none"),
+        _ if count(Verdict::Supported) == total => message("claims-all-supported"),
+        _ if refuted == 0 => message("claims-none-refuted"),
+        _ => message("claims-some-refuted")
+            .value("count", refuted)
+            .value("ids", ids),
+    };
+    summary.verdict(tone, &headline.value("total", total));
+    let others = ORDER[1..].iter().filter(|verdict| count(**verdict) > 0);
+    let others = Vec::from_iter(others.map(|verdict| {
+        let counted = message("claims-count").value("count", count(*verdict));
+        counted.value("verdict", label(*verdict))
+    }));
+    if total > 1 && count(Verdict::Supported) < total && !others.is_empty() {
+        let rest = message("claims-counts").value("counts", others);
+        summary.verdict(tone, &rest.value("has_refuted", refuted > 0));
+    }
+}

@@ -1,0 +1,322 @@
+//! What the summaries of simulated designs share: cells, the method line and cautions.
+
+use super::{Summary, digits};
+use crate::diagnostic::{Diagnostic, Language, Severity, message};
+use crate::estimate::Estimate;
+use crate::report::text::forecast::{self, Spread};
+use crate::report::text::layout::{WIDTH, display_width};
+use crate::report::text::numbers::trimmed_percent;
+use crate::runner::RunOutcome;
+use crate::runner::main_cause::whole_percent;
+use crate::runner::outcome::{EngineKind, ServiceOutcome};
+use crate::runner::requests::ExcessFailures;
+
+/// Columns of the longest name in a table.
+const NAME_WIDTH: usize = 30;
+/// Columns between two cells.
+const GAP: usize = 3;
+/// Names in a sentence at most.
+const LISTED: usize = 3;
+
+/// Notes without which the figures would be misread.
+pub(super) const IMPORTANT_NOTES: [&str; 4] = [
+    "chain-unsolved",
+    "chain-approximate",
+    "refined-to-bounds",
+    "design-resized",
+];
+
+/// Whether a warning from reading the design says that the load may be on the wrong nodes. Unlike
+/// others of its kind, it casts doubt on the figures, so summaries repeat it.
+pub(super) fn is_unplaced_demand(warning: &Diagnostic) -> bool {
+    warning.is("design-demand-unplaced")
+}
+
+/// A name for a table. A long one loses its middle, because names tend to differ at their ends.
+pub fn shortened(name: &str) -> String {
+    if display_width(name) <= NAME_WIDTH {
+        return name.to_owned();
+    }
+    let half = |characters: &mut dyn Iterator<Item = char>| -> Vec<char> {
+        let mut width = 0;
+        let fits = |character: &char| {
+            width += display_width(character.encode_utf8(&mut [0; 4]));
+            width < NAME_WIDTH / 2
+        };
+        characters.take_while(fits).collect()
+    };
+    let (start, end) = (half(&mut name.chars()), half(&mut name.chars().rev()));
+    (start.into_iter().chain(['…']).chain(end.into_iter().rev())).collect()
+}
+
+/// How many leading columns of these rows fit on a line without wrapping.
+pub fn fitting_columns(rows: &[Vec<String>]) -> usize {
+    let columns = rows.first().map_or(0, Vec::len);
+    let mut used = 0;
+    let fits = |column: &usize| {
+        let widths = rows.iter().map(|row| display_width(&row[*column]));
+        // The layout reserves one more column between cells than it prints.
+        used += widths.max().unwrap_or(0) + GAP + 1;
+        used <= usize::from(WIDTH) + GAP + 1
+    };
+    (0..columns).take_while(fits).count()
+}
+
+/// A cell with the mark of the best result.
+pub fn marked(cell: String, is_best: bool) -> String {
+    if is_best { format!("{cell} *") } else { cell }
+}
+
+/// The first few items, and the number of the others.
+pub(super) fn listed(items: &[impl serde::Serialize]) -> Diagnostic {
+    match items.len().saturating_sub(LISTED) {
+        0 | 1 => message("list-whole").value("items", items),
+        more => (message("list-cut").value("items", &items[..LISTED])).value("more", more),
+    }
+}
+
+/// The header of a column of confidence intervals.
+pub fn interval_header(confidence: f64) -> Diagnostic {
+    message("column-interval").value("level", trimmed_percent(confidence))
+}
+
+/// The headers of [`figures`].
+pub(super) fn figure_headers(confidence: f64) -> Vec<Diagnostic> {
+    vec![
+        message("column-availability"),
+        message("column-nines"),
+        message("column-downtime"),
+        interval_header(confidence),
+        message("column-outages"),
+    ]
+}
+
+/// The main figures of a service.
+pub(super) fn figures(
+    summary: &Summary,
+    service: &ServiceOutcome,
+    language: Language,
+) -> Vec<String> {
+    let downtime = &service.downtime_s_per_year;
+    let interval = match digits::duration_interval(downtime, language) {
+        interval if interval.is_empty() && downtime.high.is_finite() => {
+            summary.text(&message("cell-no-sampling-error"))
+        }
+        interval => interval,
+    };
+    vec![
+        digits::availability(&service.unavailability),
+        digits::nines(&service.unavailability),
+        digits::duration(downtime),
+        interval,
+        digits::number(&service.outages_per_year),
+    ]
+}
+
+/// Whether any service of these designs has a forecast.
+pub(super) fn has_forecast<'a>(designs: impl IntoIterator<Item = &'a RunOutcome>) -> bool {
+    let mut services = designs.into_iter().flat_map(|design| &design.services);
+    services.any(|(_, service)| service.forecast.is_some())
+}
+
+/// The headers of [`forecast_figures`].
+pub(super) fn forecast_headers(confidence: f64) -> Vec<Diagnostic> {
+    vec![
+        message("column-availability"),
+        message("column-nines"),
+        message("column-downtime"),
+        message("column-median"),
+        message("column-central").value("level", trimmed_percent(confidence)),
+    ]
+}
+
+/// The forecast of a service, then its downtime at the central values.
+pub(super) fn forecast_figures(
+    summary: &Summary,
+    service: &ServiceOutcome,
+    language: Language,
+) -> Vec<String> {
+    let downtime = &service.downtime_s_per_year;
+    let central = match digits::duration_interval(downtime, language) {
+        interval if interval.is_empty() || digits::is_bound(downtime) => digits::duration(downtime),
+        interval => {
+            let ends = interval.rsplit_once(' ').map_or("", |(ends, _unit)| ends);
+            format!("{} ({ends})", digits::duration(downtime))
+        }
+    };
+    let Some(range) = service.forecast.as_ref().map(Spread::from) else {
+        let (none, dash) = (summary.text(&message("cell-no-forecast")), || {
+            "-".to_owned()
+        });
+        return vec![dash(), dash(), none, dash(), central];
+    };
+    vec![
+        range.availability(language),
+        range.nines(language),
+        range.downtime(language),
+        forecast::downtime(range.median),
+        central,
+    ]
+}
+
+/// Removes these columns, one after the other, until the rows fit on a line.
+pub(super) fn drop_to_fit(rows: &mut [Vec<String>], dispensable: &[usize]) {
+    for column in dispensable {
+        if fitting_columns(rows) < rows[0].len() {
+            rows.iter_mut().for_each(|row| drop(row.remove(*column)));
+        }
+    }
+}
+
+/// The input that contributes most to the forecast of a service.
+pub(super) fn largest_uncertainty(service: &ServiceOutcome) -> Option<Diagnostic> {
+    let found = service.experienced_forecast()?;
+    let shares = found.input_shares();
+    let largest = shares.first().filter(|_| found.has_significant_width())?;
+    let sentence = message("run-largest-uncertainty")
+        .value("input", forecast::input(&largest.input, &largest.between));
+    Some(sentence.value("share", forecast::probability(largest.share)))
+}
+
+/// How the figures were obtained.
+pub(super) fn method(summary: &Summary, designs: &[&RunOutcome]) -> Vec<String> {
+    let is_sampled = |design: &&&RunOutcome| design.engine_kind() != EngineKind::Solve;
+    let sampled = designs.iter().filter(is_sampled);
+    let how = match sampled.min_by_key(|design| design.replications) {
+        None => message("method-solved"),
+        Some(design) if design.engine_kind() == EngineKind::Rare => message("method-rare"),
+        Some(design) => simulated(design.replications, design.horizon_years),
+    };
+    let ranges = has_forecast(designs.iter().copied()).then(|| message("forecast-legend"));
+    let lines = ranges.into_iter().chain([how]);
+    lines
+        .map(|line| format!("{}.", summary.text(&line)))
+        .collect()
+}
+
+/// The size of a simulation.
+pub fn simulated(runs: u64, horizon_years: f64) -> Diagnostic {
+    let horizon = match horizon_years >= 1.0 {
+        true => message("horizon-years").value("years", (horizon_years * 100.0).round() / 100.0),
+        false => message("horizon-short").value(
+            "time",
+            digits::duration(&yearly(digits::exact(horizon_years))),
+        ),
+    };
+    message("method-simulated")
+        .value("runs", runs)
+        .value("horizon", horizon)
+}
+
+/// A share of time as seconds per year.
+pub(super) fn yearly(share: Estimate) -> Estimate {
+    share.scaled(crate::automaton::Nanos::SECONDS_PER_YEAR)
+}
+
+/// The warnings and important notes about the services that `design` shows, in short forms.
+pub(super) fn cautions(design: &RunOutcome, language: Language) -> Vec<Diagnostic> {
+    let is_shown = |one: &&Diagnostic| {
+        one.services.is_empty() || design.services.iter().any(|(name, _)| one.concerns(name))
+    };
+    let matters = |one: &&Diagnostic| {
+        one.severity != Severity::Note || IMPORTANT_NOTES.contains(&one.code.as_str())
+    };
+    // The verdict says that a run was interrupted.
+    let remarks = design.remarks().filter(|one| !one.is("run-interrupted"));
+    let mut merged: Vec<Diagnostic> = Vec::new();
+    let unplaced = design
+        .diagnostics
+        .iter()
+        .filter(|one| is_unplaced_demand(one));
+    let remarks = remarks.filter(|one| !is_superseded(one, design));
+    for remark in unplaced.chain(remarks).filter(is_shown).filter(matters) {
+        let is_alike = |known: &&mut Diagnostic| known.code == remark.code;
+        match merged
+            .iter_mut()
+            .find(is_alike)
+            .filter(|_| short_form(remark).is_some())
+        {
+            Some(known) => known.services.extend(remark.services.iter().cloned()),
+            None => merged.push(remark.clone()),
+        }
+    }
+    let shorten = |remark: Diagnostic| {
+        let services = design
+            .services
+            .iter()
+            .filter(|(name, _)| remark.concerns(name));
+        let labels: Vec<&str> = services
+            .map(|(name, _)| design.label(name, language))
+            .collect();
+        let subject = match labels.len() {
+            1 | 2 => listed(&labels),
+            count => message("count-of-services").value("count", count),
+        };
+        match short_form(&remark).filter(|_| !labels.is_empty()) {
+            Some(short) => short.value("subject", subject),
+            None => remark,
+        }
+    };
+    merged.into_iter().map(shorten).collect()
+}
+
+/// Whether a warning that the plain run saw few outages concerns only services whose forecast, which
+/// leads the summary, does not rest on that run.
+fn is_superseded(warning: &Diagnostic, design: &RunOutcome) -> bool {
+    let is_unseen = warning.code.starts_with("no-downtime-");
+    let has_own_basis = |name: &String| {
+        let basis = design
+            .service(name)
+            .and_then(|one| one.forecast_basis.as_ref());
+        basis.is_some_and(|basis| is_unseen || basis.engine != EngineKind::Simulate.name())
+    };
+    (is_unseen || warning.code.starts_with("downtime-concentrated"))
+        && !warning.services.is_empty()
+        && warning.services.iter().all(has_own_basis)
+}
+
+/// A one-line form of a long warning. It takes the services as `subject`.
+pub(super) fn short_form(warning: &Diagnostic) -> Option<Diagnostic> {
+    Some(match warning.code.as_str() {
+        "no-downtime-seen" | "no-downtime-in-cycles" => message("short-no-downtime"),
+        "downtime-concentrated" | "downtime-concentrated-in-cycles" => message("short-few-outages"),
+        "long-outage-unobserved" => message("short-long-outage"),
+        "no-operator-bootstraps" => message("short-no-bootstrap"),
+        _ => return None,
+    })
+}
+
+/// What fails most requests of a service, where that is not its downtime.
+pub(super) fn request_cause(excess: ExcessFailures, service: &str) -> Diagnostic {
+    let cause = match excess.is_overload {
+        true => message("requests-fail-by-overload"),
+        false => message("requests-fail-while-up"),
+    };
+    cause
+        .value("share", whole_percent(excess.share))
+        .value("service", service)
+}
+
+/// The largest share of requests that an overload delays without any limit, if there is one.
+pub(super) fn delayed_without_limit(design: &RunOutcome) -> Option<Estimate> {
+    (design.load.as_ref()).filter(|nodes| nodes.overload.estimate > 0.0)?;
+    let demands = design
+        .services
+        .iter()
+        .filter_map(|(_, service)| service.load.as_ref());
+    let delayed = (demands.filter(|load| load.waits_without_limit)).map(|load| load.delayed_share);
+    (delayed.filter(|share| share.estimate > 0.0)).max_by(|a, b| a.estimate.total_cmp(&b.estimate))
+}
+
+/// The systems that lost acknowledged writes, with their losses per year, most frequent first.
+pub(super) fn losses(design: &RunOutcome) -> Vec<(&str, Estimate)> {
+    let systems = design
+        .data_loss
+        .iter()
+        .filter(|(_, found)| found.rpo_s.is_some());
+    let mut losses: Vec<_> = systems
+        .map(|(name, found)| (name.as_str(), found.per_year.data_loss_events))
+        .collect();
+    losses.sort_by(|(_, a), (_, b)| b.estimate.total_cmp(&a.estimate));
+    losses
+}

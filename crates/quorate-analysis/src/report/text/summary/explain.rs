@@ -1,0 +1,201 @@
+//! The summary of `explain`: the downtime of one service, its root causes, and what it is most
+//! sensitive to.
+
+use super::{Summary, SummaryTable, Tone, design, digits};
+use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
+use crate::estimate::Estimate;
+use crate::report::text::explain::uncertainty;
+use crate::report::text::numbers::{significant, trimmed_percent};
+use crate::report::{causes, settings};
+use crate::runner::analysis::explain::Explanation;
+use crate::runner::analysis::explain::sensitivity::Sensitivity;
+use crate::runner::causes::RootCause;
+use crate::runner::main_cause::whole_percent;
+use crate::scenario::dependency::DEPENDENCY;
+
+const MAX_LINES: usize = 40;
+/// A setting with a smaller elasticity is not worth a sentence.
+const NOTABLE_ELASTICITY: f64 = 0.05;
+
+/// The summary of an explanation.
+pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
+    let language = wording.language();
+    let service = explanation.label(language);
+    let mut summary = Summary::new(wording, MAX_LINES);
+    let about = |sentence: Diagnostic| {
+        let sentence = sentence.value("service", service);
+        sentence.value("design", &explanation.scenario)
+    };
+    if explanation.interrupted {
+        summary.verdict(Tone::Undecided, &message("explain-interrupted"));
+    }
+    if let Some(excess) = explanation.excess_failures {
+        summary.verdict(Tone::Bad, &design::request_cause(excess, service));
+    }
+    let lead = uncertainty::lead(explanation, service, language);
+    if let Some(lead) = &lead {
+        summary.verdict(Tone::Neutral, lead);
+    }
+    for sentence in uncertainty::sentences(explanation, language) {
+        summary.finding(&sentence);
+    }
+    match &explanation.downtime_s_per_year {
+        Some(downtime) if downtime.estimate > 0.0 => {
+            let interval = digits::duration_interval(downtime, language);
+            let verdict = match interval.is_empty() {
+                _ if lead.is_some() => message("explain-central"),
+                true => about(message("explain-downtime-exact")),
+                false => (about(message("explain-downtime")).value("interval", interval))
+                    .value("level", trimmed_percent(explanation.confidence)),
+            };
+            let verdict = verdict.value("downtime", digits::duration(downtime));
+            summary.verdict(Tone::Neutral, &verdict);
+            summary.verdict(Tone::Neutral, &why(explanation, language));
+            summary.table(root_causes(&summary, explanation, downtime, language));
+            for finding in strongest(explanation, language).chain(component(explanation)) {
+                summary.finding(&finding);
+            }
+        }
+        Some(downtime) if downtime.high > 0.0 => {
+            let verdict =
+                about(message("explain-none-observed")).value("bound", digits::duration(downtime));
+            summary.verdict(Tone::Undecided, &verdict);
+        }
+        _ => summary.verdict(Tone::Neutral, &about(message("explain-never-down"))),
+    }
+    let is_default = |one: &Diagnostic| one.is("first-service-explained");
+    if explanation.diagnostics.iter().any(is_default) {
+        summary.finding(&message("explain-other-services"));
+    }
+    for caution in cautions(explanation, service) {
+        summary.caution(&caution);
+    }
+    summary
+}
+
+/// The main cause, or else the condition that fails.
+fn why(explanation: &Explanation, language: Language) -> Diagnostic {
+    let main_cause = causes::main_cause(&explanation.causes, language);
+    match (main_cause, explanation.attribution.first()) {
+        (Some(sentence), _) => message("explain-main-cause").value("sentence", sentence),
+        (None, Some(failed)) => message("explain-condition")
+            .value("condition", causes::condition(failed, language))
+            .value("share", whole_percent(failed.share)),
+        (None, None) => message("explain-cause-unknown"),
+    }
+}
+
+fn root_causes(
+    summary: &Summary,
+    explanation: &Explanation,
+    downtime: &Estimate,
+    language: Language,
+) -> SummaryTable {
+    let row = |root: &RootCause| {
+        let wait = root.mechanisms.first().map(|main| {
+            let (wait, share) = (causes::wait(main, language), main.share / root.share);
+            let in_part = message("explain-wait-in-part").value("share", whole_percent(share));
+            match share > 0.5 {
+                true => wait,
+                false => summary.text(&in_part.value("wait", wait)),
+            }
+        });
+        vec![
+            causes::root(root, language),
+            whole_percent(root.share),
+            // Shares have no interval of their own, so two digits are the most that they support.
+            digits::duration(&rough(downtime.estimate * root.share)),
+            wait.unwrap_or_default(),
+        ]
+    };
+    let header = [
+        message("explain-column-cause"),
+        message("explain-column-share"),
+        message("column-downtime"),
+        message("explain-column-wait"),
+    ];
+    SummaryTable {
+        header: header.iter().map(|label| summary.text(label)).collect(),
+        rows: explanation.causes.root_causes.iter().map(row).collect(),
+        numeric: vec![1, 2],
+        legend: Vec::new(),
+    }
+}
+
+/// A number that is known to about a tenth.
+fn rough(estimate: f64) -> Estimate {
+    let mut rough = digits::exact(estimate);
+    (rough.low, rough.high) = (0.9 * estimate, 1.1 * estimate);
+    rough
+}
+
+/// The strongest MTBF or MTTR, and the strongest of the other settings.
+fn strongest(explanation: &Explanation, language: Language) -> impl Iterator<Item = Diagnostic> {
+    let is_notable = |one: &&Sensitivity| {
+        let is_significant = one.elasticity.low > 0.0 || one.elasticity.high < 0.0;
+        is_significant && one.elasticity.estimate.abs() >= NOTABLE_ELASTICITY
+    };
+    let is_assumption = |one: &&Sensitivity| {
+        let field = one.parameter.rsplit('.').next();
+        matches!(field, Some("failure" | "repair" | "mtbf" | "mttr"))
+    };
+    let notable = || explanation.sensitivity.iter().filter(is_notable);
+    let assumption = notable().find(is_assumption);
+    let setting = notable().find(|one| !is_assumption(one));
+    let sentences = [
+        assumption.map(|one| effect(message("explain-assumption"), one, language)),
+        setting.map(|one| effect(message("explain-setting"), one, language)),
+    ];
+    sentences.into_iter().flatten()
+}
+
+fn effect(sentence: Diagnostic, one: &Sensitivity, language: Language) -> Diagnostic {
+    let elasticity = &one.elasticity;
+    let is_precise = elasticity.high - elasticity.low < 0.2 * elasticity.estimate.abs();
+    let effect = match is_precise {
+        true => message("explain-effect").value("size", significant(elasticity.estimate.abs(), 2)),
+        false => message("explain-direction"),
+    };
+    sentence
+        .value("name", settings::name(&one.parameter, language))
+        .value("effect", effect.value("is_more", elasticity.estimate > 0.0))
+}
+
+/// The component that is down during more of the downtime than any other, if that is significant.
+fn component(explanation: &Explanation) -> Option<Diagnostic> {
+    let [first, others @ ..] = explanation.importance.as_slice() else {
+        return None;
+    };
+    let share = &first.fussell_vesely;
+    let is_ahead = others.iter().all(|one| one.fussell_vesely.high < share.low);
+    (is_ahead && !others.is_empty()).then(|| {
+        let sentence = match first.kind == DEPENDENCY {
+            true => message("explain-dependency"),
+            false => message("explain-component"),
+        };
+        sentence
+            .value("component", &first.component)
+            .value("share", whole_percent(share.estimate))
+    })
+}
+
+/// The warnings, then the notes without which the figures would be misread.
+fn cautions(explanation: &Explanation, service: &str) -> Vec<Diagnostic> {
+    let listed = || explanation.diagnostics.iter();
+    let is_warning = |one: &&Diagnostic| {
+        let is_repeated = !one.is_about_input()
+            || design::is_unplaced_demand(one) && one.concerns(&explanation.service);
+        one.severity != Severity::Note && is_repeated && !one.is("run-interrupted")
+    };
+    let warnings = listed().filter(is_warning).map(|warning| {
+        let short = design::short_form(warning);
+        short.map_or_else(|| warning.clone(), |short| short.value("subject", service))
+    });
+    let notes = listed().filter_map(|note| match note.code.as_str() {
+        "downtime-partly-observed" => Some(message("explain-partly-observed")),
+        code => design::IMPORTANT_NOTES
+            .contains(&code)
+            .then(|| note.clone()),
+    });
+    warnings.chain(notes).collect()
+}

@@ -1,0 +1,467 @@
+//! The summary of an exploration: the node failures that each service tolerates, the single points
+//! of failure, the smallest cut of each service with its reason, and the harm that other faults do.
+
+use super::timeline::{Labels, MAX_LINES, at_most};
+use super::{Summary, SummaryTable, Tone};
+use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
+use crate::engine::explore::survive::LossOrder;
+use crate::model::measure::Condition;
+use crate::report::text::explore::{select, sets};
+use crate::report::text::harm;
+use crate::report::text::replay::{reason, said};
+use crate::runner::analysis::explore::harm::{HarmFinding, HarmKind, HarmSearch};
+use crate::runner::analysis::explore::{CutSequence, DeadEnd, Exploration, Return};
+
+/// The ways in which nodes fail, as opposed to being shut down or cut off.
+const FAILURES: [LossOrder; 2] = [LossOrder::AtOnce, LossOrder::InSequence];
+
+/// Further lines for the harm that was found and the faults that were tried.
+const HARM_LINES: usize = 10;
+
+/// How many node failures a service tolerates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Tolerance {
+    /// Every loss of so many nodes was tried, and leaves it up.
+    count: usize,
+    /// False if no loss of one more node is known to stop it.
+    is_exact: bool,
+}
+
+impl Tolerance {
+    /// `2`, `at least 2` or `unknown`.
+    fn number(self) -> Diagnostic {
+        let number = match (self.is_exact, self.count) {
+            (true, _) => message("explore-count"),
+            (false, 0) => message("explore-unknown"),
+            (false, _) => message("explore-at-least"),
+        };
+        number.value("count", self.count)
+    }
+
+    /// `2 node failures`; none if no failure is known to be tolerated.
+    fn failures(self) -> Option<Diagnostic> {
+        let failures = match (self.is_exact, self.count) {
+            (_, 0) => return None,
+            (true, _) => message("explore-failures"),
+            (false, _) => message("explore-at-least-failures"),
+        };
+        Some(failures.value("count", self.count))
+    }
+}
+
+/// `harm` is `None` if only node losses were tried.
+pub fn of(
+    found: &Exploration,
+    harm: Option<&HarmSearch>,
+    labels: Labels<'_>,
+    wording: Wording,
+) -> Summary {
+    let (up, down): (Vec<_>, Vec<_>) = (found.start.iter()).partition(|(_, state)| !stops(*state));
+    let mut services = Vec::from_iter(
+        up.iter()
+            .map(|(name, _)| (name.as_str(), tolerance(found, name))),
+    );
+    services.sort_by_key(|(_, tolerance)| *tolerance);
+    let view = View {
+        found,
+        services,
+        labels,
+        language: wording.language(),
+    };
+    let mut summary = Summary::new(wording, MAX_LINES + HARM_LINES);
+    if !down.is_empty() {
+        let list = view.list(down.iter().map(|(name, _)| name.as_str()));
+        summary.verdict(
+            Tone::Bad,
+            &message("explore-down-at-start").value("list", list),
+        );
+    }
+    if !view.services.is_empty() {
+        view.add_verdict(&mut summary, harm);
+        summary.table(view.table(&summary));
+        view.add_worse_losses(&mut summary);
+    }
+    if let Some(harm) = harm {
+        view.add_harm(&mut summary, harm);
+    }
+    for remark in found.diagnostics.iter().filter(|one| is_of_overload(one)) {
+        let mut remark = remark.clone();
+        remark.services = view.list(remark.services.iter().map(String::as_str));
+        summary.verdict(Tone::Undecided, &remark);
+    }
+    if found.interrupted {
+        summary.verdict(Tone::Undecided, &message("explore-interrupted"));
+    } else if !found.complete {
+        summary.verdict(Tone::Undecided, &message("explore-incomplete"));
+    }
+    for mut warning in DeadEnd::warnings(&found.dead_ends) {
+        warning.services = view.list(warning.services.iter().map(String::as_str));
+        summary.caution(&warning);
+    }
+    // The verdict stands for the omissions after a loss and return, which nearly every search has.
+    let is_omission = |one: &Diagnostic| {
+        found.left_out.contains(&one.to_string()) && !one.code.starts_with("histories")
+    };
+    let own = found.diagnostics.iter().filter(|one| !one.is_about_input());
+    own.filter(|one| !is_of_overload(one))
+        .filter(|one| one.severity != Severity::Note || is_omission(one))
+        .for_each(|one| summary.caution(one));
+    summary
+}
+
+fn is_of_overload(remark: &Diagnostic) -> bool {
+    remark.is("explore-overload-can-stop") || remark.is("explore-demand-not-checked")
+}
+
+/// Whether overload, which the search does not model, can stop a service.
+pub fn misses_outages(found: &Exploration) -> bool {
+    (found.diagnostics.iter()).any(|one| one.is("explore-overload-can-stop"))
+}
+
+fn stops(state: Condition) -> bool {
+    state > Condition::Degraded
+}
+
+/// The fewest nodes whose loss in one of these ways stops a service, also after an earlier loss.
+fn fewest_lost(found: &Exploration, service: &str, ways: &[LossOrder]) -> Option<usize> {
+    let is_meant = |how: &str| ways.iter().any(|way| way.words() == how);
+    let fresh = found.survivability.iter();
+    let fresh = fresh.filter(|row| is_meant(row.how) && row.worst(service).is_some_and(stops));
+    let later = found.after_return.iter();
+    let later = later.filter(|row| is_meant(row.how) && row.service == service && stops(row.ends));
+    (fresh.map(|row| row.lost.len()))
+        .chain(later.map(|row| row.lost.len()))
+        .min()
+}
+
+fn tolerance(found: &Exploration, service: &str) -> Tolerance {
+    let of_nodes = |cut: &&CutSequence| cut.kinds.iter().flatten().all(String::is_empty);
+    let cuts = cuts_of(found, service).map(|(_, cut)| cut).filter(of_nodes);
+    let losses = fewest_lost(found, service, &FAILURES);
+    let fatal = cuts.map(|cut| cut.order).chain(losses).min();
+    let is_complete = |lost: &usize| {
+        FAILURES.map(LossOrder::words).iter().all(|how| {
+            let rows = select(found, how, *lost).into_iter();
+            rows.filter(|row| row.worst(service).is_some()).count() == sets(found, how, *lost)
+        })
+    };
+    let tried = (1..=found.lost).take_while(is_complete).count();
+    let count = fatal.map_or(tried, |fatal| tried.min(fatal.saturating_sub(1)));
+    Tolerance {
+        count,
+        is_exact: fatal == Some(count + 1) || count == found.nodes.len(),
+    }
+}
+
+/// The cut sequences of a service, each with the loss and return that it needs first.
+fn cuts_of<'a>(
+    found: &'a Exploration,
+    service: &'a str,
+) -> impl Iterator<Item = (Option<&'a Return>, &'a CutSequence)> {
+    let minimal = found.minimal_cut_sequences.iter().map(|cut| (None, cut));
+    let further = found.further_cut_sequences.iter();
+    let all = minimal.chain(further.map(|one| (one.after.as_ref(), &one.cut)));
+    all.filter(move |(_, cut)| cut.service == service)
+}
+
+/// The cut with the fewest faults; of those, one that always stops the service.
+pub fn smallest_cut<'a>(
+    found: &'a Exploration,
+    service: &'a str,
+) -> Option<(Option<&'a Return>, &'a CutSequence)> {
+    cuts_of(found, service).min_by_key(|(after, cut)| {
+        (
+            cut.order + usize::from(after.is_some()),
+            cut.depends_on_chance(),
+        )
+    })
+}
+
+struct View<'a> {
+    found: &'a Exploration,
+    /// The services that are up without faults, the least tolerant first.
+    services: Vec<(&'a str, Tolerance)>,
+    labels: Labels<'a>,
+    language: Language,
+}
+
+impl View<'_> {
+    fn list<'n>(&self, services: impl Iterator<Item = &'n str>) -> Vec<String> {
+        at_most(services.map(self.labels).collect(), self.language)
+    }
+
+    /// The first finding of each kind of harm, and the extent of the search.
+    fn add_harm(&self, summary: &mut Summary, found: &HarmSearch) {
+        let list = |names: &[String]| self.list(names.iter().map(String::as_str));
+        let (mut harms, mut hidden) = (Vec::new(), found.findings.len());
+        for findings in found.findings.chunk_by(|a, b| a.harm == b.harm) {
+            let first = &findings[0];
+            let is_same =
+                |one: &&HarmFinding| one.script == first.script && one.reason == first.reason;
+            let subjects = Vec::from_iter(
+                findings
+                    .iter()
+                    .filter(is_same)
+                    .map(|one| one.subject.clone()),
+            );
+            hidden -= subjects.len();
+            summary.finding(&harm::finding(first, &list(&subjects)));
+            let name = match first.harm {
+                HarmKind::LostWrites => message("harm-verdict-lost-writes"),
+                HarmKind::SplitBrain => message("harm-verdict-split-brain"),
+                HarmKind::Outage => message("harm-verdict-outage"),
+            };
+            if first.not_modelled.is_empty() {
+                harms.push(name.value("count", first.kinds.len()));
+            }
+        }
+        if !harms.is_empty() {
+            summary.verdict(Tone::Bad, &message("harm-verdict").value("harms", harms));
+        }
+        let more = (hidden > 0).then(|| message("harm-more").value("count", hidden));
+        let extent = harm::extent(found, self.found.nodes.len(), &list);
+        for sentence in more
+            .into_iter()
+            .chain(harm::no_lost_writes(found))
+            .chain(extent)
+        {
+            summary.finding(&sentence);
+        }
+    }
+
+    fn add_verdict(&self, summary: &mut Summary, harm: Option<&HarmSearch>) {
+        let has_cuts = harm.is_some();
+        let is_harmed =
+            (harm.iter().flat_map(|all| &all.findings)).any(|one| one.not_modelled.is_empty());
+        let is_known = |all: &HarmSearch| {
+            all.complete && all.faults.iter().all(|one| one.not_modelled.is_empty())
+        };
+        let (points, events) = (self.single_faults(false), self.single_faults(true));
+        let tone = match (
+            points.is_empty() && events.is_empty() && !is_harmed,
+            self.found.complete && harm.is_some_and(is_known),
+        ) {
+            (false, _) => Tone::Bad,
+            _ if misses_outages(self.found) => Tone::Undecided,
+            (true, true) => Tone::Good,
+            (true, false) => Tone::Neutral,
+        };
+        let qualified = |sentence: Diagnostic| match misses_outages(self.found) {
+            true => message("explore-ignoring-overload").value("text", sentence),
+            false => sentence,
+        };
+        let groups: Vec<_> = self.services.chunk_by(|a, b| a.1 == b.1).collect();
+        let shared = self.services[0].1.failures().filter(|_| groups.len() == 1);
+        let is_fragile = |(_, one): &(&str, Tolerance)| one.is_exact && one.count == 0;
+        let sentence = match (shared, &self.services[..]) {
+            (_, [only]) if is_fragile(only) => {
+                message("explore-service-stops").value("service", (self.labels)(only.0))
+            }
+            (_, all) if all.len() == self.found.start.len() && all.iter().all(is_fragile) => {
+                message("explore-all-stop").value("count", all.len())
+            }
+            (Some(failures), [(only, _)]) => message("explore-service-tolerates")
+                .value("service", (self.labels)(only))
+                .value("failures", failures),
+            (Some(failures), all) if all.len() == self.found.start.len() => {
+                message("explore-all-tolerate")
+                    .value("count", all.len())
+                    .value("failures", failures)
+            }
+            _ => {
+                let group = |group: &&[(&str, Tolerance)]| {
+                    message("explore-tolerance-of-services")
+                        .value("count", group[0].1.number())
+                        .value("list", self.list(group.iter().map(|(name, _)| *name)))
+                };
+                message("explore-tolerances")
+                    .value("groups", Vec::from_iter(groups.iter().map(group)))
+            }
+        };
+        match self.services.iter().all(is_fragile) {
+            true => summary.verdict(tone, &sentence),
+            false => summary.verdict(tone, &qualified(sentence)),
+        }
+        if !points.is_empty() {
+            let points = at_most(points, self.language);
+            summary.verdict(
+                tone,
+                &message("explore-single-points").value("faults", points),
+            );
+        } else if has_cuts && events.is_empty() {
+            let mut findings = harm.iter().flat_map(|all| &all.findings);
+            let sentence =
+                match findings.any(|one| one.harm == HarmKind::Outage && one.kinds.len() == 1) {
+                    true => message("explore-no-single-crash"),
+                    false => message("explore-no-single-point"),
+                };
+            summary.verdict(tone, &qualified(sentence));
+        }
+        if !events.is_empty() {
+            let events = at_most(events, self.language);
+            summary.verdict(
+                tone,
+                &message("explore-single-events").value("faults", events),
+            );
+        }
+        if !has_cuts {
+            summary.verdict(tone, &message("explore-only-nodes-tried"));
+        }
+    }
+
+    /// The faults that stop a service by themselves: either the correlated failures and partitions,
+    /// or the others, with shared components before nodes.
+    fn single_faults(&self, of_events: bool) -> Vec<String> {
+        let is_event = |cut: &CutSequence| {
+            let kind = cut.stages[0][0].split_once('.').map(|(_, kind)| kind);
+            matches!(kind, Some("shock" | "partition"))
+        };
+        let mut points = Vec::new();
+        for (service, _) in &self.services {
+            let cuts = cuts_of(self.found, service);
+            let single = cuts.filter(|(after, cut)| after.is_none() && cut.order == 1);
+            let single = single.filter(|(_, cut)| is_event(cut) == of_events);
+            points.extend(
+                single.map(|(_, cut)| (cut.kinds[0][0].is_empty(), self.faults(None, cut))),
+            );
+            let losses = select(self.found, LossOrder::AtOnce.words(), 1).into_iter();
+            let fatal = losses.filter(|row| !of_events && row.worst(service).is_some_and(stops));
+            points.extend(fatal.map(|row| (true, row.lost.join(" + "))));
+        }
+        points.sort_by_key(|(is_node, _)| *is_node);
+        let mut names: Vec<String> = Vec::new();
+        for (_, name) in points {
+            if !names.contains(&name) {
+                names.push(name);
+            }
+        }
+        names
+    }
+
+    /// The faults of a cut: `db1 + db2, then nginx on db3`.
+    fn faults(&self, after: Option<&Return>, cut: &CutSequence) -> String {
+        let stage = |(names, kinds): (&Vec<String>, &Vec<String>)| {
+            let faults = names.iter().zip(kinds);
+            Vec::from_iter(faults.map(|(name, kind)| self.fault(name, kind))).join(" + ")
+        };
+        let earlier =
+            after.map(|after| message("explore-node-returned").value("node", &after.lost));
+        let earlier = earlier.map(|earlier| said(&earlier, self.language));
+        let stages = earlier
+            .into_iter()
+            .chain(cut.stages.iter().zip(&cut.kinds).map(stage));
+        let then = |first: String, second: String| {
+            let both = message("explore-then").value("first", first);
+            said(&both.value("second", second), self.language)
+        };
+        stages.reduce(then).unwrap_or_default()
+    }
+
+    /// One fault, from its name and its [kind](CutSequence::kinds).
+    fn fault(&self, name: &str, kind: &str) -> String {
+        let node = name
+            .strip_prefix(kind)
+            .and_then(|rest| rest.strip_prefix(" on "));
+        let words = match (node, name.split_once('.')) {
+            (Some(node), _) => message("explore-process")
+                .value("process", kind)
+                .value("node", node),
+            (_, Some((name, "shock"))) => message("explore-shock").value("name", name),
+            (_, Some((name, "partition"))) => message("explore-partition").value("name", name),
+            (_, Some((component, "failure"))) => return component.to_owned(),
+            _ => return name.to_owned(),
+        };
+        said(&words, self.language)
+    }
+
+    /// The smallest cut and its reason. Where the search for cuts has missed the smallest loss of
+    /// nodes, as with nodes that have no failure rate, that loss.
+    fn cut_cells(&self, service: &str) -> [String; 2] {
+        let rows = self.found.survivability.iter();
+        let loss = rows
+            .filter(|row| {
+                row.how == LossOrder::AtOnce.words() && row.worst(service).is_some_and(stops)
+            })
+            .min_by_key(|row| row.lost.len());
+        let cut = smallest_cut(self.found, service);
+        let cut = cut.filter(|(_, cut)| loss.is_none_or(|loss| cut.order <= loss.lost.len()));
+        match (cut, loss) {
+            (Some((after, cut)), _) => {
+                let mark = if cut.depends_on_chance() { " ?" } else { "" };
+                let why = cut
+                    .reason
+                    .as_ref()
+                    .map(|why| reason(&why.rule, self.language));
+                [
+                    self.faults(after, cut) + mark,
+                    why.unwrap_or_else(|| "-".to_owned()),
+                ]
+            }
+            (None, Some(loss)) => [loss.lost.join(" + "), "-".to_owned()],
+            (None, None) => [
+                said(&message("explore-no-cut"), self.language),
+                "-".to_owned(),
+            ],
+        }
+    }
+
+    /// Services of which the same is to be said share a row.
+    fn table(&self, summary: &Summary) -> SummaryTable {
+        let mut rows: Vec<Vec<String>> = Vec::new();
+        for (service, tolerance) in &self.services {
+            let [cut, why] = self.cut_cells(service);
+            let row = vec![
+                (self.labels)(service),
+                summary.text(&tolerance.number()),
+                cut,
+                why,
+            ];
+            match rows.iter_mut().find(|known| known[1..] == row[1..]) {
+                Some(known) => known[0] += &format!(", {}", row[0]),
+                None => rows.push(row),
+            }
+        }
+        let header = [
+            message("timeline-service"),
+            message("explore-column-tolerates"),
+            message("explore-column-cut"),
+            message("explore-column-reason"),
+        ];
+        let is_used = |mark: &str| rows.iter().any(|row| row[2].contains(mark));
+        let legend = [
+            Some(message("explore-legend")),
+            is_used(" + ").then(|| message("explore-legend-together")),
+            is_used(" ?").then(|| message("explore-legend-sometimes")),
+        ];
+        SummaryTable {
+            header: header.iter().map(|label| summary.text(label)).collect(),
+            rows,
+            numeric: Vec::new(),
+            legend: Vec::from_iter(legend.iter().flatten().map(|line| summary.text(line))),
+        }
+    }
+
+    /// Shutdowns and partitions that stop a service although as many failures do not.
+    fn add_worse_losses(&self, summary: &mut Summary) {
+        for (way, sentence) in [
+            (LossOrder::Stopped, message("explore-shutdown-is-worse")),
+            (LossOrder::CutOff, message("explore-partition-is-worse")),
+        ] {
+            let worse = self.services.iter().filter_map(|(service, tolerance)| {
+                let lost = fewest_lost(self.found, service, &[way])?;
+                (lost <= tolerance.count).then_some((lost, *service))
+            });
+            let Some((fewest, _)) = worse.clone().min() else {
+                continue;
+            };
+            let names = worse
+                .filter(|(lost, _)| *lost == fewest)
+                .map(|(_, name)| name);
+            summary.finding(
+                &sentence
+                    .value("count", fewest)
+                    .value("list", self.list(names)),
+            );
+        }
+    }
+}

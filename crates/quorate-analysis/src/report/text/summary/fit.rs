@@ -1,0 +1,78 @@
+//! The summary of `fit`: the MTBF and MTTR with their ranges, and how well the model fits.
+
+use super::design::shortened;
+use super::targets::LINES;
+use super::{Summary, SummaryTable, Tone};
+use crate::diagnostic::{Diagnostic, Severity, Wording, message};
+use crate::history::fit::Fit;
+use crate::report::text::fit::{self as text, hours, hours_range};
+use crate::report::text::forecast::{number, percent};
+
+const NAMED_CAUSES: usize = 3;
+
+pub fn of(fit: &Fit, wording: Wording) -> Summary {
+    let language = wording.language();
+    let mut summary = Summary::new(wording, LINES);
+    summary.verdict(Tone::Neutral, &text::subject(fit));
+    let expected = (message("fit-expect").value("mtbf", hours(fit.mtbf_hours.estimate)))
+        .value("mtbf_range", hours_range(fit.mtbf_hours.future, language))
+        .value("mttr", hours(fit.mttr_hours.estimate))
+        .value("mttr_range", hours_range(fit.mttr_hours.future, language));
+    summary.verdict(Tone::Neutral, &expected);
+    let row = |(label, cells): (Diagnostic, [String; 4])| {
+        std::iter::once(summary.text(&label)).chain(cells).collect()
+    };
+    let legend = [
+        Some(message("fit-legend")),
+        fit.is_service.then(|| message("fit-legend-service")),
+    ];
+    let table = SummaryTable {
+        header: text::header().map(|label| summary.text(&label)).into(),
+        rows: text::rows(fit, language).map(row).into(),
+        numeric: vec![1, 2, 3, 4],
+        legend: (legend.iter().flatten().map(|line| summary.text(line))).collect(),
+    };
+    summary.table(table);
+    let findings = (tail(fit).into_iter().chain(overlap(fit)))
+        .chain(text::apart(fit))
+        .chain(causes(fit))
+        .chain([text::goodness(fit)]);
+    findings.for_each(|finding| summary.finding(&finding));
+    let is_warning = |one: &&Diagnostic| one.severity == Severity::Warning;
+    (fit.diagnostics.iter().filter(is_warning)).for_each(|warning| summary.caution(warning));
+    let is_from_reading = |one: &&Diagnostic| !is_warning(one) && !one.is("fit-rate-varies");
+    let notes = fit.diagnostics.iter().filter(is_from_reading).count();
+    if notes > 0 {
+        summary.finding(&message("fit-notes").value("count", notes));
+    }
+    summary
+}
+
+fn tail(fit: &Fit) -> Option<Diagnostic> {
+    let median = message("fit-tail").value("median", hours(fit.repair.median_hours));
+    let tail = median.value("p99", hours(fit.repair.p99_hours));
+    fit.checks.repair_fits.map(|_| tail)
+}
+
+fn overlap(fit: &Fit) -> Option<Diagnostic> {
+    if fit.is_service {
+        return None;
+    }
+    let is_seen = fit.fleet_wide.is_some() || fit.correlated.iter().any(|one| one.is_recorded);
+    let pair = fit.together.iter().find(|one| one.group == 2);
+    Some(match pair.filter(|pair| is_seen && pair.recorded > 0.0) {
+        Some(pair) => (message("fit-overlap").value("time", hours(pair.recorded / 60.0)))
+            .value("factor", number(pair.recorded / pair.independent)),
+        None if is_seen => message("fit-overlap-untimed"),
+        None => message("fit-overlap-none"),
+    })
+}
+
+fn causes(fit: &Fit) -> Option<Diagnostic> {
+    let named = fit.causes.iter().filter_map(|one| {
+        let (name, share) = (one.name.as_deref()?, one.downtime_share.estimate);
+        (share > 0.0).then(|| format!("{} {}", shortened(name), percent(share)))
+    });
+    let causes: Vec<String> = named.take(NAMED_CAUSES).collect();
+    (!causes.is_empty()).then(|| message("fit-causes").value("causes", causes))
+}

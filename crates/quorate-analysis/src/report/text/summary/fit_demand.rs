@@ -1,0 +1,56 @@
+//! The summary of a fitted series: today's mean and peak, the growth, and how to use them.
+
+use super::targets::LINES;
+use super::{Summary, SummaryTable, Tone};
+use crate::diagnostic::{Severity, Wording, message};
+use crate::history::demand::DemandFit;
+use crate::report::text::fit_demand::{self as text, growth, growth_range, rate};
+
+/// `series` is what a scenario writes to use the fit.
+pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
+    let language = wording.language();
+    let mut summary = Summary::new(wording, LINES);
+    let today = (message("demand-today").value("date", text::last_day(fit)))
+        .value("mean", rate(fit.mean_per_s.estimate))
+        .value("peak", rate(fit.peak_per_s.estimate));
+    summary.verdict(Tone::Neutral, &today);
+    let trend = fit
+        .growth
+        .map_or(message("demand-growth-unknown"), |found| {
+            let trend = match found.recorded {
+                range if range.low > 0.0 => message("demand-grows"),
+                range if range.high < 0.0 => message("demand-falls"),
+                _ => message("demand-flat"),
+            };
+            (trend.value("growth", growth(found.estimate)))
+                .value("range", growth_range(found.future, language))
+        });
+    summary.verdict(Tone::Neutral, &trend);
+    let table = SummaryTable {
+        header: text::header().map(|label| summary.text(&label)).into(),
+        rows: text::rows(fit, wording),
+        numeric: vec![1, 2],
+        legend: vec![summary.text(&message("demand-legend"))],
+    };
+    summary.table(table);
+    let shown = |code: &str| fit.diagnostics.iter().find(|one| one.is(code));
+    let findings = [
+        Some(text::source(fit)),
+        shown("series-summed").cloned(),
+        text::shape(fit),
+    ];
+    findings
+        .iter()
+        .flatten()
+        .for_each(|one| summary.finding(one));
+    let (warnings, notes): (Vec<_>, Vec<_>) =
+        (fit.diagnostics.iter()).partition(|one| one.severity == Severity::Warning);
+    if !notes.is_empty() {
+        summary.finding(&message("demand-notes").value("count", notes.len()));
+    }
+    if let Some(series) = series {
+        summary.finding(&message("demand-use").value("series", series));
+    }
+    warnings.into_iter().for_each(|one| summary.caution(one));
+    summary
+}

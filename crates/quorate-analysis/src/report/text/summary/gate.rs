@@ -1,0 +1,35 @@
+//! The summary of `gate`: the verdict, and one row for each check.
+
+use super::design::shortened;
+use super::targets::LINES;
+use super::{Summary, SummaryTable, Tone};
+use crate::diagnostic::Wording;
+use crate::report::text::gate::Words;
+use crate::runner::analysis::gate::result::{GateReport, GateVerdict};
+
+pub fn of(report: &GateReport, wording: Wording) -> Summary {
+    let words = Words::new(report, wording);
+    let mut summary = Summary::new(wording, LINES);
+    let tone = match report.verdict {
+        GateVerdict::Pass => Tone::Good,
+        GateVerdict::Fail => Tone::Bad,
+        GateVerdict::Undecided => Tone::Undecided,
+    };
+    summary.verdict(tone, &words.headline());
+    let checks = words.ranked();
+    if report.verdict != GateVerdict::Pass || checks.len() == 1 {
+        summary.verdict(tone, &words.sentence(checks[0]));
+    }
+    let (header, mut rows) = words.table(false);
+    rows.iter_mut().for_each(|row| row[0] = shortened(&row[0]));
+    let legend = words.legend().into_iter();
+    summary.table(SummaryTable {
+        numeric: (3..header.len()).collect(),
+        header,
+        rows,
+        legend: legend.map(|line| words.text(&line) + ".").collect(),
+    });
+    words.advice().iter().for_each(|one| summary.finding(one));
+    words.cautions().iter().for_each(|one| summary.caution(one));
+    summary
+}

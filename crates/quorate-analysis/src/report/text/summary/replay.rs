@@ -1,0 +1,346 @@
+//! The summary of a replay: which services went down, for how long, and why.
+
+use super::timeline::{
+    self, Entry, Labels, Layout, MAX_LINES, Rank, at_most, lost_writes, split_brains,
+};
+use super::{Summary, SummaryTable, Tone};
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::report::text::numbers;
+use crate::report::text::replay::{reason, said};
+use crate::report::text::replay_load::{self, Moment};
+use crate::runner::analysis::replay::{Course, Event, Replay, RuleLine, Timeline, is_selected};
+use std::collections::BTreeMap;
+
+/// Reasons for services that are still down, before the others are counted.
+const FINAL_REASONS: usize = 2;
+
+/// The timeline of a single simulation run, or the figures of several.
+pub fn of(replay: &Replay, labels: Labels<'_>, has_operators: bool, wording: Wording) -> Summary {
+    let names = replay.timelines.first().map(Timeline::services);
+    let names = names.into_iter().flatten();
+    let selected = names.filter(|name| is_selected(&replay.services, name));
+    let view = View {
+        replay,
+        services: selected.map(str::to_owned).collect(),
+        labels,
+        has_operators,
+        language: wording.language(),
+    };
+    match &replay.timelines[..] {
+        [timeline] => view.one_run(timeline, wording),
+        timelines => view.several_runs(timelines, wording),
+    }
+}
+
+struct View<'a> {
+    replay: &'a Replay,
+    /// The services to show.
+    services: Vec<String>,
+    labels: Labels<'a>,
+    /// Whether the scenario has operators, whom a replay disables.
+    has_operators: bool,
+    language: Language,
+}
+
+/// The display name of a service, and how it fared.
+type Fate = (String, Course);
+
+impl View<'_> {
+    fn one_run(&self, timeline: &Timeline, wording: Wording) -> Summary {
+        let mut summary = timeline::without_limit(wording);
+        self.add_outages(&mut summary, timeline);
+        timeline::add_damage(&mut summary, timeline.incidents());
+        timeline::add_fencing(&mut summary, timeline.incidents(), self.language);
+        self.add_interruption(&mut summary);
+        self.add_final_reasons(&mut summary, self.final_reasons(timeline).collect());
+        if (self.services.iter()).any(|name| timeline.course(name).ends_in_outage) {
+            self.add_idle_operators(&mut summary);
+        }
+
+        let steps = timeline.events().filter_map(|(t_s, event)| match event {
+            Event::Fault(fault) => Some(Entry {
+                t_s,
+                rank: Rank::Change,
+                kind: message("timeline-script"),
+                text: timeline.fault_in(fault, self.language).to_owned(),
+            }),
+            _ => None,
+        });
+        let mut entries: Vec<Entry> = steps.collect();
+        // The last step often explains how the services end.
+        if let Some(last) = entries.last_mut() {
+            last.rank = Rank::Essential;
+        }
+        // A script that fills the screen by itself gets room for its effects too.
+        let max_lines = match entries.len() {
+            steps if steps >= MAX_LINES => MAX_LINES + 2 * steps,
+            // A line of assumptions follows.
+            _ => MAX_LINES - 1,
+        };
+        entries.extend(timeline::entries(
+            timeline,
+            &self.services,
+            self.labels,
+            self.language,
+        ));
+        // The load is that before an instant, so it comes first within it.
+        let load = self.load_entries(timeline, entries.len());
+        entries.splice(..0, load);
+        let layout = Layout {
+            max_lines,
+            time: |t_s| format!("{t_s:.3} s"),
+            legend: message("replay-one-run"),
+        };
+        layout.fill(summary, &entries)
+    }
+
+    /// For each instant, the load of the service whose nodes are the busiest. Among many other
+    /// entries, only overloads.
+    fn load_entries(&self, timeline: &Timeline, others: usize) -> Vec<Entry> {
+        let moments = replay_load::moments(timeline, &self.services);
+        let instants = moments.chunk_by(|a, b| a.sample.t_s == b.sample.t_s);
+        let busiest = instants.filter_map(|all| {
+            (all.iter().rev()).max_by(|a, b| a.sample.utilisation.total_cmp(&b.sample.utilisation))
+        });
+        let is_overloaded = |one: &Moment<'_>| one.sample.utilisation > 1.0 + 1e-9;
+        let entry = |one: &Moment<'_>| Entry {
+            t_s: one.sample.t_s,
+            rank: match is_overloaded(one) {
+                true => Rank::Explanation,
+                false => Rank::Detail,
+            },
+            kind: one.kind.clone(),
+            text: said(
+                &replay_load::sentence(&(self.labels)(one.service), one.sample),
+                self.language,
+            ),
+        };
+        let shown = busiest.filter(|one| others <= MAX_LINES / 3 || is_overloaded(one));
+        shown.map(entry).collect()
+    }
+
+    fn add_outages(&self, summary: &mut Summary, timeline: &Timeline) {
+        let fate = |service: &String| ((self.labels)(service), timeline.course(service));
+        let mut fates: Vec<Fate> = self.services.iter().map(fate).collect();
+        fates.sort_by(|a, b| b.1.outage_s().total_cmp(&a.1.outage_s()));
+        let (hit, spared): (Vec<&Fate>, Vec<&Fate>) =
+            fates.iter().partition(|one| one.1.has_outage());
+        let (left, recovered): (Vec<&Fate>, Vec<&Fate>) =
+            hit.iter().partition(|one| one.1.ends_in_outage);
+        let degraded = Vec::from_iter(spared.into_iter().filter(|one| one.1.degraded_s > 0.0));
+        let is_damaged = !lost_writes(timeline.incidents()).is_empty()
+            || !split_brains(timeline.incidents()).is_empty();
+        let tone = match (is_damaged || !left.is_empty(), hit.len() + degraded.len()) {
+            (true, _) => Tone::Bad,
+            (false, 0) => Tone::Good,
+            (false, _) => Tone::Neutral,
+        };
+        let counted =
+            |sentence: Diagnostic| sentence.value("count", hit.len()).value("all", fates.len());
+        let sentence = match hit[..] {
+            [] if self.replay.services.is_empty() => message("replay-no-outage"),
+            [] => message("replay-no-selected-outage").services(fates.iter().map(|one| &one.0)),
+            [(label, course)] => only_outage(label, course),
+            _ if left.is_empty() => {
+                counted(message("replay-all-recovered")).value("list", self.list(&hit))
+            }
+            _ => counted(message("replay-some-not-recovered"))
+                .value("left", left.len())
+                .value("list", self.list(&left)),
+        };
+        summary.verdict(tone, &sentence.value("until", timeline.until_s()));
+        if !left.is_empty() && !recovered.is_empty() {
+            let others = message("replay-others-recovered");
+            summary.verdict(tone, &others.value("list", self.list(&recovered)));
+        }
+        if !degraded.is_empty() {
+            summary.verdict(
+                tone,
+                &message("replay-degraded").value("list", self.list(&degraded)),
+            );
+        }
+    }
+
+    /// Services with the length of their outages, or else of their degradation.
+    fn list(&self, fates: &[&Fate]) -> Vec<String> {
+        let item = |(label, course): &&Fate| {
+            let item = match course.has_outage() && course.down_s == 0.0 {
+                true => message("replay-read-only-time-of-service"),
+                false => message("replay-time-of-service"),
+            };
+            let time = length(course);
+            said(
+                &item.value("service", label).value("time", time),
+                self.language,
+            )
+        };
+        at_most(fates.iter().map(item).collect(), self.language)
+    }
+
+    fn add_interruption(&self, summary: &mut Summary) {
+        let all = self.replay.diagnostics.iter();
+        for warning in all.filter(|one| one.is("replay-interrupted")) {
+            summary.verdict(
+                Tone::Undecided,
+                &message("summary-caution").value("text", warning),
+            );
+        }
+    }
+
+    fn add_idle_operators(&self, summary: &mut Summary) {
+        if self.has_operators {
+            summary.finding(&message("replay-operators-need-script"));
+        }
+    }
+
+    fn final_reasons<'t>(&'t self, timeline: &'t Timeline) -> impl Iterator<Item = &'t RuleLine> {
+        timeline.rules(&self.services).filter(|rule| rule.at_end)
+    }
+
+    fn add_final_reasons(&self, summary: &mut Summary, rules: Vec<&RuleLine>) {
+        let named = match rules.len() {
+            count if count <= FINAL_REASONS + 1 => count,
+            _ => FINAL_REASONS,
+        };
+        for rule in &rules[..named] {
+            let shown = rule
+                .services
+                .iter()
+                .filter(|name| self.services.contains(name));
+            let names = at_most(
+                shown.map(|name| (self.labels)(name)).collect(),
+                self.language,
+            );
+            let why = message("replay-why-still-down").services(names);
+            summary.finding(&why.value("reason", reason(rule, self.language)));
+        }
+        if rules.len() > named {
+            summary.finding(&message("replay-more-reasons").value("count", rules.len() - named));
+        }
+    }
+
+    fn several_runs(&self, timelines: &[Timeline], wording: Wording) -> Summary {
+        let mut summary = Summary::new(wording, MAX_LINES);
+        let of_service = |name: &String| timelines.iter().map(|one| one.course(name)).collect();
+        let courses: Vec<Vec<Course>> = self.services.iter().map(of_service).collect();
+        let runs_with = |test: fn(&Course) -> bool| {
+            let has = |run: &usize| courses.iter().any(|runs| test(&runs[*run]));
+            (0..timelines.len()).filter(has).count()
+        };
+        let (hit, left) = (
+            runs_with(Course::has_outage),
+            runs_with(|one| one.ends_in_outage),
+        );
+        let damage = damage(timelines);
+        let (tone, sentence) = match (hit, left) {
+            (0, _) => (Tone::Good, message("replay-runs-without-outage")),
+            (_, 0) => (Tone::Neutral, message("replay-runs-recovered")),
+            _ => (Tone::Bad, message("replay-runs-not-recovered")),
+        };
+        let tone = if damage.is_empty() { tone } else { Tone::Bad };
+        let sentence = sentence.value("runs", timelines.len()).value("count", hit);
+        summary.verdict(tone, &sentence.value("left", left));
+        damage.iter().for_each(|one| summary.verdict(tone, one));
+        let fencings = |one: &Timeline| timeline::fenced(one.incidents()).count();
+        let repeated = Vec::from_iter(timelines.iter().map(fencings).filter(|count| *count > 1));
+        if let Some(most) = repeated.iter().max() {
+            let sentence = message("replay-runs-fencing").value("count", repeated.len());
+            summary.verdict(tone, &sentence.value("most", *most));
+        }
+        self.add_interruption(&mut summary);
+        summary.table(self.figures(&summary, &courses));
+        let mut rules: Vec<&RuleLine> = Vec::new();
+        for rule in timelines.iter().flat_map(|one| self.final_reasons(one)) {
+            let is_known =
+                |known: &&RuleLine| known.says == rule.says && known.services == rule.services;
+            if !rules.iter().any(is_known) {
+                rules.push(rule);
+            }
+        }
+        self.add_final_reasons(&mut summary, rules);
+        if left > 0 {
+            self.add_idle_operators(&mut summary);
+        }
+        summary
+    }
+
+    /// A row for each service, the one with the longest downtime first.
+    fn figures(&self, summary: &Summary, courses: &[Vec<Course>]) -> SummaryTable {
+        let row = |(service, runs): (&String, &Vec<Course>)| {
+            let mut times: Vec<f64> = runs.iter().map(Course::outage_s).collect();
+            times.sort_by(f64::total_cmp);
+            let last = times.len() - 1;
+            let median = (times[last / 2] + times[times.len() / 2]) / 2.0;
+            let count = |test: fn(&Course) -> bool| runs.iter().filter(|run| test(run)).count();
+            let counts = [count(Course::has_outage), count(|one| one.ends_in_outage)];
+            let mut cells = vec![(self.labels)(service)];
+            cells.extend(counts.map(|count| count.to_string()));
+            cells.extend([times[0], median, times[last]].map(numbers::length));
+            (times[last], cells)
+        };
+        let mut rows: Vec<_> = self.services.iter().zip(courses).map(row).collect();
+        rows.sort_by(|a, b| b.0.total_cmp(&a.0));
+        let header = [
+            message("timeline-service"),
+            message("replay-column-outages"),
+            message("replay-column-not-recovered"),
+            message("replay-column-shortest"),
+            message("replay-column-median"),
+            message("replay-column-longest"),
+        ];
+        SummaryTable {
+            header: header.iter().map(|label| summary.text(label)).collect(),
+            rows: rows.into_iter().map(|(_, cells)| cells).collect(),
+            numeric: (1..header.len()).collect(),
+            legend: vec![summary.text(&message("replay-runs-legend"))],
+        }
+    }
+}
+
+/// The verdict if a single service had an outage.
+fn only_outage(label: &str, course: &Course) -> Diagnostic {
+    let state = match (course.down_s > 0.0, course.read_only_s > 0.0) {
+        (true, true) => message("state-down-or-read-only"),
+        (false, true) => message("state-read-only"),
+        (_, false) => message("state-down"),
+    };
+    let sentence = match course.ends_in_outage {
+        true => message("replay-service-not-recovered"),
+        false => message("replay-service-recovered"),
+    };
+    let sentence = sentence.value("service", label).value("state", state);
+    sentence.value("time", length(course))
+}
+
+/// The length of the outages, and their number if there are several; or else of the degradation.
+fn length(course: &Course) -> Diagnostic {
+    match course.outages {
+        0 => message("replay-length").value("time", course.degraded_s),
+        1 => message("replay-length").value("time", course.outage_s()),
+        count => message("replay-length-of-outages")
+            .value("time", course.outage_s())
+            .value("count", count),
+    }
+}
+
+/// Sentences on the runs with lost writes or a split brain.
+fn damage(timelines: &[Timeline]) -> Vec<Diagnostic> {
+    let mut losses: BTreeMap<&str, (usize, f64)> = BTreeMap::new();
+    for (part, lost_s) in timelines
+        .iter()
+        .flat_map(|one| lost_writes(one.incidents()))
+    {
+        let (runs, most) = losses.entry(part).or_default();
+        (*runs, *most) = (*runs + 1, most.max(lost_s));
+    }
+    let lost = losses.into_iter().map(|(part, (runs, most))| {
+        let sentence = message("replay-runs-lost-writes").value("part", part);
+        sentence.value("count", runs).value("lost", most)
+    });
+    let split = timelines
+        .iter()
+        .filter(|one| !split_brains(one.incidents()).is_empty());
+    let split = Some(split.count()).filter(|runs| *runs > 0);
+    lost.chain(split.map(|runs| message("replay-runs-split-brain").value("count", runs)))
+        .collect()
+}

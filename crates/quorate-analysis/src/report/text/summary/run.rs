@@ -1,0 +1,252 @@
+//! The summary of `run`: the claim, the least available service, and a row for each service.
+
+use super::claim::{self, Claim, worst_first};
+use super::design::{self, listed, shortened};
+use super::{Summary, SummaryTable, Tone, digits, latency};
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::report::causes;
+use crate::report::text::forecast::{self, Spread};
+use crate::report::text::numbers;
+use crate::runner::RunOutcome;
+use crate::runner::outcome::ServiceOutcome;
+
+const MAX_LINES: usize = 25;
+
+pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
+    let language = wording.language();
+    let mut summary = Summary::new(wording, MAX_LINES);
+    if outcome.interrupted {
+        summary.verdict(Tone::Undecided, &message("run-partial"));
+    }
+    let ranked = worst_first(outcome);
+    match ranked.first().zip(claim::to_explain(outcome, &ranked)) {
+        Some(((name, worst), (explained_name, explained))) => {
+            let claim = Claim::of(outcome);
+            if let Some(claim) = claim {
+                summary.verdict(claim.tone(), &claim.sentence(language));
+            }
+            let is_stated = claim.is_some_and(|claim| claim.deciding().0 == *name);
+            let (tone, sentence) = headline(outcome, (name, worst), is_stated, language);
+            latency::add_verdict(&mut summary, outcome, language);
+            summary.verdict(tone, &sentence);
+            summary.table(services(&summary, outcome, language));
+            if let Some(excess) = outcome.excess_failures(explained_name) {
+                let cause = design::request_cause(excess, outcome.label(explained_name, language));
+                summary.finding(&message("run-main-cause").value("cause", cause));
+            }
+            if let Some(cause) = causes::main_cause(&explained.causes, language) {
+                let finding = match explained.failures_beyond_downtime() {
+                    Some(_) => message("run-main-cause-of-downtime"),
+                    None => message("run-main-cause"),
+                };
+                summary.finding(&finding.value("cause", cause));
+            }
+            let break_even = claim.and_then(|claim| claim.break_even());
+            for finding in design::largest_uncertainty(worst).iter().chain(&break_even) {
+                summary.finding(finding);
+            }
+        }
+        None => without_services(&mut summary, outcome),
+    }
+    let of_latency = latency::add_findings(&mut summary, outcome, language);
+    other_findings(&mut summary, outcome);
+    let cautions = design::cautions(outcome, language).into_iter();
+    let (unplaced, cautions): (Vec<_>, Vec<_>) = cautions.partition(design::is_unplaced_demand);
+    unplaced.iter().for_each(|one| summary.caution(one));
+    if let Some(delayed) = design::delayed_without_limit(outcome) {
+        summary.caution(&message("run-delayed").value("share", digits::percent(&delayed)));
+    }
+    for caution in cautions.into_iter().chain(of_latency) {
+        summary.caution(&caution);
+    }
+    if outcome.is_arithmetic() {
+        summary.caution(&message("run-static-model"));
+    }
+    summary
+}
+
+/// The result of the least available service. `is_stated` says that the verdict on a claim has
+/// given its availability.
+fn headline(
+    outcome: &RunOutcome,
+    (name, service): (&str, &ServiceOutcome),
+    is_stated: bool,
+    language: Language,
+) -> (Tone, Diagnostic) {
+    let down = &service.unavailability;
+    let subject = match outcome.services.len() {
+        1 => message("run-only-service"),
+        _ => message("run-worst-service"),
+    };
+    let subject = subject
+        .value("design", &outcome.scenario)
+        .value("service", outcome.label(name, language));
+    if let Some(time) = service.forecast.as_ref().map(Spread::from) {
+        let (tone, sentence, median) = match service.forecast_beyond_downtime().map(Spread::from) {
+            Some(failed) => {
+                let sentence =
+                    message("run-forecast-requests").value("share", failed.percent(language));
+                (Tone::Bad, sentence, forecast::percent(failed.median))
+            }
+            None if is_stated => (
+                Tone::Neutral,
+                message("run-forecast-downtime"),
+                forecast::downtime(time.median),
+            ),
+            None => (
+                Tone::Neutral,
+                message("run-forecast"),
+                forecast::downtime(time.median),
+            ),
+        };
+        let sentence = (sentence.value("subject", subject).value("median", median))
+            .value("availability", time.availability(language))
+            .value("downtime", time.downtime(language));
+        return (tone, sentence);
+    }
+    let (tone, sentence) = match service.failures_beyond_downtime() {
+        Some(failed) => {
+            let sentence = message("run-requests-fail").value("share", digits::percent(&failed));
+            (Tone::Bad, sentence)
+        }
+        None if down.estimate.is_nan() => (Tone::Undecided, message("run-no-result")),
+        None if down.estimate == 0.0 && down.high > 0.0 => {
+            (Tone::Undecided, message("run-upper-bound"))
+        }
+        None if is_stated => (Tone::Neutral, message("run-downtime")),
+        None => (Tone::Neutral, message("run-availability")),
+    };
+    let downtime = digits::duration(&service.downtime_s_per_year);
+    let sentence = sentence
+        .value("bound", downtime.trim_start_matches("< "))
+        .value("subject", subject)
+        .value("availability", digits::availability(down))
+        .value("downtime", &downtime);
+    (tone, sentence)
+}
+
+/// A column that only some results have.
+type Extra = (
+    Diagnostic,
+    fn(&Summary, &ServiceOutcome, Language) -> Option<String>,
+);
+
+fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> SummaryTable {
+    let services = worst_first(outcome);
+    let mut header = vec![message("column-service")];
+    let has_forecast = design::has_forecast([outcome]);
+    header.extend(match has_forecast {
+        true => design::forecast_headers(outcome.confidence),
+        false => design::figure_headers(outcome.confidence),
+    });
+    let row = |(name, service): &&(String, ServiceOutcome)| {
+        let name = shortened(outcome.label(name, language));
+        let figures = match has_forecast {
+            true => design::forecast_figures(summary, service, language),
+            false => design::figures(summary, service, language),
+        };
+        [vec![name], figures].concat()
+    };
+    let mut rows: Vec<Vec<String>> = services.iter().map(row).collect();
+    let extras: [Extra; 3] = [
+        (
+            message("column-failed-requests"),
+            |_, service, language| match service.forecast_beyond_downtime() {
+                Some(failed) => Some(Spread::from(failed).percent(language)),
+                None => Some(digits::percent(&service.failures_beyond_downtime()?)),
+            },
+        ),
+        (message("column-planned"), |_, service, _| {
+            Some(digits::duration(
+                &service.planned.as_ref()?.planned_downtime_s_per_year,
+            ))
+        }),
+        (message("column-claim"), |summary, service, _| {
+            let status = summary.text(&claim::status_text(claim::status(service)?));
+            Some(match service.claim_probability {
+                Some(p) => format!("{status} ({})", forecast::probability_cell(p)),
+                None => status,
+            })
+        }),
+    ];
+    for (title, cell) in extras {
+        let cells: Vec<_> = services
+            .iter()
+            .map(|(_, one)| cell(summary, one, language))
+            .collect();
+        if cells.iter().any(Option::is_some) {
+            header.push(title);
+            (rows.iter_mut().zip(cells)).for_each(|(row, cell)| row.push(cell.unwrap_or_default()));
+        }
+    }
+    rows.insert(0, header.iter().map(|title| summary.text(title)).collect());
+    // Nines repeat the availability, so they go first where the line is too narrow; then outages.
+    // Of a forecast, the availability is the wider of the two; then the central value goes.
+    design::drop_to_fit(&mut rows, if has_forecast { &[1, 4, 1] } else { &[2, 4] });
+    SummaryTable {
+        header: rows.remove(0),
+        rows,
+        numeric: Vec::new(),
+        legend: design::method(summary, &[outcome]),
+    }
+}
+
+/// A scenario without services may still measure time-weighted statistics or lost writes.
+fn without_services(summary: &mut Summary, outcome: &RunOutcome) {
+    let design = &outcome.scenario;
+    if outcome.tally_means.is_empty() {
+        summary.verdict(
+            Tone::Undecided,
+            &message("run-no-service").value("design", design),
+        );
+        summary.finding(&Diagnostic::note("check-no-service"));
+        return;
+    }
+    summary.verdict(
+        Tone::Neutral,
+        &message("run-only-statistics").value("design", design),
+    );
+    let header = [
+        message("column-statistic"),
+        message("column-mean"),
+        design::interval_header(outcome.confidence),
+    ];
+    let rows = outcome.tally_means.iter();
+    let rows = rows.map(|(name, found)| {
+        let (mean, interval) = numbers::plain(&found.mean);
+        vec![shortened(name), mean, interval]
+    });
+    summary.table(SummaryTable {
+        header: header.iter().map(|title| summary.text(title)).collect(),
+        rows: rows.collect(),
+        numeric: Vec::new(),
+        legend: design::method(summary, &[outcome]),
+    });
+}
+
+/// What availability does not show: overload, lost writes and statistics.
+fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
+    let mut services = outcome.services.iter();
+    let loses_requests = services.any(|(_, one)| one.failures_beyond_downtime().is_some());
+    let overload = outcome.load.as_ref().map(|nodes| nodes.overload);
+    if let Some(share) = overload.filter(|share| loses_requests && share.estimate > 0.0) {
+        summary.finding(&message("run-overload").value("share", digits::percent(&share)));
+    }
+    let loss = |(system, per_year): (&str, _)| {
+        let often = digits::frequency(&per_year);
+        let loss = match digits::is_bound(&per_year) {
+            true => message("run-rare-loss-of-system"),
+            false => message("run-loss-of-system"),
+        };
+        loss.value("system", system).value("frequency", often)
+    };
+    let losses: Vec<Diagnostic> = design::losses(outcome).into_iter().map(loss).collect();
+    if !losses.is_empty() {
+        summary.finding(&message("run-lost-writes").value("list", listed(&losses)));
+    }
+    if !outcome.services.is_empty() && !outcome.tally_means.is_empty() {
+        let means = outcome.tally_means.iter();
+        let means = means.map(|(name, found)| format!("{name} {}", numbers::plain(&found.mean).0));
+        summary.finding(&message("run-means").value("list", listed(&Vec::from_iter(means))));
+    }
+}

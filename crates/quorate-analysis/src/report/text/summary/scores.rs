@@ -1,0 +1,312 @@
+//! The finished points of a sweep or study, reduced to one measure on which they can be ranked.
+
+use super::{design, digits};
+use crate::diagnostic::{Diagnostic, Language, message};
+use crate::estimate::Estimate;
+use crate::report::files::sweep::{Columns, Row};
+use crate::report::text::forecast::Spread;
+use crate::scenario::Scenario;
+use crate::scenario::study::{FAULTS, PROFILE, is_time};
+use std::collections::HashMap;
+
+const UNAVAILABILITY: &str = "unavailability";
+const REQUESTS: &str = "request_availability";
+
+/// Calls a function with every finished row and the index of its point.
+pub(crate) type EachRow<'a, E> = dyn Fn(&mut dyn FnMut(usize, &Row)) -> Result<(), E> + 'a;
+
+/// All points of a sweep or study, finished or not.
+pub struct Space<'a> {
+    /// The name of a study.
+    pub name: Option<&'a str>,
+    /// The designs, for the labels and demands of their services.
+    pub scenarios: &'a [Scenario],
+    pub columns: &'a Columns,
+    pub count: usize,
+    /// The unit of cost, and the cost of each point.
+    pub costs: Option<(&'a str, &'a [f64])>,
+    /// The value of each path at a point.
+    pub values: &'a dyn Fn(usize) -> Vec<String>,
+}
+
+/// A column of the rows, turned so that less is better.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Measure(&'static str);
+
+impl Measure {
+    /// Downtime where it is kept, unless it would hide failed requests.
+    pub fn choose(columns: &Columns, hides_failed_requests: bool) -> Measure {
+        let kept = columns.measures();
+        let usual = [UNAVAILABILITY, "downtime_s_per_year"]
+            .into_iter()
+            .find(|name| kept.contains(name));
+        Measure(if hides_failed_requests {
+            REQUESTS
+        } else {
+            usual.unwrap_or(kept[0])
+        })
+    }
+
+    pub fn is_unavailability(self) -> bool {
+        self.0 == UNAVAILABILITY
+    }
+
+    pub fn is_of_requests(self) -> bool {
+        self.0 == REQUESTS
+    }
+
+    /// Its name if, of `all` services, so many have no requests to count.
+    pub fn name_among(self, without_demand: usize, all: usize) -> Diagnostic {
+        match without_demand {
+            0 => self.name(),
+            count if count == all => message("measure-unavailability"),
+            _ => message("measure-failed-requests-or-unavailability"),
+        }
+    }
+
+    pub fn of(self, row: &Row) -> Estimate {
+        match self.0 {
+            REQUESTS | "up_at_end" => row.found(self.0).complement(),
+            name => row.found(name),
+        }
+    }
+
+    /// The forecast of a row, if one applies to this measure.
+    fn forecast(self, row: &Row) -> Option<Spread> {
+        let applies = [UNAVAILABILITY, REQUESTS, "downtime_s_per_year"].contains(&self.0);
+        row.forecast(self.is_of_requests())
+            .filter(|_| applies)
+            .map(Spread::from)
+    }
+
+    pub fn range(self, forecast: Spread, language: Language) -> String {
+        match self.is_of_requests() {
+            true => forecast.percent(language),
+            false => forecast.downtime(language),
+        }
+    }
+
+    fn name(self) -> Diagnostic {
+        message(match self.0 {
+            REQUESTS => "measure-failed-requests",
+            "outages_per_year" => "measure-outages",
+            "failover_p50_s" => "measure-failover-median",
+            "failover_p99_s" => "measure-failover-p99",
+            "interruption_s" => "measure-interruption",
+            "recovery_s" => "measure-recovery",
+            "up_at_end" => "measure-down-at-end",
+            "data_loss_events" => "measure-write-losses",
+            "lost_seconds" => "measure-lost-writes",
+            _ => "measure-downtime",
+        })
+    }
+
+    /// A value in seconds, if the measure is shown as a time.
+    pub fn seconds(self, value: &Estimate) -> Option<Estimate> {
+        match self.0 {
+            UNAVAILABILITY => Some(design::yearly(*value)),
+            name => is_time(name).then_some(*value),
+        }
+    }
+
+    pub fn text(self, value: &Estimate) -> String {
+        match (self.seconds(value), self.0) {
+            (Some(seconds), _) => digits::duration(&seconds),
+            (None, REQUESTS | "up_at_end") => digits::percent(value),
+            (None, _) => digits::number(value),
+        }
+    }
+}
+
+/// Orders values: an upper bound counts as that bound, and no result as the worst.
+pub fn key(value: &Estimate) -> f64 {
+    let shown = digits::shown_value(value);
+    if shown.is_nan() { f64::INFINITY } else { shown }
+}
+
+/// The larger of two uncertain values: either may be the larger one in truth.
+fn maximum(a: Estimate, b: Estimate) -> Estimate {
+    match [a, b].into_iter().find(|one| key(one).is_infinite()) {
+        Some(unknown) => unknown,
+        None => Estimate {
+            estimate: a.estimate.max(b.estimate),
+            low: a.low.max(b.low),
+            high: a.high.max(b.high),
+            ..a
+        },
+    }
+}
+
+/// One combination of settings. Failure profiles and fault scripts are no choice of the user, so
+/// a setting has the worst of its results under them.
+pub struct Setting {
+    /// The point with the worst result.
+    pub point: usize,
+    /// The result of each service, by its index; none where the design lacks it.
+    pub results: Vec<Option<Estimate>>,
+    /// The worst of them, and the index of its service.
+    pub worst: (Estimate, usize),
+    /// The forecast of that service at that point.
+    pub forecast: Option<Spread>,
+}
+
+impl Setting {
+    pub fn result(&self, service: usize) -> Option<Estimate> {
+        self.results.get(service).copied().flatten()
+    }
+}
+
+/// The settings in the order of their points.
+pub struct Scores<'a> {
+    pub space: Space<'a>,
+    pub measure: Measure,
+    pub services: Vec<String>,
+    /// For each service: whether the measure is of requests, but only gives its unavailability.
+    pub lacks_requests: Vec<bool>,
+    pub settings: Vec<Setting>,
+    /// The indices of the paths over which the worst case is taken.
+    pub conditions: Vec<usize>,
+    /// Any row, for what all have in common.
+    pub sample: Option<Row>,
+    pub finished: usize,
+    pub points_with_warnings: usize,
+    pub hides_failed_requests: bool,
+}
+
+impl<'a> Scores<'a> {
+    /// Reads the rows twice and keeps none, because there may be millions.
+    pub fn gather<E>(space: Space<'a>, each: &EachRow<'_, E>) -> Result<Scores<'a>, E> {
+        let mut hides_failed_requests = false;
+        each(&mut |_, row| hides_failed_requests |= row.failures_beyond_downtime().is_some())?;
+        let paths = space.columns.paths();
+        let is_condition = |path: &usize| [PROFILE, FAULTS].contains(&paths[*path].as_str());
+        let mut conditions: Vec<usize> = (0..paths.len()).filter(is_condition).collect();
+        if conditions.len() == paths.len() {
+            conditions.clear();
+        }
+        let mut scores = Scores {
+            measure: Measure::choose(space.columns, hides_failed_requests),
+            space,
+            services: Vec::new(),
+            lacks_requests: Vec::new(),
+            settings: Vec::new(),
+            conditions,
+            sample: None,
+            finished: 0,
+            points_with_warnings: 0,
+            hides_failed_requests,
+        };
+        let mut known: HashMap<Vec<String>, usize> = HashMap::new();
+        let mut current = None;
+        each(&mut |point, row| {
+            let setting = match current {
+                Some((last, setting)) if last == point => setting,
+                _ => scores.begin_point(row, &mut known),
+            };
+            current = Some((point, setting));
+            scores.add(setting, point, row);
+        })?;
+        Ok(scores)
+    }
+
+    /// Counts a point, and returns the index of its setting, which may be the next free one.
+    fn begin_point(&mut self, row: &Row, known: &mut HashMap<Vec<String>, usize>) -> usize {
+        self.finished += 1;
+        self.points_with_warnings += usize::from(row.has_warnings());
+        self.sample.get_or_insert_with(|| row.clone());
+        if self.conditions.is_empty() {
+            return self.settings.len();
+        }
+        let chosen = row
+            .values()
+            .enumerate()
+            .filter(|(path, _)| !self.conditions.contains(path));
+        let chosen = chosen.map(|(_, value)| value.to_owned()).collect();
+        *known.entry(chosen).or_insert(self.settings.len())
+    }
+
+    fn add(&mut self, setting: usize, point: usize, row: &Row) {
+        let known = self.services.iter().position(|name| name == row.service());
+        let service = known.unwrap_or_else(|| {
+            let mut all = self.space.scenarios.iter().flat_map(|one| &one.services);
+            let has_demand = all.any(|one| one.name == row.service() && one.demand.is_some());
+            (self.lacks_requests).push(self.measure.is_of_requests() && !has_demand);
+            self.services.push(row.service().to_owned());
+            self.services.len() - 1
+        });
+        self.lacks_requests[service] &= row.failures_beyond_downtime().is_none();
+        let value = self.measure.of(row);
+        if setting == self.settings.len() {
+            self.settings.push(Setting {
+                point,
+                results: Vec::new(),
+                worst: (value, service),
+                forecast: self.measure.forecast(row),
+            });
+        }
+        let setting = &mut self.settings[setting];
+        if setting.results.len() <= service {
+            setting.results.resize(service + 1, None);
+        }
+        let known = setting.results[service];
+        setting.results[service] = Some(known.map_or(value, |known| maximum(known, value)));
+        if key(&value) > key(&setting.worst.0) {
+            (setting.point, setting.worst.1) = (point, service);
+            setting.forecast = self.measure.forecast(row);
+        }
+        setting.worst.0 = maximum(setting.worst.0, value);
+    }
+
+    pub fn measure_name(&self) -> Diagnostic {
+        let lacking = self.lacks_requests.iter().filter(|lacks| **lacks);
+        (self.measure).name_among(lacking.count(), self.services.len())
+    }
+
+    /// The display name of a service, unless another design gives it to another service.
+    pub fn label(&self, service: usize, language: Language) -> &str {
+        let of = |service: usize| {
+            let name = self.services[service].as_str();
+            let mut labels = (self.space.scenarios.iter()).map(|one| one.label(name, language));
+            labels.find(|label| *label != name).unwrap_or(name)
+        };
+        let label = of(service);
+        match (0..self.services.len()).any(|other| other != service && of(other) == label) {
+            true => &self.services[service],
+            false => label,
+        }
+    }
+
+    /// The setting whose worst service is best.
+    pub fn best(&self) -> Option<&Setting> {
+        (self.settings.iter()).min_by(|a, b| key(&a.worst.0).total_cmp(&key(&b.worst.0)))
+    }
+
+    /// The index of the point that stands for the best setting.
+    pub fn best_point(&self) -> Option<usize> {
+        self.best().map(|best| best.point)
+    }
+
+    pub fn has_forecast(&self) -> bool {
+        self.settings.iter().any(|one| one.forecast.is_some())
+    }
+
+    pub fn is_complete(&self) -> bool {
+        self.finished == self.space.count
+    }
+
+    /// For each setting: whether no other has a confidence interval wholly below its own.
+    pub fn unbeaten(&self, result: impl Fn(&Setting) -> Option<Estimate>) -> Vec<bool> {
+        let results = || self.settings.iter().map(&result);
+        let bar = results()
+            .flatten()
+            .map(|one| one.high)
+            .fold(f64::INFINITY, f64::min);
+        // Exact results that differ by rounding are equal.
+        let is_unbeaten = |one: Estimate| one.low * (1.0 - 1e-6) <= bar;
+        results().map(|one| one.is_some_and(is_unbeaten)).collect()
+    }
+
+    pub fn cost(&self, setting: &Setting) -> Option<f64> {
+        self.space.costs?.1.get(setting.point).copied()
+    }
+}

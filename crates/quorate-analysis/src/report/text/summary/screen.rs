@@ -1,0 +1,281 @@
+//! The parts of a summary, and their layout within a limit of lines.
+
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::report::escape;
+use crate::report::text::assumptions;
+use crate::report::text::layout::{WIDTH, fit, folded};
+use crate::runner::assumptions::Assumed;
+use anstyle::{AnsiColor, Style};
+use comfy_table::{CellAlignment, Table, TableStyle};
+
+/// Lines for cautions, including the one that counts those left out.
+const CAUTION_LINES: usize = 3;
+
+/// What a verdict means for the user. It chooses the colour, so the words must say the same.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Tone {
+    /// A figure without a target.
+    #[default]
+    Neutral,
+    /// A target or claim is met.
+    Good,
+    /// A target or claim is missed.
+    Bad,
+    /// The result does not decide the question.
+    Undecided,
+}
+
+impl Tone {
+    fn style(self) -> Style {
+        let colour = match self {
+            Tone::Neutral => None,
+            Tone::Good => Some(AnsiColor::Green),
+            Tone::Bad => Some(AnsiColor::Red),
+            Tone::Undecided => Some(AnsiColor::Yellow),
+        };
+        Style::new().bold().fg_color(colour.map(Into::into))
+    }
+}
+
+/// The table of a summary. Rows that do not fit are cut from the end, so put important ones first.
+#[derive(Clone, Debug, Default)]
+pub struct SummaryTable {
+    pub header: Vec<String>,
+    pub rows: Vec<Vec<String>>,
+    /// The indices of the columns that are aligned to the right.
+    pub numeric: Vec<usize>,
+    /// Lines directly below the table: marks, units, sample size.
+    pub legend: Vec<String>,
+}
+
+impl SummaryTable {
+    /// The header and the first `count` rows.
+    fn lines(&self, count: usize) -> Vec<String> {
+        let cells = |row: &Vec<String>| -> Vec<String> {
+            row.iter()
+                .map(|cell| escape::terminal(cell).into())
+                .collect()
+        };
+        let mut table = Table::new();
+        table.load_style(TableStyle::new());
+        table.set_header(cells(&self.header));
+        table.add_rows(self.rows.iter().take(count).map(cells));
+        let last = self.header.len().saturating_sub(1);
+        for (index, column) in table.column_iter_mut().enumerate() {
+            column.set_padding((0, if index == last { 0 } else { 3 }));
+            if self.numeric.contains(&index) {
+                column.set_cell_alignment(CellAlignment::Right);
+            }
+        }
+        fit(&mut table, WIDTH);
+        let lines = table.lines();
+        lines.map(|line| line.trim_end().to_owned()).collect()
+    }
+}
+
+/// The answer of a command on one screen.
+#[derive(Clone, Debug)]
+pub struct Summary {
+    wording: Wording,
+    /// Lines in all, at 100 columns. The table is cut to keep it.
+    max_lines: usize,
+    tone: Tone,
+    verdict: Vec<String>,
+    table: Option<SummaryTable>,
+    findings: Vec<String>,
+    cautions: Vec<String>,
+    assumptions: Vec<String>,
+}
+
+impl Summary {
+    pub fn new(wording: Wording, max_lines: usize) -> Summary {
+        Summary {
+            wording,
+            max_lines,
+            tone: Tone::Neutral,
+            verdict: Vec::new(),
+            table: None,
+            findings: Vec::new(),
+            cautions: Vec::new(),
+            assumptions: Vec::new(),
+        }
+    }
+
+    /// The text of a label or a cell.
+    pub fn text(&self, label: &Diagnostic) -> String {
+        label.text(self.wording)
+    }
+
+    /// Adds a sentence to the answer. The first sets the tone.
+    pub fn verdict(&mut self, tone: Tone, sentence: &Diagnostic) {
+        if self.verdict.is_empty() {
+            self.tone = tone;
+        }
+        self.verdict.push(self.sentence(sentence));
+    }
+
+    pub fn table(&mut self, table: SummaryTable) {
+        self.table = Some(table);
+    }
+
+    /// Adds a sentence below the table, such as the main cause.
+    pub fn finding(&mut self, sentence: &Diagnostic) {
+        self.findings.push(self.sentence(sentence));
+    }
+
+    /// Adds a reason to distrust the answer, most important first. Those that do not fit are counted.
+    pub fn caution(&mut self, caution: &Diagnostic) {
+        let caution = self.sentence(&message("summary-caution").value("text", caution));
+        if !self.cautions.contains(&caution) {
+            self.cautions.push(caution);
+        }
+    }
+
+    /// Adds what the result assumes and leaves out, in brief.
+    pub fn assuming(mut self, assumed: &Assumed) -> Summary {
+        self.assumptions = assumptions::brief(assumed, self.wording);
+        self
+    }
+
+    fn sentence(&self, sentence: &Diagnostic) -> String {
+        let text = self.text(sentence);
+        format!("{}.", escape::terminal(text.trim_end_matches('.')))
+    }
+
+    /// The whole screen. `next` is a command line, which is never wrapped.
+    pub fn render(&self, next: Option<&str>, has_colour: bool) -> String {
+        let verdict = styled(self.tone.style(), &self.verdict);
+        let mut foot = styled(Style::new(), &self.findings);
+        foot.extend(self.caution_lines());
+        foot.extend(styled(Style::new().dimmed(), &self.assumptions));
+        if let Some(command) = next {
+            let text = self.text(&message("summary-next").value("command", command));
+            let cyan = AnsiColor::Cyan.on_default();
+            foot.push((cyan, escape::terminal(&text).into()));
+        }
+        let blank_lines = 1 + usize::from(!foot.is_empty());
+        let room = (self.max_lines).saturating_sub(verdict.len() + foot.len() + blank_lines);
+        let blocks = [verdict, self.table_lines(room), foot];
+        let paint = |(style, line): &Line| match has_colour {
+            true => format!("{style}{line}{style:#}\n"),
+            false => format!("{line}\n"),
+        };
+        let blocks = blocks.iter().filter(|block| !block.is_empty());
+        let blocks = blocks.map(|block| block.iter().map(paint).collect::<String>());
+        blocks.collect::<Vec<_>>().join("\n")
+    }
+
+    /// As many rows as fit in `room` lines, and at least one.
+    fn table_lines(&self, room: usize) -> Vec<Line> {
+        let Some(table) = self.table.as_ref().filter(|table| !table.rows.is_empty()) else {
+            return Vec::new();
+        };
+        let mut count = table.rows.len().min(room).max(1);
+        loop {
+            let lines = self.table_of(table, count);
+            if lines.len() <= room || count == 1 {
+                return lines;
+            }
+            count -= 1;
+        }
+    }
+
+    fn table_of(&self, table: &SummaryTable, count: usize) -> Vec<Line> {
+        let style = |index: usize| match index {
+            0 => Style::new().bold(),
+            _ => Style::new(),
+        };
+        let rows = table.lines(count).into_iter().enumerate();
+        let mut lines: Vec<Line> = rows.map(|(index, line)| (style(index), line)).collect();
+        let hidden = table.rows.len() - count;
+        if hidden > 0 {
+            let more = message("summary-more-rows").value("count", hidden);
+            lines.extend(styled(Style::new(), &[self.sentence(&more)]));
+        }
+        let legend = table
+            .legend
+            .iter()
+            .map(|line| escape::terminal(line).into());
+        lines.extend(styled(Style::new().dimmed(), &Vec::from_iter(legend)));
+        lines
+    }
+
+    /// The leading cautions that fit. The first is shown whole, however long it is.
+    fn caution_lines(&self) -> Vec<Line> {
+        let yellow = AnsiColor::Yellow.on_default();
+        let first = |count: usize| {
+            let mut shown = self.cautions[..count].to_vec();
+            let hidden = self.cautions.len() - count;
+            if hidden > 0 {
+                shown.push(self.sentence(&message("summary-more-cautions").value("count", hidden)));
+            }
+            styled(yellow, &shown)
+        };
+        let most = self.cautions.len().min(CAUTION_LINES);
+        let mut candidates = (1..=most).rev().map(first);
+        let fitting = candidates.find(|lines| lines.len() <= CAUTION_LINES);
+        fitting.unwrap_or_else(|| first(most.min(1)))
+    }
+}
+
+type Line = (Style, String);
+
+/// Paragraphs as wrapped lines.
+fn styled(style: Style, paragraphs: &[String]) -> Vec<Line> {
+    let text = folded(&paragraphs.join("\n"));
+    text.lines().map(|line| (style, line.to_owned())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::diagnostic::Language;
+    use crate::report::text::layout::display_width;
+
+    fn summary(language: Language, rows: usize, cautions: u64) -> Summary {
+        let interrupted = |n: u64| Diagnostic::warning("run-interrupted").value("replications", n);
+        let mut summary = Summary::new(Wording::neutral(language), 12);
+        summary.verdict(Tone::Bad, &interrupted(99));
+        summary.table(SummaryTable {
+            header: vec!["Service".to_owned(), "Downtime".to_owned()],
+            rows: (0..rows)
+                .map(|row| vec![format!("주문\u{1b}[2J {row}"), "3 h".to_owned()])
+                .collect(),
+            numeric: vec![1],
+            legend: Vec::new(),
+        });
+        (0..cautions).for_each(|n| summary.caution(&interrupted(n)));
+        summary
+    }
+
+    #[test]
+    fn rows_and_cautions_that_do_not_fit_are_counted() {
+        let text = summary(Language::English, 40, 5).render(Some("quorate advise a.toml"), false);
+        assert_eq!(text.lines().count(), 12, "{text}");
+        assert!(text.contains("37 more rows"), "{text}");
+        assert_eq!(text.matches("Caution:").count(), 2, "{text}");
+        assert!(text.contains("3 more cautions"), "{text}");
+        assert!(text.ends_with("Next: quorate advise a.toml\n"), "{text}");
+    }
+
+    #[test]
+    fn nothing_is_cut_that_fits() {
+        let text = summary(Language::English, 4, 3).render(Some("quorate"), false);
+        assert_eq!(text.lines().count(), 12, "{text}");
+        assert!(!text.contains("more"), "{text}");
+    }
+
+    #[test]
+    fn escape_sequences_come_from_colour_only() {
+        let summary = summary(Language::Korean, 2, 1);
+        assert!(!summary.render(None, false).contains('\u{1b}'));
+        let coloured = summary.render(None, true);
+        assert!(coloured.contains("\u{1b}[31m") && !coloured.contains("\u{1b}[2J"));
+    }
+
+    #[test]
+    fn korean_wraps_at_100_columns() {
+        let lines = styled(Style::new(), &["가용성 ".repeat(60)]);
+        assert!(lines.iter().all(|(_, line)| display_width(line) <= 100));
+    }
+}

@@ -1,0 +1,265 @@
+//! The summary of `slo`: the probability of a breach, and the error budget consumed.
+
+use super::design::{shortened, simulated};
+use super::targets::{self, LINES, NONE};
+use super::{Summary, SummaryTable, Tone, digits};
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::estimate::Estimate;
+use crate::report::text::forecast::{self, DECISIVE};
+use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::slo::Line;
+use crate::report::text::target::{Meaning, latency};
+use crate::runner::analysis::plan::TargetKind;
+use crate::runner::analysis::slo::SloReport;
+use crate::runner::analysis::slo::own_target;
+use crate::scenario::Scenario;
+use std::collections::BTreeSet;
+
+/// From this many error budgets on, a multiple is easier to read than a percentage.
+const MANY_BUDGETS: f64 = 3.0;
+/// The measure of an SLO that does not count requests.
+const TIME: &str = "time";
+
+/// `lines` are ordered by risk. `has_target` says whether the user gave the availability target.
+pub fn of(
+    report: &SloReport,
+    lines: &[Line<'_>],
+    scenario: &Scenario,
+    has_target: bool,
+    wording: Wording,
+) -> Summary {
+    let language = wording.language();
+    let mut summary = Summary::new(wording, LINES);
+    targets::note_interruption(&mut summary, report.interrupted);
+    let has_ranges = !report.forecasts.is_empty();
+    let (header, rows) = match has_ranges {
+        true => over_ranges(&mut summary, lines, scenario, language),
+        false => at_central_values(&mut summary, lines, scenario, language),
+    };
+    if let Some(reason) = targets::unreachable(&report.diagnostics) {
+        summary.verdict(Tone::Bad, reason);
+    }
+    let worst = lines
+        .first()
+        .and_then(|line| Some((line.service, report.latency(line.service)?)));
+    if let Some((service, budget)) = worst {
+        let found = budget.target.about("slo-in-time");
+        let found = found.value(
+            "in_time",
+            targets::availability(&budget.missed_share, budget.target.share),
+        );
+        summary.finding(
+            &found
+                .value("p99", latency(budget.p99_s))
+                .value("is_central", has_ranges),
+        );
+        if has_target || own_target(scenario, service).is_some() {
+            summary.finding(&targets::binding(match budget.binds {
+                true => TargetKind::Latency,
+                false => TargetKind::RequestAvailability,
+            }));
+        }
+    }
+    let counts_requests = lines.iter().any(|line| line.measure != TIME);
+    let method = simulated(report.replications, report.horizon_years);
+    let legend = [
+        Some(match has_ranges {
+            true => message("slo-legend-ranges"),
+            false => message("slo-legend"),
+        }),
+        counts_requests.then(|| message("slo-legend-requests")),
+        (!has_target).then(|| message("slo-legend-default")),
+        (!has_ranges).then(|| message("slo-legend-method").value("method", method)),
+    ];
+    let table = SummaryTable {
+        header: header.map(|code| summary.text(&message(code))).into(),
+        rows,
+        numeric: vec![2, 3, 4, 5],
+        legend: legend
+            .iter()
+            .flatten()
+            .map(|line| summary.text(line))
+            .collect(),
+    };
+    summary.table(table);
+    let diagnostics = || report.diagnostics.iter();
+    for note in diagnostics().filter(|one| one.is("horizon-below-month")) {
+        summary.caution(note);
+    }
+    targets::caution_if_static(&mut summary, scenario);
+    let applies = |one: &&Diagnostic| lines.iter().any(|line| one.concerns(line.service));
+    targets::add_cautions(
+        &mut summary,
+        diagnostics().filter(applies),
+        scenario,
+        language,
+    );
+    summary
+}
+
+/// The codes of the headers of a table, and its rows.
+type Table = ([&'static str; 6], Vec<Vec<String>>);
+
+/// Adds the verdict of a design without ranges.
+fn at_central_values(
+    summary: &mut Summary,
+    lines: &[Line<'_>],
+    scenario: &Scenario,
+    language: Language,
+) -> Table {
+    if let Some(objective) = lines.first() {
+        let name = objective.service;
+        let budgets = || lines.iter().map(|one| one.month.budget_used);
+        let exceeded = budgets().filter(|used| used.low > 1.0).count();
+        let is_known = objective.month.breach_probability.estimate.is_finite();
+        let tone = match exceeded {
+            0 if is_known && budgets().all(|used| used.high <= 1.0) => Tone::Neutral,
+            0 => Tone::Undecided,
+            _ => Tone::Bad,
+        };
+        let target = match objective.latency {
+            Some(latency) => latency.phrase(),
+            None => targets::target(objective.target, Meaning::of(objective.measure != TIME)),
+        };
+        let headline = message(if is_known {
+            "slo-breach"
+        } else {
+            "slo-breach-unknown"
+        })
+        .value("service", scenario.label(name, language))
+        .value("target", target)
+        .value(
+            "probability",
+            digits::percent(&objective.month.breach_probability),
+        );
+        summary.verdict(tone, &headline);
+        let used = &objective.month.budget_used;
+        let consumed = match is_many(used) {
+            true => message("slo-consumes-times").value("times", multiple(used)),
+            false => message("slo-consumes").value("share", digits::percent(used)),
+        };
+        summary.verdict(tone, &consumed);
+        let count = |is_counted: fn(&Line<'_>) -> bool| {
+            let counted = lines.iter().filter(|line| is_counted(line));
+            BTreeSet::from_iter(counted.map(|line| line.service)).len()
+        };
+        if count(|_| true) > 1 {
+            let others = message("slo-services").value("total", count(|_| true));
+            summary.finding(&others.value("count", count(|line| line.month.budget_used.low > 1.0)));
+        }
+    }
+    let row = |objective: &Line<'_>| {
+        let name = objective.service;
+        let (month, used) = (objective.month, &objective.month.budget_used);
+        let year = objective
+            .year
+            .map(|year| digits::percent(&year.breach_probability));
+        vec![
+            shortened(scenario.label(name, language)),
+            target_cell(objective),
+            digits::duration(&digits::exact(month.budget_s)),
+            match is_many(used) {
+                true => summary.text(&message("slo-times").value("times", multiple(used))),
+                false => digits::percent(used),
+            },
+            digits::percent(&month.breach_probability),
+            year.unwrap_or(NONE.to_owned()),
+        ]
+    };
+    let header = [
+        "column-service",
+        "slo-column-target",
+        "slo-column-budget",
+        "slo-column-consumed",
+        "slo-column-month",
+        "slo-column-year",
+    ];
+    (header, lines.iter().map(row).collect())
+}
+
+/// Adds the verdict of a design with ranges.
+fn over_ranges(
+    summary: &mut Summary,
+    lines: &[Line<'_>],
+    scenario: &Scenario,
+    language: Language,
+) -> Table {
+    if let Some(objective) = lines.first() {
+        let label = scenario.label(objective.service, language);
+        let odds = || {
+            lines
+                .iter()
+                .map(|line| line.expected(language).map(|it| it.1))
+        };
+        let tone = match () {
+            () if odds().flatten().any(|known| known <= 1.0 - DECISIVE) => Tone::Bad,
+            () if odds().all(|odds| odds.is_some_and(|known| known >= DECISIVE)) => Tone::Neutral,
+            () => Tone::Undecided,
+        };
+        let headline = match objective.expected(language) {
+            Some((range, odds)) => (objective.latency)
+                .map_or(message("slo-forecast"), |one| {
+                    one.about("slo-forecast-latency")
+                })
+                .value("is_time", objective.measure == TIME)
+                .value("range", range)
+                .value("probability", forecast::probability(odds)),
+            None => message("slo-no-forecast"),
+        };
+        let headline = headline.value("percent", trimmed_percent(objective.target));
+        summary.verdict(tone, &headline.value("service", label));
+        if let [Some(month), ..] = objective.risks() {
+            let single = message("slo-single-month");
+            summary.verdict(tone, &single.value("probability", digits::percent(&month)));
+            let central = digits::percent(&objective.month.breach_probability);
+            let central = message("slo-central").value("probability", central);
+            summary.finding(&central.value("service", label));
+        }
+    }
+    let row = |objective: &Line<'_>| {
+        let name = objective.service;
+        let (range, odds) = objective.expected(language).unzip();
+        let [month, _, year] = objective.risks().map(|it| it.as_ref().map(digits::percent));
+        let cells = [
+            Some(shortened(scenario.label(name, language))),
+            Some(target_cell(objective)),
+            range,
+            odds.map(forecast::probability_cell),
+            month,
+            year,
+        ];
+        Vec::from(cells.map(|cell| cell.unwrap_or(NONE.to_owned())))
+    };
+    let header = [
+        "column-service",
+        "slo-column-target",
+        "slo-column-expected",
+        "slo-column-meets",
+        "slo-column-month",
+        "slo-column-year",
+    ];
+    (header, lines.iter().map(row).collect())
+}
+
+fn target_cell(line: &Line<'_>) -> String {
+    let mark = if line.measure == TIME { "" } else { " *" };
+    format!("{}{mark}", line.cell())
+}
+
+/// An imprecise consumption that certainly exceeds the budget is shown by its lower bound.
+fn lower_bound(budgets: &Estimate) -> Option<f64> {
+    (digits::is_bound(budgets) && budgets.low > 1.0).then(|| {
+        let scale = 10f64.powf(budgets.low.log10().floor());
+        (budgets.low / scale).floor() * scale
+    })
+}
+
+fn multiple(budgets: &Estimate) -> String {
+    let bound =
+        lower_bound(budgets).map(|low| format!("> {}", digits::number(&digits::exact(low))));
+    bound.unwrap_or_else(|| digits::number(budgets))
+}
+
+fn is_many(budgets: &Estimate) -> bool {
+    budgets.estimate >= MANY_BUDGETS || lower_bound(budgets).is_some()
+}

@@ -1,0 +1,290 @@
+//! The summary of `solve-for`: the value that reaches the target, among some that were tried.
+
+use super::design::yearly;
+use super::targets::{self, LINES};
+use super::{Summary, SummaryTable, Tone, digits};
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::estimate::Estimate;
+use crate::report::settings;
+use crate::report::text::solve_for::{self, SolveForReport, TriedReport};
+use crate::scenario::Scenario;
+use crate::scenario::read::settings::LOAD_SCALE;
+
+/// Tried values in the table at most.
+const ROWS: usize = 7;
+/// Settings that a sentence names at most.
+const NAMED: usize = 4;
+
+/// `date` is the day on which growth reaches the highest demand.
+pub fn of(
+    report: &SolveForReport,
+    scenario: &Scenario,
+    date: Option<&str>,
+    wording: Wording,
+) -> Summary {
+    let language = wording.language();
+    let service = scenario.label(&report.service, language);
+    let has = |code: &str| report.diagnostics.iter().any(|one| one.is(code));
+    let about = |code: &str| {
+        message(code)
+            .value("service", service)
+            .value(
+                "target",
+                targets::stated(report.target, report.target_means, report.latency),
+            )
+            .value("what", variable(report, wording))
+    };
+    let mut summary = Summary::new(wording, LINES);
+    targets::note_interruption(&mut summary, report.interrupted);
+    if let Some(reason) = targets::unreachable(&report.diagnostics) {
+        summary.verdict(Tone::Bad, reason);
+        return summary;
+    }
+    let answer = report.failed_share.or(report.unavailability);
+    let closest = report.closest().map(|(tried, missed)| {
+        let availability = digits::availability(&tried.judged());
+        message("solve-closest")
+            .value("value", tried_value(report, tried, wording))
+            .value(
+                "reached",
+                targets::reached(availability, report.latency, missed, wording),
+            )
+    });
+    let is_missed = has("solve-for-not-reached") || has("solve-for-latency-not-reached");
+    let (tone, headline, figures) = match (answer.filter(|_| report.reached), report.demand) {
+        (Some(_), Some(demand)) => (
+            if demand.factor < 1.0 {
+                Tone::Bad
+            } else {
+                Tone::Good
+            },
+            about("solve-demand").value("demand", solve_for::demand_in_words(&demand)),
+            demand
+                .days
+                .map(|days| solve_for::when_reached(days, date, report.series_end.as_deref())),
+        ),
+        (Some(down), None) => {
+            let headline = about("solve-reached").value("values", new_values(report, wording));
+            let availability = targets::availability(&down, report.target);
+            let reached =
+                targets::reached(availability, report.latency, report.missed_share, wording);
+            let gives = match report.latency {
+                Some(_) => message("solve-gives-targets"),
+                None => message("solve-gives"),
+            };
+            (Tone::Good, headline, Some(gives.value("reached", reached)))
+        }
+        _ if has("solve-for-always-met") => (Tone::Good, about("solve-always-met"), None),
+        _ if is_missed && !report.interrupted => (Tone::Bad, about("solve-not-reached"), closest),
+        _ => (Tone::Undecided, about("solve-undecided"), closest),
+    };
+    summary.verdict(tone, &headline);
+    figures.iter().for_each(|one| summary.verdict(tone, one));
+    summary.table(table(report, &summary, wording));
+    if let Some(kind) = report
+        .binding
+        .filter(|_| targets::has_availability(report.latency))
+    {
+        summary.finding(&targets::binding(kind));
+    }
+    if report.demand.is_some() && scenario.behaviours().count() > 1 {
+        summary.finding(&message("solve-demand-of-all"));
+    }
+    if has("solve-for-default-service") {
+        summary.finding(&message("target-chosen-service").value("service", service));
+    }
+    targets::add_cautions(&mut summary, &report.diagnostics, scenario, language);
+    for note in &report.diagnostics {
+        if note.is("solve-for-over-budget") || note.is("solve-for-placement") {
+            summary.caution(note);
+        }
+    }
+    targets::caution_if_static(&mut summary, scenario);
+    summary
+}
+
+/// What was varied, in words.
+fn variable(report: &SolveForReport, wording: Wording) -> String {
+    match &report.turned[..] {
+        [only] if only.path == LOAD_SCALE => message("solve-what-demand").text(wording),
+        [only] => settings::name(&only.path, wording.language()),
+        _ => match report.what.as_str() {
+            "repair" | "mttr" => "MTTR".to_owned(),
+            "failure" | "mtbf" => "MTBF".to_owned(),
+            what => settings::name(what, wording.language()),
+        },
+    }
+}
+
+/// A value for people. A distribution is shown by its mean, where that is written in it.
+fn value(written: &str) -> String {
+    let table = toml::from_str::<toml::Table>(&format!("value = {written}")).unwrap_or_default();
+    let mean = table
+        .get("value")
+        .and_then(|value| value.get("mean").unwrap_or(value).as_str());
+    settings::value(mean.unwrap_or(written))
+}
+
+/// The settings of the answer, each with its present value.
+fn new_values(report: &SolveForReport, wording: Wording) -> Diagnostic {
+    let mut values = Vec::new();
+    for one in &report.turned {
+        let then = one.then.as_deref().unwrap_or(&one.now);
+        let sentence = match then == one.now {
+            true => message("solve-value-unchanged"),
+            false => message("solve-value").value("now", value(&one.now)),
+        };
+        let sentence = sentence.value("setting", settings::name(&one.path, wording.language()));
+        values.push((then == one.now, sentence.value("value", value(then))));
+    }
+    values.sort_by_key(|(is_unchanged, _)| *is_unchanged);
+    let values = Vec::from_iter(values.into_iter().map(|(_, sentence)| sentence));
+    match values.len().saturating_sub(NAMED) {
+        0 => message("list-whole").value("items", values),
+        more => (message("list-cut").value("items", &values[..NAMED])).value("more", more),
+    }
+}
+
+/// The cell for a set of values, from the value of each path that differs from the present one.
+fn cell<'a>(
+    report: &'a SolveForReport,
+    factor: f64,
+    value_of: impl Fn(&str) -> Option<&'a str>,
+    wording: Wording,
+) -> String {
+    let values = report
+        .turned
+        .iter()
+        .map(|one| (one, value_of(&one.path).unwrap_or(&one.now)));
+    let values = Vec::from_iter(values);
+    match &values[..] {
+        [(one, _)] if one.path == LOAD_SCALE => {
+            let scaled = message("solve-factor").value("factor", solve_for::rate(factor));
+            scaled.text(wording)
+        }
+        [(_, only)] => value(only),
+        _ if report.is_count() => {
+            let sizes = values.iter().map(|(one, count)| {
+                let group = one
+                    .path
+                    .trim_start_matches("node.")
+                    .trim_end_matches(".count");
+                let size = message("plan-group-size").value("group", group);
+                size.value("count", count).text(wording)
+            });
+            Vec::from_iter(sizes).join(", ")
+        }
+        _ => (message("solve-factor").value("factor", digits::number(&digits::exact(factor))))
+            .text(wording),
+    }
+}
+
+fn tried_value(report: &SolveForReport, tried: &TriedReport, wording: Wording) -> String {
+    let value_of = |path: &str| {
+        let mut set = tried.set.iter();
+        set.find_map(|one| one.strip_prefix(path)?.strip_prefix('='))
+    };
+    cell(report, tried.at, value_of, wording)
+}
+
+/// The least and the greatest factor by which the answer changes a setting.
+fn applied_factors(report: &SolveForReport) -> Option<(f64, f64)> {
+    let changed = report.turned.iter().filter_map(|one| {
+        let then = one.then.as_deref().filter(|then| *then != one.now)?;
+        Some(settings::ratio(&one.now, then))
+    });
+    let factors: Vec<f64> = changed.collect::<Option<_>>()?;
+    let extreme = |pick: fn(f64, f64) -> f64| factors.iter().copied().reduce(pick);
+    extreme(f64::min).zip(extreme(f64::max))
+}
+
+fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> SummaryTable {
+    let allowed = 1.0 - report.target;
+    let has_availability = targets::has_availability(report.latency);
+    let row =
+        |value: String, [bad, down]: [Estimate; 2], missed: Option<Estimate>, is_answer: bool| {
+            let judged = report.judged(bad, missed);
+            let result = match () {
+                () if is_answer => message("solve-met-answer"),
+                () if judged.high <= allowed => message("target-met"),
+                () if judged.low > allowed => message("target-not-met"),
+                () => message("target-undecided"),
+            };
+            let in_time = report.latency.zip(missed);
+            let cells = [
+                Some(value),
+                has_availability.then(|| targets::availability(&bad, report.target)),
+                in_time.map(|(goal, missed)| targets::availability(&missed, goal.objective.share)),
+                Some(digits::duration(&yearly(down))),
+                Some(summary.text(&result)),
+            ];
+            Vec::from_iter(cells.into_iter().flatten())
+        };
+    let mut rows: Vec<(f64, Vec<String>)> = Vec::new();
+    let answer = report.at.zip(report.unavailability).map(|(at, down)| {
+        let value_of = |path: &str| {
+            let mut turned = report.turned.iter();
+            turned.find(|one| one.path == path)?.then.as_deref()
+        };
+        let factors = applied_factors(report).filter(|_| !report.is_count() && !report.is_of_load);
+        let at = factors.map_or(at.estimate, |(low, high)| (low + high) / 2.0);
+        let shown = |factor| digits::number(&digits::exact(factor));
+        let value = match factors.map(|(low, high)| (shown(low), shown(high))) {
+            _ if report.turned.len() == 1 || report.is_count() || report.is_of_load => {
+                cell(report, at, value_of, wording)
+            }
+            Some((low, high)) if low == high => cell(report, at, value_of, wording),
+            Some((low, high)) => summary.text(
+                &message("solve-factors")
+                    .value("low", low)
+                    .value("high", high),
+            ),
+            None => summary.text(&message("solve-answer-values")),
+        };
+        (
+            at,
+            row(
+                value,
+                [report.failed_share.unwrap_or(down), down],
+                report.missed_share,
+                true,
+            ),
+        )
+    });
+    // Next to the capacity, a few percent of load decide.
+    let near = if report.is_of_load { 0.02 } else { 0.1 };
+    for (tried, missed) in report.trials() {
+        // The search ends with several runs at almost the same value.
+        let is_near = |at: f64| !report.is_count() && (tried.at / at - 1.0).abs() < near;
+        let value = tried_value(report, tried, wording);
+        let mut known = rows.iter().chain(&answer);
+        if !known.any(|(at, row)| is_near(*at) || row[0] == value) {
+            rows.push((
+                tried.at,
+                row(value, [tried.judged(), tried.unavailability], missed, false),
+            ));
+        }
+    }
+    let centre = answer.as_ref().map(|(at, _)| *at);
+    let centre = centre
+        .or(report.closest().map(|(one, _)| one.at))
+        .unwrap_or(1.0);
+    rows.sort_by(|(a, _), (b, _)| (a / centre).ln().abs().total_cmp(&(b / centre).ln().abs()));
+    rows.truncate(ROWS);
+    rows.extend(answer);
+    rows.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+    let header = [
+        Some(message("solve-column-value").value("what", variable(report, wording))),
+        has_availability.then(|| targets::availability_header(report.target_means)),
+        (report.latency).map(|goal| goal.objective.about("target-column-in-time")),
+        Some(message("column-downtime")),
+        Some(message("target-column-result")),
+    ];
+    let header = Vec::from_iter(header.iter().flatten().map(|one| summary.text(one)));
+    SummaryTable {
+        numeric: (1..header.len() - 1).collect(),
+        header,
+        rows: rows.into_iter().map(|(_, row)| row).collect(),
+        legend: vec![summary.text(&message("solve-legend"))],
+    }
+}

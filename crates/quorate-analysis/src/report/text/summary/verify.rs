@@ -1,0 +1,109 @@
+//! The summary of `verify`: whether the engines agree, and the figure of each.
+
+use super::design::{self, listed, shortened};
+use super::{Summary, SummaryTable, Tone, digits};
+use crate::diagnostic::{Diagnostic, Severity, Wording, message};
+use crate::report::text::numbers::trimmed_percent;
+use crate::runner::analysis::verify::{Comparison, EngineReport, Verification};
+
+const MAX_LINES: usize = 30;
+
+pub fn of(found: &Verification, wording: Wording) -> Summary {
+    let mut summary = Summary::new(wording, MAX_LINES);
+    let (answering, silent): (Vec<&EngineReport>, Vec<_>) = found
+        .engines
+        .iter()
+        .partition(|report| report.method.is_some());
+    let names = |reports: &[&EngineReport]| Vec::from_iter(reports.iter().map(|one| one.engine));
+    let disputed = found
+        .comparisons
+        .iter()
+        .filter(|one| !one.disagree.is_empty());
+    let (tone, verdict) = if !found.agrees {
+        (
+            Tone::Bad,
+            message("verify-disagree").value("count", disputed.count()),
+        )
+    } else if found.comparisons.is_empty() {
+        (Tone::Undecided, message("verify-nothing"))
+    } else if found.interrupted {
+        (Tone::Undecided, message("verify-agree"))
+    } else {
+        (Tone::Good, message("verify-agree"))
+    };
+    let verdict = verdict
+        .value("design", &found.scenario)
+        .value("engines", names(&answering));
+    summary.verdict(tone, &verdict.value("total", found.comparisons.len()));
+    if found.interrupted {
+        summary.verdict(Tone::Undecided, &message("verify-partial"));
+    }
+    summary.table(table(&summary, found, &names(&answering)));
+    if !found.agrees {
+        summary.finding(&message("verify-report-it"));
+    }
+    if !silent.is_empty() {
+        summary.finding(&message("verify-not-applicable").value("engines", names(&silent)));
+    }
+    if answering.len() < 2 {
+        summary.finding(&message("verify-try-smaller"));
+    }
+    for report in answering {
+        let matters =
+            |one: &&Diagnostic| one.severity != Severity::Note || one.is("chain-approximate");
+        for warning in report.diagnostics.iter().filter(matters) {
+            let short = design::short_form(warning).filter(|_| !warning.services.is_empty());
+            let short = short.map(|short| short.value("subject", listed(&warning.services)));
+            let caution = message("verify-caution").value("engine", report.engine);
+            summary.caution(&caution.value("text", short.as_ref().unwrap_or(warning)));
+        }
+    }
+    summary
+}
+
+fn table(summary: &Summary, found: &Verification, engines: &[&str]) -> SummaryTable {
+    let mut comparisons: Vec<&Comparison> = found.comparisons.iter().collect();
+    comparisons.sort_by_key(|one| one.disagree.is_empty());
+    let row = |comparison: &Comparison| {
+        let is_downtime = comparison.quantity == "unavailability";
+        let quantity = match comparison.quantity {
+            "unavailability" => message("column-downtime"),
+            "outages_per_year" => message("column-outages"),
+            _ => message("column-mean"),
+        };
+        let cell = |engine: &&str| {
+            let finding = comparison.found.iter().find(|one| one.engine == *engine);
+            finding.map_or("-".to_owned(), |finding| match is_downtime {
+                true => digits::duration(&design::yearly(finding.value)),
+                false => digits::number(&finding.value),
+            })
+        };
+        let status = match comparison.disagree.is_empty() {
+            true => message("verify-cell-agree"),
+            false => message("verify-cell-disagree"),
+        };
+        let mut row = vec![shortened(&comparison.of), summary.text(&quantity)];
+        row.extend(engines.iter().map(cell).chain([summary.text(&status)]));
+        row
+    };
+    let mut header = vec![
+        summary.text(&message("verify-column-of")),
+        summary.text(&message("verify-column-quantity")),
+    ];
+    header.extend(
+        engines
+            .iter()
+            .map(|&engine| engine.to_owned())
+            .chain([String::new()]),
+    );
+    let level = trimmed_percent((found.confidence * 1e4).floor() / 1e4);
+    SummaryTable {
+        header,
+        rows: comparisons.into_iter().map(row).collect(),
+        numeric: Vec::new(),
+        legend: vec![format!(
+            "{}.",
+            summary.text(&message("verify-legend").value("level", level))
+        )],
+    }
+}

@@ -1,0 +1,135 @@
+//! Availability targets in the reports of `plan`, `solve-for` and `advise`.
+
+use crate::diagnostic::{Diagnostic, message};
+use crate::estimate::Estimate;
+use crate::report::text::numbers;
+use crate::report::text::{digits, forecast};
+use crate::runner::analysis::latency_target::LatencyTarget;
+use serde::Serialize;
+
+/// The CSV columns of the requests that miss a latency objective.
+pub(crate) const MISSED_COLUMNS: [&str; 3] = ["missed_share", "missed_low", "missed_high"];
+
+/// What an availability is a share of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Meaning {
+    /// The time in which the service is up.
+    Time,
+    /// The requests that succeed.
+    Requests,
+}
+
+impl Meaning {
+    pub(crate) fn of(by_requests: bool) -> Meaning {
+        match by_requests {
+            true => Meaning::Requests,
+            false => Meaning::Time,
+        }
+    }
+
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Meaning::Time => "time availability",
+            Meaning::Requests => "request availability",
+        }
+    }
+}
+
+/// The latency objective among the targets of a search.
+#[derive(Clone, Copy, Debug, Serialize)]
+#[non_exhaustive]
+pub struct LatencyGoal {
+    /// The objective.
+    #[serde(flatten)]
+    pub objective: LatencyTarget,
+    /// No availability target was given: the one in the result is what the objective implies.
+    pub is_only_target: bool,
+}
+
+impl LatencyGoal {
+    #[doc(hidden)]
+    pub fn new(objective: LatencyTarget, is_only_target: bool) -> Self {
+        LatencyGoal {
+            objective,
+            is_only_target,
+        }
+    }
+}
+
+impl LatencyTarget {
+    /// `99% of requests under 300 ms`.
+    pub(crate) fn phrase(&self) -> Diagnostic {
+        (self.about("target-latency")).value("percent", numbers::trimmed_percent(self.share))
+    }
+
+    /// A message with the limit as its `time`.
+    pub(crate) fn about(&self, code: &str) -> Diagnostic {
+        message(code).value("time", digits::duration(&digits::exact(self.under_s)))
+    }
+}
+
+/// A computed latency with the two digits that a queueing model supports, or a dash.
+pub(crate) fn latency(seconds: Option<f64>) -> String {
+    match seconds {
+        Some(seconds) if seconds.is_finite() => digits::duration(&forecast::rough(seconds)),
+        Some(_) => "\u{221e}".to_owned(),
+        None => "-".to_owned(),
+    }
+}
+
+/// E.g. `target for api: 99.99% request availability`.
+pub(crate) fn sentence(
+    service: &str,
+    (target, means): (f64, Meaning),
+    latency: Option<LatencyGoal>,
+) -> String {
+    let availability = format!("{}% {}", numbers::trimmed_percent(target), means.name());
+    let targets = match latency {
+        None => availability,
+        Some(goal) if goal.is_only_target => goal.objective.phrase().to_string(),
+        Some(goal) => format!("{availability} and {}", goal.objective.phrase()),
+    };
+    format!("target for {service}: {targets}")
+}
+
+/// An availability that meets a target, with enough digits to show that.
+pub(crate) fn availability(down: &Estimate, target: f64) -> String {
+    let (value, interval) = numbers::availability(down);
+    numbers::one_line((not_below(value, down, target), interval))
+}
+
+/// `shown`, or the availability with as many digits as the target if `shown` is rounded below it.
+pub(crate) fn not_below(shown: String, down: &Estimate, target: f64) -> String {
+    let target = numbers::trimmed_percent(target);
+    let number = |text: &str| text.trim_matches(['>', ' ', '%']).parse::<f64>().ok();
+    if number(&shown) >= number(&target) {
+        return shown;
+    }
+    if shown.starts_with('>') {
+        return format!("> {target}%");
+    }
+    let decimals = target.split_once('.').map_or(0, |(_, digits)| digits.len());
+    format!("{}%", numbers::percent_up(down.estimate, decimals))
+}
+
+/// An availability with its interval below it, for a table.
+pub(crate) fn two_lines(down: Option<Estimate>) -> String {
+    down.map_or("-".to_owned(), |down| {
+        numbers::one_line(numbers::availability(&down)).replace(" (", "\n(")
+    })
+}
+
+/// Overrides as `PATH=VALUE`.
+pub fn assignments(set: &[(String, String)]) -> Vec<String> {
+    set.iter()
+        .map(|(path, to)| format!("{path}={to}"))
+        .collect()
+}
+
+/// The estimate and the ends of its interval, for CSV.
+pub(crate) fn cells(estimate: Option<Estimate>) -> [String; 3] {
+    estimate.map_or(Default::default(), |one| {
+        [one.estimate, one.low, one.high].map(|number| number.to_string())
+    })
+}

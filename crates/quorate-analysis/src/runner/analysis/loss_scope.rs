@@ -1,0 +1,64 @@
+//! Which nodes a capacity analysis loses, where these are not all: it only loses those that carry load.
+
+use crate::diagnostic::{Diagnostic, message};
+use crate::model::{Model, build, with_width};
+use crate::scenario::{Files, Scenario};
+use serde::{Deserialize, Serialize};
+
+/// Names in a sentence at most.
+const NAMED: usize = 4;
+
+/// The nodes that N+k capacity speaks of, and the others.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct LossScope {
+    /// The groups with nodes that are lost.
+    tested: Vec<String>,
+    /// The groups that are never lost, and such nodes of the other groups.
+    untested: Vec<String>,
+}
+
+impl LossScope {
+    /// `None` if every node carries load, or none does.
+    pub fn of(scenario: &Scenario, files: &dyn Files) -> Option<LossScope> {
+        let serving = with_width!(scenario, W => serving_nodes::<W>(scenario, files))?;
+        let group_of = |node: usize| scenario.nodes[node].group;
+        let (mut tested, mut untested) = (Vec::new(), Vec::new());
+        for (index, node) in scenario.nodes.iter().enumerate() {
+            let group = (scenario.groups.get(node.group)).map_or(&node.name, |group| &group.name);
+            let is_group_tested = serving.iter().any(|&other| group_of(other) == node.group);
+            let (names, name) = match (serving.contains(&index), is_group_tested) {
+                (true, _) => (&mut tested, group),
+                (false, true) => (&mut untested, &node.name),
+                (false, false) => (&mut untested, group),
+            };
+            if !names.contains(name) {
+                names.push(name.clone());
+            }
+        }
+        (!tested.is_empty() && !untested.is_empty()).then_some(LossScope { tested, untested })
+    }
+
+    /// A number of lost nodes: `one web node`.
+    pub fn nodes(&self, lost: usize) -> Diagnostic {
+        let nodes = match self.tested.len() <= NAMED {
+            true => message("loss-of-groups").value("groups", &self.tested),
+            false => message("loss-of-serving-nodes"),
+        };
+        nodes.value("lost", lost)
+    }
+
+    /// Says that the other nodes may be single points of failure.
+    pub fn caution(&self) -> Diagnostic {
+        let nodes = match self.untested.len() <= NAMED {
+            true => message("loss-of-named-nodes").value("names", &self.untested),
+            false => message("loss-of-other-nodes"),
+        };
+        message("loss-not-tested").value("nodes", nodes)
+    }
+}
+
+fn serving_nodes<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Option<Vec<usize>> {
+    let model: Model<W> = build::model(scenario, files).ok()?;
+    let nodes = model.load()?.bearers();
+    Some(nodes.iter().map(|node| node.index()).collect())
+}

@@ -1,0 +1,126 @@
+//! The busiest hour of a design with nodes lost, which a share over the whole year can hide.
+
+use super::verdict::{MAX_CHOICES_TO_CONFIRM, ROUNDING, Verdict, is_sample};
+use super::{Measured, TargetKind};
+use crate::diagnostic::Diagnostic;
+use crate::engine::loss::Loss;
+use crate::runner::analysis::latency_target::LatencyTarget;
+use crate::runner::analysis::load::{self, Question, Row};
+use crate::scenario::{Files, Scenario};
+use serde::Serialize;
+use std::sync::atomic::AtomicBool;
+
+/// The busiest hour is examined with up to this many nodes lost, unless a target needs more.
+pub(crate) const SPARES: usize = 2;
+
+/// The busiest hour after the worst loss of some serving nodes, once the failover is over.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct BusiestHour {
+    /// The number of lost nodes.
+    pub lost: usize,
+    /// Whether the service is up after every such loss.
+    pub is_up: bool,
+    /// The utilisation of the busiest node.
+    pub utilisation: f64,
+    /// The 99th percentile of the latency in seconds; infinite (`null`) if it has no bound.
+    pub latency_p99_s: Option<f64>,
+    /// The share of requests that miss the latency objective, if there is one.
+    pub missed_share: Option<f64>,
+    /// Whether the latency objective holds; without one, the utilisation limit. None if it held in
+    /// all the losses that were tried, but those were a sample.
+    pub holds: Option<bool>,
+}
+
+/// What a plan has to find out about the busiest hour.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct PeakGoal {
+    /// Whether the busiest hour is part of the result.
+    pub is_shown: bool,
+    /// The number of lost nodes with which the latency objective has to hold in it.
+    pub lost: Option<usize>,
+}
+
+impl PeakGoal {
+    /// One entry for each number of lost nodes that leaves a node; none if the analysis fails.
+    pub(super) fn examine(
+        &self,
+        (scenario, files): (&Scenario, &dyn Files),
+        (service, limit): (&str, Option<f64>),
+        seed: u64,
+        stop: &AtomicBool,
+    ) -> Vec<BusiestHour> {
+        let target = LatencyTarget::of(scenario, service);
+        let survey = |most, choices| {
+            let question = Question {
+                most,
+                how: Loss::AtOnce,
+                limit,
+                seed,
+            };
+            let found = load::survey_of_choices(scenario, files, &question, choices, stop).ok()?;
+            let hour = |row| BusiestHour::of(row, service, target, found.limit);
+            found.rows.iter().map(hour).collect::<Option<Vec<_>>>()
+        };
+        let most = self.lost.unwrap_or_default().max(SPARES);
+        let mut hours = survey(most, load::MAX_CHOICES).unwrap_or_default();
+        let is_open = |lost: &usize| hours.get(*lost).is_some_and(|hour| hour.holds.is_none());
+        let lost = self.lost.filter(is_open);
+        if let Some(confirmed) = lost.and_then(|lost| survey(lost, MAX_CHOICES_TO_CONFIRM)) {
+            hours.splice(..confirmed.len(), confirmed);
+        }
+        hours
+    }
+}
+
+impl BusiestHour {
+    fn of(row: &Row, service: &str, target: Option<LatencyTarget>, limit: f64) -> Option<Self> {
+        let own = row.services.iter().find(|one| one.service == service)?;
+        let is_up = own.up == row.choices && row.unserved.iter().all(|name| name != service);
+        let utilisation = row.cpu.peak_worst.max(row.memory.peak_worst);
+        let missed_share = own
+            .latency_objective
+            .map(|found| if is_up { found.peak_missed_share } else { 1.0 });
+        let fits = match target.zip(missed_share) {
+            Some((target, missed)) => missed <= target.allowed(),
+            None => is_up && utilisation <= limit * (1.0 + ROUNDING),
+        };
+        Some(BusiestHour {
+            lost: row.lost,
+            is_up,
+            utilisation,
+            latency_p99_s: own.peak_latency_s.filter(|_| is_up).map(|found| found.p99),
+            missed_share,
+            holds: (!fits || !is_sample(row)).then_some(fits),
+        })
+    }
+}
+
+/// The k of N+k: the most nodes that may be lost. None if the busiest hour is too much as it is.
+pub(crate) fn spares(hours: &[BusiestHour]) -> Option<usize> {
+    let holding = hours.iter().take_while(|hour| hour.holds == Some(true));
+    holding.count().checked_sub(1)
+}
+
+impl Measured {
+    /// Adds the busiest hour, in which the latency objective has to hold with `lost` nodes lost.
+    pub(super) fn add_peak(&mut self, hours: Vec<BusiestHour>, lost: Option<usize>) {
+        if let Some(lost) = lost {
+            let missed = format!("peak latency with {lost} lost");
+            self.record(TargetKind::PeakLatency, missed, verdict(&hours, lost));
+        }
+        self.peak = hours;
+    }
+}
+
+/// The verdict on the latency objective with `lost` nodes lost.
+fn verdict(hours: &[BusiestHour], lost: usize) -> Verdict {
+    match hours.get(lost).map(|hour| hour.holds) {
+        _ if hours.is_empty() => Verdict::Unknown(Diagnostic::warning("plan-peak-failed")),
+        Some(Some(true)) => Verdict::Met,
+        Some(None) => {
+            Verdict::Unknown(Diagnostic::warning("plan-peak-sampled").value("lost", lost))
+        }
+        Some(Some(false)) | None => Verdict::Missed,
+    }
+}

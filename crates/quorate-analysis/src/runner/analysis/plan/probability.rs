@@ -1,0 +1,76 @@
+//! Judges the availability of a design by the probability that it meets the target, over the ranges
+//! of the inputs. See docs/methods.md#decisions-over-ranges.
+
+use super::verdict::{Judgement, Verdict};
+use super::{Simulated, Targets};
+use crate::diagnostic::Diagnostic;
+use crate::estimate::Estimate;
+use crate::runner::analysis::latency_target::{self, Missed};
+use crate::runner::analysis::objective;
+use crate::runner::analysis::uncertain::ServiceForecaster;
+use crate::runner::{ProgressObserver, RunError, RunOutcome};
+use crate::scenario::Scenario;
+
+/// A design that misses the target at the central values does not meet it with this probability.
+/// Downtime is close to a sum of power laws, so the inputs that meet a target form a convex set,
+/// and a convex set without the centre has a probability below one half.
+const BEYOND_CENTRAL: f64 = 0.6;
+
+/// The probability with which a design has to meet the availability target.
+pub struct Requirement<'a> {
+    pub probability: f64,
+    pub forecaster: ServiceForecaster<'a>,
+}
+
+/// A design at its central values, kept so that it can be forecast after the search.
+#[derive(Debug)]
+pub struct CentralRun {
+    pub scenario: Scenario,
+    pub run: RunOutcome,
+}
+
+impl Requirement<'_> {
+    /// `change` is the same size without changes, and what the changes save of its unavailability.
+    pub(super) fn judge(
+        &self,
+        targets: &Targets,
+        (scenario, run): (&Scenario, &RunOutcome),
+        change: Option<(&Simulated, Estimate)>,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Judgement, RunError> {
+        let central = run.service(&targets.service);
+        let allowed = 1.0 - targets.availability;
+        let misses_centrally = central.is_some_and(|found| {
+            let down = objective::failed_share(found).unwrap_or(found.unavailability);
+            latency_target::joint(down, allowed, Missed::of(found)).low > allowed
+        });
+        if misses_centrally && self.probability >= BEYOND_CENTRAL {
+            return Ok(Judgement::without_forecast(Verdict::Missed));
+        }
+        // A second forecast of practically the same design could pass by sampling error alone.
+        let has_one_target = targets.failover_s.is_none() && targets.utilisation.is_none();
+        if let Some((base, saved)) = change
+            && let Some(before) = &base.judgement
+            && has_one_target
+            && saved.low <= 0.0
+            && before.verdict != Verdict::Met
+        {
+            return Ok(Judgement::without_forecast(before.verdict.clone()));
+        }
+        let (forecast, diagnostics) =
+            (self.forecaster).against(targets.availability, (scenario, run), progress)?;
+        let verdict = match &forecast {
+            Some(found) if found.target_probability >= self.probability => Verdict::Met,
+            Some(_) => Verdict::Missed,
+            None => {
+                let reason = diagnostics.last().cloned();
+                Verdict::Unknown(reason.unwrap_or(Diagnostic::warning("forecast-without-outages")))
+            }
+        };
+        Ok(Judgement {
+            verdict,
+            forecast,
+            diagnostics,
+        })
+    }
+}

@@ -1,0 +1,153 @@
+//! What a result assumes, and which causes of downtime it leaves out. Both follow from the scenario.
+//!
+//! See docs/output.md#assumptions.
+
+mod gray;
+mod merge;
+mod omitted;
+mod stated;
+
+pub use gray::is_omitted;
+
+use crate::automaton::Nanos;
+use crate::diagnostic::numbers::significant;
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::scenario::Scenario;
+use serde::{Serialize, Serializer};
+use serde_json::{Value, json};
+
+/// The key of the names of the designs for which an entry holds, if it does not hold for all.
+pub(crate) const DESIGNS: &str = "designs";
+
+/// The assumptions of a result, and the causes of downtime that it does not include.
+///
+/// An entry that holds for only some of a result's designs names them in the value `designs`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Assumed {
+    /// The failure and repair times, ranges and simplifications. Codes begin with `assumed-`.
+    #[serde(serialize_with = "with_texts")]
+    pub assumptions: Vec<Diagnostic>,
+    /// The causes of downtime that are left out. Codes begin with `not-modelled-`.
+    #[serde(serialize_with = "with_texts")]
+    pub not_modelled: Vec<Diagnostic>,
+}
+
+/// Where the faults of a result come from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Basis {
+    /// They occur at random, and the result has a forecast over the ranges.
+    Forecast,
+    /// They occur at random, with every range at its central value.
+    Central,
+    /// A fault script lists them.
+    Script,
+    /// A search enumerates them.
+    Search,
+    /// An outage history lists them.
+    Record,
+}
+
+impl Basis {
+    fn is_random(self) -> bool {
+        matches!(self, Basis::Forecast | Basis::Central)
+    }
+}
+
+impl Assumed {
+    #[doc(hidden)]
+    pub fn of(scenario: &Scenario, basis: Basis) -> Assumed {
+        Assumed {
+            assumptions: stated::all(scenario, basis),
+            not_modelled: omitted::all(scenario, basis),
+        }
+    }
+
+    /// For a result that covers the demand of every date.
+    #[doc(hidden)]
+    pub fn for_any_date(mut self) -> Assumed {
+        (self.assumptions)
+            .retain(|one| !one.is("assumed-demand-today") && !one.is("assumed-demand-series"));
+        self
+    }
+
+    /// For a result that ignores the demands.
+    #[doc(hidden)]
+    pub fn without_overload(mut self) -> Assumed {
+        let of_demands = ["assumed-demand-", "assumed-retries", "assumed-work-"];
+        (self.assumptions).retain(|one| !of_demands.iter().any(|code| one.code.starts_with(code)));
+        (self.not_modelled).retain(|one| {
+            !one.is("not-modelled-retry-storms") && !one.is("not-modelled-cold-caches")
+        });
+        (self.not_modelled).insert(0, Diagnostic::note("not-modelled-overload"));
+        self
+    }
+
+    /// Those of several designs, each with its name, as one.
+    #[doc(hidden)]
+    pub fn merged(designs: &[(String, Assumed)]) -> Assumed {
+        Assumed {
+            assumptions: merge::lists(designs, |one| &one.assumptions),
+            not_modelled: merge::lists(designs, |one| &one.not_modelled),
+        }
+    }
+
+    /// The lists of a saved result; none if its release did not record them.
+    pub(crate) fn saved(result: &Value) -> Option<Assumed> {
+        let entry = |saved: &Value| {
+            let mut entry = Diagnostic::note(saved["code"].as_str()?);
+            entry.values.extend(saved["values"].as_object()?.clone());
+            Some(entry)
+        };
+        let list = |key: &str| Some(result[key].as_array()?.iter().filter_map(entry).collect());
+        Some(Assumed {
+            assumptions: list("assumptions")?,
+            not_modelled: list("not_modelled")?,
+        })
+    }
+}
+
+/// An entry as it is shown: an infinite time reads "never", a long one is in years, and its designs
+/// are named.
+pub fn readable(entry: &Diagnostic) -> Diagnostic {
+    let mut text = entry.clone();
+    for (_, time) in text
+        .values
+        .iter_mut()
+        .filter(|(key, _)| key.ends_with("_s"))
+    {
+        match time
+            .as_f64()
+            .map(|seconds| seconds / Nanos::SECONDS_PER_YEAR)
+        {
+            Some(years) if years >= 1.0 => *time = json!(format!("{} y", significant(years, 3))),
+            None if time.is_null() => *time = json!(message("assumptions-never")),
+            _ => {}
+        }
+    }
+    match entry.values.get(DESIGNS).and_then(Value::as_array) {
+        Some(designs) => (message("assumptions-of-designs").value("text", text))
+            .value("designs", abridged(designs)),
+        None => text,
+    }
+}
+
+/// The first few names, and the number of the others.
+pub(crate) fn abridged(names: &[Value]) -> Value {
+    const LISTED: usize = 3;
+    match names.len() {
+        count if count <= LISTED + 1 => names.into(),
+        count => json!(
+            message("assumptions-and-more")
+                .value("items", &names[..LISTED])
+                .value("count", count - LISTED)
+        ),
+    }
+}
+
+fn with_texts<S: Serializer>(entries: &[Diagnostic], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(entries.iter().map(|entry| {
+        let text = readable(entry).text(Wording::NEUTRAL);
+        json!({ "code": entry.code, "values": entry.values, "text": text })
+    }))
+}

@@ -1,0 +1,343 @@
+//! The inputs and simplifications on which a result rests.
+
+use super::{Basis, gray, omitted};
+use crate::automaton::Distribution;
+use crate::data::parameters::Evidence;
+use crate::diagnostic::{Diagnostic, message};
+use crate::scenario::gray::{Disk, Effect};
+use crate::scenario::maintenance::Work;
+use crate::scenario::range::UPPER_SCORE;
+use crate::scenario::rate_sources::{RateSource, RateSources};
+use crate::scenario::{ComponentKind, ProtocolSpec, RestartRule, Scenario, units};
+use serde_json::json;
+
+pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
+    let mut all = vec![match (basis, &scenario.profile) {
+        (Basis::Script, _) => Diagnostic::note("assumed-scripted-faults"),
+        (Basis::Search, _) => Diagnostic::note("assumed-enumerated-faults"),
+        (Basis::Record, _) => Diagnostic::note("assumed-recorded-faults"),
+        (_, Some(profile)) => source_of_rates(profile, scenario.rate_sources),
+        (_, None) => Diagnostic::note("assumed-scenario-rates"),
+    }];
+    if basis.is_random() {
+        all.extend(nodes(scenario));
+        all.extend(shared_faults(scenario));
+        all.extend(software(scenario));
+        all.extend(gray_failures(scenario));
+        all.extend(changes(scenario));
+        if scenario.nodes.len() > 1 {
+            all.push(match omitted::is_correlated(scenario) {
+                true => Diagnostic::note("assumed-otherwise-independent"),
+                false => Diagnostic::note("assumed-independent-failures"),
+            });
+        }
+        let transitions = scenario.transitions.iter().map(|one| {
+            let entry = named("assumed-transition", &one.name);
+            entry.value("after_s", mean(&one.after))
+        });
+        all.extend(transitions);
+    }
+    all.extend(scenario.protocols.iter().filter_map(evidence));
+    all.extend(gray::simplifications(scenario, basis));
+    all.extend(failovers(scenario, basis));
+    all.extend(scenario.operators.iter().map(|one| {
+        let entry = named("assumed-operator", &one.name).value("action", &one.action);
+        (entry.value("notices_s", rounded(one.notices.mean()))).value("acts_s", mean(&one.acts))
+    }));
+    all.extend(demands(scenario));
+    all.extend(uncertainty(scenario, basis));
+    all
+}
+
+/// What the model of a system rests on.
+fn evidence(protocol: &ProtocolSpec) -> Option<Diagnostic> {
+    let basis = protocol.parameters.basis()?;
+    let code = match basis.evidence {
+        Evidence::Measured => "assumed-model-measured",
+        Evidence::Source => "assumed-model-from-source",
+        Evidence::Manual => "assumed-model-from-manual",
+        _ => "assumed-model-from-literature",
+    };
+    let caveat = basis.caveat.as_ref();
+    let of = message(match caveat {
+        Some(_) => "assumptions-basis-with-caveat",
+        None => "assumptions-basis",
+    });
+    let mut of = of.value("of", &basis.of);
+    of.values
+        .extend(caveat.map(|text| ("caveat".to_owned(), json!(text))));
+    Some(named(code, &protocol.name).value("basis", of))
+}
+
+fn source_of_rates(profile: &str, sources: RateSources) -> Diagnostic {
+    let own = match (sources.mtbf, sources.mttr) {
+        (RateSource::Profile, RateSource::Profile) => {
+            return Diagnostic::note("assumed-profile-rates").value("profile", profile);
+        }
+        (RateSource::Scenario, RateSource::Scenario) if !sources.has_other_faults => {
+            return Diagnostic::note("assumed-scenario-rates");
+        }
+        (RateSource::Scenario, RateSource::Scenario) => message("assumptions-own-rates"),
+        (RateSource::Scenario, RateSource::Profile) => message("assumptions-own-mtbf"),
+        (RateSource::Profile, RateSource::Scenario) => message("assumptions-own-mttr"),
+        _ => message("assumptions-own-some"),
+    };
+    (Diagnostic::note("assumed-mixed-rates").value("profile", profile))
+        .value("mtbf_from", sources.mtbf)
+        .value("mttr_from", sources.mttr)
+        .value("own", own)
+}
+
+fn named(code: &str, name: &str) -> Diagnostic {
+    Diagnostic::note(code).value("name", name)
+}
+
+/// Six significant digits, so that equal inputs give equal entries. Infinity becomes `null`.
+fn rounded(number: f64) -> f64 {
+    format!("{number:.5e}").parse().unwrap_or(number)
+}
+
+fn mean(time: &Distribution) -> f64 {
+    rounded(time.mean())
+}
+
+/// The name of a distribution in a scenario.
+fn family(time: &Distribution) -> &'static str {
+    match time {
+        Distribution::Never => "never",
+        Distribution::Deterministic { .. } => "deterministic",
+        Distribution::Uniform { .. } => "uniform",
+        Distribution::Exponential { .. } => "exponential",
+        Distribution::Weibull { .. } => "weibull",
+        Distribution::Lognormal { .. } => "lognormal",
+        Distribution::Gamma { .. } => "gamma",
+        Distribution::Empirical { .. } => "empirical",
+        Distribution::Mixture { .. } => "mixture",
+        Distribution::Scaled { base, .. } => family(base),
+        Distribution::Residual(_) => "residual",
+    }
+}
+
+fn with_mtbf(entry: Diagnostic, failure: &Distribution) -> Diagnostic {
+    (entry.value("mtbf_s", mean(failure))).value("failure_distribution", family(failure))
+}
+
+/// The entry of a group of nodes or of a component.
+fn rates(code: &str, name: &str, failure: &Distribution, repair: &Distribution) -> Diagnostic {
+    match [failure, repair].map(omitted::is_finite) {
+        [false, _] => named("assumed-never-fails", name),
+        [true, false] => with_mtbf(named("assumed-never-repaired", name), failure),
+        [true, true] => with_mtbf(named(code, name), failure)
+            .value("mttr_s", mean(repair))
+            .value("repair_distribution", family(repair)),
+    }
+}
+
+fn nodes(scenario: &Scenario) -> Vec<Diagnostic> {
+    let mut all = Vec::new();
+    for group in &scenario.groups {
+        let Some(node) = group.members.first().map(|first| &scenario.nodes[*first]) else {
+            continue;
+        };
+        let name = &group.name;
+        all.push(rates("assumed-node", name, &node.failure, &node.repair));
+        if let Some(crew) = node.crew.map(|index| &scenario.crews[index]) {
+            all.push(named("assumed-repair-crew", name).value("size", crew.size));
+        }
+        if node.repair_hours.is_some() {
+            all.push(named("assumed-repair-hours", name));
+        }
+        if !node.failure_pace.is_empty() || !node.repair_pace.is_empty() {
+            all.push(named("assumed-rate-multipliers", name));
+        }
+    }
+    all
+}
+
+fn shared_faults(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
+    let components = scenario.components.iter().map(|one| {
+        let code = match one.kind {
+            _ if omitted::is_common_cause(one) => "assumed-common-cause",
+            _ if scenario.placement.declares_zone(&one.name) => "assumed-zone",
+            _ if scenario.placement.declares_region(&one.name) => "assumed-region",
+            ComponentKind::Power => "assumed-power",
+            ComponentKind::Switch => "assumed-switch",
+            ComponentKind::Site => "assumed-site",
+        };
+        rates(code, &one.name, &one.failure, &one.repair)
+    });
+    let shocks = scenario.shocks.iter().filter(|one| omitted::strikes(one));
+    let shocks = shocks.map(|one| {
+        named("assumed-correlated-failure", &one.name).value("every_s", mean(&one.every))
+    });
+    let partitions = scenario.partitions.iter();
+    let partitions = (partitions.filter(|one| omitted::is_finite(&one.every))).map(|one| {
+        let entry = named("assumed-partition", &one.name).value("every_s", mean(&one.every));
+        entry.value("lasts_s", mean(&one.lasts))
+    });
+    let dependencies = (scenario.dependencies.iter())
+        .map(|one| rates("assumed-dependency", &one.name, &one.failure, &one.repair));
+    components
+        .chain(shocks)
+        .chain(partitions)
+        .chain(dependencies)
+}
+
+fn software(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
+    let processes = scenario.processes.iter().map(|one| {
+        if !omitted::is_finite(&one.failure) {
+            return named("assumed-process-never-crashes", &one.name);
+        }
+        let entry = match one.restart {
+            RestartRule::No => named("assumed-process-without-restart", &one.name)
+                .value("start_s", mean(&one.start)),
+            _ => named("assumed-process", &one.name).value(
+                "mttr_s",
+                rounded(one.restart_delay.seconds() + one.start.mean()),
+            ),
+        };
+        with_mtbf(entry, &one.failure)
+    });
+    let resources = omitted::failing_resources(scenario).filter_map(|(path, time)| {
+        let name = path.trim_end_matches(".failure");
+        Some(with_mtbf(named("assumed-resource", name), &time?))
+    });
+    let hangs = scenario.environment.hangs.iter().flat_map(|hangs| {
+        let names = hangs.processes.iter();
+        names.map(|name| named("assumed-hangs", name).value("every_s", mean(&hangs.every)))
+    });
+    processes.chain(hangs).chain(resources)
+}
+
+fn gray_failures(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
+    scenario.gray.occurring().map(|(one, arrival)| {
+        let entry = match one.effect {
+            Effect::Degrade { loss, delay_s, .. } => named("assumed-degraded-path", &one.name)
+                .value("loss", rounded(loss))
+                .value("delay_s", rounded(delay_s)),
+            Effect::Disk(Disk::Slow { latency_s }) => {
+                named("assumed-slow-disk", &one.name).value("latency_s", rounded(latency_s))
+            }
+            _ => named("assumed-gray-failure", &one.name),
+        };
+        entry
+            .value("every_s", mean(&arrival.every))
+            .value("lasts_s", mean(&one.lasts))
+            .value("per_node", !arrival.together)
+    })
+}
+
+/// Maintenance, releases and the errors that come with them.
+fn changes(scenario: &Scenario) -> Vec<Diagnostic> {
+    let mut all = Vec::new();
+    let rounds = scenario.maintenances.iter();
+    for one in rounds.filter(|one| omitted::occurs(&one.every, &one.first)) {
+        let entry = match one.work {
+            Work::Reboot => named("assumed-reboots", &one.name),
+            Work::Restart => named("assumed-restarts", &one.name),
+        };
+        all.push((entry.value("every_s", mean(&one.every))).value("takes_s", mean(&one.takes)));
+        if let Some(bad) = one.bad.as_ref().filter(|bad| bad.probability > 0.0) {
+            let entry = named("assumed-bad-releases", &one.name);
+            let entry = entry.value("probability", rounded(bad.probability));
+            all.push(entry.value("rollback_s", mean(&bad.rollback)));
+        }
+        if one.wrong_node > 0.0 {
+            let entry = named("assumed-wrong-node", &one.name);
+            all.push(entry.value("probability", rounded(one.wrong_node)));
+        }
+    }
+    let errors = scenario.human_errors.iter();
+    all.extend(errors.filter(|one| one.probability > 0.0).map(|one| {
+        named("assumed-operator-error", &one.name).value("probability", rounded(one.probability))
+    }));
+    all
+}
+
+fn failovers(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
+    let mut all = Vec::new();
+    let coverages = scenario.coverages.iter().filter(|one| one.works < 1.0);
+    for one in coverages {
+        all.push(match basis {
+            Basis::Script => named("assumed-scripted-failovers", &one.name),
+            _ => named("assumed-failover-coverage", &one.name)
+                .value("works", rounded(one.works))
+                .value("intervenes_s", mean(&one.intervenes)),
+        });
+    }
+    let general = scenario.environment.failover.iter();
+    let general =
+        general.filter(|one| one.works < 1.0 && !matches!(basis, Basis::Script | Basis::Search));
+    all.extend(general.map(|one| {
+        let entry = Diagnostic::note("assumed-failover-success").value("works", rounded(one.works));
+        entry.value("intervenes_s", mean(&one.intervenes))
+    }));
+    all.extend(omitted::failing_actions(scenario).map(|(name, share)| {
+        named("assumed-failing-action", &name).value("probability", rounded(share))
+    }));
+    if scenario.nodes.len() > 1 && all.is_empty() {
+        all.push(match scenario.protocols.is_empty() {
+            true if scenario.coverages.is_empty() => Diagnostic::note("assumed-instant-failover"),
+            _ => Diagnostic::note("assumed-failovers-work"),
+        });
+    }
+    all
+}
+
+/// The date of a growing demand, and what becomes of requests that time out and are retried.
+fn demands(scenario: &Scenario) -> Vec<Diagnostic> {
+    let traffic = &scenario.traffic;
+    let has_demand = scenario.behaviours().next().is_some();
+    let growth = traffic.growth.filter(|growth| has_demand && *growth != 1.0);
+    let mut all = Vec::from_iter(growth.map(|growth| {
+        let entry = match (traffic.after.0, &traffic.series_end) {
+            (0, None) => Diagnostic::note("assumed-demand-today"),
+            (0, Some(end)) => Diagnostic::note("assumed-demand-series").value("end", end),
+            (_, None) => Diagnostic::note("assumed-demand-after"),
+            (_, Some(end)) => Diagnostic::note("assumed-demand-series-after").value("end", end),
+        };
+        let entry = match traffic.after.0 {
+            0 => entry,
+            _ => entry
+                .value("after", units::written(traffic.after.seconds()))
+                .value("after_s", rounded(traffic.after.seconds()))
+                .value("factor", rounded(libm::pow(growth, traffic.after.years()))),
+        };
+        entry
+            .value("growth", rounded((growth - 1.0).abs()))
+            .value("grows", growth > 1.0)
+    }));
+    for (name, demand) in scenario.behaviours() {
+        let (clients, attempts) = (&demand.clients, demand.clients.retry.attempts);
+        if attempts > 1 {
+            all.push(named("assumed-retries", name).value("attempts", attempts));
+        }
+        if clients.wastes_work {
+            all.push(named("assumed-work-not-cancelled", name));
+        } else if attempts > 1 {
+            all.push(named("assumed-work-cancelled", name));
+        }
+    }
+    all
+}
+
+fn uncertainty(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
+    let ranges = scenario.ranges();
+    let mut all: Vec<Diagnostic> = (ranges.iter())
+        .map(|range| {
+            named("assumed-range", &range.label())
+                .value("low", range.text(-UPPER_SCORE))
+                .value("central", range.text(0.0))
+                .value("high", range.text(UPPER_SCORE))
+        })
+        .collect();
+    all.push(match (ranges.is_empty(), basis) {
+        (true, _) => Diagnostic::note("assumed-exact-inputs"),
+        (false, Basis::Forecast) => Diagnostic::note("assumed-other-inputs-exact"),
+        (false, _) => Diagnostic::note("assumed-central-values"),
+    });
+    if basis != Basis::Search {
+        all.push(Diagnostic::note("assumed-sampling-error-only"));
+    }
+    all
+}

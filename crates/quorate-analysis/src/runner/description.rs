@@ -1,0 +1,260 @@
+//! A compact description of a design, saved with its results: what a report needs for a diagram,
+//! a cost and the failure assumptions. Its size does not grow with the number of nodes.
+
+use crate::automaton::Distribution;
+use crate::protocol::{self, CATALOGUE};
+use crate::scenario::defaults::presets;
+use crate::scenario::{ComponentKind, ProtocolSpec, Scenario};
+use serde::{Deserialize, Serialize};
+
+/// With more sites than this, nodes are not listed by site.
+const MAX_SITES: usize = 6;
+/// A longer title of a protocol is a sentence, not the name of a product.
+const MAX_TITLE_WORDS: usize = 3;
+/// The last words of parameters that name a node which votes and holds no data.
+const WITNESS_PARAMETERS: [&str; 4] = ["witness", "arbiters", "arbitrators", "host"];
+/// Group names that say the same.
+const WITNESS_GROUPS: [&str; 2] = ["witness", "arbit"];
+
+/// The structure of a design and its failure model. Times are means; `None` is never.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Description {
+    pub profile: Option<String>,
+    /// The rates that the scenario sets in place of the profile. A page takes it from the assumptions.
+    #[serde(skip)]
+    pub own_rates: Option<serde_json::Value>,
+    pub nodes: Vec<Nodes>,
+    pub components: Vec<Components>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub dependencies: Vec<Dependency>,
+    pub correlated_failures: Vec<Recurring>,
+    pub partitions: Vec<Recurring>,
+    /// The time that each operator takes to notice and act.
+    pub operator_response_s: Vec<f64>,
+    /// Further sources of downtime that the scenario has, e.g. `maintenance`.
+    pub includes: Vec<String>,
+}
+
+/// Nodes that are alike.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Nodes {
+    pub group: String,
+    pub count: u64,
+    pub site: Option<String>,
+    pub witness: bool,
+    pub systems: Vec<String>,
+    /// Processes that belong to none of the systems.
+    pub processes: Vec<String>,
+    pub mtbf_s: Option<f64>,
+    pub mttr_s: Option<f64>,
+}
+
+/// Shared components that are alike.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Components {
+    /// `power`, `switch`, `site` or `region`.
+    pub kind: String,
+    pub count: u64,
+    pub mtbf_s: Option<f64>,
+    pub mttr_s: Option<f64>,
+}
+
+/// An external or managed service.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Dependency {
+    pub name: String,
+    pub mtbf_s: Option<f64>,
+    pub mttr_s: Option<f64>,
+}
+
+/// An event that affects several nodes at once.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Recurring {
+    pub name: String,
+    pub every_s: f64,
+}
+
+impl Description {
+    pub fn of(scenario: &Scenario) -> Description {
+        let recurring = |name: &str, every: &Distribution| {
+            let name = name.to_owned();
+            mean(every).map(|every_s| Recurring { name, every_s })
+        };
+        let (shocks, partitions) = (scenario.shocks.iter(), scenario.partitions.iter());
+        let operators = scenario.operators.iter();
+        Description {
+            profile: scenario.profile.clone(),
+            own_rates: None,
+            nodes: nodes(scenario),
+            components: components(scenario),
+            dependencies: (scenario.dependencies.iter())
+                .map(|one| Dependency {
+                    name: one.name.clone(),
+                    mtbf_s: mean(&one.failure),
+                    mttr_s: mean(&one.repair),
+                })
+                .collect(),
+            correlated_failures: (shocks.filter_map(|one| recurring(&one.name, &one.every)))
+                .collect(),
+            partitions: (partitions.filter_map(|one| recurring(&one.name, &one.every))).collect(),
+            operator_response_s: (operators.map(|one| one.notices.mean() + one.acts.mean()))
+                .filter(|seconds| seconds.is_finite())
+                .map(rounded)
+                .collect(),
+            includes: includes(scenario),
+        }
+    }
+}
+
+fn mean(time: &Distribution) -> Option<f64> {
+    Some(time.mean()).filter(|s| s.is_finite()).map(rounded)
+}
+
+/// To the millisecond, so that the last bits of a mean do not reach the result.
+fn rounded(seconds: f64) -> f64 {
+    (seconds * 1e3).round() / 1e3
+}
+
+fn nodes(scenario: &Scenario) -> Vec<Nodes> {
+    let components = scenario.components.iter();
+    let mut sites: Vec<_> = (components.filter(|one| one.kind == ComponentKind::Site)).collect();
+    if sites.len() > MAX_SITES {
+        let regions = scenario.regions();
+        let is_region = |name: &str| regions.iter().any(|region| region.name == name);
+        // Zones tell more than regions, but regions are fewer.
+        let shows_regions = scenario.zones().len() > MAX_SITES;
+        sites.retain(|site| is_region(&site.name) == shows_regions);
+    }
+    if sites.len() > MAX_SITES {
+        sites.clear();
+    }
+    sites.sort_by_key(|site| site.nodes.len());
+    let systems: Vec<System<'_>> = scenario.protocols.iter().map(System::of).collect();
+    let is_own = |process: &str| !systems.iter().any(|one| one.texts.contains(&process));
+    let mut all: Vec<Nodes> = Vec::new();
+    for (index, node) in scenario.nodes.iter().enumerate() {
+        let group = (scenario.groups.get(node.group)).map_or(&node.name, |group| &group.name);
+        let processes = scenario.processes.iter();
+        let processes = processes.filter(|process| process.nodes.contains(&index));
+        let processes: Vec<&str> = processes.map(|process| process.name.as_str()).collect();
+        let is_this = |name: &&str| name == group || *name == node.name || processes.contains(name);
+        let votes_in = |system: &System<'_>| system.witnesses.iter().any(is_this);
+        let is_in = |system: &&System<'_>| system.nodes.contains(&index) || votes_in(system);
+        let site = sites.iter().find(|site| site.nodes.contains(&index));
+        let one = Nodes {
+            group: group.clone(),
+            count: 0,
+            site: site.map(|site| site.name.clone()),
+            witness: systems.iter().any(votes_in)
+                || WITNESS_GROUPS.iter().any(|word| group.starts_with(word)),
+            systems: (systems.iter().filter(is_in))
+                .map(|system| system.title.to_owned())
+                .collect(),
+            processes: (processes.iter().filter(|name| is_own(name)))
+                .map(|name| (*name).to_owned())
+                .collect(),
+            mtbf_s: mean(&node.failure),
+            mttr_s: mean(&node.repair),
+        };
+        tally(&mut all, one, |nodes| &mut nodes.count);
+    }
+    all
+}
+
+/// Counts `one` with an entry that differs only in its count, or adds it.
+fn tally<T: PartialEq>(all: &mut Vec<T>, mut one: T, count: fn(&mut T) -> &mut u64) {
+    for known in all.iter_mut() {
+        *count(&mut one) = *count(known);
+        if *known == one {
+            *count(known) += 1;
+            return;
+        }
+    }
+    *count(&mut one) = 1;
+    all.push(one);
+}
+
+/// A protocol instance as a diagram shows it.
+struct System<'a> {
+    title: &'a str,
+    nodes: &'a [usize],
+    /// The values of its text parameters, among which are its processes.
+    texts: Vec<&'a str>,
+    /// Nodes, groups or processes that only vote.
+    witnesses: Vec<&'a str>,
+}
+
+impl<'a> System<'a> {
+    fn of(spec: &'a ProtocolSpec) -> System<'a> {
+        let parameters = &spec.parameters;
+        let texts = || {
+            let paths = parameters.iter().map(|(path, _)| path);
+            paths.filter_map(|path| Some((path, parameters.text_if_any(path)?)))
+        };
+        let names_witness = |(path, _): &(&str, &str)| {
+            WITNESS_PARAMETERS.contains(&path.rsplit('.').next().unwrap_or(path))
+        };
+        // A model with presets stands for several products; only the instance name tells which.
+        let is_one_product = (CATALOGUE.iter())
+            .any(|(kind, model)| *kind == spec.kind && presets(model).next().is_none());
+        let title = protocol::about(&spec.kind).and_then(|about| about.system.split(',').next());
+        let title = title.filter(|t| is_one_product && t.split(' ').count() <= MAX_TITLE_WORDS);
+        System {
+            title: title.unwrap_or(&spec.name),
+            nodes: &spec.nodes,
+            texts: texts().map(|(_, text)| text).collect(),
+            witnesses: (texts().filter(names_witness))
+                .flat_map(|(_, text)| text.split(['{', '}', ',', ' ', '|']))
+                .collect(),
+        }
+    }
+}
+
+fn components(scenario: &Scenario) -> Vec<Components> {
+    let mut all = Vec::new();
+    for component in &scenario.components {
+        let kind = match component.kind {
+            _ if scenario.placement.declares_region(&component.name) => "region",
+            ComponentKind::Power => "power",
+            ComponentKind::Switch => "switch",
+            ComponentKind::Site => "site",
+        };
+        let one = Components {
+            kind: kind.to_owned(),
+            count: 0,
+            mtbf_s: mean(&component.failure),
+            mttr_s: mean(&component.repair),
+        };
+        tally(&mut all, one, |components| &mut components.count);
+    }
+    all
+}
+
+fn includes(scenario: &Scenario) -> Vec<String> {
+    let crashes = (scenario.processes.iter()).any(|one| mean(&one.failure).is_some());
+    let maintenances = &scenario.maintenances;
+    let bad_releases = maintenances.iter().any(|one| one.bad.is_some());
+    let failed_failovers = scenario.coverages.iter().any(|one| one.works < 1.0)
+        || scenario.environment.failover.is_some();
+    let all = [
+        ("process_crashes", crashes),
+        ("hangs", scenario.environment.hangs.is_some()),
+        ("maintenance", !maintenances.is_empty()),
+        ("bad_releases", bad_releases),
+        (
+            "human_errors",
+            !scenario.human_errors.is_empty()
+                || maintenances.iter().any(|one| one.wrong_node > 0.0),
+        ),
+        ("failed_failovers", failed_failovers),
+        ("gray_failures", scenario.gray.occurring().next().is_some()),
+        ("transitions", !scenario.transitions.is_empty()),
+    ];
+    let present = all.into_iter().filter(|(_, is_present)| *is_present);
+    present.map(|(name, _)| name.to_owned()).collect()
+}

@@ -1,0 +1,80 @@
+//! Embeds the simulator's files of `models/`, and the shipped scenarios.
+//!
+//! Cargo watches the embedded files of `models/` and not the folder, so that editing an audit rule
+//! does not rebuild this crate. After adding a file there, touch `models/lib.rs`; a test notices if
+//! that was forgotten.
+
+use quorate_model_files::{File, embed, entries, generate, locate, of_simulator, read};
+use std::fmt::Write;
+use std::path::Path;
+
+fn main() {
+    let models = of_simulator();
+    embed(&models);
+    generate("templates.rs", &templates(&models));
+    generate("scenario_files.rs", &scenario_files());
+}
+
+/// The `.toml` files below `root/folder`, at any depth.
+fn toml_files(root: &Path, folder: &str, paths: &mut Vec<String>) {
+    for name in entries(&root.join(folder)) {
+        let path = format!("{folder}/{name}");
+        if root.join(&path).is_dir() {
+            toml_files(root, &path, paths);
+        } else if name.ends_with(".toml") {
+            paths.push(path);
+        }
+    }
+}
+
+fn scenario_files() -> String {
+    let root = locate("scenarios", quorate_scenario_files::FOLDER);
+    println!("cargo::rerun-if-changed={}", root.display());
+    let mut paths = Vec::new();
+    for family in entries(&root) {
+        if root.join(&family).is_dir() {
+            toml_files(&root, &family, &mut paths);
+        }
+    }
+    let mut code = format!("static SCENARIOS: [(&str, &str); {}] = [\n", paths.len());
+    for path in paths {
+        let _ = writeln!(code, "({path:?}, {:?}),", read(&root.join(&path)));
+    }
+    code + "];\n"
+}
+
+/// `TEMPLATES` is a public constant, so the header of each template is read here and not at run time.
+fn templates(files: &[File]) -> String {
+    let mut templates = Vec::new();
+    let is_template = |file: &&File| file.name.ends_with("template.jinja");
+    for file @ File { folder, name } in files.iter().filter(is_template) {
+        let path = format!("models/{folder}/{name}");
+        let text = read(&file.path());
+        let optional = |key: &str| {
+            let header = text.lines().take_while(|line| line.trim() != "#}");
+            let mut pairs = header.filter_map(|line| line.split_once('='));
+            Some(pairs.find(|(known, _)| known.trim() == key)?.1.trim())
+        };
+        let required = |key: &str| {
+            optional(key).unwrap_or_else(|| panic!("{path}: the header lacks `{key} = ...`"))
+        };
+        let order = optional("order").map_or(u32::MAX, |order| {
+            (order.parse()).unwrap_or_else(|_| panic!("{path}: `order` is not a whole number"))
+        });
+        // The values are quoted texts and whole numbers, which are also Rust literals.
+        let [name, en, ko, nodes, min, max] =
+            ["name", "en", "ko", "nodes", "min_nodes", "max_nodes"].map(required);
+        let code = format!(
+            "Template {{ name: {name}, about: {en}, about_korean: {ko}, nodes: {nodes}, \
+             range: ({min}, {max}), max_zones: {}, text: {text:?} }},\n",
+            optional("max_zones").map_or("None".to_owned(), |most| format!("Some({most})")),
+        );
+        templates.push((order, code));
+    }
+    templates.sort_by_key(|(order, _)| *order);
+    let count = templates.len();
+    let code: String = templates.into_iter().map(|(_, code)| code).collect();
+    format!(
+        "/// All templates, the simplest first.\npub const TEMPLATES: [Template; {count}] = [\n{code}];\n"
+    )
+}

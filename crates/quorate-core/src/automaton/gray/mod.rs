@@ -1,0 +1,216 @@
+//! What a protocol can ask about gray failures: whether and when a heartbeat, a TCP exchange or a
+//! disk write gets through.
+//!
+//! A protocol describes its failure detector and gets a [`Channel`]: a view of the network in which
+//! a path is cut whenever packet loss silences it for longer than that detector waits. Its ordinary
+//! timeouts then do the rest. Without gray failures a channel is the network itself, and nothing is
+//! registered.
+
+mod transport;
+
+use super::{Blueprint, Nanos, Node, NodeSet, Owner, SetId, Sets, Step, Timers};
+pub use transport::Detector;
+pub use transport::Path;
+pub use transport::Quality;
+pub use transport::Transport;
+
+/// Loss and delay on the paths between some nodes and their peers. A cut loses every packet.
+#[derive(Clone, Copy, Debug)]
+pub struct Impairment<const W: usize> {
+    /// The nodes on which it is in effect.
+    pub nodes: SetId,
+    pub peers: NodeSet<W>,
+    pub includes_clients: bool,
+    pub outgoing: bool,
+    pub incoming: bool,
+    pub quality: Quality,
+}
+
+/// The network as one failure detector sees it.
+#[derive(Clone, Copy, Debug)]
+pub struct Channel {
+    /// `reach[i]`: the nodes that hear `i` and are heard by it, itself included.
+    pub reach: Sets,
+    /// `hears[i]`: the nodes whose heartbeats arrive at `i`, itself included.
+    pub hears: Sets,
+    /// The nodes whose `reach` lacks some node.
+    pub severed: SetId,
+}
+
+/// The network with its ordinary cuts only, for protocols that draw the fate of single messages.
+#[derive(Clone, Copy, Debug)]
+pub struct Wired {
+    pub reach: Sets,
+    pub clients: SetId,
+}
+
+/// A channel with what the world needs to keep it up to date.
+#[derive(Clone, Debug)]
+pub struct Monitor<const W: usize> {
+    pub name: String,
+    pub channel: Channel,
+    pub detector: Detector,
+    /// Heartbeats run between the nodes of the first set and those of the second.
+    pub between: (NodeSet<W>, NodeSet<W>),
+}
+
+/// What a disk fault does to a whole process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DiskRule {
+    /// It hangs while the disk is stalled.
+    HangsWhenStalled,
+    /// It crashes when the disk fills, and at every start until there is space.
+    CrashesWhenFull,
+}
+
+/// The gray failures that can occur in a model. A protocol keeps a clone of [`Blueprint::gray`].
+#[derive(Clone, Debug, Default)]
+pub struct Gray<const W: usize> {
+    /// A request that takes longer has failed.
+    pub client_timeout: Nanos,
+    /// How long the lease of a client lasts without a renewal.
+    pub lease_ttl: Nanos,
+    /// The commits per second that a replica has to write one after another.
+    pub commit_rate: f64,
+    /// Whether the signals of gray failures must exist even without such faults.
+    pub has_signals: bool,
+    pub impairments: Vec<Impairment<W>>,
+    /// None if no path can be impaired.
+    pub wired: Option<Wired>,
+    /// The nodes of each slow disk fault, with the latency of a synchronous write.
+    pub slow_disks: Vec<(SetId, Nanos)>,
+    pub stalled_disks: Vec<SetId>,
+    pub full_disks: Vec<SetId>,
+    /// The nodes of each pause, of whole nodes or of a process.
+    pub pauses: Vec<SetId>,
+    /// Pairs of the signal `proc.NAME` and the nodes on which that process refuses connections.
+    pub refusals: Vec<(SetId, SetId)>,
+    /// The timers that begin a fault under which the model never becomes quiescent.
+    pub intermittent: Vec<Timers>,
+}
+
+/// What protocols have asked the world to keep up to date.
+#[derive(Clone, Debug, Default)]
+pub struct Subscriptions<const W: usize> {
+    /// The automaton that writes the channels; none if no path can be impaired.
+    pub paths: Option<Owner>,
+    pub monitors: Vec<Monitor<W>>,
+    /// By the signal `proc.NAME`.
+    pub disk_rules: Vec<(SetId, DiskRule)>,
+}
+
+pub fn union<const W: usize>(sets: &[SetId], step: &Step<'_, W>) -> NodeSet<W> {
+    (sets.iter()).fold(NodeSet::EMPTY, |all, set| all | step.get(*set))
+}
+
+impl<const W: usize> Gray<W> {
+    /// The sets behind [`Gray::path`].
+    pub fn network_reads(&self) -> Vec<SetId> {
+        self.impairments.iter().map(|one| one.nodes).collect()
+    }
+
+    /// The sets behind the questions about disks; empty if no disk can have a fault.
+    pub fn disk_reads(&self) -> Vec<SetId> {
+        let slow = self.slow_disks.iter().map(|(nodes, _)| nodes);
+        let all = slow.chain(&self.stalled_disks).chain(&self.full_disks);
+        all.copied().collect()
+    }
+
+    /// A clone, unless no path or disk can be impaired.
+    pub fn if_any(&self) -> Option<Self> {
+        (!self.impairments.is_empty() || !self.disk_reads().is_empty()).then(|| self.clone())
+    }
+
+    /// Loss and delay between two places; `None` is where the clients are.
+    pub fn path(&self, from: Option<Node>, to: Option<Node>, step: &Step<'_, W>) -> Path {
+        Path {
+            forward: self.quality(from, to, step),
+            back: self.quality(to, from, step),
+        }
+    }
+
+    fn quality(&self, from: Option<Node>, to: Option<Node>, step: &Step<'_, W>) -> Quality {
+        let mut quality = Quality::default();
+        for one in self.impairments.iter().filter(|_| from != to) {
+            let applies = |node: Option<Node>, peer: Option<Node>| {
+                node.is_some_and(|node| step.has(one.nodes, node))
+                    && peer.map_or(one.includes_clients, |peer| one.peers.contains(peer))
+            };
+            if one.outgoing && applies(from, to) {
+                quality = quality.then(one.quality);
+            }
+            if one.incoming && applies(to, from) {
+                quality = quality.then(one.quality);
+            }
+        }
+        quality
+    }
+
+    /// Those of `peers` to which a round trip from `node` takes longer than a client waits.
+    pub fn too_far(&self, node: Node, peers: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let delay_s = |peer| self.path(Some(node), Some(peer), step).round_trip().delay_s;
+        peers.filter(|peer| delay_s(peer) > self.client_timeout.seconds())
+    }
+
+    /// The nodes on which a synchronous write takes longer than `limit`, or never returns.
+    pub fn disks_slower_than(&self, limit: Nanos, step: &Step<'_, W>) -> NodeSet<W> {
+        let slow = (self.slow_disks.iter()).filter(|(_, latency)| *latency > limit);
+        slow.fold(self.disks_stalled(step), |all, (nodes, _)| {
+            all | step.get(*nodes)
+        })
+    }
+
+    /// The nodes on which disk writes never return.
+    pub fn disks_stalled(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        union(&self.stalled_disks, step)
+    }
+
+    /// The nodes on which disk writes fail for lack of space.
+    pub fn disks_full(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        union(&self.full_disks, step)
+    }
+
+    /// The nodes that cannot complete a synchronous write before a client gives up.
+    pub fn disks_failing(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.disks_slower_than(self.client_timeout, step) | self.disks_full(step)
+    }
+
+    /// The set of nodes on which the process with the signal `works` refuses new connections; none
+    /// if it never does.
+    pub fn refusing(&self, works: SetId) -> Option<SetId> {
+        let found = self.refusals.iter().find(|(process, _)| *process == works);
+        found.map(|(_, refusing)| *refusing)
+    }
+}
+
+impl<const W: usize> Blueprint<W> {
+    /// Registers a channel, unless no path can be impaired.
+    #[doc(hidden)]
+    pub fn channel(
+        &mut self,
+        name: &str,
+        detector: Detector,
+        between: (NodeSet<W>, NodeSet<W>),
+    ) -> Option<Channel> {
+        let subscriber = std::mem::replace(&mut self.owner, self.subscriptions.paths?);
+        let channel = Channel {
+            reach: self.private_sets(&format!("{name}.reach")),
+            hears: self.private_sets(&format!("{name}.hears")),
+            severed: self.private_set(&format!("{name}.severed")),
+        };
+        self.owner = subscriber;
+        self.subscriptions.monitors.push(Monitor {
+            name: name.to_owned(),
+            channel,
+            detector,
+            between,
+        });
+        Some(channel)
+    }
+
+    /// Declares what a disk fault does to the process with the signal `works`.
+    #[doc(hidden)]
+    pub fn disk_rule(&mut self, works: SetId, rule: DiskRule) {
+        self.subscriptions.disk_rules.push((works, rule));
+    }
+}

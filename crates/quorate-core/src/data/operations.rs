@@ -1,0 +1,31 @@
+//! How a team runs each system: `models/*/operations.toml`.
+
+use super::PerFolder;
+use serde::Deserialize;
+use std::sync::LazyLock;
+
+static OPERATIONS: LazyLock<PerFolder<Operations>> =
+    LazyLock::new(|| PerFolder::new("operations.toml"));
+
+/// The content of one file; `models/common/operations.toml` explains the keys.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Operations {
+    pub healthy: Option<String>,
+    pub drains: bool,
+    pub recovery: Vec<Recovery>,
+}
+
+/// An operator action, and the state that needs it.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Recovery {
+    pub when: String,
+    pub each: Option<String>,
+    pub action: String,
+}
+
+/// The operations of a kind of protocol; empty if it has none.
+pub fn of(kind: &str) -> &'static Operations {
+    OPERATIONS.get(kind)
+}

@@ -1,0 +1,540 @@
+//! Changes that may make a design better: a catalogue of pieces of scenarios, each of
+//! which is laid over the design, and what they cost.
+//!
+//! The catalogue is data (`models/*/advice.toml`): nothing here knows what a change is about.
+
+mod cost;
+mod overload;
+mod surroundings;
+mod tuning;
+mod variant;
+
+pub use cost::{Costs, Price};
+pub use overload::OverloadedDemand;
+pub use overload::TierFacts;
+pub use tuning::Timer;
+pub use tuning::Tuning;
+pub use variant::Overrides;
+pub use variant::Variant;
+
+use super::document::{self, Item, Value};
+use super::error::{Origin, Result, ScenarioError};
+use super::read::settings::ranges;
+use super::reader::{self, Reader};
+use super::{Files, NoFiles, range, units};
+use crate::data;
+use minijinja::value::Serde;
+use minijinja::{Environment, UndefinedBehavior, context};
+use serde_json::Value as Json;
+use surroundings::{Instance, Surroundings};
+use tuning::Tunings;
+
+const FILE: &str = "advice.toml";
+/// The values of `for` that mark a remedy for overload.
+const DEMAND: &str = "overloaded demand";
+const TIER: &str = "overloaded tier";
+/// Changes in a catalogue at most.
+const MAX_CHANGES: usize = 500;
+
+/// Changes that can be tried.
+pub struct Catalogue {
+    changes: Vec<Change>,
+    /// Templates that every change may use.
+    macros: String,
+    #[doc(hidden)]
+    pub tunings: Tunings,
+}
+
+struct Change {
+    id: String,
+    /// Its position in the catalogue.
+    order: i64,
+    text: String,
+    headline: Option<Headline>,
+    /// The kind of protocol that it is about; once for the whole design without one.
+    kind: Option<String>,
+    /// Is it about the number of nodes alone?
+    resizes: bool,
+    when: String,
+    over: String,
+    cost: Vec<(String, Amount)>,
+    origin: Origin,
+}
+
+/// What summaries and reports say about a change, whatever the design.
+pub struct Headline {
+    pub english: String,
+    pub korean: String,
+    pub risk: Option<Risk>,
+    /// Whether it is a remedy for overload.
+    pub is_remedy: bool,
+}
+
+/// A side effect of a change that the downtime does not show.
+#[derive(Clone, Copy)]
+pub enum Risk {
+    LostWrites,
+    SplitBrain,
+    FalseFailover,
+}
+
+const RISKS: [(&str, Risk); 3] = [
+    ("lost-writes", Risk::LostWrites),
+    ("split-brain", Risk::SplitBrain),
+    ("false-failover", Risk::FalseFailover),
+];
+
+enum Amount {
+    Number(f64),
+    /// The length of this list of the surroundings.
+    CountOf(String),
+}
+
+/// A change that suits a design.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Proposal {
+    /// A short name; with the name of the protocol instance where there are several.
+    pub id: String,
+    /// What is changed, in words.
+    pub text: String,
+    /// What is laid over the design.
+    pub over: String,
+    /// Is it about the number of nodes alone?
+    pub resizes: bool,
+    /// Items of a price list, and how many of each.
+    pub cost: Vec<(String, f64)>,
+}
+
+impl Catalogue {
+    /// The catalogue that comes with the program.
+    pub fn built_in() -> Result<Catalogue> {
+        let common = data::file(data::COMMON, FILE).expect("the common advice is built in");
+        let mut catalogue = Catalogue::read(common.path, common.text)?;
+        for file in data::files(FILE).filter(|file| file.folder != data::COMMON) {
+            catalogue.extend(&document::parse(file.path, file.text)?)?;
+        }
+        catalogue.changes.sort_by_key(|change| change.order);
+        Ok(catalogue)
+    }
+
+    /// Adds the changes and tunings of one system.
+    fn extend(&mut self, item: &Item) -> Result<()> {
+        let r = Reader::new(item, "the advice of a system")?;
+        for item in r.list_if_any("change")? {
+            self.changes.push(change(item)?);
+        }
+        if let Some(item) = r.item("tuning") {
+            self.tunings.extend(item)?;
+        }
+        r.finish()
+    }
+
+    /// Reads a catalogue.
+    pub fn read(name: &str, text: &str) -> Result<Catalogue> {
+        let item = document::parse(name, text)?;
+        let r = Reader::new(&item, "a catalogue of changes")?;
+        let list = reader::list_up_to(r.required("change")?, MAX_CHANGES)?;
+        let changes = list.iter().map(change).collect::<Result<_>>()?;
+        let macros = r.text_if_any("macros")?.unwrap_or_default().to_owned();
+        let tunings = r.item("tuning").map(Tunings::read).transpose()?;
+        r.finish()?;
+        Ok(Catalogue {
+            changes,
+            macros,
+            tunings: tunings.unwrap_or_default(),
+        })
+    }
+
+    /// The short names of all changes that [`Catalogue::proposals`] can give.
+    pub fn ids(&self) -> impl Iterator<Item = &str> {
+        let is_remedy = |change: &&Change| matches!(change.kind.as_deref(), Some(DEMAND | TIER));
+        let changes = self.changes.iter().filter(move |change| !is_remedy(change));
+        changes.map(|change| change.id.as_str())
+    }
+
+    /// The headline of a proposal, and the protocol instance if its id names one.
+    #[doc(hidden)]
+    pub fn headline<'i>(&self, id: &'i str) -> Option<(&Headline, Option<&'i str>)> {
+        let matches = self.changes.iter().filter_map(|change| {
+            let instance = match id.strip_prefix(&change.id)? {
+                "" => None,
+                rest => Some(change.kind.as_ref().and(rest.strip_prefix('-'))?),
+            };
+            Some((change, instance))
+        });
+        let (change, instance) = matches.max_by_key(|(change, _)| change.id.len())?;
+        Some((change.headline.as_ref()?, instance))
+    }
+
+    /// The changes that suit a design: its scenario as one document.
+    pub fn proposals(&self, design: &Item) -> Result<Vec<Proposal>> {
+        self.proposals_among(design, &NoFiles)
+    }
+
+    /// The same where recorded times lie among these files.
+    pub fn proposals_among(&self, design: &Item, files: &dyn Files) -> Result<Vec<Proposal>> {
+        let around = Around {
+            design: &Surroundings::of(design, files),
+            central: &Surroundings::of(&ranges::central(design, "", files), files),
+            macros: &self.macros,
+        };
+        let mut found = Vec::new();
+        for change in &self.changes {
+            let Some(kind) = &change.kind else {
+                found.extend(change.propose(&around, None, None)?);
+                continue;
+            };
+            let instances = around
+                .design
+                .of_kind(kind)
+                .zip(around.central.of_kind(kind));
+            let of_kind: Vec<(&Instance, &Instance)> = instances.collect();
+            for instance in &of_kind {
+                let suffix = (of_kind.len() > 1).then_some(instance.0.name.as_str());
+                found.extend(change.propose(&around, Some(*instance), suffix)?);
+            }
+        }
+        Ok(found)
+    }
+
+    /// The remedies for these overloaded demands. An id names the service and the tier where the
+    /// remedy applies to several, or the tier has a name.
+    #[doc(hidden)]
+    pub fn remedies(&self, demands: &[OverloadedDemand]) -> Result<Vec<Proposal>> {
+        let mut found = Vec::new();
+        for change in &self.changes {
+            for demand in demands {
+                let tiers = match change.kind.as_deref() {
+                    Some(DEMAND) => vec![None],
+                    Some(TIER) => demand.tiers.iter().map(Some).collect(),
+                    _ => continue,
+                };
+                for tier in tiers {
+                    let service = (demands.len() > 1).then_some(demand.service.as_str());
+                    let name = tier.map(|tier| tier.name.as_str());
+                    let names = service
+                        .into_iter()
+                        .chain(name.filter(|name| !name.is_empty()));
+                    let suffix = names.collect::<Vec<_>>().join("-");
+                    let suffix = Some(suffix.as_str()).filter(|suffix| !suffix.is_empty());
+                    let facts = context! { demand => Serde(demand), tier => tier.map(Serde) };
+                    let number = |amount: &Amount| match amount {
+                        Amount::Number(number) => *number,
+                        Amount::CountOf(_) => 0.0,
+                    };
+                    found.extend(change.render([&facts; 2], &self.macros, suffix, &number)?);
+                }
+            }
+        }
+        // Some remedies, such as a longer health check timeout, are the same for all demands.
+        found.dedup_by(|a, b| a.over == b.over);
+        Ok(found)
+    }
+}
+
+fn change(item: &Item) -> Result<Change> {
+    let r = Reader::new(item, "a change")?;
+    let change = Change {
+        id: r.text("id")?.to_owned(),
+        order: r.order()?,
+        text: r.text("text")?.to_owned(),
+        headline: headline(&r)?,
+        kind: r.text_if_any("for")?.map(str::to_owned),
+        resizes: r.flag_if_any("resizes")?.unwrap_or(false),
+        when: r.text("when")?.to_owned(),
+        over: r.text("over")?.to_owned(),
+        cost: match r.item("cost") {
+            Some(cost) => amounts(cost)?,
+            None => Vec::new(),
+        },
+        origin: item.origin.clone(),
+    };
+    r.finish()?;
+    Ok(change)
+}
+
+fn headline(change: &Reader<'_>) -> Result<Option<Headline>> {
+    let risk = change.word_if_any("risk", &RISKS)?;
+    let Some(title) = change.item("title") else {
+        return Ok(None);
+    };
+    let r = Reader::new(title, "the title of a change")?;
+    let headline = Headline {
+        english: r.text("en")?.to_owned(),
+        korean: r.text("ko")?.to_owned(),
+        risk,
+        is_remedy: matches!(change.text_if_any("for")?, Some(DEMAND | TIER)),
+    };
+    r.finish()?;
+    Ok(Some(headline))
+}
+
+fn amounts(item: &Item) -> Result<Vec<(String, Amount)>> {
+    let r = Reader::new(item, "the cost of a change")?;
+    r.entries()
+        .map(|(name, _, item)| {
+            let amount = match &item.value {
+                Value::Text(list) => Amount::CountOf(list.clone()),
+                Value::Integer(number) => Amount::Number(*number as f64),
+                Value::Float(number) => Amount::Number(*number),
+                other => {
+                    let message = format!("{} is not a number of items", other.kind());
+                    return Err(ScenarioError::at(&item.origin, message, "here")
+                        .help("write a number, or the name of a list, e.g. \"nodes\""));
+                }
+            };
+            Ok((name.to_owned(), amount))
+        })
+        .collect()
+}
+
+/// What a change is made out of.
+struct Around<'a> {
+    /// With its ranges, which the fragment of a change has to keep.
+    design: &'a Surroundings,
+    /// At its central values, which decide whether a change applies and appear in its text.
+    central: &'a Surroundings,
+    macros: &'a str,
+}
+
+/// A value of a template as it stands in a scenario.
+fn item_of(value: &minijinja::Value) -> Option<Item> {
+    let text = surroundings::toml(&serde_json::to_value(value).ok()?);
+    document::parse_argument("value", &text).ok()
+}
+
+impl Change {
+    /// The change for a design, and for one instance of a protocol, where it makes sense. The
+    /// instance is given with its ranges and at its central values.
+    fn propose(
+        &self,
+        around: &Around<'_>,
+        instance: Option<(&Instance, &Instance)>,
+        suffix: Option<&str>,
+    ) -> Result<Option<Proposal>> {
+        let context_of = |design: &Surroundings, instance: Option<&Instance>| {
+            let all = minijinja::Value::from(Serde(design));
+            context! { protocol => instance.map(Serde), ..all }
+        };
+        let central = context_of(around.central, instance.map(|both| both.1));
+        let with_ranges = context_of(around.design, instance.map(|both| both.0));
+        let number = |amount: &Amount| around.design.number(amount);
+        self.render([&central, &with_ranges], around.macros, suffix, &number)
+    }
+
+    /// The change, if it applies to these facts: at their central values, and as they are written.
+    fn render(
+        &self,
+        [central, with_ranges]: [&minijinja::Value; 2],
+        macros: &str,
+        suffix: Option<&str>,
+        number: &dyn Fn(&Amount) -> f64,
+    ) -> Result<Option<Proposal>> {
+        let wrong = |error: minijinja::Error| {
+            let message = format!("the change `{}` cannot be applied: {error:#}", self.id);
+            ScenarioError::at(&self.origin, message, "this change")
+        };
+        let mut environment = Environment::new();
+        environment.set_undefined_behavior(UndefinedBehavior::Chainable);
+        environment.add_filter("toml", |value: minijinja::Value| {
+            serde_json::to_value(&value).map_or(String::new(), |value| surroundings::toml(&value))
+        });
+        environment.add_filter("scaled", |value: minijinja::Value, factor: f64| {
+            item_of(&value).map_or(String::new(), |item| ranges::scaled(&item, factor))
+        });
+        environment.add_test("uncertain", |value: minijinja::Value| {
+            item_of(&value).is_some_and(|item| range::occurs_in(&item))
+        });
+        environment.add_filter("seconds", |text: &str| {
+            units::duration_s(text).unwrap_or(0.0)
+        });
+        let fits = environment
+            .compile_expression(&self.when)
+            .and_then(|when| when.eval(central))
+            .map_err(wrong)?;
+        if !fits.is_true() {
+            return Ok(None);
+        }
+        let render = |template: &str, context: &minijinja::Value| {
+            environment.render_str(template, context).map_err(wrong)
+        };
+        Ok(Some(Proposal {
+            id: match suffix {
+                Some(name) => format!("{}-{name}", self.id),
+                None => self.id.clone(),
+            },
+            text: render(&self.text, central)?,
+            over: render(&format!("{macros}{}", self.over), with_ranges)?,
+            resizes: self.resizes,
+            cost: self
+                .cost
+                .iter()
+                .map(|(name, amount)| (name.clone(), number(amount)))
+                .collect(),
+        }))
+    }
+}
+
+impl Surroundings {
+    fn number(&self, amount: &Amount) -> f64 {
+        match amount {
+            Amount::Number(number) => *number,
+            Amount::CountOf(list) => {
+                match serde_json::to_value(self).map(|all| all[list].clone()) {
+                    Ok(Json::Array(items)) => items.len() as f64,
+                    _ => 0.0,
+                }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{delay, extend};
+    use super::*;
+    use crate::automaton::Distribution;
+
+    const DESIGN: &str = r#"
+        name = "pair"
+        [[node]]
+        name = "server"
+        count = 3
+        [process.redis_server]
+        [protocol.sessions]
+        kind = "redis_cluster"
+        [operator.dba]
+        when = "any(node.up)"
+        notices = "1h"
+        [[component]]
+        name = "rack"
+        kind = "switch"
+    "#;
+
+    fn proposals(text: &str) -> Vec<Proposal> {
+        let design = document::parse("design.toml", text).expect("TOML");
+        let catalogue = Catalogue::built_in().expect("sound");
+        catalogue.proposals(&design).expect("made out")
+    }
+
+    #[test]
+    fn what_suits_a_design_is_proposed_for_it() {
+        let found = proposals(DESIGN);
+        let ids: Vec<&str> = found.iter().map(|proposal| proposal.id.as_str()).collect();
+        assert!(
+            ids.contains(&"replicas") && ids.contains(&"on-call"),
+            "{ids:?}"
+        );
+        assert!(
+            !ids.contains(&"nopreempt"),
+            "there is no Keepalived: {ids:?}"
+        );
+        let replicas = found.iter().find(|p| p.id == "replicas").expect("there");
+        assert!(
+            replicas.over.contains("server2 = \"server1\""),
+            "{}",
+            replicas.over
+        );
+        assert!(
+            replicas.over.contains("server1 = \"server3\""),
+            "{}",
+            replicas.over
+        );
+        let contract = found
+            .iter()
+            .find(|p| p.id == "service-contract")
+            .expect("there");
+        assert_eq!(contract.cost, [("service_contract".to_owned(), 3.0)]);
+    }
+
+    #[test]
+    fn every_piece_is_toml() {
+        for proposal in proposals(DESIGN) {
+            let read = document::parse(&proposal.id, &proposal.over);
+            assert!(read.is_ok(), "{}: {}", proposal.id, proposal.over);
+        }
+    }
+
+    /// What a change makes of a delay that is written like this.
+    fn quicker(written: &str) -> Distribution {
+        struct Below(String);
+        impl Files for Below {
+            fn read(&self, path: &str) -> std::result::Result<String, String> {
+                match path {
+                    "times.csv" => Ok("hours\n1\n3\n20\n".to_owned()),
+                    _ => Ok(self.0.clone()),
+                }
+            }
+        }
+        let design = format!("[operator.dba]\nnotices = {written}\n");
+        let below = Below(design);
+        let design = document::parse("design.toml", &below.0).expect("TOML");
+        let catalogue = Catalogue::built_in().expect("sound");
+        let found = catalogue
+            .proposals_among(&design, &below)
+            .expect("made out");
+        let change = found.iter().find(|change| change.id == "on-call");
+        let over = &change.unwrap_or_else(|| panic!("{written}")).over;
+        let over = document::parse("over", &format!("extends = \"below\"\n{over}")).expect(over);
+        let all = extend::whole(over, &below).expect("laid over");
+        let mut notices = &all;
+        for key in ["operator", "dba", "notices"] {
+            let Value::Table(table) = &notices.value else {
+                panic!("{key}: {notices:?}");
+            };
+            notices = table.get(key).expect(key);
+        }
+        delay::distribution(notices, &below).unwrap_or_else(|error| panic!("{written}: {error}"))
+    }
+
+    #[test]
+    fn people_get_quicker_under_any_distribution() {
+        for written in [
+            "\"2h\"",
+            "{ dist = \"deterministic\", value = \"2h\" }",
+            "{ dist = \"uniform\", low = \"1h\", high = \"3h\" }",
+            "{ dist = \"weibull\", shape = 0.7, scale = \"2h\" }",
+            "{ dist = \"lognormal\", median = \"1h\", sigma = 1.4 }",
+            "{ dist = \"gamma\", shape = 2.0, mean = \"2h\" }",
+            "{ dist = \"empirical\", file = \"times.csv\", column = \"hours\", unit = \"h\" }",
+            "{ dist = \"scaled\", factor = 2.0, of = \"1h\" }",
+            "{ dist = \"mixture\", components = [{ weight = 1.0, of = \"2h\" }] }",
+        ] {
+            let found = quicker(written);
+            assert!(
+                (found.mean() / 300.0 - 1.0).abs() < 1e-9,
+                "{written}: {found:?}"
+            );
+            // Its shape is that of before.
+            let spread = |of: &Distribution| of.quantile(0.9) / of.quantile(0.3);
+            let Distribution::Scaled { base, .. } = &found else {
+                panic!("{written}: {found:?}");
+            };
+            assert!(
+                (spread(&found) / spread(base) - 1.0).abs() < 1e-9,
+                "{written}"
+            );
+        }
+        let exponential = Distribution::Exponential { mean: 300.0 };
+        let by_rate = "{ dist = \"exponential\", rate = \"1/h\" }";
+        assert_eq!(quicker(by_rate), exponential);
+    }
+
+    #[test]
+    fn who_is_quick_already_is_left_alone() {
+        let quick = DESIGN.replace("\"1h\"", "\"1min\"");
+        assert!(
+            !proposals(&quick)
+                .iter()
+                .any(|change| change.id == "on-call")
+        );
+    }
+
+    #[test]
+    fn a_catalogue_that_makes_no_sense_is_refused() {
+        let broken = "[[change]]\nid = \"x\"\ntext = \"x\"\nwhen = \"nodes ===\"\nover = \"\"\n";
+        let catalogue = Catalogue::read("own.toml", broken).expect("TOML");
+        let design = document::parse("design.toml", DESIGN).expect("TOML");
+        assert!(catalogue.proposals(&design).is_err());
+    }
+}

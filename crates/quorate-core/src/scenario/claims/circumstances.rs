@@ -1,0 +1,153 @@
+//! Latent failures: faults of parts that go unnoticed until they are needed, such as a fence device.
+//!
+//! The catalogue is data (`models/*/circumstances.toml`): nothing here knows what it is about.
+
+use crate::data;
+use crate::scenario::document::{self, Item, Value};
+use crate::scenario::error::Result;
+use crate::scenario::reader::{self, Reader};
+use crate::scenario::{ProtocolSpec, Scenario};
+
+/// In a path, every name that a scenario gives there.
+const ANY_NAME: &str = ".*.";
+
+/// Circumstances in which something that is needed does not work.
+pub struct Catalogue {
+    entries: Vec<Entry>,
+}
+
+struct Entry {
+    /// Its position in the catalogue.
+    order: i64,
+    words: String,
+    korean: String,
+    protocol: String,
+    /// Flags of the protocol that must be set so.
+    flags: Vec<(String, bool)>,
+    /// Paths and values of what is changed.
+    set: Vec<(String, String)>,
+}
+
+/// A circumstance as it is in one design.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Circumstance {
+    /// In words.
+    pub words: String,
+    /// What is changed in the scenario, as `--set` would.
+    pub set: Vec<(String, String)>,
+}
+
+impl Catalogue {
+    /// The catalogue that comes with the program.
+    pub fn built_in() -> Result<Catalogue> {
+        let mut entries = Vec::new();
+        for file in data::files("circumstances.toml") {
+            let item = document::parse(file.path, file.text)?;
+            let r = Reader::new(&item, "a catalogue of circumstances")?;
+            for item in r.list_if_any("circumstance")? {
+                entries.push(entry(item)?);
+            }
+            r.finish()?;
+        }
+        entries.sort_by_key(|entry| entry.order);
+        Ok(Catalogue { entries })
+    }
+
+    /// So many circumstances are known.
+    pub fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// Is none known?
+    pub fn is_empty(&self) -> bool {
+        self.entries.is_empty()
+    }
+
+    /// The Korean for the words of a circumstance.
+    #[doc(hidden)]
+    pub fn korean(&self, words: &str) -> Option<&str> {
+        let entry = self.entries.iter().find(|entry| entry.words == words)?;
+        Some(&entry.korean)
+    }
+
+    /// A circumstance in a design; nothing where the design does not rest on it.
+    pub fn within(&self, index: usize, scenario: &Scenario) -> Result<Option<Circumstance>> {
+        let entry = &self.entries[index];
+        let mut found = Circumstance {
+            words: entry.words.clone(),
+            set: Vec::new(),
+        };
+        for protocol in &scenario.protocols {
+            if protocol.kind != entry.protocol || !entry.suits(protocol)? {
+                continue;
+            }
+            for (path, value) in &entry.set {
+                let places = places(protocol, path).into_iter();
+                let place = |place| (format!("protocol.{}.{place}", protocol.name), value.clone());
+                found.set.extend(places.map(place));
+            }
+        }
+        Ok((!found.set.is_empty()).then_some(found))
+    }
+}
+
+impl Entry {
+    fn suits(&self, protocol: &ProtocolSpec) -> Result<bool> {
+        for (path, wanted) in &self.flags {
+            if protocol.parameters.flag(path)? != *wanted {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+}
+
+/// The parameters that a path stands for.
+fn places(protocol: &ProtocolSpec, path: &str) -> Vec<String> {
+    match path.split_once(ANY_NAME) {
+        None => vec![path.to_owned()],
+        Some((family, rest)) => {
+            let names = protocol.parameters.names(family).iter();
+            names
+                .map(|name| format!("{family}.{name}.{rest}"))
+                .collect()
+        }
+    }
+}
+
+fn pairs(item: Option<&Item>) -> &[document::Entry] {
+    match item.map(|item| &item.value) {
+        Some(Value::Table(table)) => &table.entries,
+        _ => &[],
+    }
+}
+
+fn entry(item: &Item) -> Result<Entry> {
+    let r = Reader::new(item, "a circumstance")?;
+    let flags = pairs(r.item("where")).iter();
+    let flags = flags.map(|entry| Ok((entry.key.clone(), reader::flag(&entry.item)?)));
+    let set = pairs(Some(r.required("set")?)).iter();
+    let set = set.map(|entry| Ok((entry.key.clone(), reader::text(&entry.item)?.to_owned())));
+    let found = Entry {
+        order: r.order()?,
+        words: r.text("words")?.to_owned(),
+        korean: r.text("ko")?.to_owned(),
+        protocol: r.text("protocol")?.to_owned(),
+        flags: flags.collect::<Result<_>>()?,
+        set: set.collect::<Result<_>>()?,
+    };
+    r.finish()?;
+    Ok(found)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_catalogue_is_read() {
+        let catalogue = Catalogue::built_in().expect("valid");
+        assert!(!catalogue.is_empty());
+        assert!(catalogue.entries.iter().all(|entry| !entry.set.is_empty()));
+    }
+}

@@ -1,0 +1,217 @@
+//! Model files: every parameter of a protocol with its default, the source of that, what later
+//! releases changed, and what the software refuses.
+
+use super::document::{Item, Table, Value};
+use super::error::{Result, ScenarioError};
+use super::limits::Limit;
+use super::reader;
+use super::release::Release;
+use std::collections::BTreeMap;
+
+/// What a model file says of one parameter.
+const KEYS: [&str; 6] = ["value", "source", "also", "unit", "limits", "since"];
+
+/// In a model file, the name that stands for every name that a scenario may give, as in
+/// `[resource."*"]`.
+pub(super) const ANY_NAME: &str = "*";
+
+/// By parameter, the unit in which the daemon's own files give it.
+pub(super) type Units = BTreeMap<String, String>;
+
+/// One parameter: its value and where the default comes from.
+#[derive(Clone, Debug)]
+pub struct Parameter {
+    /// The value in force.
+    pub item: Item,
+    /// The source of the default, as the model file states it.
+    pub source: String,
+    /// Has the scenario given its own value?
+    pub overridden: bool,
+    /// Other names of it.
+    pub also: Vec<String>,
+    /// What the real software refuses.
+    pub limits: Vec<Limit>,
+    /// Other defaults of later releases, the oldest first.
+    pub later: Vec<Later>,
+}
+
+/// The default of a release, and of all that follow.
+#[derive(Clone, Debug)]
+pub struct Later {
+    /// The first that has it.
+    pub since: Release,
+    /// The value.
+    pub item: Item,
+    /// Where that stands.
+    pub source: String,
+}
+
+impl Parameter {
+    /// Takes the default that a release has.
+    pub fn follow(&mut self, release: &Release) {
+        let last = self
+            .later
+            .iter()
+            .rev()
+            .find(|later| release.has(&later.since));
+        if let Some(last) = last {
+            self.item = last.item.clone();
+            self.source = last.source.clone();
+        }
+    }
+}
+
+/// Under `[preset.NAME]` a model file has the defaults of another system with the same rules.
+pub const PRESET: &str = "preset.";
+
+/// The presets in the text of a model file. Scenarios name them as kinds.
+pub fn presets(model: &str) -> impl Iterator<Item = &str> {
+    let headings = model
+        .lines()
+        .filter_map(|line| line.strip_prefix('[')?.strip_suffix(']'));
+    headings.filter_map(|heading| heading.strip_prefix(PRESET))
+}
+
+/// A value as TOML on one line. A table under a heading of its own is written inline.
+pub fn on_one_line(item: &Item) -> String {
+    let written = item.origin.written();
+    match &item.value {
+        Value::Table(table) if !written.starts_with('{') => {
+            let entries = table.entries.iter();
+            let entries: Vec<String> = entries
+                .map(|entry| format!("{} = {}", entry.key, on_one_line(&entry.item)))
+                .collect();
+            format!("{{ {} }}", entries.join(", "))
+        }
+        _ => written.split_whitespace().collect::<Vec<_>>().join(" "),
+    }
+}
+
+/// All parameters of a model file by their path.
+pub fn read(model: &Item) -> Result<BTreeMap<String, Parameter>> {
+    Ok(read_with_units(model)?.0)
+}
+
+pub(super) fn read_with_units(model: &Item) -> Result<(BTreeMap<String, Parameter>, Units)> {
+    let (mut values, mut units) = (BTreeMap::new(), Units::new());
+    if let Value::Table(table) = &model.value {
+        collect("", table, &mut values, &mut units)?;
+    }
+    Ok((values, units))
+}
+
+fn collect(
+    prefix: &str,
+    table: &Table,
+    values: &mut BTreeMap<String, Parameter>,
+    units: &mut Units,
+) -> Result<()> {
+    for entry in &table.entries {
+        let path = join(prefix, &entry.key);
+        let Value::Table(inner) = &entry.item.value else {
+            return Err(ScenarioError::at(
+                &entry.key_origin,
+                format!("`{path}` of a model file must be a table with `value` and `source`"),
+                "here",
+            ));
+        };
+        if inner.get("value").is_none() {
+            collect(&path, inner, values, units)?;
+            continue;
+        }
+        if let Some(strange) = inner
+            .entries
+            .iter()
+            .find(|e| !KEYS.contains(&e.key.as_str()))
+        {
+            let message = format!("`{path}` of a model file has no `{}`", strange.key);
+            return Err(ScenarioError::at(&strange.key_origin, message, "here"));
+        }
+        let (item, source) = with_source(&path, &entry.item)?;
+        let limits = inner.get("limits").map_or(Ok(&[][..]), reader::list)?;
+        if let Some(unit) = inner.get("unit") {
+            units.insert(path.clone(), reader::text(unit)?.to_owned());
+        }
+        values.insert(
+            path.clone(),
+            Parameter {
+                item,
+                source,
+                overridden: false,
+                also: match inner.get("also") {
+                    Some(names) => (reader::texts(names)?.iter())
+                        .map(|(name, _)| alias_path(&path, name))
+                        .collect(),
+                    None => Vec::new(),
+                },
+                limits: limits.iter().map(Limit::read).collect::<Result<_>>()?,
+                later: inner
+                    .get("since")
+                    .map_or(Ok(Vec::new()), |since| later(&path, since))?,
+            },
+        );
+    }
+    Ok(())
+}
+
+/// An alias of a parameter of a family stands below the member's name, like the parameter.
+fn alias_path(path: &str, alias: &str) -> String {
+    match path.rfind(ANY_NAME) {
+        Some(at) if !alias.contains(ANY_NAME) => join(&path[..=at], alias),
+        _ => alias.to_owned(),
+    }
+}
+
+/// `value` and `source` of a table.
+fn with_source(path: &str, item: &Item) -> Result<(Item, String)> {
+    let Value::Table(table) = &item.value else {
+        return Err(ScenarioError::at(
+            &item.origin,
+            format!("`{path}` must be a table"),
+            "here",
+        ));
+    };
+    match (table.get("value"), table.get("source")) {
+        (Some(value), Some(source)) => Ok((value.clone(), reader::text(source)?.to_owned())),
+        _ => Err(ScenarioError::at(
+            &item.origin,
+            format!("`{path}` has a value but no source"),
+            "every parameter of a model needs a source",
+        )),
+    }
+}
+
+/// `since."7.4" = { value = ..., source = "..." }`, once for each release that changed it.
+fn later(path: &str, item: &Item) -> Result<Vec<Later>> {
+    let Value::Table(table) = &item.value else {
+        return Err(ScenarioError::at(
+            &item.origin,
+            "`since` must be a table",
+            "here",
+        ));
+    };
+    let mut found = Vec::new();
+    for entry in &table.entries {
+        let key = Item {
+            value: Value::Text(entry.key.clone()),
+            origin: entry.key_origin.clone(),
+        };
+        let (item, source) = with_source(path, &entry.item)?;
+        let since = Release::read(&key)?;
+        found.push(Later {
+            since,
+            item,
+            source,
+        });
+    }
+    found.sort_by(|one: &Later, other| one.since.order().cmp(&other.since.order()));
+    Ok(found)
+}
+
+/// The path of a key in a table that stands under `prefix`.
+pub fn join(prefix: &str, key: &str) -> String {
+    match prefix {
+        "" => key.to_owned(),
+        _ => format!("{prefix}.{key}"),
+    }
+}

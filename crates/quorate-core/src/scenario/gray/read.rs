@@ -1,0 +1,366 @@
+//! The keys of a gray failure, which a fault script and `[gray_failure.NAME]` share.
+
+use super::{
+    Arrival, Cycle, DEFAULT_CLIENT_TIMEOUT, DEFAULT_COMMIT_RATE, DEFAULT_LEASE_TTL, Direction,
+    Disk, Effect, GrayFailures, GrayFault, MAX_NETWORK_NODES, Peer, ProcessFault,
+};
+use crate::automaton::{Distribution, Nanos};
+use crate::scenario::document::{Item, Value};
+use crate::scenario::error::{Origin, Result, ScenarioError};
+use crate::scenario::nearest::suggestion;
+use crate::scenario::reader::{self, Reader};
+use crate::scenario::{CLIENTS, Files, Scenario, delay};
+
+/// The values of `do`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    Cut,
+    Degrade,
+    Flap,
+    Disk,
+    Pause,
+    Process(ProcessFault),
+}
+
+pub(crate) const KINDS: [(&str, Kind); 10] = [
+    ("cut", Kind::Cut),
+    ("degrade", Kind::Degrade),
+    ("flap", Kind::Flap),
+    ("disk", Kind::Disk),
+    ("pause", Kind::Pause),
+    ("fail_start", Kind::Process(ProcessFault::FailsToStart)),
+    ("crash_loop", Kind::Process(ProcessFault::CrashLoop)),
+    ("refuse", Kind::Process(ProcessFault::Refuses)),
+    ("expire", Kind::Process(ProcessFault::ExpiredCertificate)),
+    (
+        "misconfigure",
+        Kind::Process(ProcessFault::BadConfiguration),
+    ),
+];
+
+/// The nodes or the link of a fault, as written. No names stand for all nodes.
+#[derive(Clone, Debug)]
+pub struct Place {
+    pub names: Vec<(String, Origin)>,
+    pub is_link: bool,
+}
+
+impl Place {
+    pub fn read(r: &Reader<'_>, allows_link: bool) -> Result<Place> {
+        let link = allows_link.then(|| r.item("link")).flatten();
+        let item = match (r.item("nodes"), link) {
+            (Some(_), Some(link)) => {
+                let message = "a fault has either `nodes` or `link`, and not both";
+                return Err(ScenarioError::at(&link.origin, message, "beside `nodes`"));
+            }
+            (nodes, link) => nodes.or(link),
+        };
+        let names = item.map(reader::texts).transpose()?.unwrap_or_default();
+        if let Some(item) = link.filter(|_| names.len() != 2 || names[0].0 == names[1].0) {
+            let message = "a link needs exactly two different nodes";
+            return Err(ScenarioError::at(&item.origin, message, "not a link")
+                .help("write link = [\"server1\", \"server2\"]"));
+        }
+        if let Some(item) = item.filter(|_| names.is_empty()) {
+            let message = "at least one name is needed here";
+            return Err(ScenarioError::at(&item.origin, message, "empty"));
+        }
+        let owned = |(name, origin): (&str, &Origin)| (name.to_owned(), origin.clone());
+        Ok(Place {
+            names: names.into_iter().map(owned).collect(),
+            is_link: link.is_some(),
+        })
+    }
+
+    /// Its nodes in the order written, restricted to those of the process if there is one.
+    pub fn nodes(
+        &self,
+        process: Option<&str>,
+        scenario: &Scenario,
+        at: &Origin,
+    ) -> Result<Vec<usize>> {
+        let mut nodes = Vec::new();
+        for name in &self.names {
+            nodes.extend(members(name, scenario)?);
+        }
+        if self.names.is_empty() {
+            nodes.extend(0..scenario.nodes.len());
+        }
+        let mut seen = vec![false; scenario.nodes.len()];
+        nodes.retain(|node| !std::mem::replace(&mut seen[*node], true));
+        let Some(name) = process else {
+            return Ok(nodes);
+        };
+        let known = || scenario.processes.iter();
+        let Some(spec) = known().find(|one| one.name == name) else {
+            let message = format!("the scenario has no [process.{name}]");
+            return Err(ScenarioError::at(at, message, "unknown process")
+                .maybe_help(suggestion(name, known().map(|one| &one.name))));
+        };
+        nodes.retain(|node| spec.nodes.contains(node));
+        if nodes.is_empty() {
+            let message = format!("the process `{name}` runs on none of these nodes");
+            return Err(ScenarioError::at(at, message, "not on these nodes"));
+        }
+        Ok(nodes)
+    }
+
+    /// A fault at this place that lasts until it is undone. A link is kept at its first node in
+    /// the scenario, so that both spellings of it are equal.
+    pub fn fault(&self, effect: Effect, scenario: &Scenario, at: &Origin) -> Result<GrayFault> {
+        if effect.is_of_network() && scenario.nodes.len() > MAX_NETWORK_NODES {
+            let message = format!(
+                "gray network faults need a design of at most {MAX_NETWORK_NODES} nodes, and this one has {}",
+                scenario.nodes.len()
+            );
+            return Err(ScenarioError::at(at, message, "too many nodes")
+                .help("model the affected part of the design with fewer nodes"));
+        }
+        let (effect, nodes, peer) = match &self.names[..] {
+            [from, to] if self.is_link => match (end(from, scenario)?, end(to, scenario)?) {
+                (Some(a), Some(b)) if a < b => (effect, vec![a], Peer::Node(b)),
+                (Some(a), Some(b)) if a > b => (effect.reversed(), vec![b], Peer::Node(a)),
+                (Some(a), None) => (effect, vec![a], Peer::Clients),
+                (None, Some(b)) => (effect.reversed(), vec![b], Peer::Clients),
+                _ => {
+                    let message = "a link needs two different nodes";
+                    return Err(ScenarioError::at(&to.1, message, "the same node twice"));
+                }
+            },
+            _ => {
+                let nodes = self.nodes(effect.process(), scenario, at)?;
+                (effect, nodes, Peer::All)
+            }
+        };
+        Ok(GrayFault {
+            name: String::new(),
+            effect,
+            nodes,
+            peer,
+            arrival: None,
+            lasts: Distribution::Never,
+        })
+    }
+}
+
+fn members((name, origin): &(String, Origin), scenario: &Scenario) -> Result<Vec<usize>> {
+    if let Some(node) = scenario.nodes.iter().position(|one| one.name == *name) {
+        return Ok(vec![node]);
+    }
+    let group = scenario.node_sets().find(|group| group.name == *name);
+    group.map(|group| group.members.clone()).ok_or_else(|| {
+        let nodes = scenario.nodes.iter().map(|node| &node.name);
+        let known = nodes.chain(scenario.node_sets().map(|group| &group.name));
+        let message = format!("there is no node or group `{name}`");
+        ScenarioError::at(origin, message, "unknown").maybe_help(suggestion(name, known))
+    })
+}
+
+/// A node, or `None` for the clients.
+fn end(name: &(String, Origin), scenario: &Scenario) -> Result<Option<usize>> {
+    if name.0 == CLIENTS {
+        return Ok(None);
+    }
+    match members(name, scenario)?[..] {
+        [node] => Ok(Some(node)),
+        ref nodes => {
+            let message = format!("`{}` stands for {} nodes", name.0, nodes.len());
+            Err(ScenarioError::at(
+                &name.1,
+                message,
+                "one node is needed here",
+            ))
+        }
+    }
+}
+
+impl Kind {
+    pub fn allows_link(self) -> bool {
+        matches!(self, Kind::Cut | Kind::Degrade | Kind::Flap)
+    }
+
+    /// Reads the effect. A pause has no cycle yet: scripts and scenarios time it differently.
+    pub fn effect(self, r: &Reader<'_>, place: &Place) -> Result<Effect> {
+        Ok(match self {
+            Kind::Cut => Effect::Cut(direction(r, place)?),
+            Kind::Degrade => {
+                let (loss, delay) = (r.share_if_any("loss")?, r.duration_if_any("delay")?);
+                if loss.is_none() && delay.is_none() {
+                    let message = "`degrade` needs `loss`, `delay` or both";
+                    return Err(ScenarioError::at(r.origin(), message, "this fault")
+                        .help("write loss = \"20%\" or delay = \"200ms\""));
+                }
+                Effect::Degrade {
+                    direction: direction(r, place)?,
+                    loss: loss.unwrap_or_default(),
+                    delay_s: delay.map_or(0.0, Nanos::seconds),
+                }
+            }
+            Kind::Flap => Effect::Flap {
+                cycle: Cycle {
+                    on_s: seconds(r.required("down")?)?,
+                    off_s: seconds(r.required("up")?)?,
+                },
+                carrier: place.is_link || r.flag_if_any("carrier")?.unwrap_or(false),
+            },
+            Kind::Disk => {
+                let states = [
+                    ("slow", None),
+                    ("stalled", Some(Disk::Stalled)),
+                    ("full", Some(Disk::Full)),
+                ];
+                Effect::Disk(match reader::word(r.required("state")?, &states)? {
+                    Some(state) => state,
+                    None => Disk::Slow {
+                        latency_s: seconds(r.required("latency")?)?,
+                    },
+                })
+            }
+            Kind::Pause => Effect::Pause {
+                process: r.text_if_any("process")?.map(str::to_owned),
+                cycle: None,
+            },
+            Kind::Process(fault) => Effect::Process {
+                process: r.text("process")?.to_owned(),
+                fault,
+                stagger_s: r.item("stagger").map(seconds).transpose()?,
+            },
+        })
+    }
+}
+
+/// `one_way = true` is from the first end of a link to the second; nodes name a `direction`.
+fn direction(r: &Reader<'_>, place: &Place) -> Result<Direction> {
+    const WORDS: [(&str, Direction); 5] = [
+        ("incoming", Direction::Incoming),
+        ("outgoing", Direction::Outgoing),
+        ("both", Direction::Both),
+        ("in", Direction::Incoming),
+        ("out", Direction::Outgoing),
+    ];
+    let one_way = r.flag_if_any("one_way")?;
+    let (message, help) = match (place.is_link, one_way, r.word_if_any("direction", &WORDS)?) {
+        (true, Some(true), None) => return Ok(Direction::Outgoing),
+        (_, None | Some(false), None) => return Ok(Direction::Both),
+        (true, _, Some(_)) => (
+            "`direction` applies to nodes, not to a link",
+            "write one_way = true, which affects the packets from the first node to the second",
+        ),
+        (false, Some(true), None) => (
+            "a one-way fault of nodes needs a `direction`",
+            "write direction = \"incoming\" or \"outgoing\"",
+        ),
+        (false, _, Some(way)) if one_way != Some(way == Direction::Both) => return Ok(way),
+        (false, _, Some(_)) => ("`one_way` contradicts `direction`", "remove `one_way`"),
+    };
+    Err(ScenarioError::at(r.origin(), message, "this fault").help(help))
+}
+
+/// A duration of at least a microsecond, in seconds.
+pub(crate) fn seconds(item: &Item) -> Result<f64> {
+    match reader::duration(item)?.seconds() {
+        seconds if seconds >= 1e-6 => Ok(seconds),
+        _ => Err(ScenarioError::at(
+            &item.origin,
+            "this duration must be above zero",
+            "too short",
+        )),
+    }
+}
+
+/// The settings of a scenario, without its faults.
+pub(crate) fn settings(r: &Reader<'_>, document: &Item) -> Result<GrayFailures> {
+    let timeout = r.item("client_timeout").map(seconds).transpose()?;
+    let ttl = r.item("lease_ttl").map(seconds).transpose()?;
+    let [disks, refusals, leases] =
+        ["node.disk_", ".accepting", ".leases"].map(|name| mentions(document, name));
+    Ok(GrayFailures {
+        client_timeout: timeout.map_or(DEFAULT_CLIENT_TIMEOUT, Nanos::from_seconds),
+        commit_rate: r
+            .item("commit_rate")
+            .map_or(Ok(DEFAULT_COMMIT_RATE), reader::rate)?,
+        lease_ttl: ttl.map_or(DEFAULT_LEASE_TTL, Nanos::from_seconds),
+        has_signals: disks || refusals || leases,
+        reads_disks: disks,
+        reads_refusals: refusals,
+        has_idle_repair: false,
+        faults: Vec::new(),
+    })
+}
+
+fn mentions(item: &Item, name: &str) -> bool {
+    match &item.value {
+        Value::Text(text) => text.contains(name),
+        Value::Array(items) => items.iter().any(|one| mentions(one, name)),
+        Value::Table(table) => table.entries.iter().any(|one| mentions(&one.item, name)),
+        _ => false,
+    }
+}
+
+/// A table `[gray_failure.NAME]`.
+pub(crate) fn random(
+    name: &str,
+    item: &Item,
+    scenario: &Scenario,
+    files: &dyn Files,
+) -> Result<GrayFault> {
+    let r = Reader::new(item, &format!("[gray_failure.{name}]"))?;
+    let kind = reader::word(r.required("do")?, &KINDS)?;
+    let place = Place::read(&r, kind.allows_link())?;
+    let effect = kind.effect(&r, &place)?;
+    let at = effect.process().and_then(|_| r.item("process"));
+    let at = at.map_or(&item.origin, |process| &process.origin);
+    let is_staged = matches!(
+        effect,
+        Effect::Process {
+            stagger_s: Some(_),
+            ..
+        }
+    );
+    let is_shared = matches!(
+        kind,
+        Kind::Process(ProcessFault::ExpiredCertificate | ProcessFault::BadConfiguration)
+    );
+    let together = r.flag_if_any("together")?.unwrap_or(is_shared || is_staged);
+    if is_staged && !together {
+        let message = "`stagger` needs a fault that spreads over its nodes";
+        return Err(ScenarioError::at(&item.origin, message, "together = false")
+            .help("remove `together` or `stagger`"));
+    }
+    let every = time(&r, ("mtbf", "every"), &|item| delay::interval(item, files))?;
+    let key = if kind == Kind::Pause {
+        "length"
+    } else {
+        "lasts"
+    };
+    let fault = GrayFault {
+        name: name.to_owned(),
+        arrival: Some(Arrival { every, together }),
+        lasts: time(&r, ("mttr", key), &|item| delay::distribution(item, files))?,
+        ..place.fault(effect, scenario, at)?
+    };
+    r.finish()?;
+    Ok(fault)
+}
+
+/// The mean of an exponential time under the first key, or any distribution under the second.
+fn time(
+    r: &Reader<'_>,
+    (mean, any): (&str, &str),
+    distribution: &dyn Fn(&Item) -> Result<Distribution>,
+) -> Result<Distribution> {
+    match (r.item(mean), r.item(any)) {
+        (Some(item), None) if reader::text(item).is_ok_and(|text| text == "never") => {
+            Ok(Distribution::Never)
+        }
+        (Some(item), None) => Ok(Distribution::Exponential {
+            mean: delay::positive_mean(item)?,
+        }),
+        (None, Some(item)) => distribution(item),
+        (None, None) => Err(r.missing_both(mean, any)),
+        (Some(_), Some(item)) => {
+            let message = format!("`{mean}` and `{any}` give the same time");
+            Err(ScenarioError::at(&item.origin, message, "set twice").help("remove one of them"))
+        }
+    }
+}

@@ -1,0 +1,297 @@
+//! `--set path=value`: changes one value of a scenario before it is checked.
+//!
+//! A path follows the tables of the file: `run.horizon`, `process.mariadb.start`,
+//! `service.login.claimed`. Elements of lists are found by their name:
+//! `node.server.count` (claims by their id). Two short forms save typing: `nodes` is the count of the
+//! first node group, and the name of a protocol instance may come first:
+//! `galera.evs.suspect_timeout`.
+
+use super::document::{self, Entry, Item, Table, Value};
+use super::error::{Origin, Result, ScenarioError, SourceText};
+use super::nearest::suggestion;
+use super::resize::{self, Resize};
+use super::{mean_times, range, shorthand};
+use crate::diagnostic::Diagnostic;
+
+/// Short for the count of the first group.
+const NODES: &str = "nodes";
+/// Deeper paths than this lead nowhere.
+const MAX_SEGMENTS: usize = 16;
+
+/// Applies one override to the document of a scenario.
+pub fn apply(scenario: &mut Item, path: &str, value: &str) -> Result<()> {
+    let argument = argument(path, value);
+    let mut item = document::parse_argument(path, value)?;
+    let segments = full_path(scenario, path);
+    match mean_times::at_path(path) {
+        Some(_) => range::name_all(&mut item, path),
+        None => range::name_all(&mut item, &segments.join(".")),
+    }
+    if let Some(time) = mean_times::at_path(path) {
+        item = time.distribution(&item)?;
+    }
+    if segments.len() > MAX_SEGMENTS || segments.iter().any(String::is_empty) {
+        return Err(ScenarioError::at(
+            &argument,
+            format!("`{path}` is not a valid path"),
+            "this path",
+        )
+        .advising(Diagnostic::note("help-override-path")));
+    }
+    place(scenario, &segments, item, &argument)?;
+    // The value may be a whole table, with mean times of its own.
+    mean_times::expand(scenario)
+}
+
+/// What a list of overrides did beside setting values.
+#[derive(Default)]
+pub struct Applied {
+    /// The groups whose size changed.
+    pub resizes: Vec<Resize>,
+    /// Warnings about overrides that a later one replaces.
+    pub superseded: Vec<Diagnostic>,
+    /// The paths of overrides of `mtbf` and `mttr`, each with the value that it replaced.
+    pub mean_times: Vec<(String, Option<Item>)>,
+}
+
+/// Applies overrides in their order. A new count resizes its group, so later overrides see the
+/// resized design.
+pub fn apply_all(scenario: &mut Item, overrides: &[(String, String)]) -> Result<Applied> {
+    let full = |(path, _): &(String, String)| full_path(scenario, path).join(".");
+    let paths: Vec<String> = overrides.iter().map(full).collect();
+    let mut applied = Applied::default();
+    for (index, (path, value)) in overrides.iter().enumerate() {
+        let (own, later) = (&paths[index], &overrides[index + 1..]);
+        let replacing = |path: &str| paths[index + 1..].iter().position(|p| contains(p, path));
+        let group = own
+            .strip_prefix("node.")
+            .and_then(|rest| rest.strip_suffix(".count"));
+        if let Some(place) = replacing(own) {
+            let is_used = |group| {
+                later[..place]
+                    .iter()
+                    .any(|(_, value)| value.contains(group))
+            };
+            if !group.is_some_and(is_used) {
+                let (by, other) = &later[place];
+                if other != value {
+                    let warning = Diagnostic::warning("design-override-superseded")
+                        .value("path", path)
+                        .value("value", value)
+                        .value("later_path", by)
+                        .value("later_value", other);
+                    applied.superseded.push(warning);
+                }
+                // Two resizes in a row could lose a site that one keeps.
+                if group.is_some() {
+                    continue;
+                }
+            }
+        }
+        if mean_times::at_path(path).is_some() && value != "never" {
+            (applied.mean_times).push((path.clone(), scenario.at(own).cloned()));
+        }
+        let Some(group) = group else {
+            apply(scenario, path, value)?;
+            continue;
+        };
+        if path == NODES && value != "1" {
+            resize::check_shorthand(scenario, &argument(path, value))?;
+        }
+        let before = scenario.clone();
+        apply(scenario, path, value)?;
+        let stated = |path: &str| replacing(path).is_some();
+        (applied.resizes).extend(resize::adapt(&before, scenario, group, &stated)?);
+    }
+    Ok(applied)
+}
+
+/// Is the value at `inner` the one at `outer`, or a part of it?
+fn contains(outer: &str, inner: &str) -> bool {
+    (inner.strip_prefix(outer)).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+fn argument(path: &str, value: &str) -> Origin {
+    let argument = format!("{path}={value}");
+    let source = SourceText::of_option("set", &argument);
+    let start = source.text.len() - argument.len();
+    Origin {
+        source,
+        span: start..start + path.len(),
+    }
+}
+
+fn full_path(scenario: &Item, path: &str) -> Vec<String> {
+    let expanded = match mean_times::at_path(path) {
+        Some(_) => mean_times::expanded_path(path),
+        None => path.to_owned(),
+    };
+    let mut segments: Vec<String> = expanded.split('.').map(str::to_owned).collect();
+    let Value::Table(table) = &scenario.value else {
+        return segments;
+    };
+    if path == NODES
+        && let Some(Item {
+            value: Value::Array(groups),
+            ..
+        }) = table.get("node")
+        && let Some(name) = groups.first().and_then(Item::name)
+    {
+        return vec!["node".to_owned(), name.to_owned(), "count".to_owned()];
+    }
+    if let Some(Item {
+        value: Value::Table(protocols),
+        ..
+    }) = table.get("protocol")
+        && table.get(&segments[0]).is_none()
+        && protocols.get(&segments[0]).is_some()
+    {
+        segments.insert(0, "protocol".to_owned());
+    }
+    segments
+}
+
+fn place(at: &mut Item, segments: &[String], value: Item, argument: &Origin) -> Result<()> {
+    let Some((first, rest)) = segments.split_first() else {
+        *at = value;
+        return Ok(());
+    };
+    match &mut at.value {
+        Value::Array(items) if rest.is_empty() && is_new_element(items, first, &value) => {
+            items.push(value);
+            Ok(())
+        }
+        Value::Array(items) => place(element(items, first, argument)?, rest, value, argument),
+        Value::Table(table) => {
+            shorthand::displace(table, first);
+            in_table(table, (first, rest), value, argument)
+        }
+        other => Err(ScenarioError::at(
+            argument,
+            format!("cannot set `{first}` inside {}", other.kind()),
+            "this path is too long",
+        )),
+    }
+}
+
+/// A table that states the name at the end of its path is added where the list has none of that name.
+fn is_new_element(items: &[Item], name: &str, value: &Item) -> bool {
+    value.name() == Some(name) && items.iter().all(|item| item.name() != Some(name))
+}
+
+fn in_table(
+    table: &mut Table,
+    (first, rest): (&str, &[String]),
+    value: Item,
+    argument: &Origin,
+) -> Result<()> {
+    match table.get_mut(first) {
+        Some(item) if rest.is_empty() => *item = value,
+        Some(item) => place(item, rest, value, argument)?,
+        None => {
+            let mut item = Item {
+                value: Value::Table(Table::default()),
+                origin: argument.clone(),
+            };
+            place(&mut item, rest, value, argument)?;
+            table.entries.push(Entry {
+                key: first.to_owned(),
+                key_origin: argument.clone(),
+                item,
+            });
+        }
+    }
+    Ok(())
+}
+
+fn element<'a>(items: &'a mut [Item], name: &str, argument: &Origin) -> Result<&'a mut Item> {
+    let known: Vec<String> = items
+        .iter()
+        .filter_map(Item::name)
+        .map(str::to_owned)
+        .collect();
+    items
+        .iter_mut()
+        .find(|item| item.name() == Some(name))
+        .ok_or_else(|| {
+            ScenarioError::at(
+                argument,
+                format!("the list has no element named `{name}`"),
+                "this path",
+            )
+            .maybe_help(suggestion(name, known))
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TEXT: &str = r#"
+        [[node]]
+        name = "server"
+        count = 2
+        [protocol.galera]
+        kind = "galera"
+        evs.suspect_timeout = "5s"
+        [[claim]]
+        id = "c1"
+        text = "all is well"
+    "#;
+
+    fn changed(path: &str, value: &str) -> Result<Item> {
+        let mut item = document::parse("test.toml", TEXT)?;
+        apply(&mut item, path, value)?;
+        Ok(item)
+    }
+
+    fn found(item: &Item, path: &[&str]) -> Value {
+        path.iter()
+            .fold(item, |item, key| match &item.value {
+                Value::Table(table) => table.get(key).unwrap(),
+                Value::Array(items) => &items[key.parse::<usize>().unwrap()],
+                _ => panic!("no {key}"),
+            })
+            .value
+            .clone()
+    }
+
+    #[test]
+    fn short_and_long_paths() {
+        let value = found(&changed("nodes", "3").unwrap(), &["node", "0", "count"]);
+        assert!(matches!(value, Value::Integer(3)));
+        let value = found(
+            &changed("node.server.count", "4").unwrap(),
+            &["node", "0", "count"],
+        );
+        assert!(matches!(value, Value::Integer(4)));
+        let path = ["protocol", "galera", "evs", "suspect_timeout"];
+        let value = found(&changed("galera.evs.suspect_timeout", "2s").unwrap(), &path);
+        assert!(matches!(value, Value::Text(text) if text == "2s"));
+        let value = found(
+            &changed("run.horizon", "\"1y\"").unwrap(),
+            &["run", "horizon"],
+        );
+        assert!(matches!(value, Value::Text(text) if text == "1y"));
+        let value = found(
+            &changed("claim.c1.text", "no").unwrap(),
+            &["claim", "0", "text"],
+        );
+        assert!(matches!(value, Value::Text(text) if text == "no"));
+    }
+
+    #[test]
+    fn paths_that_lead_nowhere() {
+        for path in [
+            "",
+            ".",
+            "node..count",
+            "node.sever.count",
+            "protocol.galera.kind.x",
+            &"a.".repeat(100_000),
+        ] {
+            assert!(changed(path, "1").is_err(), "{path}");
+        }
+        assert!(changed("node.server.failure", "{dist=").is_err());
+    }
+}

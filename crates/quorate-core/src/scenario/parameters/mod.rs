@@ -1,0 +1,442 @@
+//! The parameters of a protocol: defaults from its file in `models/`, where every
+//! number has a source, with the scenario's own values laid over them.
+
+mod overlay;
+mod releases;
+
+use super::Files;
+use super::defaults::{self, ANY_NAME, Units};
+use super::delay;
+use super::document::{Item, Value};
+use super::error::{Origin, Result, ScenarioError};
+use super::expression::{self, SetExpression};
+use super::reader;
+use super::release::Release;
+use crate::automaton::{Distribution, Nanos};
+use crate::data::parameters::Description;
+use releases::Releases;
+use std::collections::BTreeMap;
+
+pub use super::defaults::Parameter;
+
+/// The parameter that says which release of the software is meant.
+const RELEASE: &str = "release";
+
+/// The key of the time between random failures of a part, such as a disk.
+const FAILURE: &str = "failure";
+const NEVER: &str = "never";
+
+/// All parameters of one protocol instance by their path, e.g. `evs.suspect_timeout`.
+#[derive(Clone, Debug)]
+pub struct Parameters {
+    /// The name of the instance, for messages.
+    pub instance: String,
+    /// The `kind` as the scenario writes it, which may be a preset.
+    preset: String,
+    values: BTreeMap<String, Parameter>,
+    /// Defaults of what the scenario names itself, e.g. `resource.*.start`.
+    templates: BTreeMap<String, Parameter>,
+    units: Units,
+    /// The names that the scenario has given, in its order, e.g. under `resource`.
+    named: BTreeMap<String, Vec<String>>,
+    /// The release of the real software whose behaviour is followed, where the model knows several.
+    release: Option<Release>,
+    releases: Releases,
+    /// The times between failures that the scenario has given, where the default is never.
+    failures: Vec<String>,
+    /// Does the scenario give `on`?
+    has_nodes: bool,
+    origin: Origin,
+}
+
+/// A set expression in a scenario, with its place in the file.
+#[derive(Clone, Debug)]
+pub struct LocatedSet {
+    /// The parsed expression.
+    pub expression: SetExpression,
+    /// Where its text was written.
+    pub origin: Origin,
+}
+
+impl Parameters {
+    /// Lays the scenario's table over the defaults of the model file.
+    pub fn new(instance: &str, defaults: &Item, own: &Item) -> Result<Parameters> {
+        Parameters::of_preset(instance, defaults, "", own)
+    }
+
+    /// The same with the defaults of a preset, if the model file has one of this name.
+    pub fn of_preset(
+        instance: &str,
+        defaults: &Item,
+        preset: &str,
+        own: &Item,
+    ) -> Result<Parameters> {
+        Parameters::described(instance, defaults, preset, own, None)
+    }
+
+    /// The same with what `metadata.toml` says about the releases of a built-in kind.
+    #[doc(hidden)]
+    pub fn described(
+        instance: &str,
+        defaults: &Item,
+        preset: &str,
+        own: &Item,
+        description: Option<&'static Description>,
+    ) -> Result<Parameters> {
+        let (all, all_units) = defaults::read_with_units(defaults)?;
+        let (mut values, mut units, mut chosen) = (BTreeMap::new(), Units::new(), Vec::new());
+        for (path, parameter) in all {
+            let unit = all_units.get(&path).cloned();
+            match path
+                .strip_prefix(defaults::PRESET)
+                .and_then(|rest| rest.split_once('.'))
+            {
+                Some((name, path)) if name == preset => {
+                    chosen.push((path.to_owned(), parameter, unit));
+                }
+                Some(_) => {}
+                None => {
+                    units.extend(unit.map(|unit| (path.clone(), unit)));
+                    values.insert(path, parameter);
+                }
+            }
+        }
+        for (path, parameter, unit) in chosen {
+            units.remove(&path);
+            units.extend(unit.map(|unit| (path.clone(), unit)));
+            values.insert(path, parameter);
+        }
+        let any = |path: &str| path.split('.').any(|part| part == ANY_NAME);
+        let (templates, values) = values.into_iter().partition(|(path, _)| any(path));
+        let mut parameters = Parameters {
+            instance: instance.to_owned(),
+            preset: preset.to_owned(),
+            values,
+            templates,
+            units,
+            named: BTreeMap::new(),
+            release: None,
+            releases: Releases::new(description, preset),
+            failures: Vec::new(),
+            has_nodes: own.child("on").is_some(),
+            origin: own.origin.clone(),
+        };
+        parameters.add_release()?;
+        let defaults = parameters.defaults_of_options();
+        if let Value::Table(table) = &own.value {
+            parameters.lay_over("", table)?;
+        }
+        parameters.follow_release(&defaults)?;
+        Ok(parameters)
+    }
+
+    /// Stops the random failures of its parts, and returns their paths.
+    #[doc(hidden)]
+    pub fn disable_failures(&mut self) -> Vec<String> {
+        let paths = std::mem::take(&mut self.failures);
+        for (_, parameter) in self.values.iter_mut().filter(|one| paths.contains(one.0)) {
+            parameter.item.value = Value::Text(NEVER.to_owned());
+        }
+        paths
+    }
+
+    /// The names that the scenario has given under a path, e.g. under `resource`, in its
+    /// order. The parameters of each are found under `resource.NAME.`.
+    pub fn names(&self, path: &str) -> &[String] {
+        self.named.get(path).map_or(&[], Vec::as_slice)
+    }
+
+    /// The defaults of whatever the scenario may name, e.g. `resource.*.start`.
+    pub fn templates(&self) -> impl Iterator<Item = (&str, &Parameter)> {
+        self.templates
+            .iter()
+            .map(|(path, value)| (path.as_str(), value))
+    }
+
+    /// All parameters in the order of their paths.
+    pub fn iter(&self) -> impl Iterator<Item = (&str, &Parameter)> {
+        self.values
+            .iter()
+            .map(|(path, value)| (path.as_str(), value))
+    }
+
+    /// The parameter under a path, if there is one.
+    pub fn get(&self, path: &str) -> Option<&Parameter> {
+        self.values.get(path)
+    }
+
+    /// Does the scenario itself say what a parameter is?
+    pub fn is_own(&self, path: &str) -> bool {
+        self.get(path).is_some_and(|parameter| parameter.overridden)
+    }
+
+    /// Does the scenario say on which nodes the protocol runs?
+    #[doc(hidden)]
+    pub fn names_its_nodes(&self) -> bool {
+        self.has_nodes
+    }
+
+    /// The `kind` as the scenario writes it, which may be a preset.
+    #[doc(hidden)]
+    pub fn preset(&self) -> &str {
+        &self.preset
+    }
+
+    /// The unit of a bare number, where the daemon's own files give the parameter as one.
+    #[doc(hidden)]
+    pub fn unit(&self, path: &str) -> Option<&str> {
+        self.units.get(path).map(String::as_str)
+    }
+
+    /// The release of the software that is followed, where the model knows several.
+    pub fn release(&self) -> Option<&Release> {
+        self.release.as_ref()
+    }
+
+    /// Where the protocol's table stands in the scenario.
+    pub fn origin(&self) -> &Origin {
+        &self.origin
+    }
+
+    /// The item under a path.
+    ///
+    /// # Panics
+    /// If the model file lacks the parameter that its protocol asks for: a bug,
+    /// which the test of every model file would find.
+    pub fn item(&self, path: &str) -> &Item {
+        &self
+            .values
+            .get(path)
+            .unwrap_or_else(|| panic!("the model file of `{}` has no `{path}`", self.instance))
+            .item
+    }
+
+    /// A duration.
+    pub fn duration(&self, path: &str) -> Result<Nanos> {
+        reader::duration(self.item(path))
+    }
+
+    /// A duration that must be longer than zero.
+    pub fn positive_duration(&self, path: &str) -> Result<Nanos> {
+        let item = self.item(path);
+        let value = reader::duration(item)?;
+        if value > Nanos::ZERO {
+            return Ok(value);
+        }
+        Err(ScenarioError::at(
+            &item.origin,
+            format!("`{path}` must be longer than zero"),
+            "zero",
+        ))
+    }
+
+    /// A duration; none where the text is empty.
+    pub fn duration_if_any(&self, path: &str) -> Result<Option<Nanos>> {
+        match self.text_if_any(path) {
+            Some("") => Ok(None),
+            _ => self.duration(path).map(Some),
+        }
+    }
+
+    /// A whole number within limits.
+    pub fn integer(&self, path: &str, low: i64, high: i64) -> Result<i64> {
+        reader::integer(self.item(path), low, high)
+    }
+
+    /// True or false.
+    pub fn flag(&self, path: &str) -> Result<bool> {
+        reader::flag(self.item(path))
+    }
+
+    /// A text.
+    pub fn text(&self, path: &str) -> Result<&str> {
+        reader::text(self.item(path))
+    }
+
+    /// A text, where the model has such a parameter.
+    pub fn text_if_any(&self, path: &str) -> Option<&str> {
+        reader::text(&self.get(path)?.item).ok()
+    }
+
+    /// One of several words.
+    pub fn word<T: Copy>(&self, path: &str, words: &[(&str, T)]) -> Result<T> {
+        reader::word(self.item(path), words)
+    }
+
+    /// A probability or share.
+    pub fn share(&self, path: &str) -> Result<f64> {
+        reader::share(self.item(path))
+    }
+
+    /// A finite number.
+    pub fn number(&self, path: &str) -> Result<f64> {
+        reader::number(self.item(path))
+    }
+
+    /// A rate in events per second.
+    pub fn rate(&self, path: &str) -> Result<f64> {
+        reader::rate(self.item(path))
+    }
+
+    /// An amount of data in bytes.
+    pub fn bytes(&self, path: &str) -> Result<f64> {
+        reader::bytes(self.item(path))
+    }
+
+    /// A list of probabilities that sum to 1, e.g. of 0, 1, 2 extra rounds.
+    pub fn weights(&self, path: &str) -> Result<Vec<f64>> {
+        let item = self.item(path);
+        let weights = reader::list(item)?
+            .iter()
+            .map(reader::share)
+            .collect::<Result<Vec<_>>>()?;
+        let total: f64 = weights.iter().sum();
+        if (total - 1.0).abs() < 1e-6 {
+            return Ok(weights);
+        }
+        Err(ScenarioError::at(
+            &item.origin,
+            format!("these probabilities must sum to 1, not to {total}"),
+            format!("`{path}` of `{}`", self.instance),
+        ))
+    }
+
+    /// A distribution of times.
+    pub fn distribution(&self, path: &str, files: &dyn Files) -> Result<Distribution> {
+        delay::distribution(self.item(path), files)
+    }
+
+    /// A set expression; `None` where the text is empty.
+    pub fn set(&self, path: &str) -> Result<Option<LocatedSet>> {
+        let item = self.item(path);
+        let text = reader::text(item)?;
+        if text.trim().is_empty() {
+            return Ok(None);
+        }
+        located_set(item).map(Some)
+    }
+
+    /// An error that points at the value of a parameter; where it is the default,
+    /// at the protocol in the scenario, because the model file is not at fault.
+    pub fn error(&self, path: &str, message: impl Into<String>) -> Box<ScenarioError> {
+        let label = match self.values.get(path) {
+            Some(parameter) if parameter.overridden => format!("`{path}` of `{}`", self.instance),
+            _ => format!("`{path}` is at its default"),
+        };
+        ScenarioError::at(self.place(path), message, label)
+    }
+
+    /// Where the scenario says what a parameter is; for a default, where its protocol stands.
+    pub fn place(&self, path: &str) -> &Origin {
+        let own = self.values.get(path).filter(|one| one.overridden);
+        own.map_or(&self.origin, |one| &one.item.origin)
+    }
+}
+
+/// Parses the set expression that an item holds.
+pub fn located_set(item: &Item) -> Result<LocatedSet> {
+    let text = reader::text(item)?;
+    let expression = expression::parse_set(text)
+        .map_err(|e| in_expression(&item.origin, &e.span, e.message, e.help))?;
+    Ok(LocatedSet {
+        expression,
+        origin: item.origin.clone(),
+    })
+}
+
+/// An error inside an expression: the caret goes under the part of the string
+/// that is wrong.
+pub fn in_expression(
+    origin: &Origin,
+    span: &std::ops::Range<usize>,
+    message: String,
+    help: Option<String>,
+) -> Box<ScenarioError> {
+    let written = origin.written();
+    // The span of a string in the file includes its opening quotes; with escapes
+    // in it the places would not agree, and the whole string is shown instead.
+    let quotes = if written.starts_with("\"\"\"") || written.starts_with("'''") {
+        3
+    } else {
+        usize::from(written.starts_with(['"', '\'']))
+    };
+    let place = if written.contains('\\') || quotes == 3 && written[3..].starts_with(['\n', '\r']) {
+        origin.span.clone()
+    } else {
+        let start = origin.span.start + quotes;
+        start + span.start..start + span.end.max(span.start + 1)
+    };
+    let at = Origin {
+        source: origin.source.clone(),
+        span: place,
+    };
+    ScenarioError::at(&at, message, "in this expression").maybe_help(help)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::document;
+
+    const MODEL: &str = r#"
+        quick = { value = "1s", source = "test", also = ["tickTime", "quick.time.ms"], unit = "ms" }
+        [resource."*"]
+        start = { value = "2s", source = "test", also = ["start_delay"], unit = "s" }
+        on = { value = true, source = "test" }
+        [resource."*".monitor]
+        interval = { value = "10s", source = "test" }
+    "#;
+
+    fn parameters(own: &str) -> Result<Parameters> {
+        let parse = |name: &str, text: &str| document::parse(name, text).expect("valid");
+        Parameters::new("crm", &parse("model", MODEL), &parse("own", own))
+    }
+
+    #[test]
+    fn names_have_the_defaults_of_their_family() {
+        let p = parameters(
+            "[resource.web]\nstart = \"3s\"\n[resource.db]\nmonitor.interval = \"5s\"\non = false",
+        )
+        .expect("valid");
+        assert_eq!(p.names("resource"), ["web", "db"]);
+        let seconds = |path: &str| p.duration(path).expect("a duration").seconds();
+        assert_eq!(seconds("resource.web.start"), 3.0);
+        assert_eq!(seconds("resource.web.monitor.interval"), 10.0);
+        assert_eq!(seconds("resource.db.start"), 2.0);
+        assert_eq!(seconds("resource.db.monitor.interval"), 5.0);
+        assert!(p.flag("resource.web.on").expect("a flag"));
+        assert!(!p.flag("resource.db.on").expect("a flag"));
+        assert!(p.iter().all(|(path, _)| !path.contains('*')));
+        assert_eq!(p.templates().count(), 3);
+    }
+
+    #[test]
+    fn the_daemons_own_names_and_units_are_accepted() {
+        for own in [
+            "quick = \"250ms\"",
+            "quick = 250",
+            "Tick-Time = 250",
+            "tick.time = 250",
+            "quick.time.ms = 250",
+            "\"quick.time.ms\" = 250.0",
+        ] {
+            let quick = parameters(own).and_then(|p| p.duration("quick"));
+            assert_eq!(quick.expect(own).seconds(), 0.25, "{own}");
+        }
+        let p = parameters("resource.web.startDelay = 3").expect("valid");
+        let start = p.duration("resource.web.start").expect("a duration");
+        assert_eq!(start.seconds(), 3.0);
+        assert!(parameters("tick.tmie = 250").is_err());
+    }
+
+    #[test]
+    fn what_no_name_can_have_is_refused() {
+        for own in [
+            "[resource.web]\nstrat = \"3s\"",
+            "[resource.\"a b\"]",
+            "resource.web = 3",
+        ] {
+            assert!(parameters(own).is_err(), "{own}");
+        }
+    }
+}

@@ -1,0 +1,515 @@
+//! Reads a scenario file and checks everything that can be checked without a
+//! model. One file for each part of a scenario.
+
+mod ages;
+mod coverage;
+mod demand;
+mod dependencies;
+mod environment;
+mod human_error;
+mod load;
+mod maintenance;
+pub(super) mod names;
+mod nodes;
+mod overload;
+mod pace;
+mod people;
+mod processes;
+mod profile;
+mod run;
+mod services;
+pub mod settings;
+mod traffic;
+mod transition;
+mod trouble;
+pub(super) mod zones;
+
+use super::document::{self, Item, Value};
+use super::environment::Environment;
+use super::error::{Result, ScenarioError};
+use super::extend;
+use super::gray;
+use super::overrides::{self, Applied};
+use super::range::{self, Range, Scores, Uncertainty};
+use super::reader::{self, Reader};
+use super::series::{self, SeriesAnswer, SeriesRequest};
+use super::{Files, Scenario, encoding, library, shorthand, unused};
+use crate::automaton::fnv::fnv1a;
+use crate::diagnostic::Diagnostic;
+pub use names::WORLD;
+use names::{Names, NodeNames};
+use profile::Profile;
+use std::cell::RefCell;
+use std::sync::Arc;
+
+/// The version of the scenario format that this program reads.
+pub const SCHEMA: i64 = 1;
+/// At most this many processes, components, claims and the like in one scenario.
+const MAX_ENTRIES: usize = 1000;
+/// The longest name of a scenario.
+const MAX_TITLE: usize = 100;
+
+/// What the reader has to know of the protocols: each kind and its model file.
+pub type Catalogue<'a> = &'a [(&'static str, &'static str)];
+
+/// What surrounds the scenario file.
+pub struct Surroundings<'a> {
+    /// Finds the files that the scenario names.
+    pub files: &'a dyn Files,
+    /// The protocols that exist.
+    pub catalogue: Catalogue<'a>,
+    /// A failure profile instead of the scenario's own: a name or a path.
+    pub profile: Option<&'a str>,
+    /// `--set` arguments: path and value.
+    pub overrides: &'a [(String, String)],
+}
+
+/// A scenario as one document.
+pub(crate) struct Merged {
+    /// With what it extends, its overrides, and the resizing that they ask for.
+    pub item: Item,
+    profile: Profile,
+    applied: Applied,
+    warnings: Vec<Diagnostic>,
+    /// The ranges that were replaced by a value.
+    ranges: Vec<Range>,
+    rate_sources: super::rate_sources::RateSources,
+    pending: environment::Pending,
+    series_end: Option<String>,
+}
+
+/// Merges the layers of a scenario. An ambiguous resize fails here; a size that is not valid
+/// fails when the document is read. Ranges stay in the document.
+pub(crate) fn merged(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Merged> {
+    merged_at(name, text, around, None)
+}
+
+/// [`merged`], with each range replaced by its value if there are `scores`.
+fn merged_at(
+    name: &str,
+    text: &str,
+    around: &Surroundings<'_>,
+    scores: Option<Scores<'_>>,
+) -> Result<Merged> {
+    let item = document::parse(name, text)?;
+    if text.trim().is_empty() {
+        return Err(
+            ScenarioError::at(&item.origin, format!("{name} is empty"), "empty").help(format!(
+                "a scenario begins with schema = {SCHEMA} and a name"
+            )),
+        );
+    }
+    let mut item = extend::whole(item, around.files)?;
+    let applied = overrides::apply_all(&mut item, around.overrides)?;
+    check_kind(&item, name)?;
+    let r = Reader::new(&item, "a scenario")?;
+    check_schema(&r)?;
+    let mut profile = Profile::find(&r, around)?;
+    let mut warnings = profile.unused(&item, around.profile.is_some());
+    let replaced = applied.mean_times.iter();
+    warnings.extend(replaced.filter_map(|(path, own)| profile.lost_shape(path, own.as_ref())));
+    let rate_sources = profile.rate_sources(&item);
+    let mut ranges = Vec::new();
+    profile.pass_gray_failures(&mut item, around.files);
+    let inherited = profile.take_environment();
+    let mut pending = environment::Pending::merge(&mut item, inherited, around.files);
+    let mut series_end = None;
+    if let Some(scores) = scores {
+        let (remarks, end) = series::expand(&mut item, around.files)?;
+        warnings.extend(remarks);
+        series_end = end;
+        pending.draw(&mut item, scores)?;
+        range::draw(&mut item, "", scores, &mut ranges)?;
+        shorthand::derive_means(&mut item, around.files)?;
+        profile.draw(&item, scores, &mut ranges, around.files)?;
+    }
+    profile.complete_nodes(&mut item, around.files)?;
+    shorthand::scenario(&mut item, around.files)?;
+    Ok(Merged {
+        item,
+        profile,
+        applied,
+        warnings,
+        ranges,
+        rate_sources,
+        pending,
+        series_end,
+    })
+}
+
+/// Reads and checks a scenario.
+pub fn scenario(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Scenario> {
+    Ok(with_documents(name, text, around, &|_| 0.0)?.0)
+}
+
+/// A scenario read again with its ranges at `scores`. Changes that were made to it after it was
+/// first read are not repeated.
+pub fn drawn(scenario: &Scenario, files: &dyn Files, scores: Scores<'_>) -> Result<Scenario> {
+    let Some(source) = &scenario.uncertainty else {
+        return Ok(scenario.clone());
+    };
+    if let Some(derive) = &source.derive {
+        return derive(files, scores);
+    }
+    let around = Surroundings {
+        files,
+        catalogue: &source.catalogue,
+        profile: source.profile.as_deref(),
+        overrides: &source.overrides,
+    };
+    Ok(with_documents(&source.name, &source.text, &around, scores)?.0)
+}
+
+/// Reads a scenario, and hashes what it means however its files are spelled.
+pub fn scenario_and_meaning(
+    name: &str,
+    text: &str,
+    around: &Surroundings<'_>,
+) -> Result<(Scenario, u64)> {
+    use super::meaning::{Meaning, entries};
+    let (scenario, item, profile) = with_documents(name, text, around, &|_| 0.0)?;
+    let mut meaning = Meaning::with_files(around.files);
+    meaning.document(entries(&item), &["protocol"]);
+    scenario.protocols.iter().for_each(|p| meaning.protocol(p));
+    for (path, value) in around.overrides {
+        meaning.argument(path, value);
+    }
+    for range in scenario.ranges() {
+        meaning.word(&format!("{} {}", range.name, range.sigma()));
+    }
+    meaning.word(profile.name.as_deref().unwrap_or_default());
+    if let Some(profile) = profile.reader()? {
+        meaning.document(profile.entries().map(|(key, _, item)| (key, item)), &[]);
+    }
+    Ok((scenario, meaning.hash()))
+}
+
+/// A scenario with the merged document and the profile that it was read from.
+fn with_documents(
+    name: &str,
+    text: &str,
+    around: &Surroundings<'_>,
+    scores: Scores<'_>,
+) -> Result<(Scenario, Item, Profile)> {
+    let witness = Witness::new(around.files);
+    let around = &Surroundings {
+        files: &witness,
+        ..*around
+    };
+    let Merged {
+        item,
+        profile,
+        applied,
+        warnings,
+        mut ranges,
+        rate_sources,
+        pending,
+        series_end,
+    } = merged_at(name, text, around, Some(scores))?;
+    let r = Reader::new(&item, "a scenario")?;
+    // `schema` and `profile` were read while merging.
+    let _ = r.item("schema");
+    let title = title(&r)?;
+    let description = r.text_if_any("description")?.unwrap_or_default().to_owned();
+    let _ = r.item("profile");
+    let mut names = Names::default();
+    let crews = nodes::crews(&r)?;
+    let (nodes, groups, common_causes) = nodes::nodes(&r, &profile, &crews, &mut names, around)?;
+    let places = NodeNames {
+        nodes: &nodes,
+        groups: &groups,
+    };
+    let (of_profile, files) = (profile.document(), around.files);
+    let mut layout = zones::Layout::read((&r, &item), of_profile, &places, &mut names, files)?;
+    let node_sets = Vec::from_iter(groups.iter().cloned().chain(layout.node_sets()));
+    let places = NodeNames {
+        nodes: &nodes,
+        groups: &node_sets,
+    };
+    let mut trouble = trouble::SharedFaults::default();
+    if let Some(p) = profile.reader()? {
+        trouble.read(&p, &places, &mut names, around)?;
+    }
+    let local = layout.localise(trouble.components, nodes.len(), &mut names, r.origin())?;
+    trouble.components = [common_causes, local].concat();
+    trouble.read(&r, &places, &mut names, around)?;
+    let processes = processes::processes(&r, &places, around)?;
+    let protocols = processes::protocols(&r, &places, &mut names, around)?;
+    let human_errors = human_error::human_errors(&r, &places, around)?;
+    let mut maintenances = maintenance::maintenances(&r, &places, &processes, around)?;
+    if let Some(p) = profile.reader()? {
+        let mut inherited = maintenance::maintenances(&p, &places, &processes, around)?;
+        inherited.retain(|task| maintenances.iter().all(|own| own.name != task.name));
+        maintenances.extend(inherited);
+    }
+    let coverages = coverage::coverages(&r, &profile, &mut names, around)?;
+    let counters = transition::counters(&r, &mut names)?;
+    let transitions = transition::transitions(&r, &counters, &mut names, around)?;
+    let signals = services::signals(&r, &mut names)?;
+    let operators = people::operators(&r, &places, (&protocols, &coverages, &processes), around)?;
+    let (load, mut traffic) = load::settings(&r)?;
+    traffic.series_end = series_end;
+    traffic.sizes = nodes::sizes(&r, &nodes)?;
+    let (services, tallies) = services::services_and_tallies(&r, &places, &load, &mut traffic)?;
+    load::check_levels(&load, &services)?;
+    let mut scenario = Scenario {
+        name: title,
+        description,
+        profile: profile.name.clone(),
+        counts_data_loss: true,
+        traces_causes: true,
+        arithmetic: r.flag_if_any("arithmetic")?,
+        run: run::settings(&r)?,
+        ages: ages::ages(&r)?,
+        placement: Default::default(),
+        dependencies: dependencies::dependencies(&r, &mut names, files)?,
+        crews,
+        components: trouble.components,
+        shocks: trouble.shocks,
+        partitions: trouble.partitions,
+        gray: gray::read::settings(&r, &item)?,
+        processes,
+        human_errors,
+        maintenances,
+        coverages,
+        counters,
+        transitions,
+        signals,
+        operators,
+        services,
+        labels: services::labels(&r)?,
+        targets: services::targets(&r)?,
+        uncertainty: None,
+        environment: Environment {
+            profile_revision: profile.text.as_deref().map_or(0, library::revision),
+            ..Default::default()
+        },
+        rate_sources,
+        tallies,
+        load,
+        traffic,
+        claims: services::claims(&r)?,
+        fingerprint: fingerprint(text, around, &profile, &protocols, &witness, &applied),
+        diagnostics: Vec::new(),
+        protocols,
+        groups,
+        nodes,
+    };
+    environment::expand(&r, &mut scenario, &mut layout, &mut names, files)?;
+    let mut of_zones = Vec::from_iter(pending.unused_zone_count(&layout));
+    of_zones.extend(layout.finish(&mut scenario)?);
+    of_zones.extend(zones::one_zone_warning(&scenario, &item, of_profile));
+    let of_gray_failures = gray_failures(&r, &mut scenario, &mut names, files)?;
+    people::check_number_of_parts(&r, number_of_parts(&scenario))?;
+    let unused_sections = pending.settle(&scenario.environment.applied, &mut ranges);
+    scenario.uncertainty = uncertainty(ranges, name, text, around);
+    scenario.settle_ages();
+    let mut warnings = [super::guess::warnings(&r)?, warnings].concat();
+    r.finish()?;
+    warnings.extend(unused_sections);
+    warnings.extend(of_zones);
+    warnings.extend(of_gray_failures);
+    warnings.extend(applied.superseded);
+    warnings.extend(unused::warnings(&scenario, &item));
+    warnings.extend(super::unplaced::warnings(&scenario));
+    warnings.extend(super::few_samples::warnings(&scenario));
+    let resizes = applied.resizes.iter();
+    let resized: Vec<Diagnostic> = resizes.filter_map(|one| one.summary(&scenario)).collect();
+    scenario.diagnostics = [super::refused::diagnostics(&scenario), warnings, resized].concat();
+    Ok((scenario, item, profile))
+}
+
+/// Adds the tables `[gray_failure.NAME]`, and returns the warnings about them.
+fn gray_failures(
+    r: &Reader<'_>,
+    scenario: &mut Scenario,
+    names: &mut Names,
+    files: &dyn Files,
+) -> Result<Vec<Diagnostic>> {
+    let mut own = Vec::new();
+    for (name, origin, item) in names::named_tables(r, "gray_failure")? {
+        names.claim(name, origin, "a gray failure")?;
+        own.push(gray::read::random(name, item, scenario, files)?);
+    }
+    let warnings = gray::warnings::all(&Vec::from_iter(&own), scenario);
+    environment::gray::settle(&own, scenario, names, r.origin())?;
+    scenario.gray.faults.extend(own);
+    Ok(warnings)
+}
+
+fn number_of_parts(scenario: &Scenario) -> usize {
+    scenario.protocols.len()
+        + scenario.maintenances.len()
+        + scenario.human_errors.len()
+        + scenario.coverages.len()
+        + scenario.dependencies.len()
+        + scenario.signals.len()
+        + scenario.operators.len()
+        + usize::from(!scenario.counters.is_empty())
+        + usize::from(scenario.environment.hangs.is_some())
+        + usize::from(scenario.environment.failover.is_some())
+}
+
+fn uncertainty(
+    ranges: Vec<Range>,
+    name: &str,
+    text: &str,
+    around: &Surroundings<'_>,
+) -> Option<Arc<Uncertainty>> {
+    (!ranges.is_empty()).then(|| {
+        Arc::new(Uncertainty {
+            ranges,
+            name: name.to_owned(),
+            text: text.to_owned(),
+            profile: around.profile.map(str::to_owned),
+            overrides: around.overrides.to_vec(),
+            catalogue: around.catalogue.to_vec(),
+            derive: None,
+        })
+    })
+}
+
+fn check_schema(r: &Reader<'_>) -> Result<()> {
+    let schema = r
+        .required("schema")
+        .map_err(|e| e.or_help(format!("write schema = {SCHEMA} in the first line")))?;
+    if reader::integer(schema, 0, i64::MAX)? == SCHEMA {
+        return Ok(());
+    }
+    Err(ScenarioError::at(
+        &schema.origin,
+        "this version of the scenario format is not supported",
+        "unknown version",
+    )
+    .help(format!("this program reads schema = {SCHEMA}")))
+}
+
+/// A folder of scenarios has a file of claims in it, and a shell names both.
+fn check_kind(item: &Item, name: &str) -> Result<()> {
+    let Value::Table(table) = &item.value else {
+        return Ok(());
+    };
+    match (table.get("design"), table.get("claim"), table.get("node")) {
+        (Some(design), Some(_), None) => Err(ScenarioError::at(
+            &design.origin,
+            format!("{name} is a claims file, not a scenario"),
+            "the designs that the claims refer to",
+        )
+        .help(format!("quorate claims {name}"))),
+        _ => Ok(()),
+    }
+}
+
+fn title(r: &Reader<'_>) -> Result<String> {
+    let item = r.required("name")?;
+    let title = reader::text(item)?.trim();
+    if title.is_empty() || title.chars().count() > MAX_TITLE || title.chars().any(char::is_control)
+    {
+        return Err(ScenarioError::at(
+            &item.origin,
+            "a scenario needs a name that fits on one line",
+            format!("1 to {MAX_TITLE} characters"),
+        )
+        .help("put longer text in `description`"));
+    }
+    Ok(title.to_owned())
+}
+
+/// Passes files on and keeps what was read, for the fingerprint.
+struct Witness<'a> {
+    files: &'a dyn Files,
+    seen: RefCell<Vec<FileRead>>,
+}
+
+/// A file that was read.
+struct FileRead {
+    path: String,
+    typed: bool,
+    bytes: Vec<u8>,
+}
+
+impl<'a> Witness<'a> {
+    fn new(files: &'a dyn Files) -> Self {
+        Witness {
+            files,
+            seen: RefCell::default(),
+        }
+    }
+
+    fn once(
+        &self,
+        path: &str,
+        typed: bool,
+        read: impl Fn() -> std::result::Result<Vec<u8>, String>,
+    ) -> std::result::Result<Vec<u8>, String> {
+        let mut seen = self.seen.borrow_mut();
+        let known = seen.iter().find(|s| s.path == path && s.typed == typed);
+        if let Some(known) = known {
+            return Ok(known.bytes.clone());
+        }
+        let bytes = read()?;
+        seen.push(FileRead {
+            path: path.to_owned(),
+            typed,
+            bytes: bytes.clone(),
+        });
+        Ok(bytes)
+    }
+}
+
+impl Files for Witness<'_> {
+    fn read(&self, path: &str) -> std::result::Result<String, String> {
+        let read = || self.files.read(path).map(String::into_bytes);
+        let bytes = self.once(path, false, read)?;
+        encoding::text_of(path, bytes)
+    }
+
+    fn bytes(&self, path: &str, typed: bool) -> std::result::Result<Vec<u8>, String> {
+        self.once(path, typed, || self.files.bytes(path, typed))
+    }
+
+    fn series(&self, request: &SeriesRequest) -> SeriesAnswer {
+        let fit = self.files.series(request)?;
+        self.seen.borrow_mut().push(FileRead {
+            path: format!("the fit of {}", request.path),
+            typed: request.typed,
+            bytes: [&fit.digest.to_le_bytes(), fit.text.as_bytes()].concat(),
+        });
+        Ok(fit)
+    }
+}
+
+/// A hash of everything that the result depends on: the scenario, the arguments,
+/// the profile, the parameters of the protocols in use, and recorded times.
+fn fingerprint(
+    text: &str,
+    around: &Surroundings<'_>,
+    profile: &Profile,
+    protocols: &[super::ProtocolSpec],
+    witness: &Witness<'_>,
+    applied: &Applied,
+) -> u64 {
+    let own = profile.text.as_deref().unwrap_or_default();
+    let mut parts: Vec<&[u8]> = vec![text.as_bytes(), own.as_bytes()];
+    for (path, value) in around.overrides {
+        parts.extend([path.as_bytes(), value.as_bytes()]);
+    }
+    // Stored rows from builds that did not rewrite these values describe another design.
+    let rewritten = applied.resizes.iter().flat_map(|one| &one.rewritten);
+    parts.extend(rewritten.map(String::as_bytes));
+    for (kind, parameters) in around.catalogue {
+        if protocols.iter().any(|p| p.kind == *kind) {
+            parts.extend([kind.as_bytes(), parameters.as_bytes()]);
+        }
+    }
+    let seen = witness.seen.borrow();
+    for file in seen.iter() {
+        parts.extend([file.path.as_bytes(), &file.bytes]);
+    }
+    // No text holds the byte ff, so that no two lists of parts look the same.
+    fnv1a(
+        parts
+            .into_iter()
+            .flat_map(|part| part.iter().copied().chain([0xff])),
+    )
+}

@@ -1,0 +1,509 @@
+//! What of a scenario can be turned: every time (a delay, a mean, a time-out), every other
+//! quantity (a probability, a rate, an amount), every count and every option, with the path
+//! by which `--set` reaches it.
+
+pub mod ranges;
+
+use super::profile::Profile;
+use super::{Merged, Surroundings, environment, merged};
+use crate::scenario::Scenario;
+use crate::scenario::document::{Entry, Item, Value};
+use crate::scenario::error::Result;
+use crate::scenario::reader::Reader;
+use crate::scenario::{Files, range, units};
+
+/// The path of the factor on all demands.
+pub const LOAD_SCALE: &str = "load.scale";
+/// Parts of a scenario that say how it is run and judged, not what it is. A dependency is run by
+/// another party, so no question may improve it.
+const NO_PART: [&str; 9] = [
+    "dependency",
+    "run",
+    "claim",
+    "service",
+    "signal",
+    "tally",
+    "load",
+    "protocol",
+    "schema",
+];
+/// What a profile says of all nodes, and a node may say of itself.
+const OF_NODES: [&str; 3] = ["failure", "repair", "boot"];
+/// Troubles of a profile that `--set` does not reach.
+const OF_PROFILE: [&str; 5] = ["component", "shock", "partition", "coverage", "maintenance"];
+
+/// The numbers of a demand that are whole. Others may only be written without a fraction.
+const WHOLE: [&str; 5] = ["workers", "cores", "queue", "attempts", "max"];
+
+/// The keys of a distribution that stay when it is scaled, and those that are scaled.
+const SHAPES: [&str; 3] = ["dist", "shape", "sigma"];
+const TIMES: [&str; 6] = ["mean", "value", "median", "scale", "low", "high"];
+
+/// Something that can be turned.
+#[derive(Clone, Debug)]
+pub struct Setting {
+    /// Its path, as `--set` takes it.
+    pub path: String,
+    /// Its value as it was written; a range is given by its central value.
+    pub value: String,
+    /// The protocol that it belongs to.
+    pub protocol: Option<String>,
+    kind: Kind,
+    /// The value with its ranges, if it has any.
+    uncertain: Option<Item>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    /// A length of time.
+    Time,
+    /// A distribution of times.
+    Distribution,
+    /// A number with a unit behind it, or none: a probability, a rate, an amount.
+    Quantity,
+    /// A whole number.
+    Count(i64),
+    /// True or false.
+    Flag(bool),
+    /// A text. Only its reader knows whether it is one of a few words.
+    Text,
+}
+
+impl Setting {
+    /// Can it be a little larger and a little smaller?
+    pub fn is_continuous(&self) -> bool {
+        matches!(self.kind, Kind::Time | Kind::Distribution | Kind::Quantity)
+    }
+
+    /// The value that makes it so many times larger.
+    pub fn scaled(&self, factor: f64) -> Option<String> {
+        match self.kind {
+            // What was written can be read.
+            Kind::Time => {
+                let seconds = units::duration_s(&self.value).ok()?;
+                Some(format!("{}s", seconds * factor))
+            }
+            Kind::Distribution => Some(format!(
+                "{{ dist = \"scaled\", factor = {factor}, of = {} }}",
+                self.value
+            )),
+            Kind::Quantity => {
+                let (number, unit) = quantity(&self.value)?;
+                Some(format!("{:?}{unit}", number * factor))
+            }
+            Kind::Count(_) | Kind::Flag(_) | Kind::Text => None,
+        }
+    }
+
+    /// The value that makes it about so many times larger, as somebody would write it: with three
+    /// digits.
+    pub fn written(&self, factor: f64) -> Option<String> {
+        match self.kind {
+            Kind::Time => Some(short_time(units::duration_s(&self.value).ok()? * factor)),
+            Kind::Distribution => distribution(&self.value, factor).or_else(|| self.scaled(factor)),
+            Kind::Quantity => {
+                let (number, unit) = quantity(&self.value)?;
+                Some(format!("{}{unit}", three_digits(number * factor)))
+            }
+            Kind::Count(_) | Kind::Flag(_) | Kind::Text => None,
+        }
+    }
+
+    /// The factor by which the value of [`Self::written`] really is larger.
+    #[doc(hidden)]
+    pub fn written_factor(&self, factor: f64) -> f64 {
+        let size = |text: &str| match self.kind {
+            Kind::Time => units::duration_s(text).ok(),
+            _ => quantity(text).map(|(number, _)| number),
+        };
+        let ratio = || Some(size(&self.written(factor)?)? / size(&self.value)?);
+        ratio().unwrap_or(factor)
+    }
+
+    /// Like [`Self::written`] for a value with ranges, which are scaled and keep their draws.
+    pub(crate) fn scaled_ranges(&self, factor: f64) -> Option<String> {
+        (self.uncertain.as_ref()).map(|item| ranges::scaled(item, factor))
+    }
+
+    /// Its value, if that is a whole number.
+    pub fn count(&self) -> Option<u64> {
+        match self.kind {
+            Kind::Count(count) => u64::try_from(count).ok(),
+            _ => None,
+        }
+    }
+
+    /// Its other values; `words` finds the words that would fit in place of a text.
+    pub fn others(&self, words: impl FnOnce() -> Vec<String>) -> Vec<String> {
+        match self.kind {
+            Kind::Flag(set) => vec![(!set).to_string()],
+            Kind::Count(count) => [count - 1, count + 1]
+                .into_iter()
+                .filter(|other| *other >= 0)
+                .map(|other| other.to_string())
+                .collect(),
+            Kind::Text => {
+                let mut words = words();
+                words.retain(|word| *word != self.value);
+                words
+            }
+            Kind::Time | Kind::Distribution | Kind::Quantity => Vec::new(),
+        }
+    }
+}
+
+fn three_digits(number: f64) -> f64 {
+    format!("{number:.2e}").parse().unwrap_or(number)
+}
+
+/// A length of time in the largest unit of which there is one.
+fn short_time(seconds: f64) -> String {
+    const USUAL: [&str; 7] = ["y", "d", "h", "min", "s", "ms", "us"];
+    let in_unit = |unit: &'static str| Some((seconds / units::unit_s(unit).ok()?, unit));
+    let mut sizes = USUAL.into_iter().filter_map(in_unit);
+    let largest = sizes.clone().find(|(number, _)| *number >= 1.0);
+    let (number, unit) = largest.or(sizes.next_back()).unwrap_or((seconds, "s"));
+    format!("{}{unit}", three_digits(number))
+}
+
+/// A distribution with all its times so many times longer, where it says nothing but times and
+/// shapes.
+fn distribution(value: &str, factor: f64) -> Option<String> {
+    let mut table: ::toml::Table = ::toml::from_str(&format!("value = {value}")).ok()?;
+    let ::toml::Value::Table(mut law) = table.remove("value")? else {
+        return None;
+    };
+    for (key, value) in &mut law {
+        if TIMES.contains(&key.as_str()) {
+            let seconds = units::mean_s(value.as_str()?).ok()?;
+            *value = ::toml::Value::String(short_time(seconds * factor));
+        } else if !SHAPES.contains(&key.as_str()) {
+            return None;
+        }
+    }
+    Some(::toml::Value::Table(law).to_string())
+}
+
+/// The number with which a text begins, and the unit that follows it.
+fn quantity(text: &str) -> Option<(f64, &str)> {
+    let is_number = |c: char| c.is_ascii_digit() || c == '.' || c == 'e' || c == '-';
+    let end = text.find(|c: char| !is_number(c)).unwrap_or(text.len());
+    let (number, unit) = text.split_at(end);
+    let is_unit = unit.chars().all(|c| c.is_alphabetic() || " %/".contains(c));
+    let number: f64 = number.parse().ok()?;
+    (is_unit && number > 0.0).then_some((number, unit))
+}
+
+/// All that can be turned in a scenario, nodes first, and what cannot be reached.
+#[derive(Clone, Debug, Default)]
+pub struct Settings {
+    /// What can be turned.
+    pub list: Vec<Setting>,
+    /// Parts whose times are left out.
+    pub left_out: Vec<String>,
+}
+
+/// Finds what can be turned; `scenario` is what the text was read as.
+pub fn settings(
+    name: &str,
+    text: &str,
+    around: &Surroundings<'_>,
+    scenario: &Scenario,
+) -> Result<Settings> {
+    let Merged {
+        mut item, profile, ..
+    } = merged(name, text, around)?;
+    if let Some(Value::Table(sections)) = item.at_mut(environment::KEY).map(|one| &mut one.value) {
+        let applied = &scenario.environment.applied;
+        (sections.entries).retain(|one| applied.contains(&one.key.as_str()));
+    }
+    let r = Reader::new(&item, "a scenario")?;
+    let (mut found, files) = (Settings::default(), around.files);
+    if let Value::Table(table) = &item.value {
+        if let Some(nodes) = table.get("node") {
+            found.of_nodes(nodes, &profile, files);
+        }
+        let parts = table.entries.iter();
+        let is_part = |part: &&Entry| {
+            let is_group = matches!(part.item.value, Value::Table(_) | Value::Array(_));
+            is_group && !NO_PART.contains(&part.key.as_str())
+        };
+        for part in parts.filter(is_part) {
+            found.walk(&part.key, &part.item, None, files);
+        }
+    }
+    // Another kind of fault is no variation of this one.
+    (found.list)
+        .retain(|one| !(one.path.starts_with("gray_failure.") && one.path.ends_with(".do")));
+    for protocol in &scenario.protocols {
+        for (path, parameter) in protocol.parameters.iter() {
+            // A protocol holds central values; the document still has the ranges.
+            let written = item.at(&format!("protocol.{}.{path}", protocol.name));
+            let value = written.filter(|written| range::occurs_in(written));
+            let value = value.unwrap_or(&parameter.item);
+            // The short form, where it means nothing else.
+            let path = match r.item(&protocol.name) {
+                Some(_) => format!("protocol.{}.{path}", protocol.name),
+                None => format!("{}.{path}", protocol.name),
+            };
+            found.walk(&path, value, Some(&protocol.name), files);
+        }
+    }
+    for part in OF_PROFILE {
+        if profile.top(part).is_some() {
+            let name = profile.name.as_deref().unwrap_or_default();
+            found
+                .left_out
+                .push(format!("[{part}] of the profile {name}"));
+        }
+    }
+    Ok(found)
+}
+
+/// The numbers of `[load]` and of all demands. `load.scale` is among them even if it is not written.
+pub fn of_load(document: &Item, scenario: &Scenario, files: &dyn Files) -> Vec<Setting> {
+    let mut found = Settings::default();
+    let demands = scenario
+        .behaviours()
+        .map(|(name, _)| format!("service.{name}.demand"));
+    for path in demands.chain(["load".to_owned()]) {
+        if let Some(item) = document.at(&path) {
+            found.walk(&path, item, None, files);
+        }
+    }
+    if document.at(LOAD_SCALE).is_none() {
+        found.list.push(Setting {
+            path: LOAD_SCALE.to_owned(),
+            value: "1.0".to_owned(),
+            protocol: None,
+            kind: Kind::Quantity,
+            uncertain: None,
+        });
+    }
+    for one in &mut found.list {
+        let is_whole = WHOLE
+            .iter()
+            .any(|key| one.path.ends_with(&format!(".{key}")));
+        if one.count().is_some_and(|count| count > 0) && !is_whole {
+            (one.value, one.kind) = (format!("{}.0", one.value), Kind::Quantity);
+        }
+    }
+    found.list
+}
+
+/// The merged document, with the profile's repair time in each node that uses it, if it has a range.
+pub(crate) fn with_uncertain_repairs(
+    name: &str,
+    text: &str,
+    around: &Surroundings<'_>,
+) -> Result<Item> {
+    let Merged {
+        mut item, profile, ..
+    } = merged(name, text, around)?;
+    let repair = profile.node_default("repair");
+    if let Some(repair) = repair.filter(|repair| range::occurs_in(repair))
+        && let Some(Value::Array(groups)) = item.at_mut("node").map(|list| &mut list.value)
+    {
+        for group in groups {
+            if let Value::Table(table) = &mut group.value
+                && table.get("repair").is_none()
+            {
+                table.entries.push(Entry {
+                    key: "repair".to_owned(),
+                    key_origin: repair.origin.clone(),
+                    item: repair.clone(),
+                });
+            }
+        }
+    }
+    Ok(item)
+}
+
+impl Settings {
+    /// What nodes have from the profile.
+    fn of_nodes(&mut self, nodes: &Item, profile: &Profile, files: &dyn Files) {
+        let Value::Array(groups) = &nodes.value else {
+            return;
+        };
+        for group in groups {
+            let (Some(name), Value::Table(table)) = (group.name(), &group.value) else {
+                continue;
+            };
+            for key in OF_NODES.into_iter().filter(|key| table.get(key).is_none()) {
+                if let Some(item) = profile.node_default(key) {
+                    self.walk(&format!("node.{name}.{key}"), item, None, files);
+                }
+            }
+        }
+    }
+
+    fn walk(&mut self, path: &str, item: &Item, protocol: Option<&str>, files: &dyn Files) {
+        let is_value = range::is_range(item) || item.child("dist").is_some();
+        let uncertain = (is_value && range::occurs_in(item)).then_some(item);
+        let key = path.rsplit('.').next().unwrap_or(path);
+        let central = uncertain.map(|item| ranges::central(item, key, files));
+        let item = central.as_ref().unwrap_or(item);
+        let mut add = |value: String, kind| {
+            self.list.push(Setting {
+                path: path.to_owned(),
+                value,
+                protocol: protocol.map(str::to_owned),
+                kind,
+                uncertain: uncertain.cloned(),
+            });
+        };
+        match &item.value {
+            Value::Text(text) if units::duration_s(text).is_ok_and(|s| s > 0.0) => {
+                add(text.clone(), Kind::Time);
+            }
+            Value::Text(text) if quantity(text).is_some() => add(text.clone(), Kind::Quantity),
+            Value::Text(text) => add(text.clone(), Kind::Text),
+            Value::Float(number) if *number > 0.0 => {
+                add(format!("{number:?}"), Kind::Quantity);
+            }
+            Value::Integer(count) => add(count.to_string(), Kind::Count(*count)),
+            Value::Boolean(set) => add(set.to_string(), Kind::Flag(*set)),
+            Value::Table(table) if table.get("dist").is_some() => {
+                add(item.toml(), Kind::Distribution);
+            }
+            Value::Table(table) => {
+                let is_setting = |e: &&Entry| e.key != "name" && !e.key.contains('.');
+                for entry in table.entries.iter().filter(is_setting) {
+                    self.walk(
+                        &format!("{path}.{}", entry.key),
+                        &entry.item,
+                        protocol,
+                        files,
+                    );
+                }
+            }
+            Value::Array(items) => {
+                for item in items.iter().filter(|item| !range::is_range(item)) {
+                    if let Some(name) = item.name().filter(|name| !name.contains('.')) {
+                        self.walk(&format!("{path}.{name}"), item, protocol, files);
+                    }
+                }
+            }
+            Value::Float(_) => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::{NoFiles, read};
+
+    const TEXT: &str = r#"
+        schema = 1
+        name = "small"
+        profile = "textbook-99"
+        [run]
+        horizon = "1y"
+        [[node]]
+        name = "server"
+        count = 2
+        boot = "60s"
+        [process.web]
+        start = "2s"
+        failure = { dist = "uniform", low = "1h", high = "10h" }
+        enabled = true
+        [service.web]
+        up = "any(proc.web)"
+    "#;
+
+    #[test]
+    fn quantities_have_a_number_and_a_unit() {
+        assert_eq!(quantity("125MB"), Some((125.0, "MB")));
+        assert_eq!(quantity("5%"), Some((5.0, "%")));
+        assert_eq!(quantity("20 / h"), Some((20.0, " / h")));
+        assert_eq!(quantity("0.5"), Some((0.5, "")));
+        for none in ["0MB", "server1", "192.0.2.1", "3-node", "any(node.up)"] {
+            assert_eq!(quantity(none), None, "{none}");
+        }
+    }
+
+    #[test]
+    fn what_is_scaled_can_be_written_as_people_do() {
+        let written = |value: &str, kind, factor| {
+            let setting = Setting {
+                path: String::new(),
+                value: value.to_owned(),
+                protocol: None,
+                kind,
+                uncertain: None,
+            };
+            setting.written(factor).expect("a value")
+        };
+        assert_eq!(written("4h", Kind::Time, 0.3333), "1.33h");
+        assert_eq!(written("1s", Kind::Time, 0.01), "10ms");
+        assert_eq!(written("5%", Kind::Quantity, 0.5), "2.5%");
+        let law = "{ dist = \"lognormal\", mean = \"2h\", sigma = 1.5 }";
+        let shorter = written(law, Kind::Distribution, 0.25);
+        assert!(shorter.contains("mean = \"30min\"") && shorter.contains("sigma = 1.5"));
+        let recorded = "{ dist = \"empirical\", file = \"repairs.csv\" }";
+        assert!(written(recorded, Kind::Distribution, 0.5).contains("factor = 0.5"));
+    }
+
+    #[test]
+    fn every_time_and_option_can_be_turned_and_read_again() {
+        let read = |set: &[(String, String)]| {
+            let around = Surroundings {
+                files: &NoFiles,
+                catalogue: &[],
+                profile: None,
+                overrides: set,
+            };
+            let scenario = read::scenario("small.toml", TEXT, &around)?;
+            let found = settings("small.toml", TEXT, &around, &scenario)?;
+            Result::Ok((scenario, found))
+        };
+        let (plain, found) = read(&[]).expect("read");
+        let paths: Vec<&str> = found.list.iter().map(|one| one.path.as_str()).collect();
+        assert_eq!(
+            paths,
+            [
+                "node.server.failure",
+                "node.server.repair",
+                "node.server.count",
+                "node.server.boot",
+                "process.web.start",
+                "process.web.failure",
+                "process.web.enabled",
+            ]
+        );
+        for setting in &found.list {
+            let to = match setting.is_continuous() {
+                true => setting.scaled(1.25).expect("a time"),
+                false => setting.others(Vec::new).remove(0),
+            };
+            let (turned, _) = read(&[(setting.path.clone(), to)]).expect(&setting.path);
+            if setting.path == "node.server.count" {
+                assert_eq!(turned.nodes.len(), 1);
+                continue;
+            }
+            let means = |scenario: &Scenario| {
+                let (node, web) = (&scenario.nodes[0], &scenario.processes[0]);
+                let times = [
+                    &node.failure,
+                    &node.repair,
+                    &node.boot,
+                    &web.start,
+                    &web.failure,
+                ];
+                (times.map(|one| one.mean()), web.enabled)
+            };
+            let (before, after) = (means(&plain), means(&turned));
+            let ratios: Vec<f64> = before.0.iter().zip(after.0).map(|(a, b)| b / a).collect();
+            let changed = ratios.iter().filter(|ratio| **ratio != 1.0);
+            match setting.is_continuous() {
+                true => {
+                    let changed: Vec<&f64> = changed.collect();
+                    assert_eq!(changed.len(), 1, "{}", setting.path);
+                    assert!((changed[0] - 1.25).abs() < 1e-9, "{}", setting.path);
+                }
+                false => assert_ne!(before.1, after.1),
+            }
+        }
+    }
+}

@@ -1,0 +1,239 @@
+//! Protocol parameters that depend on the number of members.
+
+use super::{Resize, size};
+use crate::data::parameters::{self, Quorum, Rule};
+use crate::diagnostic::Diagnostic;
+use crate::scenario::defaults::join;
+use crate::scenario::document::{Item, Value};
+use crate::scenario::error::{Origin, Result};
+use crate::scenario::reader;
+
+/// The nodes that a protocol or process is `on`, in order.
+fn members(scenario: &Item, part: &Item) -> Vec<String> {
+    let tables = scenario.child("node").map(reader::list);
+    let tables = tables.and_then(Result::ok).unwrap_or_default();
+    let expand = |name: &str| -> Vec<String> {
+        let table = tables.iter().find(|table| table.name() == Some(name));
+        let group = table.filter(|table| table.child("count").is_some());
+        match group.and_then(size) {
+            Some(count) => (1..=count).map(|i| format!("{name}{i}")).collect(),
+            None => vec![name.to_owned()],
+        }
+    };
+    match part.child("on").map(reader::texts) {
+        Some(names) => (names.unwrap_or_default().iter())
+            .flat_map(|(name, _)| expand(name))
+            .collect(),
+        None => tables
+            .iter()
+            .filter_map(Item::name)
+            .flat_map(expand)
+            .collect(),
+    }
+}
+
+/// The number of nodes that a quorum refers to: the members, or those that run the voting process.
+fn voters(scenario: &Item, protocol: &Item, quorum: &Quorum) -> usize {
+    let mut voters = members(scenario, protocol);
+    let process = quorum.voters.as_ref().and_then(|process| {
+        let name = protocol.child(&process.parameter).map(reader::text);
+        let name = name.and_then(Result::ok).unwrap_or(&process.default);
+        scenario.child("process")?.child(name)
+    });
+    if let Some(process) = process {
+        let running = members(scenario, process);
+        voters.retain(|node| running.contains(node));
+    }
+    voters.len()
+}
+
+fn kind(protocol: &Item) -> Option<&str> {
+    reader::text(protocol.child("kind")?).ok()
+}
+
+fn protocols(scenario: &Item) -> Vec<(&str, &Item)> {
+    match scenario.child("protocol").map(|item| &item.value) {
+        Some(Value::Table(table)) => (table.entries.iter())
+            .map(|entry| (entry.key.as_str(), &entry.item))
+            .collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// The members of each protocol.
+pub(super) fn clusters(scenario: &Item) -> Vec<Vec<String>> {
+    let protocols = protocols(scenario).into_iter();
+    protocols.map(|(_, one)| members(scenario, one)).collect()
+}
+
+/// Adapts quorums, and lists that have one number for each member.
+pub(super) fn adapt(
+    before: &Item,
+    after: &mut Item,
+    sources: &[usize],
+    stated: &dyn Fn(&str) -> bool,
+    resize: &mut Resize,
+) -> Result<()> {
+    for (name, old) in protocols(before) {
+        let prefix = join("protocol", name);
+        let Some(new) = after.at(&prefix) else {
+            continue;
+        };
+        let mut changes = quorums_of(&prefix, (before, old), (after, new));
+        let (were, are) = (members(before, old), members(after, new));
+        let mut lists = Vec::new();
+        number_lists(old, &prefix, were.len(), &mut lists);
+        for (path, list) in lists.into_iter().filter(|_| were.len() != are.len()) {
+            // A list on the command line is meant as typed, whatever the size.
+            if !stated(&path) && !list.origin.is_typed() {
+                let value = by_member(list, &path, (&were, &are), sources, resize)?;
+                changes.push((path, value));
+            }
+        }
+        for (path, value) in changes.into_iter().filter(|(path, _)| !stated(path)) {
+            if let Some(item) = after.at_mut(&path) {
+                item.value = value;
+                let short = path.trim_start_matches("protocol.");
+                let note = Diagnostic::note("design-resized-parameter").value("parameter", short);
+                resize.adjusted.push(note.value("value", item.toml()));
+                resize.rewritten.push(path);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The value for the new number of members, if it changes.
+fn follow(protocol: &Item, path: &str, rule: Rule, (from, to): (usize, usize)) -> Option<Value> {
+    let count = |members: usize| match rule {
+        Rule::Majority => members as i64 / 2 + 1,
+        Rule::All | Rule::TwoNode => members as i64,
+    };
+    let has_tie_breaker = protocol.child("qdevice").is_some()
+        || (protocol.at("quorum.auto_tie_breaker")).is_some_and(|on| on.toml() == "true");
+    match (rule, &protocol.at(path)?.value) {
+        (Rule::TwoNode, Value::Boolean(on)) => {
+            let follows = *on == (from == 2) && *on != (to == 2) && !has_tie_breaker;
+            follows.then_some(Value::Boolean(to == 2))
+        }
+        (Rule::Majority | Rule::All, Value::Integer(written)) => {
+            let follows = *written == count(from) && *written != count(to);
+            follows.then_some(Value::Integer(count(to)))
+        }
+        _ => None,
+    }
+}
+
+/// Lists of `length` whole numbers. Those that sum to 1 may be probabilities and are left to the
+/// protocol, which rejects a list of the wrong length.
+fn number_lists<'a>(
+    item: &'a Item,
+    path: &str,
+    length: usize,
+    found: &mut Vec<(String, &'a Item)>,
+) {
+    match &item.value {
+        Value::Table(table) => {
+            for entry in &table.entries {
+                number_lists(&entry.item, &join(path, &entry.key), length, found);
+            }
+        }
+        Value::Array(list) if list.len() == length => {
+            let numbers = whole_numbers(list.iter());
+            if numbers.is_some_and(|numbers| numbers.iter().sum::<i64>() != 1) {
+                found.push((path.to_owned(), item));
+            }
+        }
+        _ => {}
+    }
+}
+
+fn whole_numbers<'a>(items: impl Iterator<Item = &'a Item>) -> Option<Vec<i64>> {
+    let most = i64::from(u32::MAX);
+    items
+        .map(|item| reader::integer(item, -most, most).ok())
+        .collect()
+}
+
+/// A list with one number for each member, for the new members.
+fn by_member(
+    list: &Item,
+    path: &str,
+    (were, are): (&[String], &[String]),
+    sources: &[usize],
+    resize: &Resize,
+) -> Result<Value> {
+    let values = reader::list(list)?;
+    let value_of = |name: &str| {
+        were.iter()
+            .position(|old| old == name)
+            .map(|at| &values[at])
+    };
+    // A single node without a number is the first of the group that it becomes.
+    let of_member = |index: usize| value_of(&resize.node(index)).or(value_of(&resize.group));
+    let own: Vec<&Item> = (0..resize.from).filter_map(of_member).collect();
+    let mut added = match resize.to > resize.from {
+        true => continued(&own, resize, path, &list.origin)?.into_iter(),
+        false => Vec::new().into_iter(),
+    };
+    let value = |name: &String| match resize.index(name).filter(|node| *node < resize.to) {
+        Some(node) if node >= resize.from => added.next(),
+        Some(node) => of_member(sources[node]).cloned(),
+        None => value_of(name).cloned(),
+    };
+    Ok(Value::Array(are.iter().filter_map(value).collect()))
+}
+
+/// The values of the new nodes, where those of the members are equal or differ by a constant step.
+pub(super) fn continued(
+    values: &[&Item],
+    resize: &Resize,
+    path: &str,
+    origin: &Origin,
+) -> Result<Vec<Item>> {
+    let added = resize.to - resize.from;
+    let numbers = whole_numbers(values.iter().copied()).unwrap_or_default();
+    let steps: Vec<i64> = numbers.windows(2).map(|pair| pair[1] - pair[0]).collect();
+    if let (Some(last), Some(item)) = (numbers.last(), values.last()) {
+        let step = steps.first().copied().unwrap_or(0);
+        let number = |more: usize| last + step * more as i64;
+        if steps.iter().all(|other| *other == step) && (step == 0 || number(added) > 0) {
+            let item = |more| Item {
+                value: Value::Integer(number(more)),
+                origin: item.origin.clone(),
+            };
+            return Ok((1..=added).map(item).collect());
+        }
+    }
+    let why =
+        format!("`{path}` has a value for each node, and values for new nodes cannot be derived");
+    Err(resize.refusal(path, origin, why))
+}
+
+/// The paths and new values of all quorum settings that follow a change of members.
+pub fn quorums(before: &Item, after: &Item) -> Vec<(String, Value)> {
+    let changes = protocols(before).into_iter().filter_map(|(name, old)| {
+        let prefix = join("protocol", name);
+        Some(quorums_of(
+            &prefix,
+            (before, old),
+            (after, after.at(&prefix)?),
+        ))
+    });
+    changes.flatten().collect()
+}
+
+/// The same for one protocol, given with its scenario before and after the change.
+fn quorums_of(
+    prefix: &str,
+    (before, old): (&Item, &Item),
+    (after, new): (&Item, &Item),
+) -> Vec<(String, Value)> {
+    let mut changes = Vec::new();
+    for quorum in &parameters::of(kind(old).unwrap_or_default()).quorum {
+        let sizes = (voters(before, old, quorum), voters(after, new, quorum));
+        let value = follow(old, &quorum.parameter, quorum.rule, sizes);
+        changes.extend(value.map(|value| (join(prefix, &quorum.parameter), value)));
+    }
+    changes
+}

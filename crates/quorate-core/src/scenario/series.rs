@@ -1,0 +1,249 @@
+//! `series = "traffic.csv"` in a demand: its rate, shape and growth come from measurements.
+//!
+//! The fit is a piece of TOML with ranges, which is laid under the scenario before ranges are
+//! drawn. Fitting belongs to a higher layer, and is reached through [`Files::series`].
+
+use super::document::{self, Entry, Item, Table, Value};
+use super::error::{Result, ScenarioError};
+use super::reader::{self, Reader};
+use super::{Files, range};
+use crate::diagnostic::Diagnostic;
+use std::sync::Arc;
+
+const KEY: &str = "series";
+/// The keys beside `file`, named as the options of the fit.
+const OPTIONS: [&str; 10] = [
+    "unit",
+    "value_column",
+    "time_column",
+    "time_zone",
+    "from",
+    "to",
+    "date_order",
+    "decimal",
+    "time_unit",
+    "sheet",
+];
+const RATES: [&str; 2] = ["peak", "rate"];
+pub const HOURS_OF_WEEK: usize = 168;
+
+/// A series that a scenario names.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SeriesRequest {
+    #[doc(hidden)]
+    pub path: String,
+    /// Whether an override names it.
+    #[doc(hidden)]
+    pub typed: bool,
+    #[doc(hidden)]
+    pub options: Vec<(&'static str, String)>,
+}
+
+/// The fit of a series.
+#[derive(Debug)]
+pub struct FittedSeries {
+    /// `peak` or `rate`, and a `[load]` table.
+    #[doc(hidden)]
+    pub text: String,
+    #[doc(hidden)]
+    pub warnings: Vec<Diagnostic>,
+    /// A hash of the file.
+    #[doc(hidden)]
+    pub digest: u64,
+}
+
+/// A fit, or why there is none.
+pub type SeriesAnswer = std::result::Result<Arc<FittedSeries>, String>;
+
+/// The fit of one service's series.
+struct Fragment {
+    service: String,
+    path: String,
+    /// The central value of `peak` or `rate`, per second.
+    rate_per_s: f64,
+    rate: Entry,
+    load: Option<Item>,
+    /// The date of `rate`, unless the scenario states a rate of its own.
+    end: Option<String>,
+    warnings: Vec<Diagnostic>,
+}
+
+/// Replaces each `series` by the values that the scenario does not state itself. Also returns the
+/// date on which the series with the highest rate in use ends.
+pub(super) fn expand(
+    scenario: &mut Item,
+    files: &dyn Files,
+) -> Result<(Vec<Diagnostic>, Option<String>)> {
+    let mut fragments = Vec::new();
+    let mut remarks = Vec::new();
+    let Some(services) = scenario.at_mut("service").and_then(table) else {
+        return Ok((remarks, None));
+    };
+    for service in &mut services.entries {
+        let Some(demand) = service.item.at_mut("demand").and_then(table) else {
+            continue;
+        };
+        let Some(place) = demand.entries.iter().position(|entry| entry.key == KEY) else {
+            continue;
+        };
+        let mut fragment = Fragment::read(&service.key, &demand.entries.remove(place).item, files)?;
+        match RATES.into_iter().find(|key| demand.get(key).is_some()) {
+            Some(stated) => {
+                remarks.push(fragment.replaced(&fragment.rate.key, stated));
+                fragment.end = None;
+            }
+            None => demand.entries.push(fragment.rate.clone()),
+        }
+        fragments.push(fragment);
+    }
+    let has_day = scenario.at("load.day").is_some();
+    for one in &fragments {
+        let applies = |warning: &&Diagnostic| !(has_day && warning.is("series-no-hours"));
+        remarks.extend(one.warnings.iter().filter(applies).map(|warning| {
+            let remark = Diagnostic::warning("design-series").value("file", &one.path);
+            remark.value("remark", warning)
+        }));
+    }
+    // All demands share one shape and one growth.
+    let by_rate = |a: &&Fragment, b: &&Fragment| a.rate_per_s.total_cmp(&b.rate_per_s);
+    let Some(busiest) = fragments.iter().rev().max_by(by_rate) else {
+        return Ok((remarks, None));
+    };
+    if fragments.len() > 1 {
+        let remark = Diagnostic::warning("design-series-several").value("file", &busiest.path);
+        remarks.push(remark.value("service", &busiest.service));
+    }
+    remarks.extend(busiest.add_load(scenario));
+    let dated = fragments.iter().rev().filter(|one| one.end.is_some());
+    Ok((
+        remarks,
+        dated.max_by(by_rate).and_then(|one| one.end.clone()),
+    ))
+}
+
+fn date(item: &Item) -> Result<String> {
+    let text = reader::text(item)?;
+    let parts: Option<Vec<u16>> = text.split('-').map(|part| part.parse().ok()).collect();
+    match parts.as_deref() {
+        Some([year, month @ 1..=12, day @ 1..=31]) => Ok(format!("{year:04}-{month:02}-{day:02}")),
+        _ => Err(
+            ScenarioError::at(&item.origin, "this is not a date", "invalid date")
+                .help("write e.g. \"2025-03-31\""),
+        ),
+    }
+}
+
+fn table(item: &mut Item) -> Option<&mut Table> {
+    match &mut item.value {
+        Value::Table(table) => Some(table),
+        _ => None,
+    }
+}
+
+fn request(item: &Item) -> Result<SeriesRequest> {
+    let mut options = Vec::new();
+    let mut file = item;
+    if !matches!(item.value, Value::Text(_)) {
+        let r = Reader::new(item, "a series")?;
+        file = r.required("file")?;
+        for key in OPTIONS {
+            options.extend(r.text_if_any(key)?.map(|value| (key, value.to_owned())));
+        }
+        r.finish()?;
+    }
+    Ok(SeriesRequest {
+        path: reader::text(file)?.to_owned(),
+        typed: file.origin.is_typed(),
+        options,
+    })
+}
+
+impl Fragment {
+    fn read(service: &str, item: &Item, files: &dyn Files) -> Result<Fragment> {
+        let request = request(item)?;
+        let path = &request.path;
+        let refuse = |why: String| {
+            let message = format!("cannot use the series `{path}`");
+            ScenarioError::at(&item.origin, message, "this series").help(why)
+        };
+        let (mut fit, warnings) = if path.to_lowercase().ends_with(".toml") {
+            if let Some((key, _)) = request.options.first() {
+                return Err(refuse(format!("it is already fitted: remove `{key}`")));
+            }
+            let bytes = files.bytes(path, request.typed).map_err(refuse)?;
+            let text = super::encoding::text_of(path, bytes).map_err(refuse)?;
+            (document::parse(path, &text)?, Vec::new())
+        } else {
+            let fitted = files.series(&request).map_err(refuse)?;
+            let name = format!("the fit of {path}");
+            (
+                document::parse(&name, &fitted.text)?,
+                fitted.warnings.clone(),
+            )
+        };
+        if let Some(load) = fit.at_mut("load") {
+            range::name_all(load, "load");
+        }
+        range::name_all(&mut fit, &format!("service.{service}.demand"));
+        let r = Reader::new(&fit, "a fitted demand")?;
+        let key = RATES.into_iter().find(|key| r.item(key).is_some());
+        let key = key.ok_or_else(|| r.missing_both("peak", "rate"))?;
+        let (rate, load) = (r.required(key)?, r.item("load"));
+        load.map(|load| Reader::new(load, "[load]")).transpose()?;
+        let end = r.item("series_end").map(date).transpose()?;
+        r.finish()?;
+        Ok(Fragment {
+            end,
+            service: service.to_owned(),
+            rate_per_s: reader::rate(&range::central(rate, key)?)?,
+            rate: Entry {
+                key: key.to_owned(),
+                key_origin: rate.origin.clone(),
+                item: rate.clone(),
+            },
+            load: load.cloned(),
+            path: request.path,
+            warnings,
+        })
+    }
+
+    fn replaced(&self, fitted: &str, stated: &str) -> Diagnostic {
+        let note = Diagnostic::note("design-series-replaced").value("file", &self.path);
+        note.value("fitted", fitted).value("stated", stated)
+    }
+
+    fn add_load(&self, scenario: &mut Item) -> Vec<Diagnostic> {
+        let (Some(load), Some(scenario)) = (&self.load, table(scenario)) else {
+            return Vec::new();
+        };
+        let (Some(own), Value::Table(fitted)) = (scenario.get_mut("load"), &load.value) else {
+            scenario.entries.push(Entry {
+                key: "load".to_owned(),
+                key_origin: load.origin.clone(),
+                item: load.clone(),
+            });
+            return Vec::new();
+        };
+        let Some(own) = table(own) else {
+            return Vec::new();
+        };
+        let is_hourly = |load: &Table| {
+            let week = load.get("week").and_then(|week| reader::list(week).ok());
+            week.is_some_and(|hours| hours.len() == HOURS_OF_WEEK)
+        };
+        let mut remarks = Vec::new();
+        for entry in &fitted.entries {
+            let stated = match entry.key.as_str() {
+                key if own.get(key).is_some() => Some(key),
+                "week" if is_hourly(fitted) && own.get("day").is_some() => Some("day"),
+                "day" if is_hourly(own) => Some("week"),
+                _ => None,
+            };
+            match stated {
+                Some(stated) => remarks.push(self.replaced(&entry.key, stated)),
+                None => own.entries.push(entry.clone()),
+            }
+        }
+        remarks
+    }
+}

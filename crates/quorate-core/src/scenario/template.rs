@@ -1,0 +1,134 @@
+//! Templates for a first scenario: `models/*/*template.jinja` with a few answers filled in.
+//!
+//! A template begins with a comment that `build.rs` reads: one `key = value` a line for `name`, `en`,
+//! `ko`, `nodes`, `min_nodes`, `max_nodes` and, optionally, `order` and `max_zones`.
+
+use minijinja::syntax::SyntaxConfig;
+use minijinja::{Environment, context};
+
+/// A kind of cluster that a scenario can begin with.
+pub struct Template {
+    /// What it is called on the command line.
+    pub name: &'static str,
+    /// What it is, in a few words.
+    pub about: &'static str,
+    /// Machines unless somebody says otherwise.
+    pub nodes: u16,
+    /// Machines at least and at most.
+    pub range: (u16, u16),
+    #[doc(hidden)]
+    pub about_korean: &'static str,
+    /// For a template of several groups, whose zones do not depend on the size of the first.
+    #[doc(hidden)]
+    pub max_zones: Option<u16>,
+    text: &'static str,
+}
+
+/// What a new scenario is to say.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Answers {
+    /// Its name in reports.
+    pub name: String,
+    /// Number of machines.
+    pub nodes: u16,
+    /// Mean time from repair to the next failure of a machine, e.g. `2y`.
+    pub fails_every: String,
+    /// In place of that the share of time for which a machine works, e.g. `99.9%`.
+    pub availability: Option<String>,
+    /// Mean time until it is back, e.g. `4h`.
+    pub repair: String,
+    /// Places in which the machines stand.
+    pub sites: u16,
+}
+
+/// The default MTBF of a node in a scenario without a failure profile.
+pub const FAILS_EVERY: &str = "1y";
+/// Its default MTTR.
+pub const REPAIR: &str = "4h";
+
+/// The number of simulation runs for a design with regular maintenance, whose cost grows with its
+/// nodes.
+pub fn replications(nodes: usize) -> usize {
+    (900 / nodes.max(3) / 20 * 20).max(40)
+}
+
+/// The part that all templates share.
+const MACHINES: &str = crate::data::text("common", "machines.jinja");
+
+include!(concat!(env!("OUT_DIR"), "/templates.rs"));
+
+impl Template {
+    /// The template of this name.
+    pub fn named(name: &str) -> Option<&'static Template> {
+        TEMPLATES.iter().find(|template| template.name == name)
+    }
+
+    /// The scenario without a failure profile: only its nodes fail.
+    pub fn render(&self, answers: &Answers) -> String {
+        self.render_with(answers, None)
+    }
+
+    /// The scenario with a failure profile, which supplies the times that are empty in `answers`.
+    #[doc(hidden)]
+    pub fn render_with(&self, answers: &Answers, profile: Option<&str>) -> String {
+        let mut environment = Environment::new();
+        let syntax = SyntaxConfig::builder()
+            .trim_blocks(true)
+            .lstrip_blocks(true)
+            .keep_trailing_newline(true)
+            .build();
+        environment.set_syntax(syntax.expect("the usual delimiters"));
+        environment.add_function("replications", replications);
+        let values = context! {
+            name => toml::Value::String(answers.name.clone()).to_string(),
+            nodes => answers.nodes,
+            fails_every => answers.fails_every.as_str(),
+            availability => answers.availability.as_deref(),
+            repair => answers.repair.as_str(),
+            sites => answers.sites,
+            profile => profile.map(|name| toml::Value::from(name).to_string()),
+        };
+        environment
+            .render_str(&format!("{MACHINES}{}", self.text), values)
+            .expect("templates are part of the program and tested with all answers")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::{NoFiles, read};
+
+    #[test]
+    fn every_template_is_a_sound_scenario_whatever_is_answered() {
+        let files = crate::data::files("parameters.toml");
+        let catalogue: Vec<_> = files.map(|file| (file.folder, file.text)).collect();
+        let around = read::Surroundings {
+            files: &NoFiles,
+            catalogue: &catalogue,
+            profile: None,
+            overrides: &[],
+        };
+        for template in &TEMPLATES {
+            for nodes in [template.range.0, template.nodes, template.range.1] {
+                for sites in [1, 2, nodes.min(3)] {
+                    let availability = (sites == 1).then(|| "99.9%".to_owned());
+                    let answers = Answers {
+                        availability,
+                        name: "Kim's \"first\" \\ cluster".to_owned(),
+                        nodes,
+                        fails_every: "90d".to_owned(),
+                        repair: "4h 30m".to_owned(),
+                        sites: sites.min(nodes),
+                    };
+                    let text = template.render(&answers);
+                    let scenario = read::scenario(template.name, &text, &around)
+                        .unwrap_or_else(|error| panic!("{}: {error}\n{text}", template.name));
+                    assert_eq!(scenario.name, answers.name);
+                    assert_eq!(scenario.groups[0].members.len(), usize::from(nodes));
+                    assert!(!text.contains("\n\n\n"), "{text}");
+                }
+            }
+        }
+    }
+}

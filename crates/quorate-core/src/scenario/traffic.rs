@@ -1,0 +1,305 @@
+//! What demands have beyond a rate and its work: tiers, clients that retry, defences against
+//! overload, growth and one-off peaks. See docs/load.md and docs/overload.md.
+
+use super::Scenario;
+use super::load::Work;
+use super::parameters::LocatedSet;
+use super::service_time::ServiceTime;
+use crate::automaton::Nanos;
+use std::collections::BTreeMap;
+
+/// The traffic of a scenario.
+#[derive(Clone, Debug, Default)]
+pub struct Traffic {
+    /// The factor by which demand grows in a year.
+    pub growth: Option<f64>,
+    /// The time from today at which the demand is evaluated.
+    pub after: Nanos,
+    /// If the demand was measured, the date that stands for today, as `YYYY-MM-DD`.
+    pub series_end: Option<String>,
+    pub peaks: Vec<Peak>,
+    /// Whether the scenario gives `[load] cores`.
+    pub states_cores: bool,
+    /// The queueing delay from which a node is in `load.unresponsive`, in seconds.
+    pub unresponsive_s: Option<f64>,
+    /// The capacity of each node, in standard servers.
+    pub sizes: Vec<f64>,
+    /// By the name of the service.
+    pub demands: BTreeMap<String, Behaviour>,
+    /// Follow the queues through time even where no setting needs it, as `replay` does.
+    pub is_always_followed: bool,
+}
+
+/// A time of higher demand.
+#[derive(Clone, Copy, Debug)]
+pub struct Peak {
+    pub factor: f64,
+    /// From the start of a simulation run.
+    pub at: Nanos,
+    pub lasts: Nanos,
+    pub every: Option<Nanos>,
+}
+
+impl Peak {
+    /// Whether it is under way at `now`, and when that changes.
+    pub fn phase(&self, now: Nanos) -> (bool, Nanos) {
+        if now < self.at {
+            return (false, self.at);
+        }
+        let rounds = |every: Nanos| every.times((now - self.at).0 / every.0);
+        let began = self.at + self.every.map_or(Nanos::ZERO, rounds);
+        match now < began + self.lasts {
+            true => (true, began + self.lasts),
+            false => (false, began + self.every.unwrap_or(Nanos::NEVER)),
+        }
+    }
+}
+
+/// The rest of a [`Demand`](super::load::Demand), whose public fields describe its first tier.
+#[derive(Clone, Debug, Default)]
+pub struct Behaviour {
+    pub first: Serving,
+    pub further: Vec<Tier>,
+    pub clients: Clients,
+}
+
+/// What applies to the requests of a demand in all its tiers.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Clients {
+    pub latency: Option<LatencyObjective>,
+    pub retry: Retry,
+    /// Servers still do the work of a request whose client has timed out.
+    pub wastes_work: bool,
+    /// Attempts that would take a node above this utilisation are rejected at once.
+    pub shed: Option<f64>,
+    pub operator: Option<Intervention>,
+}
+
+/// "99% under 300 ms".
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct LatencyObjective {
+    pub under_s: f64,
+    pub share: f64,
+}
+
+/// An operator who drops the queued requests and turns on load shedding.
+#[derive(Clone, Copy, Debug)]
+pub struct Intervention {
+    pub after: Nanos,
+    /// The utilisation up to which requests are admitted.
+    pub sheds_to: f64,
+}
+
+/// A tier after the first.
+#[derive(Clone, Debug)]
+pub struct Tier {
+    pub on: LocatedSet,
+    /// The work at one request per second.
+    pub work: Work,
+    /// Likewise, what every member of a set does in full.
+    pub each: Option<(LocatedSet, Work)>,
+    pub places: Option<u32>,
+    pub serving: Serving,
+}
+
+/// How a tier serves its calls.
+#[derive(Clone, Debug)]
+pub struct Serving {
+    /// Empty for the work that stands in the demand itself.
+    pub name: String,
+    /// Mean calls for each request.
+    pub calls: f64,
+    /// Calls that a standard server works on at a time, if not `[load] cores`.
+    pub workers: Option<f64>,
+    pub time: ServiceTime,
+    /// The share of the work that every server repeats.
+    pub writes: f64,
+    /// Whether larger nodes get more calls.
+    pub is_weighted: bool,
+    pub cold: Option<Cold>,
+    pub autoscale: Option<Autoscale>,
+}
+
+impl Default for Serving {
+    fn default() -> Self {
+        Serving {
+            name: String::new(),
+            calls: 1.0,
+            workers: None,
+            time: ServiceTime::default(),
+            writes: 0.0,
+            is_weighted: true,
+            cold: None,
+            autoscale: None,
+        }
+    }
+}
+
+/// More work while a cache is cold.
+#[derive(Clone, Debug)]
+pub struct Cold {
+    pub factor: f64,
+    pub warm_up_s: f64,
+    /// A look-aside cache in front of the tier; otherwise each server has its own.
+    pub cache: Option<LocatedSet>,
+}
+
+/// Standard servers that are added to a tier and removed again.
+#[derive(Clone, Copy, Debug)]
+pub struct Autoscale {
+    /// The most servers in all.
+    pub max: u32,
+    pub target: f64,
+    pub delay: Nanos,
+}
+
+/// The retry policy of clients.
+#[derive(Clone, Copy, Debug)]
+pub struct Retry {
+    /// Including the first.
+    pub attempts: u32,
+    /// The wait before the first retry, in seconds.
+    pub backoff_s: f64,
+    pub multiplier: f64,
+    /// The share of each wait that is random.
+    pub jitter: f64,
+    /// The most retries for each request.
+    pub budget: f64,
+}
+
+impl Default for Retry {
+    fn default() -> Self {
+        Retry {
+            attempts: 1,
+            backoff_s: 0.0,
+            multiplier: 2.0,
+            jitter: 0.0,
+            budget: f64::INFINITY,
+        }
+    }
+}
+
+impl Retry {
+    /// Mean attempts for each request, if each fails independently with this probability.
+    pub fn amplification(&self, failure: f64) -> f64 {
+        let attempts = (1..self.attempts).fold(1.0, |sum, _| 1.0 + failure * sum);
+        attempts.min(1.0 + self.budget)
+    }
+
+    /// The shortest and longest time from each attempt to the next, in seconds.
+    pub fn intervals(&self, timeout_s: f64) -> impl Iterator<Item = [f64; 2]> {
+        let waits = std::iter::successors(Some(self.backoff_s), |s| Some(s * self.multiplier));
+        let waits = waits.take(self.attempts as usize - 1);
+        waits.map(move |wait| [timeout_s + wait * (1.0 - self.jitter), timeout_s + wait])
+    }
+
+    /// The mean time for which a request outlasts an outage, in seconds.
+    pub fn patience_s(&self, timeout_s: f64) -> f64 {
+        let retrying: f64 = (self.intervals(timeout_s).map(|[a, b]| 0.5 * (a + b))).sum();
+        let retries = f64::from(self.attempts - 1).max(1.0);
+        timeout_s + retrying * (self.budget / retries).min(1.0)
+    }
+}
+
+impl Behaviour {
+    pub fn tiers(&self) -> impl Iterator<Item = &Serving> {
+        std::iter::once(&self.first).chain(self.further.iter().map(|tier| &tier.serving))
+    }
+
+    /// Whether its load depends on what happened earlier.
+    fn has_memory(&self) -> bool {
+        let changes = |tier: &Serving| tier.cold.is_some() || tier.autoscale.is_some();
+        self.clients.wastes_work || self.clients.operator.is_some() || self.tiers().any(changes)
+    }
+}
+
+impl Scenario {
+    /// The behaviours of the services that have a demand.
+    #[doc(hidden)]
+    pub fn behaviours(&self) -> impl Iterator<Item = (&str, &Behaviour)> {
+        let services = self.services.iter().filter(|one| one.demand.is_some());
+        services.filter_map(|one| Some((one.name.as_str(), self.traffic.demands.get(&one.name)?)))
+    }
+
+    /// The services with a tier that autoscales.
+    #[doc(hidden)]
+    pub fn autoscaled_services(&self) -> Vec<&str> {
+        let scales = |one: &Behaviour| one.tiers().any(|tier| tier.autoscale.is_some());
+        let all = self.behaviours().filter(|(_, one)| scales(one));
+        all.map(|(name, _)| name).collect()
+    }
+
+    /// Whether queues are followed through time. Overload then causes downtime, which only
+    /// simulation can compute.
+    #[doc(hidden)]
+    pub fn follows_queues(&self) -> bool {
+        let traffic = &self.traffic;
+        let has_levels = !self.load.levels.is_empty();
+        let applies_to_all = traffic.is_always_followed
+            || traffic.unresponsive_s.is_some()
+            || !traffic.peaks.is_empty();
+        self.behaviours().any(|(_, one)| {
+            let moves_levels = one.clients.retry.attempts > 1 || one.clients.shed.is_some();
+            applies_to_all || one.has_memory() || (has_levels && moves_levels)
+        })
+    }
+
+    /// The services whose overload a search of states cannot see. It sees only levels of load.
+    #[doc(hidden)]
+    pub fn unsearched_demands(&self) -> Vec<&str> {
+        let is_unseen = self.load.levels.is_empty() || self.follows_queues();
+        let services = self.services.iter();
+        let services = services.filter(|one| is_unseen && one.demand.is_some());
+        services.map(|one| one.name.as_str()).collect()
+    }
+
+    /// Whether demands can affect failures and downtime.
+    #[doc(hidden)]
+    pub fn load_feeds_back(&self) -> bool {
+        !self.load.levels.is_empty() || self.follows_queues()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_budget_caps_the_attempts() {
+        let mut retry = Retry {
+            attempts: 3,
+            ..Retry::default()
+        };
+        assert_eq!(retry.amplification(0.5), 1.75);
+        retry.budget = 0.25;
+        assert_eq!(retry.amplification(0.5), 1.25);
+    }
+
+    #[test]
+    fn a_request_outlasts_its_timeouts_and_its_backoff() {
+        let retry = Retry {
+            attempts: 3,
+            backoff_s: 2.0,
+            jitter: 1.0,
+            ..Retry::default()
+        };
+        assert_eq!(retry.patience_s(10.0), 30.0 + 1.0 + 2.0);
+        assert_eq!(Retry::default().patience_s(10.0), 10.0);
+    }
+
+    #[test]
+    fn a_peak_returns_only_if_it_has_a_period() {
+        let mut peak = Peak {
+            factor: 2.0,
+            at: Nanos(10),
+            lasts: Nanos(5),
+            every: None,
+        };
+        assert_eq!(peak.phase(Nanos(9)), (false, Nanos(10)));
+        assert_eq!(peak.phase(Nanos(10)), (true, Nanos(15)));
+        assert_eq!(peak.phase(Nanos(15)), (false, Nanos::NEVER));
+        peak.every = Some(Nanos(100));
+        assert_eq!(peak.phase(Nanos(15)), (false, Nanos(110)));
+        assert_eq!(peak.phase(Nanos(214)), (true, Nanos(215)));
+    }
+}

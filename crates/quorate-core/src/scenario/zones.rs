@@ -1,0 +1,59 @@
+//! Availability zones and regions as named sets of nodes. Their outages are ordinary components.
+
+use super::{ComponentKind, Group, Scenario};
+
+/// Where the nodes are. After a group has shrunk, a zone or region may be empty.
+#[derive(Clone, Debug, Default)]
+pub struct Placement {
+    pub zones: Vec<Group>,
+    pub regions: Vec<Group>,
+    /// Whether the scenario has `zones` or `regions`. Otherwise they come from `[environment]`.
+    pub is_declared: bool,
+}
+
+impl Placement {
+    /// Whether a component stands for the outages of a declared zone.
+    pub fn declares_zone(&self, component: &str) -> bool {
+        self.is_declared && self.zones.iter().any(|zone| zone.name == component)
+    }
+
+    /// Whether it stands for those of a region of declared zones, or of a declared region.
+    pub fn declares_region(&self, component: &str) -> bool {
+        self.is_declared && self.regions.iter().any(|region| region.name == component)
+    }
+}
+
+impl Scenario {
+    /// The availability zones that hold nodes. A component of kind `site` counts as one.
+    #[doc(hidden)]
+    pub fn zones(&self) -> Vec<Group> {
+        let mut zones = self.placement.zones.clone();
+        zones.retain(|zone| !zone.members.is_empty());
+        for site in &self.components {
+            let is_known = self.placement.declares_region(&site.name)
+                || zones.iter().any(|z| z.members == site.nodes);
+            if site.kind == ComponentKind::Site && !is_known {
+                zones.push(Group {
+                    name: site.name.clone(),
+                    members: site.nodes.clone(),
+                });
+            }
+        }
+        zones
+    }
+
+    /// The regions that hold nodes.
+    #[doc(hidden)]
+    pub fn regions(&self) -> Vec<Group> {
+        let mut regions = self.placement.regions.clone();
+        regions.retain(|region| !region.members.is_empty());
+        regions
+    }
+
+    /// All names that stand for several nodes: groups, zones and regions.
+    #[doc(hidden)]
+    pub fn node_sets(&self) -> impl Iterator<Item = &Group> {
+        let Placement { zones, regions, .. } = &self.placement;
+        self.groups.iter().chain(zones).chain(regions)
+    }
+}

@@ -1,0 +1,20 @@
+//! Cooperative cancellation of the solvers. See `docs/methods.md`.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// A cancellation flag that is never set.
+pub static NEVER_CANCELLED: AtomicBool = AtomicBool::new(false);
+
+/// The computation was cancelled before it had a result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("stopped before there was a result")]
+pub struct Stopped;
+
+/// Fails if the flag is set. Long loops call this at least a few times a second.
+#[inline]
+pub fn heed(stop: &AtomicBool) -> Result<(), Stopped> {
+    match stop.load(Ordering::Relaxed) {
+        true => Err(Stopped),
+        false => Ok(()),
+    }
+}

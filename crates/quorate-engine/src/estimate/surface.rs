@@ -1,0 +1,311 @@
+//! A response surface: the expected value of a non-negative response as a sum of log-linear parts.
+//!
+//! Each part is a quasi-likelihood regression with a log link, whose terms are chosen by forward
+//! selection. Its sampling error comes from a multiplier bootstrap of the scores. See
+//! docs/methods.md#forecasts.
+//!
+//! References: McCullagh and Nelder, Generalized Linear Models, 2nd edition, 1989; Kline and
+//! Santos, A score based approach to wild bootstrap inference, 2012.
+
+mod calibration;
+mod regression;
+
+use calibration::Calibration;
+use regression::{Design, Fit, Term};
+
+/// Number of bootstrap replicates.
+pub const REPLICATES: usize = 64;
+/// A part that is positive at fewer points is pooled with the rest.
+const MIN_POINTS: usize = 10;
+/// A part with a smaller share of the total is pooled with the rest.
+const MIN_SHARE: f64 = 0.002;
+/// Where a response may bend, in standard deviations of an input.
+const KNOTS: [f64; 9] = [-2.0, -1.5, -1.0, -0.5, 0.0, 0.5, 1.0, 1.5, 2.0];
+/// A curved term in a noisy response needs this squared t statistic, and this robust one: a single
+/// outlier passes the first but not the second.
+const CURVED_THRESHOLDS: (f64, f64) = (10.0, 6.0);
+/// A term in a response without noise needs this squared t statistic.
+const EXACT_THRESHOLD: f64 = 4.0;
+/// A residual variance below this needs no further term: about 0.1% of error.
+const NEGLIGIBLE_DISPERSION: f64 = 1e-6;
+const MAX_TERMS: usize = 40;
+/// Each slope of a noisy part after the first needs this many positive values. More slopes could
+/// separate these from the zeros, and would then grow without bound.
+const POSITIVE_PER_TERM: usize = 3;
+
+/// Responses at points of the input space.
+pub struct Observations {
+    /// The number of each point in its sequence. Surfaces with the same numbers get the same
+    /// bootstrap multipliers, so their errors are paired.
+    pub numbers: Vec<usize>,
+    /// The standard normal scores of the inputs at each point.
+    pub points: Vec<Vec<f64>>,
+    /// The parts that add up to the response, each with one value for each point.
+    pub parts: Vec<Vec<f64>>,
+    /// Whether the values are free of sampling error.
+    pub is_exact: bool,
+}
+
+/// The fitted sum of parts. Without parts it is zero.
+#[derive(Clone, Debug, Default)]
+pub struct Surface {
+    parts: Vec<Part>,
+}
+
+#[derive(Clone, Debug)]
+struct Part {
+    scale: f64,
+    terms: Vec<Term>,
+    coefficients: Vec<f64>,
+    replicates: Vec<Vec<f64>>,
+    calibration: Option<Calibration>,
+}
+
+impl Surface {
+    /// Fits the observations. `sigmas` are the inputs' standard deviations on the log scale, which
+    /// bound how steep a plausible response is. An input with a sigma of zero has no effect.
+    pub fn fit(observations: &Observations, sigmas: &[f64]) -> Surface {
+        let total: f64 = observations.parts.iter().flatten().sum();
+        let mut rest = vec![0.0; observations.points.len()];
+        let mut parts = Vec::new();
+        for values in &observations.parts {
+            let positive = values.iter().filter(|value| **value > 0.0).count();
+            if positive >= MIN_POINTS && values.iter().sum::<f64>() >= MIN_SHARE * total {
+                parts.extend(Part::fit(values, observations, sigmas));
+            } else {
+                rest.iter_mut().zip(values).for_each(|(sum, v)| *sum += v);
+            }
+        }
+        parts.extend(Part::fit(&rest, observations, sigmas));
+        Surface { parts }
+    }
+
+    pub fn is_zero(&self) -> bool {
+        self.parts.is_empty()
+    }
+
+    /// The expected response at these scores.
+    pub fn value(&self, scores: &[f64]) -> f64 {
+        let parts = self.parts.iter();
+        parts.map(|p| p.value(&p.coefficients, scores)).sum()
+    }
+
+    /// The same in one bootstrap replicate.
+    pub fn replicate(&self, replicate: usize, scores: &[f64]) -> f64 {
+        let parts = self.parts.iter();
+        parts
+            .map(|p| p.value(&p.replicates[replicate], scores))
+            .sum()
+    }
+
+    #[must_use]
+    pub fn scaled(mut self, factor: f64) -> Surface {
+        self.parts.iter_mut().for_each(|part| part.scale *= factor);
+        self.parts.retain(|part| part.scale > 0.0);
+        self
+    }
+
+    #[must_use]
+    pub fn plus(mut self, other: Surface) -> Surface {
+        self.parts.extend(other.parts);
+        self
+    }
+}
+
+impl Part {
+    /// None if all values are zero.
+    fn fit(values: &[f64], observations: &Observations, sigmas: &[f64]) -> Option<Part> {
+        let scale = values.iter().sum::<f64>() / values.len() as f64;
+        if scale <= 0.0 || !scale.is_finite() {
+            return None;
+        }
+        let design = Design {
+            points: &observations.points,
+            values: values.iter().map(|value| value / scale).collect(),
+            sigmas,
+            has_constant_error: observations.is_exact && values.iter().all(|value| *value > 0.0),
+        };
+        let mut fit = Fit::constant(&design);
+        while fit.terms.len() < max_terms(values, observations.is_exact)
+            && fit.dispersion > NEGLIGIBLE_DISPERSION
+            && let Some(term) = best_term(&fit, &design, observations.is_exact)
+        {
+            fit = fit.with(term, &design);
+        }
+        let fit = fit.converged(&design);
+        let replicates = (0..REPLICATES).map(|replicate| {
+            let signs = observations.numbers.iter().map(|n| sign(replicate, *n));
+            fit.perturbed(signs, &design)
+        });
+        let means =
+            (design.points.iter()).map(|z| regression::mean(&fit.terms, &fit.coefficients, z));
+        Some(Part {
+            scale,
+            calibration: Calibration::of(means.zip(design.values.iter().copied()).collect()),
+            replicates: replicates.collect(),
+            terms: fit.terms,
+            coefficients: fit.coefficients,
+        })
+    }
+
+    fn value(&self, coefficients: &[f64], scores: &[f64]) -> f64 {
+        let mean = regression::mean(&self.terms, coefficients, scores);
+        let calibration = self.calibration.as_ref();
+        self.scale * calibration.map_or(mean, |link| link.apply(mean))
+    }
+}
+
+/// The most terms that these values can support, with the constant.
+fn max_terms(values: &[f64], is_exact: bool) -> usize {
+    let most = MAX_TERMS.min(values.len() / 2);
+    let positive = values.iter().filter(|value| **value > 0.0).count();
+    match is_exact {
+        true => most,
+        false => most.min(2 + positive / POSITIVE_PER_TERM),
+    }
+}
+
+/// The significant term that improves the fit most, if there is one.
+fn best_term(fit: &Fit, design: &Design<'_>, is_exact: bool) -> Option<Term> {
+    // The risk inflation criterion: about the largest statistic among inputs without effect.
+    let inputs = (0..design.sigmas.len()).filter(|input| design.sigmas[*input] > 0.0);
+    let inputs = Vec::from_iter(inputs);
+    let linear_threshold = 2.0 * libm::log(inputs.len() as f64);
+    let tests = candidates(fit, &inputs).filter_map(|term| {
+        let (plain, robust) = fit.score_test(term, design)?;
+        let is_significant = match term {
+            _ if is_exact => plain > EXACT_THRESHOLD,
+            Term::Linear(_) => plain > linear_threshold,
+            _ => plain > CURVED_THRESHOLDS.0 && robust > CURVED_THRESHOLDS.1,
+        };
+        is_significant.then_some((term, plain))
+    });
+    let all: Vec<(Term, f64)> = tests.collect();
+    // A power law is the expected shape, and curved terms can imitate one.
+    let is_linear = |term: &Term| matches!(term, Term::Linear(_));
+    let rank =
+        |(term, statistic): &(Term, f64)| statistic * if is_linear(term) { 4.0 } else { 1.0 };
+    let best = all.iter().max_by(|a, b| rank(a).total_cmp(&rank(b)));
+    best.map(|(term, _)| *term)
+}
+
+fn candidates(fit: &Fit, inputs: &[usize]) -> impl Iterator<Item = Term> {
+    let inputs = || inputs.iter().copied();
+    let is_active = |input: &usize| fit.terms.iter().any(|term| term.reads(*input));
+    let active: Vec<usize> = inputs().filter(is_active).collect();
+    let mut all: Vec<Term> = inputs().map(Term::Linear).collect();
+    all.extend(inputs().map(|input| Term::Product(input, input)));
+    for (place, &input) in active.iter().enumerate() {
+        all.extend(KNOTS.map(|knot| Term::Hinge(input, knot)));
+        all.extend(
+            active[..place]
+                .iter()
+                .map(|other| Term::Product(*other, input)),
+        );
+    }
+    // The turn from one dominant cause to another depends on several inputs at once.
+    for term in &fit.terms {
+        if let Term::Product(first, second) = *term {
+            all.extend(
+                active
+                    .iter()
+                    .map(|third| Term::Triple(first, second, *third)),
+            );
+        }
+    }
+    all.into_iter().filter(|term| !fit.terms.contains(term))
+}
+
+/// The bootstrap multiplier of a point. Replicates come in opposite pairs, so they have no bias.
+fn sign(replicate: usize, number: usize) -> f64 {
+    let is_positive =
+        sobol_burley::sample(0, 0, (number * REPLICATES + replicate / 2) as u32) < 0.5;
+    match is_positive == replicate.is_multiple_of(2) {
+        true => 1.0,
+        false => -1.0,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::automaton::special::normal_quantile;
+    use rand::SeedableRng;
+    use rand_distr::{Distribution, Exp1, Poisson};
+
+    fn observed(inputs: u32, is_exact: bool, mut value: impl FnMut(&[f64]) -> f64) -> Surface {
+        let score = |n, input| normal_quantile(f64::from(sobol_burley::sample(n, input, 7)));
+        let points: Vec<Vec<f64>> = (0..128)
+            .map(|n| (0..inputs).map(|input| score(n, input)).collect())
+            .collect();
+        let observations = Observations {
+            numbers: (0..128).collect(),
+            parts: vec![points.iter().map(|point| value(point)).collect()],
+            points,
+            is_exact,
+        };
+        Surface::fit(&observations, &vec![0.5; inputs as usize])
+    }
+
+    #[test]
+    fn a_sum_of_power_laws_is_reproduced_without_noise() {
+        let truth = |z: &[f64]| (0.5 * z[0]).exp() + (z[0] + 0.7 * z[1]).exp();
+        let surface = observed(3, true, truth);
+        for z in [[0.0, 0.0, 0.0], [1.6, 0.0, 1.0], [-1.2, -1.1, 0.0]] {
+            assert!((surface.value(&z) / truth(&z) - 1.0).abs() < 0.02, "{z:?}");
+        }
+    }
+
+    #[test]
+    fn noise_is_not_mistaken_for_a_response() {
+        let mut random = rand_xoshiro::Xoshiro256PlusPlus::seed_from_u64(1);
+        let surface = observed(30, false, |z| {
+            let count: f64 = (Poisson::new(10.0 * (0.6 * z[4]).exp()).unwrap()).sample(&mut random);
+            let lengths = (0..count as u64).map(|_| -> f64 { Exp1.sample(&mut random) });
+            lengths.sum()
+        });
+        let mut z = [0.0; 30];
+        assert!((surface.value(&z) / 10.0 - 1.0).abs() < 0.1);
+        z[4] = 1.5;
+        let truth = 10.0 * 0.9f64.exp();
+        assert!((surface.value(&z) / truth - 1.0).abs() < 0.15);
+        let errors = (0..REPLICATES).map(|r| (surface.replicate(r, &z) / surface.value(&z)).ln());
+        let error = (errors.map(|e| e * e).sum::<f64>() / REPLICATES as f64).sqrt();
+        assert!((0.02..0.12).contains(&error), "{error}");
+    }
+
+    #[test]
+    fn a_few_outages_do_not_give_an_unbounded_response() {
+        let mut random = rand_xoshiro::Xoshiro256PlusPlus::seed_from_u64(1);
+        let mut normals = |count| -> Vec<f64> {
+            rand_distr::StandardNormal
+                .sample_iter(&mut random)
+                .take(count)
+                .collect()
+        };
+        let cases = Vec::from_iter((0..200).map(|_| normals(25)));
+        for round in 0..300 {
+            let mut values = Vec::from_iter(normals(3 + round % 3).iter().map(|z| (1.4 * z).exp()));
+            let total: f64 = values.iter().sum();
+            values.resize(32, 0.0);
+            let observations = Observations {
+                numbers: (0..32).collect(),
+                points: (0..32).map(|_| normals(25)).collect(),
+                parts: vec![values],
+                is_exact: false,
+            };
+            let surface = Surface::fit(&observations, &[0.8; 25]);
+            let absurd = cases.iter().filter(|z| surface.value(z) > 100.0 * total);
+            assert!(absurd.count() < cases.len() / 20, "round {round}");
+        }
+    }
+
+    #[test]
+    fn a_threshold_is_followed() {
+        let truth = |z: &[f64]| (1.0 - (0.3 * (0.5 - z[0])).exp()).max(0.0);
+        let surface = observed(2, false, truth);
+        assert!(surface.value(&[-0.5, 0.0]) < 1e-3);
+        let high = [1.645, 0.0];
+        assert!((surface.value(&high) / truth(&high) - 1.0).abs() < 0.03);
+    }
+}

@@ -1,0 +1,549 @@
+//! The rules, as the files `models/*/audit.toml` have them.
+
+use super::keywords::{MISSPELT, UNFIT};
+use super::{Mended, model_rules, traps};
+use crate::configuration::site::{self, Site};
+use crate::data;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The code of what cannot be read.
+pub const BROKEN: &str = "Q0001";
+/// The code of a file that was audited only in part.
+pub(super) const INCOMPLETE: &str = "Q0005";
+pub(super) const INCOMPLETE_TEXT: &str = "the configuration is too large to be audited in full";
+
+/// How bad something is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Severity {
+    /// Good to know.
+    Note,
+    /// It costs availability, or data, when something fails.
+    Warning,
+    /// The daemon refuses the file, or the model shows the harm.
+    Error,
+}
+
+impl Severity {
+    /// As it is printed.
+    pub fn name(self) -> &'static str {
+        match self {
+            Severity::Note => "note",
+            Severity::Warning => "warning",
+            Severity::Error => "error",
+        }
+    }
+}
+
+/// One rule.
+#[derive(Clone, Debug)]
+pub struct Rule {
+    /// Its code, which never changes: `Q0101`.
+    pub code: String,
+    /// How bad it is.
+    pub severity: Severity,
+    /// The files that it is about, by the name of their format.
+    pub format: String,
+    /// Sections of these kinds are looked at one by one; without any, all files of a host at once.
+    pub at: Vec<String>,
+    /// A condition (minijinja) on the settings.
+    pub when: String,
+    /// The settings whose line is shown, the first that is there.
+    pub place: Vec<String>,
+    /// What it is, and what happens because of it.
+    pub text: String,
+    /// What to write instead.
+    pub write: String,
+    /// Who says so.
+    pub source: String,
+    /// The least that makes it speak.
+    pub example: String,
+    /// What does away with it in a scenario.
+    pub mended_by: Option<Mended>,
+    /// Is it about data that are lost, whatever it does to availability?
+    pub about_data: bool,
+    /// The name of the story that shows it.
+    pub shows: Option<String>,
+}
+
+/// A fault script, and the design on which it is played.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Story {
+    /// What `quorate replay` takes as its scenario.
+    pub design: String,
+    /// What there is to see.
+    pub text: String,
+    /// The script.
+    pub script: String,
+}
+
+/// Settings that must be the same on all hosts, or different on each.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Agreement {
+    pub code: String,
+    pub severity: Severity,
+    #[serde(rename = "in")]
+    pub format: String,
+    /// Sections with the same name are held against each other.
+    #[serde(default)]
+    pub at: String,
+    #[serde(default)]
+    pub same: Vec<String>,
+    #[serde(default)]
+    pub different: Vec<String>,
+    /// Hosts that have this setting have no part in it.
+    pub without: Option<String>,
+    pub text: String,
+    pub source: String,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Written {
+    code: String,
+    severity: Severity,
+    #[serde(rename = "in")]
+    format: String,
+    #[serde(default)]
+    at: Vec<String>,
+    when: String,
+    #[serde(default)]
+    place: Vec<String>,
+    text: String,
+    #[serde(default)]
+    write: String,
+    source: String,
+    #[serde(default)]
+    example: String,
+    change: Option<String>,
+    over: Option<String>,
+    #[serde(default)]
+    data: bool,
+    #[serde(default)]
+    fatal: bool,
+    shows: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct File {
+    /// The position of its rules among all rules.
+    order: Option<u32>,
+    #[serde(default)]
+    rule: Vec<Written>,
+    #[serde(default)]
+    agreement: Vec<Agreement>,
+    #[serde(default)]
+    story: BTreeMap<String, Story>,
+    /// Expressions that its rules use as `@NAME`.
+    #[serde(default)]
+    define: BTreeMap<String, String>,
+    #[serde(default)]
+    format: BTreeMap<String, Daemon>,
+    drift: Option<Drift>,
+}
+
+/// The code of a setting that one host has differently from its peers.
+pub(super) const DRIFT: &str = "Q0004";
+const DRIFT_TEXT: &str = "configuration drift: one host has a setting differently from all its peers, which may show only after a failover";
+
+/// What is not compared between peers; see `[drift]` in `models/common/audit.toml`.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Drift {
+    pub ignored_formats: String,
+    pub shard_names: String,
+    ignored_parts: String,
+    ignored_endings: String,
+}
+
+impl Drift {
+    /// Both are in lower case, with `_` between their words.
+    pub fn ignores(&self, path: &str, key: &str) -> bool {
+        self.ignored_parts
+            .split_whitespace()
+            .any(|part| path.contains(part))
+            || self
+                .ignored_endings
+                .split_whitespace()
+                .any(|end| key.ends_with(end))
+    }
+}
+
+/// How a daemon reads the files of a format.
+#[derive(Clone, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Daemon {
+    /// The keys of its settings that setup commands can also give, by the format of those commands.
+    commands: BTreeMap<String, Vec<String>>,
+    /// Sections that it reads as one.
+    merges: Vec<String>,
+    /// Parts of the messages of the syntax errors that stop it.
+    refuses: Vec<String>,
+    /// The rules of other formats that hold for the settings in its pods.
+    borrows: String,
+    /// Those that hold only if all settings of the pods are known.
+    borrows_if_complete: String,
+    /// The rules that hold even if a file is known only in part.
+    despite_gaps: Vec<String>,
+    /// The rule that reports its only instance as a single point of failure.
+    single_instance: Option<String>,
+}
+
+/// How deeply definitions may use each other.
+const MAX_NESTING: usize = 5;
+
+/// Replaces each `@NAME` by its definition.
+fn expand(text: &str, definitions: &BTreeMap<String, String>, depth: usize) -> String {
+    let mut parts = text.split('@');
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |text, part| {
+        let rest = part.trim_start_matches(|c: char| c.is_ascii_lowercase() || c == '_');
+        match definitions.get(&part[..part.len() - rest.len()]) {
+            Some(body) if depth < MAX_NESTING => {
+                format!("{text}({}){rest}", expand(body, definitions, depth + 1))
+            }
+            _ => format!("{text}@{part}"),
+        }
+    })
+}
+
+/// A template with names in place of its expressions.
+fn plain(template: &str) -> String {
+    let mut parts = template.split("{{");
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |text, part| {
+        let (expression, rest) = part.split_once("}}").unwrap_or((part, ""));
+        let name = expression
+            .trim()
+            .trim_start_matches("it.")
+            .trim_start_matches("file.");
+        let is_name = name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+        let name = if is_name {
+            name.to_uppercase()
+        } else {
+            "...".to_owned()
+        };
+        text + &name + rest
+    })
+}
+
+/// What a code means, without the values of any one finding.
+pub struct Summary<'a> {
+    pub code: &'a str,
+    pub severity: Severity,
+    pub text: String,
+    pub write: String,
+    pub source: &'a str,
+}
+
+/// All rules.
+pub struct Rules {
+    rules: Vec<Rule>,
+    pub agreements: Vec<Agreement>,
+    stories: BTreeMap<String, Story>,
+    daemons: BTreeMap<String, Daemon>,
+    /// The codes of mistakes that keep a daemon from starting or from reaching another.
+    fatal: BTreeSet<String>,
+    pub(super) drift: Drift,
+}
+
+impl Rules {
+    /// Those that come with the program.
+    pub fn built_in() -> Result<Rules, String> {
+        let parse = |file: &data::File| {
+            toml::from_str(file.text).map_err(|error| format!("{}: {error}", file.path))
+        };
+        let mut files = data::files("audit.toml")
+            .map(parse)
+            .collect::<Result<Vec<File>, _>>()?;
+        files.sort_by_key(|file| file.order.unwrap_or(u32::MAX));
+        Ok(Rules::of_files(files))
+    }
+
+    /// Whether a daemon's rule is valid for its settings in pods.
+    pub(super) fn holds_in_pods(&self, code: &str, is_partial: bool) -> bool {
+        let has = |list: &str| list.split_whitespace().any(|one| one == code);
+        self.daemons
+            .values()
+            .any(|one| has(&one.borrows) || !is_partial && has(&one.borrows_if_complete))
+    }
+
+    /// Reads rules.
+    pub fn read(text: &str) -> Result<Rules, String> {
+        let file = toml::from_str(text).map_err(|error| format!("the rules: {error}"))?;
+        Ok(Rules::of_files(vec![file]))
+    }
+
+    fn of_files(files: Vec<File>) -> Rules {
+        let rule = |written: Written, definitions: &BTreeMap<String, String>| Rule {
+            code: written.code,
+            severity: written.severity,
+            format: written.format,
+            at: written.at,
+            when: expand(&written.when, definitions, 0),
+            place: Vec::from_iter(written.place.iter().map(|key| expand(key, definitions, 0))),
+            text: expand(&written.text, definitions, 0),
+            write: expand(&written.write, definitions, 0),
+            source: written.source,
+            example: written.example,
+            mended_by: (written.change.map(Mended::Change)).or(written.over.map(Mended::Over)),
+            about_data: written.data,
+            shows: written.shows,
+        };
+        let mut all = Rules {
+            rules: Vec::new(),
+            agreements: Vec::new(),
+            stories: BTreeMap::new(),
+            daemons: BTreeMap::new(),
+            fatal: BTreeSet::new(),
+            drift: Drift::default(),
+        };
+        for file in files {
+            let fatal = file.rule.iter().filter(|one| one.fatal);
+            all.fatal.extend(fatal.map(|one| one.code.clone()));
+            all.rules
+                .extend(file.rule.into_iter().map(|one| rule(one, &file.define)));
+            all.drift = file.drift.unwrap_or(all.drift);
+            all.daemons.extend(file.format);
+            all.agreements.extend(file.agreement);
+            all.stories.extend(file.story);
+        }
+        all
+    }
+
+    /// Only the rules that are marked `fatal`.
+    pub(super) fn only_fatal(&self) -> Rules {
+        let fatal = self.all().filter(|rule| self.fatal.contains(&rule.code));
+        Rules {
+            rules: fatal.cloned().collect(),
+            daemons: self.daemons.clone(),
+            ..Rules::of_files(Vec::new())
+        }
+    }
+
+    /// Whether a rule is tried on files that are known only in part.
+    pub(super) fn holds_despite_gaps(&self, rule: &Rule) -> bool {
+        let daemon = self.daemons.get(&rule.format);
+        daemon.is_some_and(|daemon| daemon.despite_gaps.contains(&rule.code))
+    }
+
+    /// Whether a section is one of those that the daemon reads as one.
+    pub(super) fn merges(&self, format: &str, section: &str) -> bool {
+        self.daemons
+            .get(format)
+            .is_some_and(|daemon| daemon.merges.iter().any(|one| one == section))
+    }
+
+    /// The code of the rule that reports the only instance of a daemon.
+    #[doc(hidden)]
+    pub fn single_instance(&self, daemon: &str) -> Option<&String> {
+        self.daemons.get(daemon)?.single_instance.as_ref()
+    }
+
+    /// A reader's complaint is an error only if the daemon is known to share it.
+    pub(super) fn severity_of_problem(&self, format: &str, message: &str) -> Severity {
+        let mut refused = self
+            .daemons
+            .get(format)
+            .into_iter()
+            .flat_map(|daemon| &daemon.refuses);
+        match refused.any(|part| message.contains(part.as_str())) {
+            true => Severity::Error,
+            false => Severity::Warning,
+        }
+    }
+
+    /// The setup commands that configure a daemon at run time, by the format of its files.
+    pub(super) fn commands<'a>(&self, site: &'a Site) -> BTreeMap<&str, Vec<&'a site::File>> {
+        // Each instance of the daemon is checked with all of them.
+        const MAX_SCRIPTS: usize = 32;
+        let all = self.daemons.iter().map(|(format, daemon)| {
+            let files = site.files().filter(|file| {
+                let mut keys = daemon.commands.get(file.format.name).into_iter().flatten();
+                keys.any(|key| file.root.get(key).is_some())
+            });
+            (format.as_str(), files.take(MAX_SCRIPTS).collect())
+        });
+        all.collect()
+    }
+
+    /// All rules about settings.
+    pub fn all(&self) -> impl Iterator<Item = &Rule> {
+        self.rules.iter()
+    }
+
+    /// Every code that a finding can have.
+    #[doc(hidden)]
+    pub fn summaries(&self) -> Vec<Summary<'_>> {
+        let keywords = "models/*/keywords.toml";
+        let of_readers = [
+            (
+                BROKEN,
+                "a file has a syntax error",
+                "the daemon's file format",
+            ),
+            (INCOMPLETE, INCOMPLETE_TEXT, "docs/audit.md"),
+            (MISSPELT, "a keyword is misspelt", keywords),
+            (
+                UNFIT,
+                "a setting has a value that the daemon does not accept",
+                keywords,
+            ),
+        ];
+        let of_readers = of_readers.map(|(code, text, source)| Summary {
+            code,
+            severity: Severity::Warning,
+            text: text.to_owned(),
+            write: String::new(),
+            source,
+        });
+        let of_rules = self.rules.iter().map(|rule| Summary {
+            code: &rule.code,
+            severity: rule.severity,
+            text: plain(&rule.text),
+            write: plain(&rule.write),
+            source: &rule.source,
+        });
+        let of_agreements = self.agreements.iter().map(|one| Summary {
+            code: &one.code,
+            severity: one.severity,
+            text: match one.same.is_empty() {
+                true => format!(
+                    "{} must differ between hosts: {}",
+                    one.different.join(", "),
+                    one.text
+                ),
+                false => format!(
+                    "{} must be the same on all hosts: {}",
+                    one.same.join(", "),
+                    one.text
+                ),
+            },
+            write: String::new(),
+            source: &one.source,
+        });
+        let of_traps = data::parameters::traps().map(|(_, trap)| Summary {
+            code: &trap.code,
+            severity: traps::severity(trap),
+            text: trap.text.en.clone(),
+            write: trap.write.en.clone(),
+            source: &trap.source,
+        });
+        let mut all: Vec<Summary<'_>> = of_readers.into();
+        all.push(Summary {
+            code: DRIFT,
+            severity: Severity::Note,
+            text: DRIFT_TEXT.to_owned(),
+            write: String::new(),
+            source: "a comparison of the hosts' files (docs/audit.md)",
+        });
+        all.extend(of_rules.chain(of_agreements).chain(of_traps));
+        all.extend(model_rules::ALL.map(|rule| Summary {
+            code: rule.code,
+            severity: rule.severity,
+            text: rule.text.to_owned(),
+            write: String::new(),
+            source: model_rules::SOURCE,
+        }));
+        all.sort_by(|a, b| a.code.cmp(b.code));
+        all.dedup_by_key(|one| one.code);
+        all
+    }
+
+    /// The rule with this code.
+    pub fn get(&self, code: &str) -> Option<&Rule> {
+        self.rules
+            .iter()
+            .find(|rule| rule.code.eq_ignore_ascii_case(code))
+    }
+
+    /// What shows a rule at work.
+    pub fn story(&self, rule: &Rule) -> Option<&Story> {
+        self.stories.get(rule.shows.as_ref()?)
+    }
+
+    /// A rule in words: what it says, who says so, and how to see it. None if there is no such code.
+    pub fn tell(&self, code: &str) -> Option<String> {
+        if code.eq_ignore_ascii_case(BROKEN) {
+            return Some(format!(
+                "{BROKEN}, error or warning\n\nA file is truncated or has a line that cannot be parsed.\nIt is an error if the daemon is known to refuse it, and the file is not a template.\n"
+            ));
+        }
+        if code.eq_ignore_ascii_case(INCOMPLETE) {
+            return Some(format!("{INCOMPLETE}, warning\n\n{INCOMPLETE_TEXT}\n"));
+        }
+        if code.eq_ignore_ascii_case(DRIFT) {
+            return Some(format!("{DRIFT}, note\n\n{DRIFT_TEXT}\n"));
+        }
+        if code.eq_ignore_ascii_case(MISSPELT) {
+            return Some(format!(
+                "{MISSPELT}, warning\n\nA keyword looks like a misspelling of one in models/*/keywords.toml.\nHAProxy and DRBD refuse to start; keepalived and Corosync ignore the line.\n"
+            ));
+        }
+        if code.eq_ignore_ascii_case(UNFIT) {
+            return Some(format!(
+                "{UNFIT}, error or warning\n\nA value is not a valid duration or IPv4 address, is out of range, or is not one of the allowed keywords.\nSource: models/*/keywords.toml\n"
+            ));
+        }
+        let agreement = self
+            .agreements
+            .iter()
+            .find(|one| one.code.eq_ignore_ascii_case(code));
+        if let Some(one) = agreement {
+            let keys: Vec<&str> = one
+                .same
+                .iter()
+                .chain(&one.different)
+                .map(String::as_str)
+                .collect();
+            let must = if one.same.is_empty() {
+                "must differ"
+            } else {
+                "must be the same"
+            };
+            let (code, severity, text) = (&one.code, one.severity.name(), &one.text);
+            return Some(format!(
+                "{code}, {severity} ({})\n\nThese settings {must} across hosts: {}; {text}.\nSource: {}\n",
+                one.format,
+                keys.join(", "),
+                one.source
+            ));
+        }
+        let Some(rule) = self.get(code) else {
+            return traps::describe(code).or_else(|| model_rules::describe(code));
+        };
+        let mut text = format!(
+            "{}, {} ({})\n\n{}\n",
+            rule.code,
+            rule.severity.name(),
+            rule.format,
+            plain(&rule.text)
+        );
+        if !rule.write.is_empty() {
+            text.push_str(&format!("Fix: {}\n", plain(&rule.write)));
+        }
+        text.push_str(&format!("Source: {}\n", rule.source));
+        if !rule.example.is_empty() {
+            let lines = rule
+                .example
+                .trim()
+                .lines()
+                .map(|line| format!("  {line}\n"));
+            text.push_str(&format!("\nFor example:\n\n{}", lines.collect::<String>()));
+        }
+        if let Some(story) = self.story(rule) {
+            let name = rule.shows.as_deref().unwrap_or_default();
+            text.push_str(&format!(
+                "\n{}\nSave this as {name}.toml, and simulate it with: quorate replay {} {name}.toml\n\n{}",
+                story.text,
+                story.design,
+                story.script.trim_start()
+            ));
+        }
+        Some(text)
+    }
+}

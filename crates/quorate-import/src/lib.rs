@@ -1,0 +1,8 @@
+//! Import and audit of the configuration files of real daemons.
+//!
+//! Internal to Quorate: programs use the crate `quorate`.
+
+pub mod configuration;
+pub mod data;
+
+use quorate_core::{diagnostic, scenario};

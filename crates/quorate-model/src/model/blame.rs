@@ -1,0 +1,369 @@
+//! The part of a service's expression that is false during an outage.
+
+use crate::automaton::evaluate::{Count, Set, Test};
+use crate::automaton::{Automaton, Blueprint, NodeSet, SetId, State};
+
+/// Finds the part of a service's expression to which an outage belongs, whatever the order of its
+/// operands.
+///
+/// Of several parts that are false, the one furthest upstream is the cause: the network before a
+/// process, a process before the protocol that reads it. In an intersection such as
+/// `vip & web & galera.primary`, an operand with too few members of its own is the cause. If
+/// there is none, the smallest operand names the candidates, and the cause is the operand that
+/// removes them: a holder of the address without web is web's fault. Where every node of the
+/// service is down, that is the cause.
+#[derive(Clone, Debug)]
+pub struct Blame<const W: usize> {
+    /// Upstream first.
+    causes: Vec<String>,
+    alive: SetId,
+    pub(super) members: NodeSet<W>,
+    /// The parts of the conjunction.
+    parts: Vec<Part<W>>,
+}
+
+#[derive(Clone, Debug)]
+struct Part<const W: usize> {
+    test: Test<W>,
+    rule: Rule<W>,
+}
+
+#[derive(Clone, Debug)]
+enum Rule<const W: usize> {
+    /// Operands whose intersection must reach a size, in the order of their causes.
+    Meet(Vec<(Set<W>, usize)>, usize),
+    /// Any other condition: one cause.
+    Whole(usize),
+}
+
+/// The cause of an outage in which every node of the service was down.
+pub const EVERY_NODE_DOWN: &str = "every node down";
+
+/// For each set, the number of automata that it depends on. A set that is upstream of another
+/// has the smaller number.
+pub(super) fn depths<const W: usize>(
+    blueprint: &Blueprint<W>,
+    automata: &[Box<dyn Automaton<W>>],
+) -> Vec<u32> {
+    let mut writers = vec![0u128; blueprint.set_count()];
+    for (place, automaton) in automata.iter().enumerate() {
+        for set in automaton.writes() {
+            writers[set.0 as usize] |= 1 << place;
+        }
+    }
+    for (set, writers) in writers.iter_mut().enumerate() {
+        if *writers == 0 {
+            *writers = 1 << blueprint.set_info(SetId(set as u32)).owner.0;
+        }
+    }
+    let mut upstream: Vec<u128> = (automata.iter().enumerate())
+        .map(|(place, automaton)| {
+            let reads = automaton.reads().into_iter();
+            reads.fold(1 << place, |all, set| all | writers[set.0 as usize])
+        })
+        .collect();
+    for by in 0..upstream.len() {
+        for place in 0..upstream.len() {
+            if upstream[place] >> by & 1 == 1 {
+                upstream[place] |= upstream[by];
+            }
+        }
+    }
+    let depth = |writers: &u128| upstream[writers.trailing_zeros() as usize].count_ones();
+    writers.iter().map(depth).collect()
+}
+
+impl<const W: usize> Blame<W> {
+    /// Prepares the blame of a condition. Signals that were declared first count as upstream.
+    pub fn new(test: &Test<W>, blueprint: &Blueprint<W>, alive: SetId) -> Blame<W> {
+        Blame::upstream_first(test, blueprint, alive, &[])
+    }
+
+    /// The same with the [`depths`] of all sets.
+    pub(super) fn upstream_first(
+        test: &Test<W>,
+        blueprint: &Blueprint<W>,
+        alive: SetId,
+        depths: &[u32],
+    ) -> Blame<W> {
+        // A part is as far downstream as its last signal; fixed sets of nodes come after all.
+        let rank = |signals: &[SetId]| {
+            let ranks = signals.iter().map(|id| (depths.get(id.0 as usize), *id));
+            (signals.is_empty(), ranks.max())
+        };
+        let tests = conjuncts(test);
+        let mut ranked = Vec::new();
+        for test in &tests {
+            let Some((operands, _)) = intersection(test) else {
+                let mut signals = Vec::new();
+                test.signals(&mut signals);
+                ranked.push((rank(&signals), describe_test(test, blueprint)));
+                continue;
+            };
+            for set in operands {
+                let mut signals = Vec::new();
+                set.signals(&mut signals);
+                ranked.push((rank(&signals), describe(set, blueprint)));
+            }
+        }
+        ranked.sort_by(|a, b| a.0.cmp(&b.0));
+        let mut causes = vec![EVERY_NODE_DOWN.to_owned()];
+        for (_, text) in ranked {
+            if !causes.contains(&text) {
+                causes.push(text);
+            }
+        }
+        let number = |text: String| causes.iter().position(|cause| *cause == text).unwrap_or(0);
+        let part = |test: &Test<W>| Part {
+            test: test.clone(),
+            rule: match intersection(test) {
+                None => Rule::Whole(number(describe_test(test, blueprint))),
+                Some((operands, needed)) => {
+                    let numbered = |set: &Set<W>| (set.clone(), number(describe(set, blueprint)));
+                    let mut operands: Vec<_> = operands.into_iter().map(numbered).collect();
+                    operands.sort_by_key(|(_, cause)| *cause);
+                    Rule::Meet(operands, needed)
+                }
+            },
+        };
+        let parts = tests.into_iter().map(part).collect();
+        let mut signals = Vec::new();
+        test.signals(&mut signals);
+        let members = signals
+            .iter()
+            .filter(|id| !blueprint.is_external(**id))
+            .map(|id| blueprint.set_info(*id).domain)
+            .fold(NodeSet::EMPTY, |all, domain| all | domain);
+        Blame {
+            causes,
+            alive,
+            members,
+            parts,
+        }
+    }
+
+    /// The names of all causes, by their number.
+    pub fn causes(&self) -> &[String] {
+        &self.causes
+    }
+
+    /// The number of the cause, in a state in which the service is down.
+    pub fn cause(&self, state: &State<W>) -> usize {
+        self.culprit(state).map_or(0, |(_, cause)| cause)
+    }
+
+    /// The false part that is furthest upstream, and its cause; none where every node is down.
+    fn culprit(&self, state: &State<W>) -> Option<(&Part<W>, usize)> {
+        // What is no set of nodes, such as a level, has none that could be down.
+        let has_nodes = !self.members.is_empty();
+        if has_nodes && !state.set(self.alive).intersects(self.members) {
+            return None;
+        }
+        let failing = self.parts.iter().filter(|part| !part.test.holds(state));
+        let causes = failing.map(|part| match &part.rule {
+            Rule::Whole(cause) => (part, *cause),
+            Rule::Meet(operands, needed) => (part, operands[narrow(operands, *needed, state).1].1),
+        });
+        causes.min_by_key(|(_, cause)| *cause)
+    }
+
+    /// The signals of the part that is to blame, in a state in which the service is down; of
+    /// all parts where every node is.
+    pub fn missing(&self, state: &State<W>) -> Vec<SetId> {
+        let mut found = Vec::new();
+        match self.culprit(state).map(|(part, _)| (part, &part.rule)) {
+            None => (self.parts.iter()).for_each(|part| part.test.signals(&mut found)),
+            Some((part, Rule::Whole(_))) => part.test.signals(&mut found),
+            Some((_, Rule::Meet(operands, needed))) => {
+                let (smallest, blamed) = narrow(operands, *needed, state);
+                // The candidates had come through the operands before the one that removed them.
+                let first = if smallest == blamed { blamed } else { 0 };
+                for place in (first..=blamed).chain([smallest]) {
+                    operands[place].0.signals(&mut found);
+                }
+            }
+        }
+        found.sort_by(Ord::cmp);
+        found.dedup();
+        found
+    }
+
+    /// The nodes that could count towards the part that is to blame, in a state in which the
+    /// service is down; towards any part where every node is.
+    #[doc(hidden)]
+    pub fn candidates(&self, state: &State<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+        let of = |part: &Part<W>| counted_by(&part.test, blueprint);
+        match self.culprit(state) {
+            Some((part, _)) => of(part),
+            None => union(self.parts.iter().map(of)),
+        }
+    }
+
+    /// The nodes that are up. With the signals of the service this is all that the
+    /// cause depends on.
+    pub fn alive(&self) -> SetId {
+        self.alive
+    }
+}
+
+/// In an intersection that is too small: the operand that names the candidates, and the one to
+/// blame.
+fn narrow<const W: usize>(
+    operands: &[(Set<W>, usize)],
+    needed: usize,
+    state: &State<W>,
+) -> (usize, usize) {
+    let mut smallest = (0, usize::MAX);
+    for (place, (set, _)) in operands.iter().enumerate() {
+        if matches!(set, Set::Fixed(_)) {
+            continue;
+        }
+        let size = set.value(state).len();
+        if size < needed {
+            return (place, place);
+        }
+        if size <= smallest.1 {
+            smallest = (place, size);
+        }
+    }
+    let mut candidates = operands[smallest.0].0.value(state);
+    let blamed = operands.iter().position(|(set, _)| {
+        candidates &= set.value(state);
+        candidates.len() < needed
+    });
+    (smallest.0, blamed.unwrap_or(smallest.0))
+}
+
+fn union<const W: usize>(sets: impl Iterator<Item = NodeSet<W>>) -> NodeSet<W> {
+    sets.fold(NodeSet::EMPTY, |all, set| all | set)
+}
+
+/// The nodes that a test can count.
+fn counted_by<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+    match test {
+        Test::Any(set) | Test::Holds(set, _) if set.is_external(blueprint) => NodeSet::EMPTY,
+        Test::Any(set) | Test::AtLeast(set, _) => set.domain(blueprint),
+        Test::Holds(_, nodes) => *nodes,
+        Test::And(parts) | Test::Or(parts) => {
+            union(parts.iter().map(|part| counted_by(part, blueprint)))
+        }
+        Test::Constant(_) | Test::Compare(..) | Test::Not(_) => {
+            let mut signals = Vec::new();
+            test.signals(&mut signals);
+            signals.retain(|id| !blueprint.is_external(*id));
+            union(signals.iter().map(|id| blueprint.set_info(*id).domain))
+        }
+    }
+}
+
+fn conjuncts<const W: usize>(test: &Test<W>) -> Vec<&Test<W>> {
+    match test {
+        Test::And(parts) => parts.iter().flat_map(conjuncts).collect(),
+        other => vec![other],
+    }
+}
+
+/// The operands of a test of the size of an intersection, and the size that it needs.
+fn intersection<const W: usize>(test: &Test<W>) -> Option<(Vec<&Set<W>>, usize)> {
+    fn operands<const W: usize>(set: &Set<W>) -> Vec<&Set<W>> {
+        match set {
+            Set::Meet(parts) => parts.iter().flat_map(operands).collect(),
+            other => vec![other],
+        }
+    }
+    match test {
+        Test::Any(set) => Some((operands(set), 1)),
+        Test::AtLeast(set, needed) => Some((operands(set), *needed)),
+        _ => None,
+    }
+}
+
+/// The text of a compiled set.
+pub fn describe<const W: usize>(set: &Set<W>, blueprint: &Blueprint<W>) -> String {
+    match set {
+        Set::Signal(id) => blueprint.set_info(*id).name.clone(),
+        Set::Fixed(nodes) => {
+            let names: Vec<_> = nodes.iter().map(|n| blueprint.node_name(n)).collect();
+            format!("{{{}}}", names.join(", "))
+        }
+        Set::Meet(parts) => describe_all(parts, " & ", blueprint),
+        Set::Join(parts) => describe_all(parts, " | ", blueprint),
+        Set::Without(a, b) => format!("({} - {})", describe(a, blueprint), describe(b, blueprint)),
+    }
+}
+
+fn describe_all<const W: usize>(parts: &[Set<W>], sign: &str, blueprint: &Blueprint<W>) -> String {
+    let texts: Vec<_> = parts.iter().map(|part| describe(part, blueprint)).collect();
+    format!("({})", texts.join(sign))
+}
+
+fn describe_test<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> String {
+    match test {
+        Test::Holds(set, _) => format!("all({})", describe(set, blueprint)),
+        Test::Any(set) => format!("any({})", describe(set, blueprint)),
+        Test::AtLeast(set, needed) => format!("count({}) >= {needed}", describe(set, blueprint)),
+        Test::Or(parts) => {
+            let texts: Vec<_> = parts
+                .iter()
+                .map(|part| describe_test(part, blueprint))
+                .collect();
+            texts.join(" or ")
+        }
+        Test::And(parts) => {
+            let texts: Vec<_> = parts
+                .iter()
+                .map(|part| describe_test(part, blueprint))
+                .collect();
+            format!("({})", texts.join(" and "))
+        }
+        Test::Not(part) if matches!(**part, Test::Or(_)) => {
+            format!("not ({})", describe_test(part, blueprint))
+        }
+        Test::Not(part) => format!("not {}", describe_test(part, blueprint)),
+        Test::Compare(left, comparison, right) => format!(
+            "{} {} {}",
+            describe_count(left, blueprint),
+            comparison.sign(),
+            describe_count(right, blueprint)
+        ),
+        Test::Constant(_) => "never up".to_owned(),
+    }
+}
+
+fn describe_count<const W: usize>(count: &Count<W>, blueprint: &Blueprint<W>) -> String {
+    match count {
+        Count::Of(set) => format!("count({})", describe(set, blueprint)),
+        Count::Level(level, _) => {
+            format!("level({})", blueprint.set_info(level.changed).name)
+        }
+        Count::If(test) => format!("if({})", describe_test(test, blueprint)),
+        Count::Sum(parts) => {
+            let texts: Vec<_> = parts
+                .iter()
+                .map(|part| describe_count(part, blueprint))
+                .collect();
+            texts.join(" + ")
+        }
+        Count::Product(a, b) => format!(
+            "{} * {}",
+            describe_count(a, blueprint),
+            describe_count(b, blueprint)
+        ),
+        Count::Difference(a, b) => format!(
+            "{} - {}",
+            describe_count(a, blueprint),
+            describe_count(b, blueprint)
+        ),
+        Count::Greatest(a, b) => format!(
+            "max({}, {})",
+            describe_count(a, blueprint),
+            describe_count(b, blueprint)
+        ),
+        Count::Least(a, b) => format!(
+            "min({}, {})",
+            describe_count(a, blueprint),
+            describe_count(b, blueprint)
+        ),
+        Count::Number(value) => value.to_string(),
+    }
+}

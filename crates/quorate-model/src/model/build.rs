@@ -1,0 +1,713 @@
+//! Makes a model of a scenario: world, processes, protocols, signals, services.
+
+mod environment;
+mod gray;
+mod load;
+mod pace;
+mod upkeep;
+
+use super::blame;
+use super::demand;
+use super::derived::DerivedSignal;
+use super::measure::{Blame, Replicated, Service, Tally};
+use super::pools::Pools;
+use super::{MAX_AUTOMATA, MAX_MEASURES, MAX_TALLY, MAX_TIMERS, Model};
+use crate::automaton::evaluate::{Count, Groups, LookupError, Set, Share, Test};
+use crate::automaton::{
+    Automaton, Blueprint, Interest, Nanos, Node, NodeSet, Owner, Rights, SetId, Timer,
+};
+use crate::protocol::{self, Missing, Protocol, Site};
+use crate::scenario::error::{Origin, Result, ScenarioError};
+use crate::scenario::parameters::in_expression;
+use crate::scenario::{Files, OperatorSpec, Scenario, Target};
+use crate::world::WorldSignals;
+use crate::world::calendar::Calendars;
+use crate::world::component::Components;
+use crate::world::coverage::CoverageSignals;
+use crate::world::feedback::Meaning;
+use crate::world::load::Load;
+use crate::world::maintenance::RoundCounters;
+use crate::world::network::Network;
+use crate::world::node::Nodes;
+use crate::world::operator::Operator;
+use crate::world::planned::MaintenanceSignals;
+use crate::world::process::{ProcessSignals, Processes};
+use crate::world::shock::{Partitions, Shocks};
+use crate::world::transition::Place;
+use std::any::Any;
+use std::cell::RefCell;
+
+/// How many words a [`NodeSet`] needs for this scenario: 1 for up to 64 nodes,
+/// 16 for more.
+pub fn set_width(scenario: &Scenario) -> usize {
+    if scenario.nodes.len() <= 64 { 1 } else { 16 }
+}
+
+/// Evaluates an expression with the node-set width that a scenario needs.
+///
+/// `with_width!(scenario, W => run::<W>(scenario))` binds the constant `W`. Where the two widths
+/// need different code, write `with_width!(scenario, narrow => a, wide => b)`.
+#[macro_export]
+macro_rules! with_width {
+    ($scenario:expr, narrow => $narrow:expr, wide => $wide:expr $(,)?) => {
+        match $crate::model::build::set_width($scenario) {
+            1 => $narrow,
+            _ => $wide,
+        }
+    };
+    ($scenario:expr, $width:ident => $body:expr $(,)?) => {
+        $crate::model::with_width!(
+            $scenario,
+            narrow => {
+                const $width: usize = 1;
+                $body
+            },
+            wide => {
+                const $width: usize = 16;
+                $body
+            },
+        )
+    };
+}
+pub use with_width;
+
+/// Builds the model of a scenario. Names that mean nothing are found here.
+pub fn model<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Result<Model<W>> {
+    // Generic code is compiled in the crate that calls it. Going through two plain functions
+    // compiles the protocols here, once, for the widths that `with_width!` chooses.
+    if const { W == 1 || W == 16 } {
+        type Build<const W: usize> = fn(&Scenario, &dyn Files) -> Result<Model<W>>;
+        let builds: [&dyn Any; 2] = [&(narrow as Build<1>), &(wide as Build<16>)];
+        let build = builds
+            .iter()
+            .find_map(|build| build.downcast_ref::<Build<W>>());
+        build.expect("both widths are listed")(scenario, files)
+    } else {
+        assemble(scenario, files)
+    }
+}
+
+#[inline(never)]
+fn narrow(scenario: &Scenario, files: &dyn Files) -> Result<Model<1>> {
+    assemble(scenario, files)
+}
+
+#[inline(never)]
+fn wide(scenario: &Scenario, files: &dyn Files) -> Result<Model<16>> {
+    assemble(scenario, files)
+}
+
+fn assemble<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Result<Model<W>> {
+    let mut builder = Builder::new(scenario);
+    builder.world();
+    builder.dependencies();
+    builder.gray_failures();
+    builder.protocols(files)?;
+    builder.link_gray_failures();
+    builder.name_maintenances();
+    builder.name_coverages()?;
+    builder.name_counters();
+    builder.name_derived()?;
+    builder.link()?;
+    builder.finish()
+}
+
+struct Builder<'a, const W: usize> {
+    scenario: &'a Scenario,
+    blueprint: Blueprint<W>,
+    groups: Groups<W>,
+    automata: Vec<Box<dyn Automaton<W>>>,
+    nodes: Option<Nodes<W>>,
+    processes: Option<Processes<W>>,
+    process_owner: usize,
+    protocols: Vec<(usize, Box<dyn Protocol<W>>)>,
+    coverages: Vec<CoverageSignals>,
+    maintenances: Vec<MaintenanceSignals>,
+    rounds: Vec<(String, RoundCounters)>,
+    planned: Option<SetId>,
+    healthy: Option<SetId>,
+    powered: Option<SetId>,
+    places: Vec<Place>,
+    net_owner: usize,
+    derived: Vec<SetId>,
+    /// The signals `load.*`, the levels first.
+    load_signals: Vec<(Meaning, SetId)>,
+    load: Option<Load<W>>,
+    pools: Pools<W>,
+    signals: WorldSignals,
+    gray: gray::GrayParts,
+    process_signals: Vec<ProcessSignals>,
+}
+
+/// Stands in the list until its owner can be linked.
+struct Placeholder;
+
+impl<const W: usize> Automaton<W> for Placeholder {
+    fn name(&self) -> &str {
+        "placeholder"
+    }
+    fn reads(&self) -> Vec<SetId> {
+        Vec::new()
+    }
+    fn begin(&self, _: &mut crate::automaton::Step<'_, W>) {}
+    fn react(&self, _: &mut crate::automaton::Step<'_, W>) {}
+    fn fire(&self, _: crate::automaton::Timer, _: &mut crate::automaton::Step<'_, W>) {}
+}
+
+fn node_set<const W: usize>(indices: &[usize]) -> NodeSet<W> {
+    indices.iter().map(|&i| Node(i as u16)).collect()
+}
+
+impl<'a, const W: usize> Builder<'a, W> {
+    fn new(scenario: &'a Scenario) -> Self {
+        let names = scenario.nodes.iter().map(|n| n.name.clone()).collect();
+        let mut blueprint = Blueprint::new(names);
+        blueprint.set_ages(scenario.ages);
+        let sites = scenario.zones().into_iter().chain(scenario.regions());
+        blueprint.set_sites(sites.map(|site| node_set(&site.members)).collect());
+        let all = blueprint.all_nodes();
+        let signals = WorldSignals {
+            up: blueprint.signal("node.up", all),
+            frozen: blueprint.signal("node.frozen", all),
+            running: blueprint.signal("node.running", all),
+            carrier: blueprint.signal("net.carrier", all),
+            clients: blueprint.signal("net.clients", all),
+            reach: blueprint.private_sets("net.reach"),
+            severed: blueprint.private_set("net.severed"),
+            powered: blueprint.private_set("node.powered"),
+            unplugged: blueprint.private_set("node.unplugged"),
+        };
+        let groups = scenario
+            .node_sets()
+            .map(|group| (group.name.clone(), node_set(&group.members)))
+            .collect();
+        Builder {
+            scenario,
+            blueprint,
+            groups: Groups {
+                groups,
+                votes: scenario.nodes.iter().map(|n| n.votes).collect(),
+                for_clients: false,
+            },
+            automata: Vec::new(),
+            nodes: None,
+            processes: None,
+            process_owner: 0,
+            protocols: Vec::new(),
+            coverages: Vec::new(),
+            maintenances: Vec::new(),
+            rounds: Vec::new(),
+            planned: None,
+            healthy: None,
+            powered: None,
+            places: Vec::new(),
+            net_owner: 0,
+            derived: Vec::new(),
+            load_signals: Vec::new(),
+            load: None,
+            pools: Pools::default(),
+            signals,
+            gray: Default::default(),
+            process_signals: Vec::new(),
+        }
+    }
+
+    fn claim_owner(&mut self) -> usize {
+        let owner = self.automata.len();
+        self.blueprint.set_owner(Owner(owner as u32));
+        owner
+    }
+
+    fn add(&mut self, automaton: impl Automaton<W> + 'static) {
+        self.automata.push(Box::new(automaton));
+    }
+
+    fn world(&mut self) {
+        let scenario = self.scenario;
+        let powered = self.signals.powered;
+        let connected = self.blueprint.private_set("net.connected");
+        let calendars = upkeep::calendars(scenario);
+        let attended = (!calendars.is_empty()).then(|| self.blueprint.private_set("node.attended"));
+        self.claim_owner();
+        let nodes = Nodes::new(
+            &mut self.blueprint,
+            &self.signals,
+            (powered, attended),
+            &scenario.nodes,
+            &scenario.crews,
+        );
+        self.healthy = Some(nodes.healthy());
+        self.powered = Some(powered);
+        self.nodes = Some(nodes);
+        self.add(Placeholder);
+        if let Some(attended) = attended {
+            self.claim_owner();
+            let calendars = Calendars::new(&mut self.blueprint, attended, &calendars);
+            self.add(calendars);
+        }
+        self.claim_owner();
+        let weather = (
+            self.blueprint.private_sets("net.weather"),
+            self.blueprint.private_set("net.weather_clients"),
+        );
+        let wired = self.wired_network();
+        let network = Network::new(&mut self.blueprint, &wired, connected, weather);
+        self.add(network);
+        if !scenario.components.is_empty() {
+            self.claim_owner();
+            let components = Components::new(
+                &mut self.blueprint,
+                powered,
+                connected,
+                &scenario.components,
+            );
+            self.add(components);
+        }
+        if !scenario.shocks.is_empty() {
+            self.claim_owner();
+            let shocks = Shocks::new(&mut self.blueprint, &scenario.shocks);
+            self.add(shocks);
+        }
+        if !scenario.partitions.is_empty() {
+            self.claim_owner();
+            let (sides, clients) = weather;
+            let partitions =
+                Partitions::new(&mut self.blueprint, sides, clients, &scenario.partitions);
+            self.add(partitions);
+        }
+        if !scenario.processes.is_empty() {
+            self.process_signals = scenario
+                .processes
+                .iter()
+                .map(|p| ProcessSignals::register(&mut self.blueprint, &p.name, node_set(&p.nodes)))
+                .collect();
+            self.process_owner = self.claim_owner();
+            self.processes = Some(Processes::new(
+                &mut self.blueprint,
+                &self.signals,
+                &scenario.processes,
+                &self.process_signals,
+            ));
+            self.add(Placeholder);
+        }
+    }
+
+    fn protocols(&mut self, files: &dyn Files) -> Result<()> {
+        let mut memberships = Vec::new();
+        let missing = RefCell::default();
+        let node_sets = Vec::from_iter(self.scenario.node_sets().cloned());
+        for spec in &self.scenario.protocols {
+            let owner = self.claim_owner();
+            let site = Site {
+                name: &spec.name,
+                nodes: spec.nodes.iter().map(|&i| Node(i as u16)).collect(),
+                parameters: &spec.parameters,
+                signals: self.signals,
+                processes: self
+                    .scenario
+                    .processes
+                    .iter()
+                    .zip(&self.process_signals)
+                    .map(|(spec, signals)| (spec.name.as_str(), *signals))
+                    .collect(),
+                memberships: memberships.clone(),
+                protocols: &self.scenario.protocols,
+                groups: &node_sets,
+                files,
+                missing: &missing,
+            };
+            let built = match protocol::build(&spec.kind, &site, &mut self.blueprint) {
+                // Nothing else counts before the processes are there.
+                Err(_) if !missing.borrow().is_empty() => continue,
+                Err(error) => return Err(error),
+                Ok(built) => built,
+            };
+            memberships.extend(built.membership().map(|m| (spec.name.as_str(), m)));
+            self.protocols.push((owner, built));
+            self.add(Placeholder);
+        }
+        Missing::together(missing.take()).map_or(Ok(()), Err)
+    }
+
+    fn check_new_name(&self, name: &str, origin: &Origin) -> Result<()> {
+        let taken = self.blueprint.signal_named(name).is_some()
+            || self.blueprint.node_named(name).is_some()
+            || self.groups.groups.iter().any(|(group, _)| group == name);
+        if !taken {
+            return Ok(());
+        }
+        let message = format!("`{name}` is already the name of a signal, a node or a group");
+        Err(ScenarioError::at(origin, message, "here"))
+    }
+
+    /// Gives the scenario's own signals their numbers, so that expressions can name them.
+    fn name_derived(&mut self) -> Result<()> {
+        let all = self.blueprint.all_nodes();
+        for spec in &self.scenario.signals {
+            self.check_new_name(&spec.name, &spec.origin)?;
+            let id = self.blueprint.signal(&spec.name, all);
+            self.derived.push(id);
+        }
+        self.name_load();
+        Ok(())
+    }
+
+    fn compile_set(
+        &self,
+        expression: &crate::scenario::expression::SetExpression,
+        origin: &Origin,
+    ) -> Result<Set<W>> {
+        Set::compile(expression, &self.blueprint, &self.groups).map_err(|e| place(e, origin))
+    }
+
+    /// Looks up the names in all set expressions, now that every signal exists.
+    fn link(&mut self) -> Result<()> {
+        // Signals may be made of coverages and coverages of signals.
+        self.narrow_coverages()?;
+        for (index, id) in self.derived.clone().into_iter().enumerate() {
+            let spec = &self.scenario.signals[index];
+            let set = Set::compile(&spec.expression, &self.blueprint, &self.for_clients())
+                .map_err(|e| place(e, &spec.origin))?;
+            let mut reads = Vec::new();
+            set.signals(&mut reads);
+            if reads
+                .iter()
+                .any(|read| *read >= id && self.derived.contains(read))
+            {
+                return Err(ScenarioError::at(
+                    &spec.origin,
+                    format!(
+                        "`{}` depends on itself or on a signal that is defined later",
+                        spec.name
+                    ),
+                    "here",
+                )
+                .help("define each signal before the signals that use it"));
+            }
+            self.blueprint.set_domain(id, set.domain(&self.blueprint));
+            if set.is_external(&self.blueprint) {
+                self.blueprint.mark_external(id);
+            }
+            self.pools.named.push((id, set.clone()));
+            self.claim_owner();
+            self.add(DerivedSignal::new(spec.name.clone(), id, set));
+        }
+        self.narrow_coverages()?;
+        self.link_paces()?;
+        if let Some(mut processes) = self.processes.take() {
+            for (index, spec) in self.scenario.processes.iter().enumerate() {
+                if let Some(ready) = &spec.ready {
+                    processes.set_ready(index, self.compile_set(&ready.expression, &ready.origin)?);
+                }
+                if !spec.failure_pace.is_empty() {
+                    processes.set_failure_pace(index, self.pace(&spec.failure_pace)?);
+                }
+                if self.may_be_spoilt(&spec.name) {
+                    processes.may_be_spoilt(index, &mut self.blueprint);
+                }
+                if let Some(heeds) = &spec.heeds_stop {
+                    let set = self.compile_set(&heeds.expression, &heeds.origin)?;
+                    processes.set_heeds_stop(index, set);
+                }
+            }
+            self.automata[self.process_owner] = Box::new(processes);
+        }
+        for (owner, mut protocol) in std::mem::take(&mut self.protocols) {
+            protocol.read_units(&self.scenario.processes);
+            protocol.link(&|located| self.compile_set(&located.expression, &located.origin))?;
+            self.pools.pools.extend(protocol.pools());
+            self.automata[owner] = protocol;
+        }
+        self.link_coverages()?;
+        self.link_transitions()?;
+        self.link_maintenances()?;
+        self.link_load()?;
+        self.link_human_errors();
+        self.link_hangs();
+        self.link_failovers()?;
+        for spec in &self.scenario.operators {
+            self.check_operator(spec)?;
+            self.claim_owner();
+            let when = Test::compile(&spec.when, &self.blueprint, &self.groups)
+                .map_err(|e| place(e, &spec.when_origin))?;
+            let Some(task) = self.task(spec) else {
+                continue;
+            };
+            let operator = Operator::new(&mut self.blueprint, spec, when, task);
+            self.add(operator.killing(self.killed_by(spec)));
+        }
+        Ok(())
+    }
+
+    fn check_operator(&self, spec: &OperatorSpec) -> Result<()> {
+        let names = || {
+            let protocols = self.scenario.protocols.iter().map(|p| p.name.as_str());
+            protocols.chain(self.scenario.coverages.iter().map(|c| c.name.as_str()))
+        };
+        let Target::Protocol(protocol) = &spec.target else {
+            return Ok(());
+        };
+        let Some(target) = self.automata.iter().find(|a| a.name() == protocol) else {
+            return Err(ScenarioError::at(
+                &spec.action_origin,
+                format!(
+                    "operator `{}` acts on `{}`, which is not a protocol of this scenario",
+                    spec.name, protocol
+                ),
+                "this action has no target",
+            )
+            .maybe_help(crate::scenario::nearest::suggestion(protocol, names())));
+        };
+        if target.actions().contains(&spec.action.as_str()) {
+            return Ok(());
+        }
+        Err(ScenarioError::at(
+            &spec.action_origin,
+            format!(
+                "there is no action `{}` for the protocol `{}`",
+                spec.action, protocol
+            ),
+            "unknown action",
+        )
+        .maybe_help(crate::scenario::nearest::suggestion(
+            &spec.action,
+            target.actions().iter().copied(),
+        )))
+    }
+
+    /// The names in expressions that say what clients get.
+    fn for_clients(&self) -> Groups<W> {
+        Groups {
+            for_clients: true,
+            ..self.groups.clone()
+        }
+    }
+
+    /// `with_overload`: whether a service is down while overload fails most of its requests.
+    fn services(&self, with_overload: bool) -> Result<Vec<Service<W>>> {
+        let depths = blame::depths(&self.blueprint, &self.automata);
+        let groups = self.for_clients();
+        let compile = |test: &crate::scenario::expression::Condition, origin: &Origin| {
+            Test::compile(test, &self.blueprint, &groups).map_err(|e| place(e, origin))
+        };
+        self.scenario
+            .services
+            .iter()
+            .map(|spec| {
+                let mut up = self.unless_failover_failed(spec, compile(&spec.up, &spec.up_origin)?);
+                if with_overload {
+                    up = self.unless_overloaded(spec, up);
+                }
+                let read_only = spec
+                    .read_only
+                    .as_ref()
+                    .map(|(test, origin)| compile(test, origin))
+                    .transpose()?;
+                let success = spec
+                    .success
+                    .as_ref()
+                    .map(|(share, origin)| {
+                        Share::compile(share, &self.blueprint, &groups)
+                            .map_err(|e| place(e, origin))
+                    })
+                    .transpose()?;
+                let success = success.or_else(|| self.pools.success(spec, &up));
+                Ok(Service {
+                    name: spec.name.clone(),
+                    blame: Blame::upstream_first(&up, &self.blueprint, self.signals.up, &depths),
+                    up,
+                    read_only,
+                    success,
+                })
+            })
+            .collect()
+    }
+
+    fn tallies(&self) -> Result<Vec<Tally<W>>> {
+        self.scenario
+            .tallies
+            .iter()
+            .map(|spec| {
+                let of = Count::compile(&spec.of, &self.blueprint, &self.groups)
+                    .map_err(|e| place(e, &spec.origin))?;
+                let mut signals = Vec::new();
+                of.signals(&mut signals);
+                if signals.is_empty() {
+                    return Err(ScenarioError::at(
+                        &spec.origin,
+                        "this count never changes, so a tally (time-weighted statistic) has nothing to measure",
+                        "nothing to count",
+                    )
+                    .help("count the members of a signal, e.g. count(node.up), or name a level"));
+                }
+                let limit = of.limit(&self.blueprint);
+                if limit > MAX_TALLY {
+                    return Err(ScenarioError::at(
+                        &spec.origin,
+                        format!("this count has {limit} possible values"),
+                        format!("the limit is {MAX_TALLY}"),
+                    ));
+                }
+                Ok(Tally {
+                    name: spec.name.clone(),
+                    of,
+                    limit,
+                })
+            })
+            .collect()
+    }
+
+    fn finish(mut self) -> Result<Model<W>> {
+        let followed = self.link_queues()?;
+        let load = self.load.take();
+        let measures = self.scenario.services.len()
+            + self.scenario.tallies.len()
+            + usize::from(load.is_some());
+        self.check_limits(measures)?;
+        let services = self.services(true)?;
+        let tallies = self.tallies()?;
+        let mut interest = vec![Interest::default(); self.blueprint.set_count()];
+        for (index, automaton) in self.automata.iter().enumerate() {
+            for id in automaton.reads() {
+                interest[id.0 as usize].automata |= 1 << index;
+            }
+        }
+        let mut watch = |signals: Vec<SetId>, bit: usize| {
+            for id in signals {
+                interest[id.0 as usize].measures |= 1 << bit;
+            }
+        };
+        for (bit, service) in services.iter().enumerate() {
+            let mut signals = Vec::new();
+            service.signals(&mut signals);
+            watch(signals, bit);
+        }
+        for (bit, tally) in tallies.iter().enumerate() {
+            let mut signals = Vec::new();
+            tally.of.signals(&mut signals);
+            watch(signals, services.len() + bit);
+        }
+        if let Some(load) = &load {
+            let mut signals = Vec::new();
+            load.signals(&mut signals);
+            signals.extend(followed.as_ref().map(|one| one.running));
+            for demand in &load.demands {
+                services[demand.service].signals(&mut signals);
+            }
+            watch(signals, measures - 1);
+        }
+        let mut replicated = Vec::new();
+        let systems = self.automata.iter().enumerate();
+        let systems = systems.filter(|_| self.scenario.counts_data_loss);
+        let systems =
+            systems.filter_map(|(place, one)| Some((place, one.name(), one.replication()?)));
+        for ((automaton, name, system), bit) in systems.zip((measures..MAX_MEASURES).cycle()) {
+            watch([system.watched(), vec![self.signals.clients]].concat(), bit);
+            replicated.push(Replicated {
+                name: name.to_owned(),
+                automaton,
+                bit: 1 << bit,
+            });
+        }
+        for (bit, service) in services.iter().enumerate() {
+            for id in self.planned.iter().chain([&service.blame.alive()]) {
+                interest[id.0 as usize].blames |= 1 << bit;
+            }
+        }
+        let automata = self
+            .automata
+            .into_iter()
+            .map(|automaton| {
+                let stream = self.blueprint.stream(automaton.name(), "choice");
+                (automaton, stream)
+            })
+            .collect();
+        let slowest = self
+            .scenario
+            .nodes
+            .iter()
+            .map(|n| n.repair.mean())
+            .chain(self.scenario.components.iter().map(|c| c.repair.mean()))
+            .chain(self.scenario.partitions.iter().map(|p| p.lasts.mean()))
+            .chain(self.scenario.dependencies.iter().map(|d| d.repair.mean()))
+            .chain(self.scenario.gray.random().map(|one| one.lasts.mean()))
+            .chain(upkeep::times(self.scenario))
+            .chain(
+                self.scenario
+                    .operators
+                    .iter()
+                    .map(|o| o.notices.mean() + o.acts.mean()),
+            )
+            .filter(|mean| mean.is_finite())
+            .fold(0.0, f64::max);
+        let owners = (0..self.blueprint.timer_count())
+            .map(|i| self.blueprint.timer_info(Timer(i as u32)).owner.0)
+            .collect();
+        let mut model = Model {
+            owners,
+            blueprint: self.blueprint,
+            automata,
+            interest,
+            rights: Rights::default(),
+            services,
+            tallies,
+            load,
+            followed,
+            replicated,
+            node_up: self.signals.up,
+            clients: self.signals.clients,
+            planned: self.planned,
+            rounds: self.rounds,
+            slowest_repair: Nanos::from_seconds(slowest),
+        };
+        if cfg!(debug_assertions) {
+            model.rights = model.rights();
+        }
+        Ok(model)
+    }
+
+    fn check_limits(&self, measures: usize) -> Result<()> {
+        let origin = self
+            .scenario
+            .services
+            .first()
+            .map(|s| s.up_origin.clone())
+            .or_else(|| {
+                self.scenario
+                    .protocols
+                    .first()
+                    .map(|p| p.parameters.origin().clone())
+            })
+            .or_else(|| self.scenario.signals.first().map(|s| s.origin.clone()))
+            .or_else(|| self.scenario.tallies.first().map(|t| t.origin.clone()));
+        let limits = [
+            (
+                measures,
+                MAX_MEASURES,
+                "services and tallies (demands count as one)",
+            ),
+            (
+                self.automata.len(),
+                MAX_AUTOMATA,
+                "protocols, coverages, signals, maintenance plans, operators and human errors",
+            ),
+            (self.blueprint.timer_count(), MAX_TIMERS, "timers"),
+        ];
+        for (count, limit, what) in limits {
+            if count > limit
+                && let Some(origin) = &origin
+            {
+                return Err(ScenarioError::at(
+                    origin,
+                    format!("the scenario needs {count} {what}; the limit is {limit}"),
+                    "too many",
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn place(error: LookupError, origin: &Origin) -> Box<ScenarioError> {
+    in_expression(origin, &error.span, error.message, error.help)
+}

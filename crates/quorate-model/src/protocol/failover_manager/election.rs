@@ -1,0 +1,303 @@
+//! repmgrd: the standbys elect the new primary (R `do_election`, `monitor_streaming_standby`).
+//!
+//! Each standby holds one election when its last attempt to reconnect has failed. It must see a node
+//! of the primary's location and more than half of the active standbys and witnesses; the primary does
+//! not count, so a lone standby promotes itself. A node is visible if its PostgreSQL answers. Among
+//! those that also run repmgrd, the order is log position, `priority`, node ID.
+//!
+//! A standby that does not win enters degraded monitoring: it waits for the old primary, or follows a
+//! promoted sibling unless it is ahead of it. It never holds a second election.
+//!
+//! A node whose PostgreSQL has ended is marked inactive by its own repmgrd, in the primary's table. A
+//! standby counts by its last copy of that table.
+//!
+//! repmgrd exits at its start if its upstream does not answer. It is assumed to start after the local
+//! PostgreSQL.
+
+use super::FailoverManager;
+use super::monitor::Choice;
+use crate::automaton::{
+    Blueprint, Command, Counters, Delay, Node, NodeSet, ProcessCommand, Reason, SetId, Sets, Step,
+    Timer, Waits,
+};
+use crate::protocol::daemons::Daemons;
+use crate::protocol::{Site, by_node};
+use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::nearest::suggestion;
+use crate::scenario::reader::{self, Reader};
+use crate::world::WorldSignals;
+use crate::world::process::ProcessSignals;
+use quorate_core::variables;
+use std::cmp::Reverse;
+
+/// So many exits are simulated, one more than systemd's default start limit. A unit that outlasts
+/// them is taken to restart repmgrd until its upstream answers.
+const EXITS: u64 = 6;
+
+pub(super) struct Election<const W: usize> {
+    /// By the index of the node.
+    priority: Vec<u64>,
+    location: Vec<String>,
+    /// Nodes for which the scenario has the database process. A witness without it answers while
+    /// its node runs.
+    has_database: NodeSet<W>,
+    /// The process of the managers, if `managers` is one.
+    daemon: Option<(String, ProcessSignals)>,
+    own: Own,
+}
+
+variables! {
+    struct Own {
+        /// Nodes on which repmgrd has made its check at the start, and has not ended since.
+        started: SetId,
+        exits: Counters,
+        inactive: SetId,
+        /// For each standby: the active standbys and witnesses in its copy of the table.
+        voters: Sets,
+        deactivate: Waits,
+    }
+}
+
+impl<const W: usize> Election<W> {
+    pub fn read(
+        site: &Site<'_>,
+        servers: &Daemons<W>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Option<Self>> {
+        let p = site.parameters;
+        let most = i64::from(i32::MAX);
+        let priority = by_node::numbers_or(site, blueprint, "priority", &site.nodes, most, 100)?;
+        let location = locations(site, blueprint)?;
+        let process = p.text("managers")?.trim().strip_prefix("proc.");
+        let daemon = site.processes.iter().find(|one| Some(one.0) == process);
+        Ok(p.flag("election")?.then(|| Election {
+            priority,
+            location,
+            has_database: blueprint.set_info(servers.process.works).domain,
+            daemon: daemon.map(|(name, signals)| ((*name).to_owned(), *signals)),
+            own: Own::register(site.name, blueprint),
+        }))
+    }
+
+    pub fn signals(&self, world: &WorldSignals, found: &mut Vec<SetId>) {
+        match &self.daemon {
+            Some((_, process)) => found.extend([process.present, process.stopped]),
+            None => found.push(world.frozen),
+        }
+    }
+}
+
+/// The location of each node, by its index.
+fn locations<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Vec<String>> {
+    let mut names = vec!["default".to_owned(); blueprint.nodes()];
+    for node in site.nodes_or("location", NodeSet::EMPTY, blueprint)? {
+        names[node.index()] = String::new();
+    }
+    let table = Reader::new(
+        site.parameters.item("locations"),
+        "a table of locations by node",
+    )?;
+    for (key, origin, item) in table.entries() {
+        let mut all = blueprint.all_nodes().iter();
+        let node = all.find(|node| blueprint.node_name(*node) == key);
+        let node = node.ok_or_else(|| {
+            let known = blueprint.all_nodes().iter().map(|n| blueprint.node_name(n));
+            ScenarioError::at(origin, format!("there is no node `{key}`"), "unknown node")
+                .maybe_help(suggestion(key, known))
+        })?;
+        names[node.index()] = reader::text(item)?.to_owned();
+    }
+    Ok(names)
+}
+
+impl<const W: usize> FailoverManager<W> {
+    /// The name of repmgrd's process.
+    pub(super) fn daemon(&self) -> Option<&str> {
+        Some(&self.election.as_ref()?.daemon.as_ref()?.0)
+    }
+
+    /// Nodes on which repmgrd monitors, or will do so again after a hang.
+    pub(super) fn started_daemons(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.election.as_ref().map_or(NodeSet::EMPTY, |e| {
+            step.get(e.own.started) - step.get(self.signals.exited)
+        })
+    }
+
+    /// Servers and witnesses whose PostgreSQL answers.
+    pub(super) fn databases(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let (servers, Some(e)) = (&self.db.servers, &self.election) else {
+            return self.live(step);
+        };
+        let down = e.has_database - step.get(servers.process.works);
+        self.live(step) | (self.settings.witness - down) & step.get(servers.world.running)
+    }
+
+    pub(super) fn begin_daemons(&self, running: NodeSet<W>, step: &mut Step<'_, W>) {
+        if let Some(e) = &self.election {
+            step.put(e.own.started, running);
+        }
+    }
+
+    /// Follows the starts of repmgrd, and returns the managers that monitor.
+    pub(super) fn tend_daemons(&self, running: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
+        let (db, Some(e)) = (&self.db, &self.election) else {
+            return running;
+        };
+        let present = match &e.daemon {
+            Some((_, process)) => step.get(process.present) - step.get(process.stopped),
+            None => running | step.get(db.servers.world.frozen),
+        };
+        let started = step.get(e.own.started) & present;
+        let fresh = running - started - (db.servers.members - self.live(step));
+        step.put(e.own.started, started | fresh);
+        for node in fresh | step.get(self.signals.exited) {
+            let upstream = db.source(node, step);
+            let fails = upstream.is_some_and(|one| !self.answering(node, step).contains(one));
+            let exits = step.count(e.own.exits.at(node));
+            if !fails || !step.has(db.servers.world.running, node) {
+                step.set_count(e.own.exits.at(node), 0);
+                let is_over = running.contains(node) || !step.has(db.servers.world.running, node);
+                step.remove_all(self.signals.exited, NodeSet::single(node).when(is_over));
+            } else if fresh.contains(node) {
+                step.insert(self.signals.exited, node);
+                if let Some(name) = self.daemon().filter(|_| exits < EXITS) {
+                    step.set_count(e.own.exits.at(node), exits + 1);
+                    let own = NodeSet::single(node);
+                    step.order(Command::Process(ProcessCommand::Exit, name.to_owned(), own));
+                }
+            }
+        }
+        running & self.started_daemons(step)
+    }
+
+    /// An operator starts repmgrd where it has exited.
+    pub(super) fn start_daemons(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        let nodes = nodes & step.get(self.signals.exited);
+        if let Some(name) = self.daemon().filter(|_| !nodes.is_empty()) {
+            step.order(Command::Process(
+                ProcessCommand::Start,
+                name.to_owned(),
+                nodes,
+            ));
+        }
+    }
+
+    /// Keeps the table of nodes, and the copies of the standbys that reach the primary.
+    pub(super) fn tend_records(&self, step: &mut Step<'_, W>) {
+        let (db, Some(e)) = (&self.db, &self.election) else {
+            return;
+        };
+        let primary = db.newest(step);
+        let registered = db.followers(primary, step) | self.settings.witness;
+        let near = registered & db.servers.reach(primary, step);
+        let near = near.when(step.has(db.signals.primary, primary));
+        let reporting = near & step.get(self.signals.acting);
+        let process = &db.servers.process;
+        let ended = e.has_database - (step.get(process.present) - step.get(process.stopped));
+        let returned = reporting & self.databases(step) | db.primaries(step);
+        let inactive = step.get(e.own.inactive) - returned;
+        step.put(e.own.inactive, inactive);
+        let notice = Delay::phase(self.settings.interval);
+        e.own
+            .deactivate
+            .keep((reporting & ended) - inactive, notice, step);
+        for standby in near & self.live(step) {
+            step.put(e.own.voters.at(standby), registered - inactive);
+        }
+        for node in db.primaries(step) {
+            step.put(e.own.voters.at(node), NodeSet::EMPTY);
+        }
+    }
+
+    pub(super) fn fire_records(&self, timer: Timer, step: &mut Step<'_, W>) {
+        if let Some(e) = &self.election
+            && let Some(node) = e.own.deactivate.over(timer, step)
+        {
+            step.insert(e.own.inactive, node);
+        }
+    }
+
+    /// The one election of a standby that has just declared its upstream down.
+    pub(super) fn hold_election(&self, standby: Node, step: &mut Step<'_, W>) {
+        if self.election.is_some()
+            && step.get(self.own.ordered).is_empty()
+            && self.choice(standby, step) == Ok(standby)
+        {
+            let winners = self.waits.promote.nodes(step).with(standby);
+            self.waits
+                .promote
+                .keep(winners, self.settings.promote, step);
+        }
+    }
+
+    /// The running standbys that could hold an election.
+    pub(super) fn electors(&self, e: &Election<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.db.signals.readable)
+            .filter(|node| !step.get(e.own.voters.at(node)).is_empty())
+    }
+
+    /// The voters in a standby's copy of the table, and those of them that it sees.
+    pub(super) fn electorate(
+        &self,
+        e: &Election<W>,
+        standby: Node,
+        step: &Step<'_, W>,
+    ) -> (NodeSet<W>, NodeSet<W>) {
+        let voters = step.get(e.own.voters.at(standby)).with(standby);
+        let answering =
+            self.databases(step) & (step.get(self.db.signals.readable) | self.settings.witness);
+        (
+            voters,
+            voters & answering & self.db.servers.reach(standby, step),
+        )
+    }
+
+    /// The candidate that a standby finds best. It is promoted only if it finds so itself.
+    pub(super) fn elect(
+        &self,
+        e: &Election<W>,
+        standby: Node,
+        step: &Step<'_, W>,
+    ) -> Choice<'_, W> {
+        let (db, own, primary) = (&self.db, NodeSet::single(standby), self.view(standby, step));
+        let no_replica = Reason::keyed("failover_manager.no_replica", NodeSet::single(primary));
+        let readable = step.get(db.signals.readable);
+        if !(db.followers(primary, step) & readable).contains(standby) {
+            return Err(no_replica);
+        }
+        let (voters, visible) = self.electorate(e, standby, step);
+        let monitored = visible & step.get(self.signals.acting);
+        let promoted = monitored & step.get(db.signals.primary);
+        if !promoted.is_empty() && !db.diverged(step).contains(standby) {
+            return Err(no_replica);
+        }
+        let home = &e.location[primary.index()];
+        if visible.iter().all(|node| e.location[node.index()] != *home) {
+            return Err(Reason::keyed("failover_manager.location_unreachable", own));
+        }
+        if let Some(veto) = self.veto_of_replicas(standby, step) {
+            return Err(veto);
+        }
+        self.check_block(standby, step)?;
+        if 2 * visible.len() <= voters.len() {
+            return Err(Reason::keyed("failover_manager.no_majority", visible)
+                .with([visible.len(), voters.len()]));
+        }
+        let eligible = (monitored & readable) - promoted - self.settings.never_promoted;
+        let eligible = eligible.filter(|node| e.priority[node.index()] > 0);
+        let best = db.most_advanced(eligible, step).iter();
+        best.min_by_key(|node| Reverse(e.priority[node.index()]))
+            .ok_or(no_replica)
+    }
+
+    /// Standbys in degraded monitoring that find the newest primary among their siblings.
+    pub(super) fn degraded_followers(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let (db, Some(e)) = (&self.db, &self.election) else {
+            return NodeSet::EMPTY;
+        };
+        let primary = db.newest(step);
+        let degraded = step.get(self.signals.suspecting) & step.get(self.signals.acting);
+        ((degraded - db.diverged(step)) & self.answering(primary, step))
+            .filter(|standby| step.has(e.own.voters.at(standby), primary))
+    }
+}

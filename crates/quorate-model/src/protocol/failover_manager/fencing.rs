@@ -1,0 +1,133 @@
+//! A primary that stops itself.
+//!
+//! With `isolation_timeout` it does so when it reaches neither a replica nor a manager; its own
+//! repmgrd does not count. A primary that needs an API server has the rule of `api_server.rs`.
+//!
+//! repmgrd runs `child_nodes_disconnect_command`, which is taken to stop PostgreSQL, when too few
+//! children have been attached for `child_nodes_disconnect_timeout`. A silent standby stays attached
+//! for `link_timeout`. At least one child must have detached since repmgrd began to monitor, so an old
+//! primary that boots is not fenced (R `execute_child_nodes_disconnect_command`).
+
+use super::FailoverManager;
+use crate::automaton::narration::Remark;
+use crate::automaton::{Blueprint, Delay, NodeSet, Sets, Step, Timer, Waits};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+/// When too few children are attached.
+#[derive(Clone, Copy)]
+enum Threshold {
+    FewerAttached(usize),
+    Detached(usize),
+}
+
+variables! {
+    pub(super) struct ChildNodes(threshold: Threshold, counts_witness: bool, delay: Delay) {
+        /// For each primary: the children that its repmgrd has seen attached.
+        seen: Sets,
+        child_nodes: Waits,
+    }
+}
+
+impl ChildNodes {
+    pub fn read<const W: usize>(
+        site: &Site<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Option<Self>> {
+        let p = site.parameters;
+        let threshold = match (
+            p.integer("child_nodes_connected_min_count", -1, 1024)?,
+            p.integer("child_nodes_disconnect_min_count", -1, 1024)?,
+        ) {
+            (attached @ 1.., _) => Threshold::FewerAttached(attached as usize),
+            (_, detached @ 1..) => Threshold::Detached(detached as usize),
+            _ => Threshold::FewerAttached(1),
+        };
+        let counts_witness = p.flag("child_nodes_connected_include_witness")?;
+        let delay = Delay::after(
+            p.duration("child_nodes_disconnect_timeout")?,
+            p.positive_duration("child_nodes_check_interval")?,
+        );
+        let is_on = !p.text("child_nodes_disconnect_command")?.is_empty() && p.flag("election")?;
+        Ok(is_on.then(|| Self::register(site.name, threshold, counts_witness, delay, blueprint)))
+    }
+}
+
+impl<const W: usize> FailoverManager<W> {
+    pub(super) fn tend_fencing(&self, step: &mut Step<'_, W>) {
+        let (db, primaries) = (&self.db, step.get(self.db.signals.primary));
+        let limit = self.settings.isolation_timeout;
+        if let Some(limit) = limit.filter(|_| db.servers.members.len() > 1) {
+            let managers = self.running_managers(step);
+            let isolated = self.failing_probe(step).unwrap_or_else(|| {
+                primaries.filter(|node| {
+                    let others = managers - NodeSet::single(node).when(self.election.is_some());
+                    !db.servers.reach(node, step).intersects(others)
+                        && self.answering(node, step).len() == 1
+                })
+            });
+            self.waits.isolation.keep(isolated, limit, step);
+        }
+        self.tend_shutdowns(step);
+        if let Some(children) = self.child_nodes {
+            self.count_children(children, step);
+        }
+    }
+
+    fn count_children(&self, c: ChildNodes, step: &mut Step<'_, W>) {
+        let db = &self.db;
+        let gone = db.servers.ended(step) | step.get(self.signals.fenced);
+        let monitored = (db.primaries(step) - gone) & self.started_daemons(step);
+        for node in db.servers.members - monitored {
+            step.put(c.seen.at(node), NodeSet::EMPTY);
+        }
+        let witnesses = self.settings.witness.when(c.counts_witness);
+        let mut deserted = NodeSet::EMPTY;
+        for primary in step.get(db.signals.primary) & step.get(self.signals.acting) {
+            let registered = db.followers(primary, step) | witnesses;
+            let answering = self.databases(step) & db.servers.reach(primary, step);
+            let attached = ((registered & answering) - step.get(db.signals.broken))
+                | db.connected(primary, step);
+            step.insert_all(c.seen.at(primary), attached);
+            let seen = step.get(c.seen.at(primary));
+            let are_too_few = match c.threshold {
+                Threshold::FewerAttached(count) => attached.len() < count,
+                Threshold::Detached(count) => ((registered | seen) - attached).len() >= count,
+            };
+            deserted |= NodeSet::single(primary).when(are_too_few && seen != attached);
+        }
+        c.child_nodes.keep(deserted, c.delay, step);
+    }
+
+    pub(super) fn fire_fencing(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let children = self
+            .child_nodes
+            .and_then(|c| c.child_nodes.over(timer, step));
+        let Some(node) = children.or_else(|| self.waits.isolation.over(timer, step)) else {
+            return;
+        };
+        if self.election.is_some() {
+            self.db.flush(node, step);
+            step.insert(self.signals.fenced, node);
+        } else if !self.begin_shutdown(node, step) {
+            self.db.demote(NodeSet::single(node), step);
+        }
+    }
+
+    pub(super) fn fencing_remark(&self, timer: Timer) -> Option<Remark<'_, W>> {
+        let (code, node) = match self.child_nodes.and_then(|c| c.child_nodes.node(timer)) {
+            Some(node) => ("primary-without-children-fences-itself", node),
+            None if self.api.is_some() => (
+                "primary-fails-liveness-probe",
+                self.waits.isolation.node(timer)?,
+            ),
+            None => (
+                "isolated-primary-fences-itself",
+                self.waits.isolation.node(timer)?,
+            ),
+        };
+        let own = NodeSet::single(node);
+        Some(Remark::new(code, own).by(own))
+    }
+}

@@ -1,0 +1,143 @@
+//! MaxScale's cooperative monitoring (X `update_cluster_lock_status`).
+//!
+//! Only a monitor that holds the locks of a majority of the servers acts: of all, or of those that it
+//! sees running. One that cannot reach a majority releases its locks. A lock ends with its connection,
+//! which takes `lock_timeout` if the monitor is silent. A monitor that has just got the locks waits as
+//! many passes as it needs to declare a primary down.
+
+use super::FailoverManager;
+use crate::automaton::voting::Ballot;
+use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Sets, Step, Timer, Waits};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+variables! {
+    pub(super) struct Locks(of_all: bool, timeout: Nanos) {
+        /// Monitors that hold a majority, or held it when they fell silent.
+        owners: SetId,
+        /// For each monitor: the servers whose lock it holds.
+        held: Sets,
+        acquire_locks: Waits,
+        lock_timeout: Waits,
+    }
+}
+
+impl Locks {
+    pub fn read<const W: usize>(
+        site: &Site<'_>,
+        interval: Nanos,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Option<Self>> {
+        let p = site.parameters;
+        let of_all = p.word(
+            "cooperative_monitoring_locks",
+            &[
+                ("none", None),
+                ("majority_of_all", Some(true)),
+                ("majority_of_running", Some(false)),
+            ],
+        )?;
+        let wait_timeout = interval + p.duration("monitor.timeout")?.times(2);
+        let timeout = p.duration_if_any("lock_timeout")?.unwrap_or(wait_timeout);
+        Ok(of_all.map(|of_all| Self::register(site.name, of_all, timeout, blueprint)))
+    }
+}
+
+impl<const W: usize> FailoverManager<W> {
+    pub(super) fn begin_locks(&self, monitors: NodeSet<W>, step: &mut Step<'_, W>) {
+        if let (Some(l), Some(first)) = (self.locks, monitors.first())
+            && !monitors.intersects(step.get(l.owners))
+        {
+            self.acquire(l, first, step);
+        }
+    }
+
+    /// The locks that a monitor holds or can take.
+    fn within_reach(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        let others = self.everybody.without(monitor).iter();
+        others.fold(self.answering(monitor, step), |free, other| {
+            free - step.get(l.held.at(other))
+        })
+    }
+
+    fn counted(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        match l.of_all {
+            true => self.db.servers.members,
+            false => self.answering(monitor, step),
+        }
+    }
+
+    pub(super) fn lock_ballot(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> Ballot {
+        Ballot::majority(
+            self.counted(l, monitor, step),
+            self.within_reach(l, monitor, step),
+        )
+        .noting(true, "locks")
+    }
+
+    fn can_win(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> bool {
+        2 * self.within_reach(l, monitor, step).len() > self.counted(l, monitor, step).len()
+    }
+
+    fn acquire(&self, l: Locks, monitor: Node, step: &mut Step<'_, W>) {
+        step.insert_all(l.held.at(monitor), self.within_reach(l, monitor, step));
+        step.insert(l.owners, monitor);
+    }
+
+    /// The locks of a monitor that their servers cannot know to be abandoned.
+    fn silent_locks(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        let servers = &self.db.servers;
+        let runs = step.has(servers.world.running, monitor);
+        step.get(l.held.at(monitor)) - servers.reach(monitor, step).when(runs)
+    }
+
+    /// Brings the locks up to date, and returns the monitors that may act.
+    pub(super) fn tend_locks(&self, monitors: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
+        let Some(l) = self.locks else { return monitors };
+        let ended = self.db.servers.ended(step);
+        for node in self.everybody {
+            step.remove_all(l.held.at(node), ended);
+        }
+        for node in self.everybody - monitors {
+            step.put(l.held.at(node), self.silent_locks(l, node, step));
+            if step.get(l.held.at(node)).is_empty() {
+                step.remove(l.owners, node);
+            }
+        }
+        for monitor in monitors {
+            if !self.can_win(l, monitor, step) {
+                step.remove(l.owners, monitor);
+                step.put(l.held.at(monitor), self.silent_locks(l, monitor, step));
+            }
+        }
+        let owners = monitors & step.get(l.owners);
+        for owner in owners {
+            self.acquire(l, owner, step);
+        }
+        let hopeful = (monitors - owners).filter(|monitor| self.can_win(l, monitor, step));
+        l.acquire_locks
+            .keep(hopeful, Delay::phase(self.settings.interval), step);
+        let silent = (self.everybody).filter(|node| !self.silent_locks(l, node, step).is_empty());
+        l.lock_timeout.keep(silent, Delay::Fixed(l.timeout), step);
+        owners
+    }
+
+    /// Whether the monitor that decides has marked a server as the primary, if monitors cooperate.
+    pub(super) fn has_primary_lock(&self, primary: Node, step: &Step<'_, W>) -> bool {
+        self.locks.is_none_or(|l| {
+            step.get(l.owners).iter().any(|owner| {
+                self.view(owner, step) == primary && step.has(l.held.at(owner), primary)
+            })
+        })
+    }
+
+    pub(super) fn fire_locks(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let Some(l) = self.locks else { return };
+        if let Some(monitor) = l.acquire_locks.over(timer, step) {
+            self.acquire(l, monitor, step);
+        } else if let Some(monitor) = l.lock_timeout.over(timer, step) {
+            step.remove_all(l.held.at(monitor), self.silent_locks(l, monitor, step));
+        }
+    }
+}

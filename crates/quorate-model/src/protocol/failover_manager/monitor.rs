@@ -1,0 +1,221 @@
+//! Failure detection, and the choice of a successor by a manager outside of the database.
+//!
+//! With `asks_replicas` a manager does nothing while a replica in its reach reports a connection (O
+//! UnreachableMaster, X `slave_receiving_events`, C `AreWalReceiversDown`). After a silent failure
+//! that lasts `link_timeout`. A manager that starts takes the newest primary for the primary.
+//!
+//! A server that refuses new connections fails Orchestrator's check, but its replicas stay connected, so
+//! there is no failover (its issue 1015). Not modelled: Orchestrator restarts their replication if all of
+//! them lag, which then leads to one (O UnreachableMasterWithLaggingReplicas).
+//!
+//! `promotion_lag_limit` compares a heartbeat table, so a replica's lag grows from the moment that it
+//! stops streaming, also if the cause is the failure of the primary (O `checkAndRecoverDeadMaster`).
+
+use super::FailoverManager;
+use super::settings::Restart;
+use crate::automaton::{
+    Blueprint, Delay, Nanos, Node, NodeSet, Reason, Replication, SetId, Step, Timer, Waits,
+};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+/// The server to promote, or the rule that forbids a failover.
+pub(super) type Choice<'a, const W: usize> = std::result::Result<Node, Reason<'a, W>>;
+
+variables! {
+    /// The lag from which a replica is not promoted.
+    pub(super) struct LagLimit(limit: Nanos) {
+        lagging: SetId,
+        lag_limit: Waits,
+    }
+}
+
+impl LagLimit {
+    pub fn read<const W: usize>(
+        site: &Site<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Option<Self>> {
+        let limit = site.parameters.duration("promotion_lag_limit")?;
+        Ok((limit > Nanos::ZERO).then(|| Self::register(site.name, limit, blueprint)))
+    }
+}
+
+impl<const W: usize> FailoverManager<W> {
+    /// The server that a manager takes for the primary.
+    pub(super) fn view(&self, manager: Node, step: &Step<'_, W>) -> Node {
+        let own = match self.election {
+            Some(_) if self.db.primaries(step).contains(manager) => Some(manager),
+            Some(_) => self.db.source(manager, step),
+            None => step.get(self.own.view.at(manager)).first(),
+        };
+        own.unwrap_or_else(|| self.db.newest(step))
+    }
+
+    pub(super) fn set_view(&self, manager: Node, primary: Node, step: &mut Step<'_, W>) {
+        let differs = primary != self.db.newest(step);
+        step.assign(self.own.unaware, manager, differs);
+        step.put(
+            self.own.view.at(manager),
+            NodeSet::single(primary).when(differs),
+        );
+    }
+
+    /// Whether a manager's health check succeeds.
+    pub(super) fn sees_primary(&self, manager: Node, step: &Step<'_, W>) -> bool {
+        let primary = self.view(manager, step);
+        self.answering(manager, step).contains(primary) || self.is_ready(primary, manager, step)
+    }
+
+    /// A manager that has missed a failover learns of it from the servers that it reaches.
+    fn update_views(&self, step: &mut Step<'_, W>) {
+        let (db, newest) = (&self.db, self.db.newest(step));
+        for manager in step.get(self.own.unaware) {
+            let (old, answering) = (self.view(manager, step), self.answering(manager, step));
+            let is_demoted = answering.contains(old) && !db.primaries(step).contains(old);
+            let is_free = self.selection.is_none() || step.has(self.signals.suspecting, manager);
+            let finds_newest = (answering & step.get(db.signals.primary)).contains(newest);
+            if is_demoted || is_free && finds_newest || !step.has(self.signals.acting, manager) {
+                self.set_view(manager, newest, step);
+                step.remove(self.signals.suspecting, manager);
+            }
+        }
+    }
+
+    pub(super) fn watch_primary(&self, step: &mut Step<'_, W>) {
+        let (s, w) = (&self.settings, &self.waits);
+        self.update_views(step);
+        self.tend_lag(step);
+        let managers = step.get(self.signals.acting);
+        let seeing = managers.filter(|manager| self.sees_primary(manager, step));
+        let remembering = managers | self.started_daemons(step);
+        step.retain(self.signals.suspecting, remembering - seeing);
+        let suspecting = step.get(self.signals.suspecting);
+        let checks = |manager, step: &Step<'_, W>| {
+            let silent = self.db.servers.silent(manager, step);
+            match silent.contains(self.view(manager, step)) {
+                true => Delay::after(s.silent, s.interval),
+                false => Delay::after(s.refused, s.interval),
+            }
+        };
+        w.monitor
+            .keep_each(managers - seeing - suspecting, &checks, step);
+
+        let is_blocked = self.is_blocked(step);
+        let mut promoting = w.promote.nodes(step) & self.live(step);
+        if promoting.is_empty() {
+            let primary = self.db.newest(step);
+            let is_told = (s.restart == Restart::Told || s.makes_writable && !is_blocked)
+                && !(seeing - step.get(self.own.unaware)).is_empty()
+                && (self.live(step) - self.db.primaries(step)).contains(primary);
+            let mut deciding = suspecting.when(self.election.is_none()).iter();
+            let chosen = is_told
+                .then_some(primary)
+                .or_else(|| deciding.find_map(|manager| self.choice(manager, step).ok()));
+            promoting = chosen.into_iter().collect();
+        }
+        w.promote.keep(promoting, s.promote, step);
+        step.retain(self.own.ordered, promoting);
+        let blocked = suspecting.when(is_blocked && promoting.is_empty());
+        let blocked = blocked.filter(|manager| self.veto_of_replicas(manager, step).is_none());
+        step.put(self.signals.blocked, blocked);
+        self.tend_selection(step);
+    }
+
+    pub(super) fn is_blocked(&self, step: &Step<'_, W>) -> bool {
+        !self.waits.block_period.nodes(step).is_empty()
+    }
+
+    /// A manager that asks the replicas waits while one of them, or a witness, sees the primary.
+    pub(super) fn veto_of_replicas(
+        &self,
+        manager: Node,
+        step: &Step<'_, W>,
+    ) -> Option<Reason<'_, W>> {
+        if !self.settings.asks_replicas {
+            return None;
+        }
+        let (db, primary) = (&self.db, self.view(manager, step));
+        let acting = step.get(self.signals.acting);
+        let in_sight = db.servers.reach(primary, step);
+        let in_sight = in_sight.when(step.has(db.signals.primary, primary));
+        let replicas = match self.election {
+            Some(_) => db.followers(primary, step) & acting & in_sight,
+            None => db.connected(primary, step),
+        };
+        let witnesses = self.settings.witness & acting & in_sight;
+        let asked = step.get(db.signals.readable) - db.refusals.nodes(step);
+        let believing = (replicas & asked | witnesses) & db.servers.reach(manager, step);
+        (!believing.is_empty())
+            .then(|| Reason::keyed("failover_manager.primary_still_visible", believing))
+    }
+
+    /// The decision of a manager that has declared its primary down.
+    pub(super) fn choice(&self, manager: Node, step: &Step<'_, W>) -> Choice<'_, W> {
+        let (db, s, own) = (&self.db, &self.settings, NodeSet::single(manager));
+        if !s.auto_failover {
+            return Err(Reason::keyed("failover_manager.manual_failover", own));
+        }
+        if let Some(election) = &self.election {
+            return self.elect(election, manager, step);
+        }
+        if let Some(veto) = self.veto_of_replicas(manager, step) {
+            return Err(veto);
+        }
+        self.check_block(manager, step)?;
+        let primary = self.view(manager, step);
+        // Pods replicate from a Service, so one that has missed a failover is a replica like the others.
+        let replicas = match self.api.is_some() && !step.has(self.own.unaware, manager) {
+            true => (db.servers.members).filter(|node| db.source(node, step).is_some()),
+            false => db.followers(primary, step),
+        };
+        let seen = replicas & db.servers.reach(manager, step) & step.get(db.signals.readable);
+        let ready =
+            self.with_api(seen - db.refusals.nodes(step), step) - step.get(db.signals.broken);
+        self.check_failover_quorum(primary, ready, step)?;
+        let best = db.most_advanced(ready - s.never_promoted, step);
+        let none = Reason::keyed("failover_manager.no_replica", NodeSet::single(primary));
+        let best = (best & s.preferred).first().or(best.first()).ok_or(none)?;
+        let lags = |l: LagLimit| step.has(l.lagging, best) || db.lag(best) >= l.limit;
+        match self.lag_limit.is_some_and(lags) {
+            true => Err(Reason::keyed(
+                "failover_manager.replica_lags",
+                NodeSet::single(best),
+            )),
+            false => Ok(best),
+        }
+    }
+
+    pub(super) fn check_block(
+        &self,
+        manager: Node,
+        step: &Step<'_, W>,
+    ) -> std::result::Result<(), Reason<'_, W>> {
+        match self.is_blocked(step) {
+            true => Err(Reason::keyed(
+                "failover_manager.blocked_after_failover",
+                NodeSet::single(manager),
+            )),
+            false => Ok(()),
+        }
+    }
+
+    fn tend_lag(&self, step: &mut Step<'_, W>) {
+        let (db, Some(l)) = (&self.db, self.lag_limit) else {
+            return;
+        };
+        let behind = db.servers.members - db.primaries(step) - step.get(db.signals.streaming);
+        step.retain(l.lagging, behind);
+        let left = |node, _: &Step<'_, W>| Delay::Fixed(l.limit.since(db.lag(node)));
+        l.lag_limit
+            .keep_each(behind - step.get(l.lagging), &left, step);
+    }
+
+    pub(super) fn fire_lag_limit(&self, timer: Timer, step: &mut Step<'_, W>) {
+        if let Some(l) = self.lag_limit
+            && let Some(node) = l.lag_limit.over(timer, step)
+        {
+            step.insert(l.lagging, node);
+        }
+    }
+}

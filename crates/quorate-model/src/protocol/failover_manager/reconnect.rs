@@ -1,0 +1,120 @@
+//! How a MySQL or MariaDB replica reconnects to its source.
+//!
+//! It tries at once when it notices the loss of its connection, then every `connect_retry`. After
+//! `source_retry_count` attempts its receiver stops until START REPLICA, a restart, or a failover.
+//! Measured on MySQL 9.6: a reconnection after 60.4 s, and the end of the attempts after 549 s.
+//! The time that an attempt waits for a silent source is not modelled.
+
+use super::FailoverManager;
+use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, SetId, Step, Timer, Waits};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+/// Up to so many attempts are simulated one by one. With more, the phase of the next one is drawn
+/// when the source is back.
+const FEW_ATTEMPTS: u64 = 12;
+
+/// Attempts that last longer than 30 days count as endless.
+const ENDLESS: Nanos = Nanos(30 * 86_400 * Nanos::SECOND.0);
+
+variables! {
+    pub(super) struct Reconnect(period: Nanos, attempts: u64) {
+        /// Replicas that wait for their next attempt.
+        retrying: SetId,
+        connect_retry: Waits,
+        retry_count: Waits,
+    }
+}
+
+impl Reconnect {
+    pub fn read<const W: usize>(
+        site: &Site<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Option<Self>> {
+        let p = site.parameters;
+        let attempts = p.integer("source_retry_count", 0, i64::MAX)? as u64;
+        let period = p.duration_if_any("connect_retry")?;
+        let period = period.filter(|period| *period > Nanos::ZERO);
+        Ok(period.map(|period| Self::register(site.name, period, attempts, blueprint)))
+    }
+
+    /// From the first attempt to the last.
+    fn patience(&self) -> Option<Nanos> {
+        let time = self.period.0.checked_mul(self.attempts.checked_sub(1)?);
+        time.map(Nanos).filter(|time| *time <= ENDLESS)
+    }
+}
+
+impl<const W: usize> FailoverManager<W> {
+    pub(super) fn tend_streams(&self, step: &mut Step<'_, W>) {
+        let (db, live) = (&self.db, self.live(step));
+        let Some(r) = self.reconnect else {
+            return db.tend(live, step);
+        };
+        let stopped = self.signals.disconnected;
+        let idle = step.get(r.retrying) | step.get(stopped);
+        let links = |source, all: NodeSet<W>, step: &Step<'_, W>| {
+            (all - idle) & db.servers.reach(source, step)
+        };
+        db.tend_with(live, &links, step);
+        let [mut replicas, mut reachable, mut connected] = [NodeSet::EMPTY; 3];
+        let accepting = live - db.refusals.nodes(step);
+        for source in db.servers.members {
+            let followers = db.followers(source, step);
+            if !followers.is_empty() {
+                replicas |= followers;
+                reachable |=
+                    (followers & db.servers.reach(source, step)).when(accepting.contains(source));
+                connected |= db.connected(source, step);
+            }
+        }
+        let present = replicas - db.servers.ended(step);
+        step.retain(stopped, present);
+        let before = step.get(r.retrying) & present;
+        let cut = (replicas & live) - reachable - connected - before - step.get(stopped);
+        step.put(r.retrying, before | cut);
+        let trying = (before | cut) & live;
+        let patience = r.patience();
+        let counts = patience.is_some() && r.attempts <= FEW_ATTEMPTS;
+        let waiting =
+            trying & (r.connect_retry.nodes(step) | cut | reachable | trying.when(counts));
+        let delay = |node, _: &Step<'_, W>| match counts || cut.contains(node) {
+            true => Delay::Fixed(r.period),
+            false => Delay::phase(r.period),
+        };
+        r.connect_retry.keep_each(waiting, &delay, step);
+        if let Some(patience) = patience {
+            r.retry_count
+                .keep(trying - reachable, Delay::Fixed(patience), step);
+        }
+    }
+
+    pub(super) fn start_replicas(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        if let Some(r) = self.reconnect {
+            let nodes = nodes & self.live(step);
+            step.remove_all(r.retrying, nodes);
+            step.remove_all(self.signals.disconnected, nodes);
+        }
+    }
+
+    pub(super) fn fire_reconnect(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let (db, Some(r)) = (&self.db, self.reconnect) else {
+            return;
+        };
+        if let Some(node) = r.retry_count.over(timer, step) {
+            step.remove(r.retrying, node);
+            step.insert(self.signals.disconnected, node);
+        } else if let Some(node) = r.connect_retry.over(timer, step)
+            && let Some(source) = db.source(node, step)
+            && self.answering(node, step).contains(source)
+        {
+            step.remove(r.retrying, node);
+            // A primary whose commits have been waiting has written nothing to catch up on.
+            if !(step.get(db.signals.writable) | step.get(db.signals.stale)).contains(source) {
+                self.tend_streams(step);
+                db.skip_catch_up(node, step);
+            }
+        }
+    }
+}

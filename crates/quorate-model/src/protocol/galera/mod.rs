@@ -1,0 +1,518 @@
+//! MariaDB Galera: virtually synchronous multi-master replication.
+//!
+//! # Specification
+//!
+//! Sources: the provider's code (gcomm `evs_proto.cpp`, `pc_proto.cpp`, `view.cpp`,
+//! gcs, release 26.4.18), its documentation, and this project's measurements of
+//! MariaDB 10.11.19 with Galera 26.4.23 on Debian 12 (`tests/protocols/galera/`).
+//! The numbers stand in `models/galera/parameters.toml`.
+//!
+//! **Views** (`view`). Each member has installed one view: the nodes that deliver
+//! in the same order. A view is *primary* or not. Members that reach each other,
+//! directly or over others (gmcast relays), form a component; two nodes are
+//! *together* when each is in the view of the other and they reach each other. A
+//! restarted process is a new incarnation with an empty view: its old self still
+//! has to be noticed as missing.
+//!
+//! **Writes** complete while every member of the primary view answers. From the
+//! first silent member until the next view every COMMIT hangs on every node; local
+//! reads go on. A peer that comes back before it is suspected costs only the hang
+//! and a moment to catch up. Where only the direct path between two members is cut,
+//! writes hang until its connection counts as failed (gmcast.peer_timeout and
+//! U(0, 0.5 s) for the liveness check, gmcast.cpp `check_liveness`) and a third
+//! member relays; the view does not change (not measured).
+//!
+//! **From silence to the next view** (`membership`, `gather`):
+//!
+//! ```text
+//! idle --silent for evs.suspect_timeout--> suspect pending
+//!      --first member's inactivity check, U(0, evs.inactive_check_period)--> GATHER
+//! idle --a member says goodbye, or strangers meet--> GATHER
+//! GATHER --retransmission tick, every evs.join_retrans_period--> is every missing
+//!      member declared gone, nobody dead who had sent a join message, and no extra
+//!      round left? then the view is installed, else wait for the next tick
+//! GATHER --evs.install_timeout--> who died after its join message is declared
+//!      gone; with `install.breakup` three or more survivors drop each other, and
+//!      merge again without quorum when the timer has run once more
+//! ```
+//!
+//! The stall is therefore 5 + U + (1 + r) s by default, U the smallest of the
+//! survivors' check phases; a closed connection does not shorten it. It counts from
+//! the last message of the dead peer (at most evs.inactive_timeout, whatever is suspected), which
+//! without writes (`traffic = false`, or no primary component) is up to evs.keepalive_period older.
+//! With more than 64 survivors U is one uniform draw with the mean of that smallest phase (below 8 ms).
+//!
+//! **Quorum** (`view`; `Proto::have_quorum`): with P the last primary view,
+//! `2 W(here & P) + W(left & P) > W(P)`; `left` said goodbye. P shrinks with every
+//! view, half is not enough.
+//!
+//! **Coming back** (`view`; `is_prim`, `deliver_view`): each node remembers its last
+//! primary view, a running one in memory, a crashed one in gvwstate.dat, which an
+//! orderly stop deletes. (1) A primary component takes everybody. (2) Without one,
+//! if somebody present has run since the newest such view, all its members must
+//! be present; others do not hinder. (3) If all present were restarted, they must be
+//! exactly its members. (4) Else an operator: `bootstrap`, `new_cluster`,
+//! `force_bootstrap` (`operator`). (5) Who was stopped orderly waits
+//! pc.wait_prim_timeout for a primary component and gives up; who has gvwstate.dat
+//! waits for ever, with its client port closed.
+//!
+//! **State transfer** (`transfer`): a node as far as the others is Synced at once;
+//! else by IST while its absence fits the write-set cache, else by SST. One donor
+//! serves one joiner; an rsync SST blocks the donor's writes; a joiner whose donor
+//! leaves the view aborts (`gu_abort`, an abnormal end). Donors in the joiner's
+//! gmcast.segment come first (gcs_group.cpp).
+//!
+//! **Flow control**: where a member of the primary view cannot keep up (`slow`), its queue
+//! grows to gcs.fc_limit, and from then on every COMMIT waits for it.
+//! Packet loss, delay and disk faults are specified in `gray`.
+//!
+//! # Not modelled
+//!
+//! Certification conflicts, automatic eviction, failed IST under load, overflow pages of
+//! the write-set cache, restarts that fail with the port in use, evs.max_install_timeouts
+//! (never reached in the experiments), that inactivity checks run in step with the last
+//! view, the few writes that slip through between two extra rounds, a mariadbd that ignores SIGTERM
+//! while it waits for a primary component, and positions finer than the sequence of primary views.
+//! garbd keeps its view on disk as mariadbd does.
+
+mod ballot;
+mod flows;
+mod gather;
+mod gray;
+mod groups;
+mod membership;
+mod operator;
+mod reasons;
+mod settings;
+mod transfer;
+mod view;
+
+use super::generations::Generations;
+use super::optional_set::OptionalSet;
+use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::gray::Gray;
+use crate::automaton::voting::Voting;
+use crate::automaton::{
+    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
+    Timer, Timers,
+};
+use crate::scenario::error::Result;
+use crate::world::process::ProcessSignals;
+use groups::Groups;
+use quorate_core::{signals, variables};
+use settings::Settings;
+
+/// A Galera cluster.
+pub struct Galera<const W: usize> {
+    name: String,
+    process: String,
+    garbd_process: String,
+    mariadb: ProcessSignals,
+    garbd: Option<ProcessSignals>,
+    node_up: SetId,
+    node_running: SetId,
+    reach: Sets,
+    severed: SetId,
+    members: NodeSet<W>,
+    data: NodeSet<W>,
+    /// Members that cannot keep up with the writes.
+    slow: OptionalSet<W>,
+    /// None if no path or disk can be impaired.
+    gray: Option<Gray<W>>,
+    pauses: Option<gray::Pauses>,
+    settings: Settings,
+    known: Known,
+    slots: Slots,
+    transfers: Transfers,
+    timers: AllTimers,
+    signals: Signals,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Members of a Primary Component that serve reads (`wsrep_ready` is ON).
+        primary,
+        /// Members on which a COMMIT completes.
+        writable,
+        /// Members without quorum: `SELECT 1` works, but queries on tables fail with error 1047.
+        nonprimary,
+        /// Running members that are neither `primary` nor `nonprimary`.
+        joining,
+        /// Members that are sending a state transfer.
+        donor,
+        /// Members that have opened their client port and reported readiness to systemd. A
+        /// `start_timeout` in the scenario must allow for an SST, although the real unit extends
+        /// its timeout automatically.
+        ready,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "MariaDB Galera",
+    version: "10.11, Galera 26.4.23",
+    models: "failure detection, views, quorum, weights, IST and SST, segments, flow control, \
+             bootstrap, packet loss, disk faults",
+    leaves_out: "certification conflicts, automatic eviction",
+    evidence: "lab",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process` and `arbitrators`; `cut`, \
+             `partition` and node failure.",
+    signals: &[("NAME", Signals::MEANINGS)],
+    actions: &[
+        (
+            "bootstrap",
+            "Sets pc.bootstrap=YES on a running survivor, or otherwise acts like \
+             `force_bootstrap`. If no nodes are named, it also starts stopped members on running \
+             nodes.",
+        ),
+        (
+            "new_cluster",
+            "Runs galera_new_cluster, which fails unless safe_to_bootstrap is 1. A mariadbd that is \
+             still starting or waiting for a Primary Component is killed first.",
+        ),
+        (
+            "force_bootstrap",
+            "Sets safe_to_bootstrap to 1, and then runs galera_new_cluster.",
+        ),
+    ],
+};
+
+const ACTIONS: [&str; 3] = names(ABOUT.actions);
+
+variables! {
+    /// What the members are and remember.
+    struct Known {
+        /// Members that execute, as seen at the last reaction.
+        alive: SetId,
+        /// Members whose process exists.
+        present: SetId,
+        /// The component of each living member.
+        component: Groups,
+        /// The members to which each has a direct path, and those that lack a path to any node.
+        paths: Sets,
+        severed: SetId,
+        /// The view that each member has installed.
+        view: Groups,
+        /// Who has said goodbye to each member since its view was installed, and to whom anybody has.
+        left: Sets,
+        bereft: SetId,
+        /// The last primary view of each member, and its place in the order of all.
+        last: Groups,
+        sequence: Generations,
+        /// In a primary view.
+        prim: SetId,
+        /// Has run since its last primary view.
+        memory: SetId,
+        /// Has a gvwstate.dat.
+        record: SetId,
+        /// Has all data of its last primary view.
+        complete: SetId,
+        /// Synced or Donor.
+        synced: SetId,
+        /// Has opened its client port.
+        opened: SetId,
+        /// Stood still and went on.
+        thawed: SetId,
+        /// safe_to_bootstrap: 1.
+        safe: SetId,
+        /// Ordered to start with --wsrep-new-cluster.
+        new_cluster: SetId,
+        /// Not empty while an operator means to start the others after a bootstrap.
+        operator_helps: SetId,
+        /// Missing members, and those silent for evs.suspect_timeout.
+        missing: SetId,
+        silent: SetId,
+        /// Members that check who is inactive; leaders of components whose members seek each other.
+        checking: SetId,
+        seeking: SetId,
+        /// Leaders of components whose writes hang until connections have recovered.
+        hanging: SetId,
+        /// Not empty when the present cut is longer than gmcast.peer_timeout.
+        long_cut: SetId,
+        /// Does the coverage of absences stand still, because nobody writes?
+        coverage_rests: SetId,
+    }
+}
+
+variables! {
+    /// The view formations under way, each in the slot of some member.
+    struct Slots {
+        busy: SetId,
+        /// Who has sent a join message and still takes part.
+        joined: Sets,
+        /// Who has been declared gone.
+        gone: Sets,
+        /// Who died or was cut off after its join message.
+        dead: Sets,
+        /// Formations whose members have dropped each other.
+        broken: SetId,
+        extra_rounds: Counters,
+    }
+}
+
+variables! {
+    /// State transfers, by joiner.
+    struct Transfers {
+        /// Joiners that wait for a donor.
+        queued: SetId,
+        preparing: SetId,
+        copying: SetId,
+        finishing: SetId,
+        /// Joiners that take a full copy.
+        full: SetId,
+        /// Nodes that need a full copy when they come back.
+        stale: SetId,
+        /// Nodes whose absence the cache still bridges.
+        absent: SetId,
+        /// Index of the donor of each joiner.
+        donor_of: Counters,
+    }
+}
+
+variables! {
+    struct AllTimers {
+        silence: Timers,
+        check: Timers,
+        round: Timers,
+        install: Timers,
+        contact: Timers,
+        hang: Timers,
+        wait_prim: Timers,
+        transfer: Timers,
+        coverage: Timers,
+        bootstrap: Timers,
+        peer_timeout: Timer,
+    }
+}
+
+impl<const W: usize> Galera<W> {
+    /// Sets up an instance and its signals.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let mariadb = site.process("process")?;
+        let garbd_process = site.parameters.text("arbitrators")?.to_owned();
+        let garbd = if garbd_process.is_empty() {
+            None
+        } else {
+            Some(site.process("arbitrators")?)
+        };
+        let domain =
+            |blueprint: &Blueprint<W>, p: ProcessSignals| blueprint.set_info(p.works).domain;
+        let voters = garbd.map_or(NodeSet::EMPTY, |p| domain(blueprint, p));
+        let data = (site.members::<W>() & domain(blueprint, mariadb)) - voters;
+        if data.is_empty() {
+            let message = format!("`{}` has no member with data", site.name);
+            return Err(site.parameters.error("process", message));
+        }
+        if let Some(node) = (site.members::<W>() - data - voters).first() {
+            return Err(site.parameters.error(
+                "process",
+                format!(
+                    "`{}` has the member `{}`, which runs neither its process nor an arbitrator",
+                    site.name,
+                    blueprint.node_name(node)
+                ),
+            ));
+        }
+        let mut order: Vec<Node> = site
+            .nodes
+            .iter()
+            .copied()
+            .filter(|n| data.contains(*n))
+            .collect();
+        order.extend(voters);
+        let settings = Settings::new(site, blueprint, &order)?;
+        site.may_need_somebody(blueprint);
+        let channel = gray::channel(site, data | voters, blueprint)?;
+        Ok(Galera {
+            name: site.name.to_owned(),
+            process: site.parameters.text("process")?.to_owned(),
+            garbd_process,
+            mariadb,
+            garbd,
+            node_up: site.signals.up,
+            node_running: site.signals.running,
+            reach: channel.reach,
+            severed: channel.severed,
+            members: data | voters,
+            data,
+            slow: OptionalSet::read(site, "slow", NodeSet::EMPTY)?,
+            gray: blueprint.gray.if_any(),
+            pauses: gray::Pauses::new(site, blueprint)?,
+            settings,
+            known: Known::register(site.name, blueprint),
+            slots: Slots::register(site.name, blueprint),
+            transfers: Transfers::register(site.name, blueprint),
+            timers: AllTimers::register(site.name, blueprint),
+            signals: Signals::register(site.name, data, blueprint),
+        })
+    }
+
+    /// Everything that follows from a change of views, peers or transfers.
+    fn follow_up(&self, step: &mut Step<'_, W>) {
+        let is_calm = self.is_calm(step);
+        if !is_calm {
+            self.tend_gathers(step);
+            self.watch(step);
+            self.seek_contact(step);
+        }
+        self.match_donors(step);
+        self.publish(is_calm, step);
+    }
+
+    /// Nobody [stalls](Self::stalled) where it is known to be calm.
+    fn publish(&self, is_calm: bool, step: &mut Step<'_, W>) {
+        let k = &self.known;
+        let running = step.get(k.alive) & self.data;
+        let serving = running & step.get(k.prim) & step.get(k.synced);
+        let outside = (running & step.get(k.opened)) - step.get(k.prim);
+        let mut writable = serving - self.held_up(serving, step);
+        if !is_calm {
+            writable -= self.stalled(serving, step);
+        }
+        if self.slow.is_given() {
+            for slow in self.slow.value(step) & serving {
+                writable -= k.view.with(slow, writable, step.state());
+            }
+        }
+        let donors = self.donors(step);
+        if self.settings.sst_blocks_donor && !donors.is_empty() {
+            writable -= self.blocked_donors(step);
+        }
+        let s = &self.signals;
+        step.put(s.primary, serving);
+        step.put(s.writable, writable);
+        step.put(s.nonprimary, outside);
+        step.put(s.joining, running - serving - outside);
+        step.put(s.donor, donors & running);
+        step.put(s.ready, step.get(k.opened) & step.get(k.present));
+        self.rest_coverage(serving.is_empty(), step);
+    }
+}
+
+impl<const W: usize> Automaton<W> for Galera<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let mut reads: Vec<SetId> = self
+            .members
+            .iter()
+            .map(|node| self.reach.at(node))
+            .collect();
+        reads.extend([self.severed, self.node_up, self.node_running]);
+        self.slow.signals(&mut reads);
+        reads.extend(self.pauses.iter().flat_map(|pauses| &pauses.nodes));
+        if let Some(gray) = &self.gray {
+            reads.extend([gray.network_reads(), gray.disk_reads()].concat());
+        }
+        for process in [Some(self.mariadb), self.garbd].into_iter().flatten() {
+            reads.extend([process.works, process.present, process.stopped]);
+        }
+        reads
+    }
+
+    fn commands(&self) -> Vec<&str> {
+        vec!["proc"]
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        let (alive, present) = self.processes(step);
+        let k = &self.known;
+        step.put(k.alive, alive);
+        step.put(k.present, present);
+        self.find_components(alive, step);
+        for id in [k.prim, k.memory, k.record, k.complete] {
+            step.put(id, alive);
+        }
+        for id in [k.synced, k.opened] {
+            step.put(id, alive & self.data);
+        }
+        for node in self.members {
+            step.put(
+                k.paths.at(node),
+                step.get(self.reach.at(node)) & self.members,
+            );
+        }
+        step.put(k.severed, step.get(self.severed) & self.members);
+        k.view.form(alive, step);
+        self.remember_primary(alive, step);
+        if alive.len() == 1 {
+            step.put(k.safe, alive);
+        }
+        self.publish(false, step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell(step)
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        if self.observe(step) {
+            self.follow_up(step);
+        } else if self.slow.is_given() || self.gray.is_some() {
+            self.publish(false, step);
+        }
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let t = &self.timers;
+        if let Some(peer) = t.silence.node(timer) {
+            step.insert(self.known.silent, peer);
+            return self.watch(step);
+        } else if let Some(observer) = t.check.node(timer) {
+            self.inactivity_check(observer, step);
+        } else if let Some(slot) = t.round.node(timer) {
+            if !self.tick(slot, step) {
+                return;
+            }
+        } else if let Some(slot) = t.install.node(timer) {
+            self.install_expired(slot, step);
+        } else if let Some(node) = t.contact.node(timer) {
+            self.meet(node, step);
+        } else if let Some(node) = t.transfer.node(timer) {
+            self.transfer_goes_on(node, step);
+        } else if let Some(node) = t.bootstrap.node(timer) {
+            self.bootstrap(node, step);
+        } else if let Some(node) = t.wait_prim.node(timer) {
+            self.give_up_waiting(node, step);
+        } else if let Some(leader) = t.hang.node(timer) {
+            step.remove(self.known.hanging, leader);
+        } else if let Some(node) = t.coverage.node(timer) {
+            step.remove(self.transfers.absent, node);
+            return step.insert(self.transfers.stale, node);
+        } else if timer == t.peer_timeout {
+            return step.put(self.known.long_cut, self.members);
+        }
+        self.follow_up(step);
+    }
+
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        if let Some((action, nodes)) = command.action_for(&self.name) {
+            self.operate(action, nodes, step);
+        }
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        &ACTIONS
+    }
+}
+
+impl<const W: usize> Protocol<W> for Galera<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.slow.link(resolve)
+    }
+}

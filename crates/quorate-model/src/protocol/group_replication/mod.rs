@@ -1,0 +1,582 @@
+//! MySQL Group Replication (InnoDB Cluster): a majority of the current view agrees on every commit.
+//!
+//! # Specification
+//!
+//! Sources: (D) the manual of MySQL 8.4, "Responses to Failure Detection and Network Partitioning";
+//! (S) `gcs_xcom_control_interface.cc` and `xcom_detector.cc`; (M) this project's measurements of MySQL 9.6.0.
+//!
+//! **Expulsion.** A member that is silent for 5 s is unreachable, and is expelled `member_expel_timeout`
+//! later (D). But suspicions are looked at when one arises and every 15 s from then on (S), so the
+//! defaults take 21 to 22 s and not 10, for a killed process too (M). Only then is another primary
+//! elected, the heaviest member. The loss of any other member holds up commits for a second or two (M).
+//!
+//! While a member is suspected, no view is installed: no server joins and no primary is elected (S).
+//!
+//! **One broken path.** Only the member that joined first expels others (S is_killer_node). If it is an
+//! end of the path, the other end goes, even if that is the primary; otherwise both stay, and commit
+//! as long as they reach a majority. MySQL bug 118704 reports all three outcomes. The order of joining
+//! is unknown, so the first member is drawn when the members begin to disagree.
+//!
+//! **Majority** is that of the view. It shrinks by expulsion, which takes a majority, and by orderly
+//! leaving. Without one everything waits for ever, or for `unreachable_majority_timeout`. A process
+//! that restarts is a new member and no vote: two of three that crash together never come back by
+//! themselves. Nor does a group all of whose members have stopped.
+//!
+//! **Joining.** A server that starts tries for `join_timeout` and then stays outside. One that learns
+//! of its expulsion tries `autorejoin_tries` times, 5 minutes apart, and then follows
+//! `exit_state_action` (D). It recovers from a member that is online.
+//!
+//! **Consistency.** Above `EVENTUAL` a new primary holds all queries until it has applied its
+//! `backlog`. With `AFTER` commits wait for every member that is online in the view, so for an expulsion.
+//!
+//! Packet loss, delay and disk faults are specified in `gray`.
+//!
+//! # Not modelled
+//!
+//! Conflicts between several primaries, throughput, a message cache that runs over, a second group
+//! after `force_members` on the wrong side (those left out are expelled here), ClusterSet.
+
+mod actions;
+mod ballot;
+mod gray;
+mod settings;
+
+use super::daemons::Daemons;
+use super::generations::Generations;
+use super::refusals::Refusals;
+use super::{About, Protocol, Site, by_node, names};
+use crate::automaton::gray::Gray;
+use crate::automaton::voting::Voting;
+use crate::automaton::{
+    Automaton, Blueprint, Command, Counters, Flow, Mark, Node, NodeSet, ProcessCommand, Reason,
+    Replication, SetId, State, Step, Timer, Waits,
+};
+use crate::scenario::error::{Result, ScenarioError};
+use quorate_core::{signals, variables};
+use settings::{Consistency, Exit, Settings};
+
+/// One group.
+pub struct GroupReplication<const W: usize> {
+    name: String,
+    process: String,
+    servers: Daemons<W>,
+    /// In the order in which they are elected.
+    by_weight: Vec<Node>,
+    /// None if no path or disk can be impaired.
+    gray: Option<Gray<W>>,
+    refusals: Refusals,
+    settings: Settings,
+    signals: Signals,
+    own: Own,
+    waits: GroupWaits,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Members of the group, including failed ones until they are expelled.
+        view,
+        /// Members that are ONLINE and can reach a majority.
+        online,
+        /// Online members in the primary role, to which MySQL Router sends writes.
+        primary,
+        /// Primaries on which a COMMIT completes.
+        writable,
+        /// Servers that answer queries, even with stale data.
+        readable,
+        /// Members that are catching up on missed transactions.
+        recovering,
+        /// Members that cannot reach a majority.
+        blocked,
+        /// Running servers that are outside the group and have stopped trying to join it.
+        outside,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "MySQL Group Replication",
+    version: "9.6.0",
+    models: "single-primary and multi-primary modes, expulsion, shrinking majorities, \
+             partial partitions, auto-rejoin, exit actions, consistency levels, switchover, \
+             forced membership, packet loss, disk faults",
+    leaves_out: "certification conflicts, throughput under flow control, ClusterSet",
+    evidence: "lab (single failures); source code; documentation",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and node \
+             failure.",
+    signals: &[("NAME", Signals::MEANINGS)],
+    actions: &[
+        (
+            "force_members",
+            "Sets group_replication_force_members to the named blocked members, or by default to \
+             the most up-to-date member and those that it can reach.",
+        ),
+        (
+            "bootstrap",
+            "If no group has a majority, bootstraps a new one from the most up-to-date of the \
+             named servers, or by default of all running servers.",
+        ),
+        (
+            "rejoin",
+            "Runs START GROUP_REPLICATION on the named servers, or by default on all in \
+             `outside`.",
+        ),
+        (
+            "recover",
+            "Performs `force_members`, `bootstrap` or `rejoin`, whichever is needed, and restarts \
+             Group Replication on a primary that has lost the majority without being expelled.",
+        ),
+        (
+            "set_as_primary",
+            "Runs group_replication_set_as_primary() for the named member, or by default for the \
+             secondary with the highest weight. All members must be ONLINE and reachable.",
+        ),
+    ],
+};
+
+const ACTIONS: [&str; 5] = names(ABOUT.actions);
+
+variables! {
+    struct Own {
+        /// Members of the view whose process is the one that joined; those of them that have recovered.
+        active: SetId,
+        recovered: SetId,
+        /// Members that hear a majority.
+        majority: SetId,
+        /// The members that those hear, which accept their transactions.
+        acceptors: SetId,
+        /// While those disagree on who is missing: the one that decides.
+        first: SetId,
+        elected: SetId,
+        /// Missing members around which the consensus has found its way.
+        bypassed: SetId,
+        /// Expelled, and not told yet.
+        unaware: SetId,
+        /// Those that try to join, or will when they run; those that pause between two tries.
+        joining: SetId,
+        pausing: SetId,
+        /// Those that have left against their will.
+        failed: SetId,
+        tries: Counters,
+        position: Counters,
+        behind: SetId,
+    }
+}
+
+variables! {
+    struct GroupWaits {
+        stall: Waits,
+        expel: Waits,
+        majority_timeout: Waits,
+        backlog: Waits,
+        join: Waits,
+        join_timeout: Waits,
+        rejoin_pause: Waits,
+        recovery: Waits,
+    }
+}
+
+/// The members that a group can have.
+const MOST: usize = 9;
+
+impl<const W: usize> GroupReplication<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (p, name) = (site.parameters, site.name);
+        if site.nodes.len() > MOST {
+            let message = format!(
+                "a group has at most {MOST} members, not {}",
+                site.nodes.len()
+            );
+            return Err(ScenarioError::at(p.origin(), message, "too many")
+                .help("name its members with `on`"));
+        }
+        let weights = by_node::numbers_or(site, blueprint, "member_weight", &site.nodes, 100, 50)?;
+        let mut by_weight = site.nodes.clone();
+        by_weight.sort_by(|a, b| weights[b.index()].cmp(&weights[a.index()]));
+        site.may_need_somebody(blueprint);
+        let servers = Daemons::of(&site.through(gray::channel(site, blueprint)?), "process")?;
+        Ok(GroupReplication {
+            name: name.to_owned(),
+            process: p.text("process")?.to_owned(),
+            servers,
+            gray: blueprint.gray.if_any(),
+            refusals: Refusals::of(site, &servers, blueprint),
+            by_weight,
+            settings: Settings::read(site, blueprint)?,
+            signals: Signals::register(name, site.members(), blueprint),
+            own: Own::register(name, blueprint),
+            waits: GroupWaits::register(name, blueprint),
+        })
+    }
+
+    fn positions(&self) -> Generations {
+        Generations {
+            row: self.own.position,
+            old: self.own.behind,
+        }
+    }
+
+    /// The members that one of them hears.
+    fn heard(&self, by: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        self.servers.answering(by, step) & step.get(self.own.active)
+    }
+
+    fn settle(&self, step: &mut Step<'_, W>) {
+        self.follow_ends(step);
+        let size = step.get(self.signals.view).len();
+        let majority = (step.get(self.own.active) & self.servers.live(step))
+            .filter(|node| 2 * self.heard(node, step).len() > size);
+        step.put(self.own.majority, majority);
+        let with_heard = |all, node| all | self.heard(node, step);
+        let acceptors = majority.iter().fold(majority, with_heard);
+        step.put(self.own.acceptors, acceptors);
+        let suspects = self.suspects(majority, step);
+        self.tend_outsiders(suspects, step);
+        self.tend_view(suspects, step);
+        self.publish(step);
+    }
+
+    /// The members that are on their way to being expelled.
+    fn suspects(&self, majority: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
+        step.retain(self.own.first, majority);
+        let Some(any) = majority.first() else {
+            return NodeSet::EMPTY;
+        };
+        let heard = self.heard(any, step);
+        if majority.iter().all(|node| self.heard(node, step) == heard) {
+            step.put(self.own.first, NodeSet::EMPTY);
+        } else if step.get(self.own.first).is_empty() {
+            let share = 1.0 / majority.len() as f64;
+            let drawn = step.choose(&[share; MOST][..majority.len()]);
+            step.put(
+                self.own.first,
+                majority.iter().skip(drawn).take(1).collect(),
+            );
+        }
+        let first = step.get(self.own.first).first().unwrap_or(any);
+        step.get(self.signals.view) - self.heard(first, step)
+    }
+
+    /// The one of these that an election prefers.
+    fn heaviest(&self, among: NodeSet<W>) -> NodeSet<W> {
+        let all = self.by_weight.iter().copied();
+        all.filter(|node| among.contains(*node)).take(1).collect()
+    }
+
+    /// A primary that cannot commit, and that the others keep because the first member hears it.
+    fn stranded(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let blocked = step.get(self.own.elected) & step.get(self.signals.blocked);
+        (blocked - self.waits.expel.nodes(step)).when(!step.get(self.signals.online).is_empty())
+    }
+
+    fn follow_ends(&self, step: &mut Step<'_, W>) {
+        let (own, ended) = (&self.own, self.servers.ended(step));
+        step.remove_all(
+            self.signals.view,
+            step.get(own.majority) & self.servers.stopped(step),
+        );
+        for id in [
+            own.active,
+            own.recovered,
+            own.unaware,
+            own.joining,
+            own.pausing,
+            own.failed,
+        ] {
+            step.remove_all(id, ended);
+        }
+        step.insert_all(own.joining, ended.when(self.settings.start_on_boot));
+        for node in ended {
+            step.set_count(own.tries.at(node), 0);
+        }
+    }
+
+    fn tend_view(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (own, w, s) = (&self.own, &self.waits, &self.settings);
+        let (view, majority) = (step.get(self.signals.view), step.get(own.majority));
+        let missing = (view - majority).when(!majority.is_empty());
+        step.retain(own.bypassed, missing);
+        w.stall
+            .keep(missing - step.get(own.bypassed), s.stall, step);
+        w.expel.keep(suspects, s.expel, step);
+        let online = majority & step.get(own.recovered);
+        w.recovery.keep(
+            (majority - online).when(!online.is_subset(self.refusals.nodes(step))),
+            s.recovery,
+            step,
+        );
+        let has_left = step.get(own.elected).intersects(self.servers.stopped(step));
+        step.retain(own.elected, view);
+        let mut applying = w.backlog.nodes(step) & step.get(own.elected);
+        if s.single_primary && step.get(own.elected).is_empty() && suspects.is_empty() {
+            applying = self.heaviest(online);
+            step.put(own.elected, applying);
+        }
+        w.backlog.keep(
+            applying,
+            s.backlog.plus(s.leaving.times(u64::from(has_left))),
+            step,
+        );
+        if !online.is_empty() && step.get(own.behind) != self.servers.members - online {
+            self.positions().renew(online, self.servers.members, step);
+            self.positions().close_gaps(self.servers.members, step);
+        }
+    }
+
+    fn tend_outsiders(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (own, w, s) = (&self.own, &self.waits, &self.settings);
+        let (live, majority) = (self.servers.live(step), step.get(own.majority));
+        for node in self.servers.reaching(majority, step) & step.get(own.unaware) {
+            self.fails(node, step);
+        }
+        let blocked = ((step.get(own.active) | step.get(own.unaware)) & live) - majority;
+        step.put(self.signals.blocked, blocked);
+        if let Some(patience) = s.majority_timeout {
+            w.majority_timeout.keep(blocked, patience, step);
+        }
+        let trying = step.get(own.joining) & live;
+        let welcome = (trying - step.get(self.signals.view)).filter(|node| {
+            !majority.is_empty()
+                && suspects.is_empty()
+                && majority.is_subset(self.servers.reach(node, step))
+        });
+        w.join.keep(welcome, s.join, step);
+        w.join_timeout.keep(trying - welcome, s.join_timeout, step);
+        w.rejoin_pause
+            .keep(step.get(own.pausing), s.rejoin_pause, step);
+    }
+
+    /// These are taken out of the view.
+    fn expel(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.insert_all(self.own.unaware, nodes & step.get(self.own.active));
+        for id in [self.signals.view, self.own.active, self.own.recovered] {
+            step.remove_all(id, nodes);
+        }
+    }
+
+    /// A member finds that it is none, and goes to the state ERROR.
+    fn fails(&self, node: Node, step: &mut Step<'_, W>) {
+        for id in [self.own.active, self.own.recovered, self.own.unaware] {
+            step.remove(id, node);
+        }
+        step.insert(self.own.failed, node);
+        step.set_count(self.own.tries.at(node), self.settings.tries);
+        self.next_try(node, self.own.joining, step);
+    }
+
+    /// Puts a server among those that try, now or after a pause, if it has a try left.
+    fn next_try(&self, node: Node, among: SetId, step: &mut Step<'_, W>) {
+        step.remove(self.own.joining, node);
+        if let Some(left) = step.count(self.own.tries.at(node)).checked_sub(1) {
+            step.set_count(self.own.tries.at(node), left);
+            step.insert(among, node);
+        } else if self.settings.exit == Exit::Abort && step.has(self.own.failed, node) {
+            step.order(Command::Process(
+                ProcessCommand::Exit,
+                self.process.clone(),
+                NodeSet::single(node),
+            ));
+        }
+    }
+
+    fn joins(&self, node: Node, step: &mut Step<'_, W>) {
+        for id in [
+            self.own.joining,
+            self.own.pausing,
+            self.own.failed,
+            self.own.unaware,
+        ] {
+            step.remove(id, node);
+        }
+        step.set_count(self.own.tries.at(node), 0);
+        step.insert(self.signals.view, node);
+        step.insert(self.own.active, node);
+    }
+
+    fn publish(&self, step: &mut Step<'_, W>) {
+        let (own, s, level) = (&self.own, &self.signals, self.settings.consistency);
+        let (live, majority) = (self.servers.live(step), step.get(own.majority));
+        let online = majority & step.get(own.recovered);
+        let primary = if self.settings.single_primary {
+            online & step.get(own.elected)
+        } else {
+            online
+        };
+        let held = self
+            .waits
+            .backlog
+            .nodes(step)
+            .when(level != Consistency::Eventual);
+        let awaited = if level == Consistency::After {
+            step.get(s.view) - majority
+        } else {
+            self.waits.stall.nodes(step)
+        };
+        let outside = live
+            - step.get(own.active)
+            - step.get(own.unaware)
+            - step.get(own.joining)
+            - step.get(own.pausing);
+        let closed = (outside & step.get(own.failed)).when(self.settings.exit != Exit::ReadOnly);
+        step.put(s.online, online);
+        step.put(s.primary, primary);
+        let committing = primary - held - self.held_up(step);
+        step.put(s.writable, committing.when(awaited.is_empty()));
+        step.put(s.readable, live - held - closed);
+        step.put(s.recovering, majority - online);
+        step.put(s.outside, outside);
+    }
+
+    fn try_again(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.remove_all(self.own.pausing, nodes);
+        step.insert_all(self.own.joining, nodes);
+    }
+
+    fn tell(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+        let (live, active) = (self.servers.live(step), step.get(self.own.active));
+        let (stranded, suspects) = (self.stranded(step), self.waits.expel.nodes(step));
+        if !stranded.is_empty() {
+            return Some(Reason::keyed(
+                "group_replication.primary_stranded",
+                stranded,
+            ));
+        }
+        let disks = self.awaited_disks(step);
+        if !disks.is_empty() && step.get(self.signals.writable).is_empty() {
+            let writable = std::slice::from_ref(&self.signals.writable);
+            return Some(Reason::keyed("group_replication.disk_awaited", disks).only_for(writable));
+        }
+        if !step.get(self.signals.online).is_empty() {
+            let waits = self.settings.single_primary
+                && step.get(self.own.elected).is_empty()
+                && !suspects.is_empty();
+            return waits.then(|| Reason::keyed("group_replication.election_waits", suspects));
+        }
+        if live.is_empty() {
+            return None;
+        }
+        if step.get(self.own.recovered).is_empty() {
+            return Some(Reason::keyed("group_replication.no_group", live).until_somebody_acts());
+        }
+        let size = step.get(self.signals.view).len();
+        let most = (active & live)
+            .iter()
+            .map(|node| self.heard(node, step).len())
+            .max()?;
+        let reason =
+            Reason::keyed("group_replication.no_majority", active & live).with([most, size]);
+        (2 * most <= size).then_some(if 2 * active.len() <= size {
+            reason.until_somebody_acts()
+        } else {
+            reason
+        })
+    }
+}
+
+impl<const W: usize> Replication<W> for GroupReplication<W> {
+    fn watched(&self) -> Vec<SetId> {
+        vec![self.own.majority, self.own.acceptors, self.signals.writable]
+    }
+
+    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+        found.push(Flow {
+            from: state.set(self.own.majority),
+            ..Flow::among(
+                state.set(self.own.acceptors),
+                state.set(self.signals.writable),
+            )
+        });
+    }
+}
+
+impl<const W: usize> Protocol<W> for GroupReplication<W> {}
+
+impl<const W: usize> Automaton<W> for GroupReplication<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let mut reads = self.servers.reads();
+        reads.extend(self.refusals.0);
+        if let Some(gray) = &self.gray {
+            reads.extend([gray.network_reads(), gray.disk_reads()].concat());
+        }
+        reads
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
+    }
+
+    fn commands(&self) -> Vec<&str> {
+        vec!["proc"]
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        for id in [self.signals.view, self.own.active, self.own.recovered] {
+            step.put(id, self.servers.members);
+        }
+        step.insert(self.own.elected, self.by_weight[0]);
+        self.settle(step);
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        self.settle(step);
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let w = &self.waits;
+        if let Some(node) = w.stall.over(timer, step) {
+            step.insert(self.own.bypassed, node);
+        } else if let Some(node) = w.expel.over(timer, step) {
+            self.expel(NodeSet::single(node), step);
+        } else if let Some(node) = w.majority_timeout.over(timer, step) {
+            self.fails(node, step);
+        } else if let Some(node) = w.join.over(timer, step) {
+            self.joins(node, step);
+        } else if let Some(node) = w.join_timeout.over(timer, step) {
+            self.next_try(node, self.own.pausing, step);
+        } else if let Some(node) = w.rejoin_pause.over(timer, step) {
+            self.try_again(NodeSet::single(node), step);
+        } else if let Some(node) = w.recovery.over(timer, step) {
+            step.insert(self.own.recovered, node);
+        } else {
+            w.backlog.over(timer, step);
+        }
+        self.settle(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell(step).into_iter().collect()
+    }
+
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        let Some((action, nodes)) = command.action_for(&self.name) else {
+            return;
+        };
+        if ACTIONS.contains(&action) {
+            let live = self.servers.live(step);
+            let among = if nodes.is_empty() { live } else { live & nodes };
+            match action {
+                "set_as_primary" => self.set_as_primary(among, step),
+                _ => self.operate(action, among, step),
+            }
+            step.mark(Mark::Return);
+        }
+        self.settle(step);
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        &ACTIONS
+    }
+}

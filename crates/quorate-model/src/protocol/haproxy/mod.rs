@@ -1,0 +1,633 @@
+//! HAProxy 2.6: a load balancer that believes what its health checks say.
+//!
+//! Sources: (HD) configuration.txt of HAProxy 2.6; (HS) its source, tag v2.6.0;
+//! (M) measured by this project's lab on HAProxy 2.6.12, Debian 12
+//! (`tests/protocols/haproxy/haproxy.csv`).
+//!
+//! **A check** of the application (`option httpchk`, `tcp-check expect` ...) passes
+//! where the server answers well, fails at once where the connection is refused or the
+//! answer is an error; a plain `check` (`check.layer = "tcp"`) passes where the connection
+//! stands, so that it never sees a server that hangs (HD server `check`). It stalls where packets
+//! vanish (the node does not run or cannot be reached) or where somebody accepts
+//! and does not answer. A stalled check fails when its time is over: `check.inter`
+//! for the whole check, or, with `check.timeout`, the smaller of
+//! `timeout.connect` and `check.inter` for the connection and `check.timeout` for
+//! the answer (HD `timeout check`). A connection that is under way when the path
+//! returns succeeds at the kernel's next SYN, 1, 3, 7 ... s after its first (M b
+//! recover: two humps); one that waits for an answer gets it at once when the
+//! server wakes.
+//!
+//! **The next check** starts an interval after the END of the last one:
+//! `fastinter` between the states, `downinter` where the server is fully down,
+//! else `inter` (HS check.c process_chk_conn).
+//!
+//! **The belief**: a health of 0 to rise + fall - 1; a failure takes one, and below
+//! `rise` means 0 and DOWN; a success adds one, and at `rise` or above it means UP and
+//! full health: `fall` failures in a row are needed (HS check.c set_server_check_status).
+//! So a refusal is noticed after
+//! `U(0,i) + (fall-1) i`, and a black hole after `U(0,i) + i + (fall-1) 2i`: 10 to
+//! 12 s, not 6 (M a, b). A balancer that starts trusts every server with a health of
+//! `rise`: one failure is then enough; first checks are spread over `inter`.
+//!
+//! **Requests** go in turn to the servers believed UP; to `backup` servers only where no
+//! other is, and then to the first of them (`allbackups`: to all). Without
+//! `option redispatch` every retry stays on its server, so whatever does not answer
+//! well fails; with it (and `retries` > 0) a retry goes elsewhere: the first where
+//! requests go round robin, the last with other balances up to 3.3 (HS stream.h). What
+//! is refused then costs nothing or a few seconds, a black hole costs `timeout.connect`.
+//! Only failed connections are tried again (HD `retry-on`): who takes a request and hangs
+//! (504), or answers with an error, fails it (M a, b, f). If no server answers well, all fail.
+//! On a busy site (`requests.busy`) who hangs keeps the connections that he has, and gets no more
+//! with `leastconn`, or when he has `maxconn` of them; with `leastconn` whoever answers with an
+//! error at once has none, and gets every request.
+//!
+//! **A demand on `pool`** loses the requests that go to `failing` servers, and those to `slow` ones
+//! whose client gives up before the retry reaches another server (`pool.rs`).
+//!
+//! **Connections that clients keep** (`sessions = true`): `sessions.rs`.
+//!
+//! **Packet loss and delay**: `gray.rs`. A server that refuses new connections fails its checks at
+//! once and keeps its sessions. HAProxy itself does not use the disk; a server's disk counts where
+//! `check.ok` or `requests.ok` name it.
+//!
+//! A check is only played while the belief differs from the truth or the health
+//! lies between its ends; the phase of the first one is then unknown, and if the
+//! server was a black hole, so is whether a check was under way.
+//!
+//! Where every server is full and hangs, requests wait in a queue, and fail after `timeout.queue`:
+//! a standstill that is shorter costs time and no request.
+//!
+//! NOT modelled: stickiness, agent checks, `on-error`, `observe`, `retry-on`, slow start,
+//! server weights, the second connection of a check through a name server, HAProxy processes that
+//! reload.
+
+mod check;
+mod gray;
+mod pool;
+mod servers;
+mod sessions;
+
+use super::pool::Pool;
+use super::{About, Protocol, Resolver, Site};
+use crate::automaton::{
+    Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
+    Timer, TimerClass, Timers,
+};
+use crate::scenario::error::Result;
+use crate::world::WorldSignals;
+use crate::world::process::ProcessSignals;
+use check::Checks;
+use gray::Impaired;
+use pool::Detour;
+use quorate_core::{signals, variables};
+use servers::{Servers, Truth};
+use sessions::Sessions;
+
+/// Balancers in front of the same servers.
+pub struct Haproxy<const W: usize> {
+    name: String,
+    servers: Vec<Node>,
+    all_servers: NodeSet<W>,
+    /// The place of each node among the servers.
+    place: Vec<usize>,
+    /// Those that get requests only where no other is UP; the first alone, or all.
+    backups: NodeSet<W>,
+    all_backups: bool,
+    behind: Servers<W>,
+    checks: Checks,
+    sessions: Sessions,
+    redispatch: bool,
+    /// Does the first retry go elsewhere, or the last?
+    quick_retry: bool,
+    detour: Detour,
+    /// Does who answers at once, and badly, get every request? Does who hangs get none?
+    draws: bool,
+    fills: bool,
+    /// How long a request waits where all are full, and a timer for each balancer.
+    queue: Option<(Nanos, Timers)>,
+    world: WorldSignals,
+    process: ProcessSignals,
+    views: Vec<View>,
+    signals: Signals,
+    /// By balancer and server, in rows.
+    health: Counters,
+    /// How many retransmissions a stalled connection has behind it, `ANSWER` or `LOST`.
+    stage: Counters,
+    first_check: Timer,
+    first_session: Option<Timer>,
+    impaired: Option<Impaired<W>>,
+    /// The balancers that refuse new connections, if any can.
+    refusing: Option<SetId>,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Servers that a working load balancer considers UP and sends requests to.
+        pool,
+        /// Servers in the pool on which requests fail. The fraction of requests that fail is
+        /// `count(NAME.failing) / count(NAME.pool)`.
+        failing,
+        /// Servers in the pool on which requests are delayed by `timeout.connect` or by retries.
+        slow,
+        /// Servers with persistent client connections, if `sessions = true`.
+        sessions,
+        /// Servers that hold persistent connections but do not respond to them correctly.
+        stuck,
+        /// Nodes on which HAProxy is working.
+        balancers,
+        /// Load balancers with at least one server that responds correctly.
+        serving,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "HAProxy",
+    version: "2.6.12",
+    models: "health checks, retries, redispatch, queues, black holes, backup servers, persistent \
+             connections, packet loss and delay, refused connections",
+    leaves_out: "stickiness, slow start, weights",
+    evidence: "lab",
+    faults: "`kill`, `stop` and `freeze` of `process`, and any fault that changes `check.ok`; \
+             `cut` and `partition` between load balancers and servers.",
+    signals: &[("NAME", Signals::MEANINGS)],
+    actions: &[],
+};
+
+/// Balances that send the first retry elsewhere, and others.
+const BALANCES: [(&str, bool); 6] = [
+    ("roundrobin", true),
+    ("static-rr", true),
+    ("random", true),
+    ("leastconn", false),
+    ("source", false),
+    ("first", false),
+];
+
+/// A row of timers, by balancer and server; the first of them. The stream of
+/// each belongs to its server, so that designs of different size can be compared.
+fn register_checks<const W: usize>(
+    (name, purpose): (&str, &str),
+    views: &[View],
+    servers: &[Node],
+    blueprint: &mut Blueprint<W>,
+) -> Option<Timer> {
+    let mut first = None;
+    for view in views {
+        let balancer = blueprint.node_name(view.node).to_owned();
+        for server in servers {
+            let server = blueprint.node_name(*server).to_owned();
+            let purpose = format!("{name}.{purpose}.{balancer}");
+            let timer = blueprint.timer(&server, &purpose, TimerClass::Reaction);
+            first.get_or_insert(timer);
+        }
+    }
+    first
+}
+
+variables! {
+    /// What one balancer knows.
+    struct View(node: Node) {
+        /// Not empty where there is a process with a belief.
+        alive: SetId,
+        /// Not empty where it worked last time.
+        works: SetId,
+        believed: SetId,
+        /// Servers whose check is under way without an answer.
+        stalled: SetId,
+        answers: SetId,
+        vanished: SetId,
+        mute: SetId,
+        good: SetId,
+        silent: SetId,
+        open: SetId,
+        /// Servers with connections that clients keep.
+        held: SetId,
+        /// Not empty where requests have waited for too long in the queue.
+        tired: SetId,
+    }
+}
+
+impl<const W: usize> Haproxy<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let p = site.parameters;
+        let name = site.name;
+        let members = site.members();
+        let all_servers = site.fixed_nodes("servers", blueprint)?;
+        let servers: Vec<Node> = all_servers.iter().collect();
+        let mut place = vec![0; blueprint.nodes()];
+        for (index, server) in servers.iter().enumerate() {
+            place[server.index()] = index;
+        }
+        let checks = Checks::read(site)?;
+        let by_turns = p.word("balance", &BALANCES)?;
+        let always = p.word("redispatch_first", &[("roundrobin", false), ("any", true)])?;
+        let backups = site.nodes_or("backup", NodeSet::EMPTY, blueprint)? & all_servers;
+        let busy = p.flag("requests.busy")?;
+        let draws = busy && p.text("balance")? == "leastconn";
+        let full = p.integer("maxconn", 0, i64::from(u32::MAX))?;
+        let sessions = Sessions::read(site)?;
+        let retries = p.integer("retries", 0, 1000)?;
+        let redispatch = p.flag("redispatch")? && retries > 0;
+        let quick_retry = by_turns || always;
+        let attempts = if quick_retry { 1 } else { retries as u64 };
+        let process = site.process("process")?;
+        let signals = Signals::register(name, members, blueprint);
+        for id in [
+            signals.pool,
+            signals.failing,
+            signals.slow,
+            signals.sessions,
+            signals.stuck,
+        ] {
+            blueprint.set_domain(id, all_servers);
+        }
+        let views: Vec<View> = site
+            .nodes
+            .iter()
+            .map(|node| {
+                let balancer = format!("{name}.{}", blueprint.node_name(*node));
+                View::register(&balancer, *node, blueprint)
+            })
+            .collect();
+        let pairs = views.len() * servers.len();
+        let first_check = register_checks((name, "check_by"), &views, &servers, blueprint);
+        let first_session = (sessions.followed)
+            .then(|| register_checks((name, "session_by"), &views, &servers, blueprint))
+            .flatten();
+        let fills = busy && full > 0;
+        let patience = match p.text_if_any("timeout.queue") {
+            Some("") => p.positive_duration("timeout.connect")?,
+            _ => p.positive_duration("timeout.queue")?,
+        };
+        let purpose = format!("{name}.queue");
+        let queue = fills.then(|| {
+            let timers = blueprint.timers_per_node(&purpose, TimerClass::Reaction);
+            (patience, timers)
+        });
+        Ok(Haproxy {
+            impaired: Impaired::new(name, (&views, &servers), checks.inter.seconds(), blueprint),
+            refusing: blueprint.gray.refusing(process.works),
+            name: name.to_owned(),
+            servers,
+            all_servers,
+            place,
+            backups,
+            all_backups: p.flag("allbackups")?,
+            behind: Servers::read(site, all_servers, blueprint)?,
+            checks,
+            sessions,
+            redispatch,
+            quick_retry,
+            detour: Detour::new(attempts, p.positive_duration("timeout.connect")?),
+            draws,
+            fills: draws || fills,
+            queue,
+            world: site.signals,
+            process,
+            views,
+            signals,
+            health: blueprint.counters(pairs),
+            stage: blueprint.counters(pairs),
+            // Members and servers are never empty.
+            first_check: first_check.unwrap_or(Timer(0)),
+            first_session,
+        })
+    }
+
+    fn pair(&self, view: usize, server: Node) -> usize {
+        view * self.servers.len() + self.place[server.index()]
+    }
+
+    fn timer(&self, pair: usize) -> Timer {
+        Timer(self.first_check.0 + pair as u32)
+    }
+
+    fn session_timer(&self, pair: usize) -> Option<Timer> {
+        self.first_session.map(|first| Timer(first.0 + pair as u32))
+    }
+
+    /// Those of the servers believed UP that get requests.
+    fn used(&self, believed: NodeSet<W>) -> NodeSet<W> {
+        let usual = believed - self.backups;
+        if !usual.is_empty() || self.all_backups {
+            return if usual.is_empty() { believed } else { usual };
+        }
+        let first = self
+            .servers
+            .iter()
+            .find(|server| believed.contains(**server));
+        first.map_or(NodeSet::EMPTY, |server| NodeSet::single(*server))
+    }
+
+    /// Those of them that get new requests while the others have connections open.
+    fn drawn(&self, used: NodeSet<W>, truth: Truth<W>) -> NodeSet<W> {
+        let at_once = (used & truth.open) - truth.good - truth.silent;
+        let answering = used - truth.silent;
+        if self.draws && !at_once.is_empty() {
+            at_once
+        } else if self.fills && !answering.is_empty() {
+            answering
+        } else {
+            used
+        }
+    }
+
+    /// Do requests that come now wait in the queue, and not for too long? Whoever waits when the
+    /// servers go on is answered, so that the first `timeout.queue` of a standstill is not lost.
+    fn waits(&self, view: usize, all_hang: bool, step: &mut Step<'_, W>) -> bool {
+        let Some((patience, timers)) = self.queue else {
+            return false;
+        };
+        let View { node, tired, .. } = self.views[view];
+        let timer = timers.at(node);
+        if !all_hang {
+            step.cancel(timer);
+            step.put(tired, NodeSet::EMPTY);
+        } else if step.get(tired).is_empty() && !step.is_armed(timer) {
+            step.arm(timer, Delay::Fixed(patience));
+        }
+        all_hang && step.get(tired).is_empty()
+    }
+
+    fn works(&self, view: usize, step: &Step<'_, W>) -> bool {
+        step.has(self.process.works, self.views[view].node)
+    }
+
+    fn seen(&self, view: usize, step: &Step<'_, W>) -> Truth<W> {
+        let view = &self.views[view];
+        Truth {
+            answers: step.get(view.answers),
+            vanished: step.get(view.vanished),
+            mute: step.get(view.mute),
+            good: step.get(view.good),
+            silent: step.get(view.silent),
+            open: step.get(view.open),
+        }
+    }
+
+    fn remember(&self, view: usize, truth: Truth<W>, step: &mut Step<'_, W>) {
+        let view = &self.views[view];
+        step.put(view.answers, truth.answers);
+        step.put(view.vanished, truth.vanished);
+        step.put(view.mute, truth.mute);
+        step.put(view.good, truth.good);
+        step.put(view.silent, truth.silent);
+        step.put(view.open, truth.open);
+    }
+
+    /// Balancers that have run for a long time believe what is true.
+    fn lay_out(&self, step: &mut Step<'_, W>) {
+        for view in 0..self.views.len() {
+            let truth = self.truth(view, step);
+            self.remember(view, truth, step);
+            let works = self.works(view, step);
+            let v = &self.views[view];
+            let node = NodeSet::single(v.node);
+            let alive = if works { node } else { NodeSet::EMPTY };
+            step.put(v.alive, alive);
+            step.put(v.works, alive);
+            step.put(
+                v.believed,
+                if works { truth.answers } else { NodeSet::EMPTY },
+            );
+            for server in truth.answers {
+                step.set_count(self.health.nth(self.pair(view, server)), self.checks.top());
+            }
+            for server in self.all_servers - truth.answers {
+                step.set_count(self.health.nth(self.pair(view, server)), 0);
+            }
+        }
+    }
+
+    /// A balancer may have started, ended, frozen or woken up.
+    fn follow_process(&self, view: usize, step: &mut Step<'_, W>) {
+        let v = &self.views[view];
+        let alive = !step.get(v.alive).is_empty();
+        let worked = !step.get(v.works).is_empty();
+        let works = self.works(view, step);
+        if alive && !step.has(self.process.present, v.node) {
+            self.forget(view, step);
+        } else if works && !alive {
+            self.start(view, step);
+        } else if works && !worked {
+            // Woken up: what its checks waited for has an answer or timed out.
+            let truth = self.truth(view, step);
+            step.put(v.stalled, NodeSet::EMPTY);
+            for server in self.all_servers {
+                self.watch(view, server, truth, step);
+            }
+        }
+        step.put(
+            v.works,
+            if works {
+                NodeSet::single(v.node)
+            } else {
+                NodeSet::EMPTY
+            },
+        );
+    }
+
+    fn forget(&self, view: usize, step: &mut Step<'_, W>) {
+        let v = &self.views[view];
+        for id in [v.alive, v.believed, v.stalled, v.held, v.tired] {
+            step.put(id, NodeSet::EMPTY);
+        }
+        if let Some((_, timers)) = self.queue {
+            step.cancel(timers.at(v.node));
+        }
+        for server in self.all_servers {
+            let pair = self.pair(view, server);
+            step.cancel(self.timer(pair));
+            if let Some(session) = self.session_timer(pair) {
+                step.cancel(session);
+            }
+        }
+    }
+
+    /// Every server counts as UP, but falls at its first failure, unless `init-state` says otherwise.
+    fn start(&self, view: usize, step: &mut Step<'_, W>) {
+        let v = &self.views[view];
+        step.put(v.alive, NodeSet::single(v.node));
+        let trusted = self.checks.first >= self.checks.rise;
+        step.put(
+            v.believed,
+            if trusted {
+                self.all_servers
+            } else {
+                NodeSet::EMPTY
+            },
+        );
+        step.put(v.stalled, NodeSet::EMPTY);
+        for (index, server) in self.servers.iter().enumerate() {
+            let pair = self.pair(view, *server);
+            step.set_count(self.health.nth(pair), self.checks.first);
+            let share = self.checks.inter.0 / self.servers.len() as u64;
+            step.arm(
+                self.timer(pair),
+                Delay::Fixed(Nanos(share).times(index as u64)),
+            );
+        }
+    }
+
+    /// Why no balancer has anybody to send requests to.
+    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        let views = (0..self.views.len()).filter(|view| self.works(*view, step));
+        let views: Vec<usize> = views.collect();
+        let answered = |view: &usize| !self.truth(*view, step).answers.is_empty();
+        if views.is_empty() || views.iter().any(answered) {
+            return Vec::new();
+        }
+        vec![
+            Reason::keyed("haproxy.no_healthy_server", self.all_servers)
+                .with([self.servers.len()])
+                .follows(),
+        ]
+    }
+
+    /// Writes the signals.
+    fn publish(&self, step: &mut Step<'_, W>) {
+        let (mut pool, mut failing, mut slow) = (NodeSet::EMPTY, NodeSet::EMPTY, NodeSet::EMPTY);
+        let (mut balancers, mut serving) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        let (mut sessions, mut stuck) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        for (view, v) in self.views.iter().enumerate() {
+            if !self.works(view, step) {
+                continue;
+            }
+            let truth = self.seen(view, step);
+            let used = self.drawn(self.used(step.get(v.believed)), truth);
+            balancers.insert(v.node);
+            pool |= used;
+            let answered = used.intersects(truth.good);
+            if answered && !self.refusing.is_some_and(|set| step.has(set, v.node)) {
+                serving.insert(v.node);
+            }
+            let all_hang = !used.is_empty() && (used - truth.silent).is_empty();
+            if self.waits(view, all_hang, step) {
+                slow |= used;
+            } else if self.redispatch && answered {
+                failing |= (used & truth.open) - truth.good;
+                let late = if self.quick_retry {
+                    truth.vanished
+                } else {
+                    self.all_servers
+                };
+                slow |= (used & late) - truth.open;
+            } else {
+                failing |= used - truth.good;
+            }
+            self.follow_sessions(view, used, truth, step);
+            let held = step.get(v.held);
+            sessions |= held;
+            stuck |= held - truth.good - self.behind.only_refusing(truth, step);
+        }
+        for (id, value) in [
+            (self.signals.pool, pool),
+            (self.signals.failing, failing),
+            (self.signals.slow, slow - failing),
+            (self.signals.balancers, balancers),
+            (self.signals.serving, serving),
+            (self.signals.sessions, sessions),
+            (self.signals.stuck, stuck),
+        ] {
+            step.put(id, value);
+        }
+        self.await_lost_checks(step);
+    }
+}
+
+impl<const W: usize> Protocol<W> for Haproxy<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        (self.behind.sets_mut().into_iter()).try_for_each(|set| set.link(resolve))
+    }
+
+    fn pools(&self) -> Vec<Pool<W>> {
+        vec![self.pool()]
+    }
+}
+
+impl<const W: usize> Automaton<W> for Haproxy<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let mut reads = vec![self.process.works, self.process.present, self.world.running];
+        reads.extend(self.views.iter().map(|view| self.world.reach.at(view.node)));
+        self.behind.signals(&mut reads);
+        reads.extend(self.refusing);
+        reads.extend(self.impaired.iter().flat_map(|net| net.reads(&self.views)));
+        reads
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+        self.publish(step);
+    }
+
+    // What the checks see may itself still be finding its initial state.
+    fn begin_again(&self, step: &mut Step<'_, W>) {
+        self.begin(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell(step)
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        // Gray failures can change without a change of `Truth`.
+        let mut changed =
+            self.impaired.is_some() || self.refusing.or(self.behind.refusing).is_some();
+        for (view, v) in self.views.iter().enumerate() {
+            let worked = !step.get(v.works).is_empty();
+            let ended = !step.get(v.alive).is_empty() && !step.has(self.process.present, v.node);
+            let (before, now) = (self.seen(view, step), self.truth(view, step));
+            if worked == self.works(view, step) && !ended && before == now {
+                continue;
+            }
+            changed = true;
+            self.remember(view, now, step);
+            self.follow_process(view, step);
+            if self.works(view, step) {
+                let same = (before.answers & now.answers)
+                    | (before.vanished & now.vanished)
+                    | (before.mute & now.mute);
+                for server in self.all_servers - same {
+                    self.watch(view, server, before, step);
+                }
+            }
+        }
+        if changed {
+            self.publish(step);
+        }
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        if let Some(node) = self.queue.and_then(|(_, timers)| timers.node(timer)) {
+            for view in self.views.iter().filter(|view| view.node == node) {
+                step.insert(view.tired, node);
+            }
+            return self.publish(step);
+        }
+        if let Some((view, server)) = self.lost_check(timer) {
+            return self.lose_check(view, server, step);
+        }
+        let pair = timer.0.wrapping_sub(self.first_check.0) as usize;
+        if pair < self.views.len() * self.servers.len() {
+            let (view, server) = (pair / self.servers.len(), pair % self.servers.len());
+            self.check(view, self.servers[server], step);
+            self.publish(step);
+        } else if let Some(first) = self.first_session {
+            let pair = (timer.0 - first.0) as usize;
+            let (view, server) = (pair / self.servers.len(), pair % self.servers.len());
+            self.sessions_time_out(view, self.servers[server], step);
+            self.publish(step);
+        }
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
+    }
+}

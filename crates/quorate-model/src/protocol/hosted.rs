@@ -1,0 +1,240 @@
+//! Something that a cluster manager runs on one node at a time: a guest or a clustered role.
+
+use super::Site;
+use super::optional_set::OptionalSet;
+use crate::automaton::narration::Remark;
+use crate::automaton::{
+    Blueprint, Command, Delay, Distribution, Life, Mark, Nanos, Node, NodeSet, ProcessCommand,
+    SetId, State, Step, Timer, TimerClass, Timers,
+};
+use crate::scenario::error::Result;
+use quorate_core::{signals, variables};
+
+/// A guest or role, without the rules that decide where it runs.
+pub(crate) struct Hosted<const W: usize> {
+    pub name: String,
+    pub boot: Delay,
+    pub start_failure: f64,
+    /// Nodes on which it has its storage and whatever else it depends on.
+    pub needs: OptionalSet<W>,
+    life: Option<(Timer, Life)>,
+    pub signals: Signals,
+    pub cells: Cells,
+}
+
+signals! {
+    pub(crate) struct Signals {
+        /// Nodes on which it has started and is working. Two nodes are a split brain.
+        pub works = "",
+        /// The node on which the cluster has given up starting it.
+        pub failed,
+    }
+}
+
+variables! {
+    pub(crate) struct Cells {
+        /// The node that it is assigned to; one in each partition that acts as a cluster.
+        pub home: SetId,
+        /// Nodes on which it exists, including those on which it is still starting.
+        pub alive: SetId,
+        pub starting: SetId,
+        pub hung: SetId,
+        pub start: Timers,
+    }
+}
+
+/// Keeps a timer running exactly while it is wanted.
+pub(crate) fn keep<const W: usize>(
+    timer: Timer,
+    wanted: bool,
+    delay: Delay,
+    step: &mut Step<'_, W>,
+) {
+    if !wanted {
+        step.cancel(timer);
+    } else if !step.is_armed(timer) {
+        step.arm(timer, delay);
+    }
+}
+
+/// Adds nodes to a private set, after removing others.
+pub(crate) fn change<const W: usize>(
+    id: SetId,
+    add: NodeSet<W>,
+    remove: NodeSet<W>,
+    step: &mut Step<'_, W>,
+) {
+    step.put_private(id, (step.get(id) - remove) | add);
+}
+
+/// One of these nodes at random.
+pub(crate) fn any_of<const W: usize>(nodes: NodeSet<W>, step: &mut Step<'_, W>) -> Option<Node> {
+    match nodes.len() {
+        0 | 1 => nodes.first(),
+        count => nodes.iter().nth(step.choose(&vec![1.0; count])),
+    }
+}
+
+/// The names in the table `family`, which must not be empty or hide one of the `taken` signals.
+pub(crate) fn names<'a>(
+    site: &Site<'a>,
+    family: &str,
+    taken: super::Meanings,
+) -> Result<&'a [String]> {
+    let p = site.parameters;
+    let names = p.names(family);
+    if names.is_empty() {
+        let error = p.error("process", format!("`{}` has no {family}", site.name));
+        return Err(error.help(format!("add [protocol.{}.{family}.NAME]", site.name)));
+    }
+    for name in names {
+        let is_signal = taken.iter().any(|(signal, _)| signal == name);
+        if is_signal || site.processes.iter().any(|(process, _)| process == name) {
+            let message = format!("`{name}` is already the name of a signal or a process");
+            let error = p.error(&format!("{family}.{name}.start"), message);
+            return Err(error.help(format!("rename the {family}; it needs no [process] table")));
+        }
+    }
+    Ok(names)
+}
+
+impl<const W: usize> Hosted<W> {
+    /// Reads `FAMILY.NAME` and registers its signals and timers.
+    pub fn new(
+        site: &Site<'_>,
+        family: &str,
+        name: &str,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let (p, members) = (site.parameters, site.members());
+        let path = |what: &str| format!("{family}.{name}.{what}");
+        let full = format!("{}.{name}", site.name);
+        let failure = p.distribution(&path("failure"), site.files)?;
+        let life = (failure != Distribution::Never).then(|| {
+            let timer = blueprint.timer(&full, "failure", TimerClass::Chance);
+            (timer, blueprint.life_of_part(&failure, true))
+        });
+        Ok(Hosted {
+            name: name.to_owned(),
+            boot: site.delay(&path("start"), blueprint)?,
+            start_failure: p.share(&path("start_failure"))?,
+            needs: OptionalSet::read(site, &path("needs"), members)?,
+            life,
+            signals: Signals::register(&full, members, blueprint),
+            cells: Cells::register(&full, blueprint),
+        })
+    }
+
+    /// It has been running on these nodes for a long time.
+    pub fn lay_out(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.put_private(self.cells.home, nodes);
+        step.put_private(self.cells.alive, nodes);
+        if let Some((timer, life)) = self.life {
+            keep(timer, !nodes.is_empty(), life.first, step);
+        }
+    }
+
+    /// Starts it; it works after `delay`.
+    pub fn launch(&self, node: Node, delay: Delay, step: &mut Step<'_, W>) {
+        step.insert_private(self.cells.alive, node);
+        if delay != Delay::Fixed(Nanos::ZERO) {
+            step.insert_private(self.cells.starting, node);
+            step.arm(self.cells.start.at(node), delay);
+        }
+    }
+
+    /// Would a start on this node fail?
+    pub fn start_fails(&self, node: Node, step: &mut Step<'_, W>) -> bool {
+        !self.needs.value(step).contains(node) || step.chance(self.start_failure)
+    }
+
+    /// It no longer exists on these nodes.
+    pub fn end(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        for node in nodes & step.get(self.cells.alive) {
+            for id in [self.cells.alive, self.cells.starting, self.cells.hung] {
+                step.remove_private(id, node);
+            }
+            step.cancel(self.cells.start.at(node));
+        }
+    }
+
+    /// Ends it on `from` and assigns it to `to` instead.
+    pub fn assign(&self, from: NodeSet<W>, to: Option<Node>, step: &mut Step<'_, W>) {
+        self.end(from, step);
+        change(self.cells.home, to.into_iter().collect(), from, step);
+    }
+
+    /// Nodes on which it has started, responds and has what it needs.
+    pub fn healthy(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let started = step.get(self.cells.alive) - step.get(self.cells.starting);
+        (started - step.get(self.cells.hung)) & self.needs.value(step)
+    }
+
+    /// Writes its signal; it can only work on the nodes of `able`.
+    pub fn publish(&self, able: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.put(self.signals.works, self.healthy(step) & able);
+        if let Some((timer, life)) = self.life {
+            keep(
+                timer,
+                !step.get(self.cells.alive).is_empty(),
+                life.next,
+                step,
+            );
+        }
+    }
+
+    /// Handles its own timers. Returns the node on which a start has finished.
+    pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
+        if self.life.is_some_and(|(own, _)| own == timer) {
+            step.mark(Mark::Fault);
+            self.end(step.get(self.cells.alive), step);
+        }
+        let node = self.cells.start.node(timer)?;
+        step.remove_private(self.cells.starting, node);
+        Some(node)
+    }
+
+    /// Faults that name it as their process.
+    pub fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        let Command::Process(order, name, nodes) = command else {
+            return;
+        };
+        let nodes = *nodes & step.get(self.cells.alive);
+        if *name != self.name || nodes.is_empty() {
+            return;
+        }
+        match order {
+            ProcessCommand::Freeze => change(self.cells.hung, nodes, NodeSet::EMPTY, step),
+            ProcessCommand::Thaw => {
+                change(self.cells.hung, NodeSet::EMPTY, nodes, step);
+                return step.mark(Mark::Return);
+            }
+            ProcessCommand::Kill(_)
+            | ProcessCommand::Exit
+            | ProcessCommand::Stop
+            | ProcessCommand::Restart => self.end(nodes, step),
+            _ => return,
+        }
+        step.mark(Mark::Fault);
+    }
+
+    /// A remark if it works on several nodes.
+    pub fn split_brain(&self, state: &State<W>) -> Option<Remark<'_, W>> {
+        let remark = Remark::if_several("resource-active-twice", state.set(self.signals.works))?;
+        Some(remark.about(&self.name))
+    }
+}
+
+/// The first of the nodes that have the fewest of `all` assigned to them.
+pub(crate) fn least_loaded<'a, const W: usize>(
+    nodes: NodeSet<W>,
+    all: impl Iterator<Item = &'a Hosted<W>> + Clone,
+    step: &Step<'_, W>,
+) -> Option<Node> {
+    let load = |node: &Node| {
+        all.clone()
+            .filter(|one| step.has(one.cells.home, *node))
+            .count()
+    };
+    nodes.iter().min_by_key(load)
+}

@@ -1,0 +1,118 @@
+//! A running producer, which sends to the leader that its metadata names.
+//!
+//! It asks for new metadata at once when that broker refuses it. A broker that does not answer holds it
+//! for `request_timeout`. If there is no new leader by then, it learns of one when its next attempt
+//! times out. A stale leader that acknowledges holds it until the metadata is `metadata_max_age` old.
+//! Sends fail once nothing has been acknowledged for `delivery_timeout`.
+//!
+//! Not modelled: backoff between attempts, and that the producer's buffer fills up.
+
+use super::Kafka;
+use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, SetId, Step, Timer, Waits};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+pub(super) struct Producer {
+    /// Does anything depend on its signals?
+    pub is_read: bool,
+    request: Nanos,
+    connect: Nanos,
+    max_age: Nanos,
+    delivery: Nanos,
+    own: Own,
+}
+
+variables! {
+    struct Own {
+        /// The broker to which it sends; the same, once a request to it has timed out.
+        target: SetId,
+        timed_out: SetId,
+        request: Waits,
+        metadata: Waits,
+        delivery: Waits,
+    }
+}
+
+impl Producer {
+    pub fn new<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let p = site.parameters;
+        let request = p.positive_duration("request_timeout")?;
+        Ok(Producer {
+            is_read: true,
+            request,
+            connect: p.positive_duration("socket_connection_setup_timeout")?,
+            max_age: p.positive_duration("metadata_max_age")?,
+            delivery: p.positive_duration("delivery_timeout")?.max(request),
+            own: Own::register(site.name, blueprint),
+        })
+    }
+}
+
+impl<const W: usize> Kafka<W> {
+    /// The leader that new metadata would name, if the producer reaches it.
+    fn advertised(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.signals.readable) & step.get(self.brokers.world.clients)
+    }
+
+    fn refresh_metadata(&self, step: &mut Step<'_, W>) {
+        let own = &self.producer.own;
+        let other = self.advertised(step) - step.get(own.target);
+        if !other.is_empty() {
+            step.put(own.target, other);
+        }
+    }
+
+    /// `stalled` are the leaders that hold requests without acknowledging them.
+    pub(super) fn produce(&self, stalled: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (producer, own, s) = (&self.producer, &self.producer.own, &self.signals);
+        if !producer.is_read {
+            return;
+        }
+        let (world, process) = (&self.brokers.world, &self.brokers.process);
+        let clients = step.get(world.clients);
+        let responsive = step.get(world.running) - step.get(process.frozen);
+        let silent = self.brokers.members - (clients & (responsive | self.brokers.stopped(step)));
+        let stale = step.get(s.stale) - silent;
+        if !step.get(own.target).intersects(silent | stalled | stale) {
+            self.refresh_metadata(step);
+        }
+        let target = step.get(own.target);
+        let unanswered = target & (silent | stalled);
+        step.retain(own.timed_out, unanswered);
+        let timed_out = step.get(own.timed_out);
+        own.request
+            .keep(unanswered - timed_out, Delay::Fixed(producer.request), step);
+        let period = if target.intersects(stale) {
+            producer.max_age
+        } else if target.intersects(silent) {
+            producer.connect
+        } else {
+            producer.request
+        };
+        let is_outdated = !self.advertised(step).is_subset(target);
+        let misled = (timed_out | (target & stale)).when(is_outdated);
+        own.metadata.keep(misled, Delay::phase(period), step);
+
+        let producing = target & step.get(s.writable) & clients;
+        step.put(s.producing, producing);
+        if !producing.is_empty() {
+            step.put(s.delivering, producing);
+        }
+        let buffering = step.get(s.delivering) - producing;
+        own.delivery
+            .keep(buffering, Delay::Fixed(producer.delivery), step);
+    }
+
+    pub(super) fn producer_times_out(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let own = &self.producer.own;
+        if let Some(node) = own.request.over(timer, step) {
+            step.insert(own.timed_out, node);
+            self.refresh_metadata(step);
+        } else if own.metadata.over(timer, step).is_some() {
+            self.refresh_metadata(step);
+        } else if let Some(node) = own.delivery.over(timer, step) {
+            step.remove(self.signals.delivering, node);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! Where the packets of the clients go: the ARP caches of clients and routers name the machine
+//! that announced the address last.
+//!
+//! A daemon announces it (gratuitous ARP) when it becomes holder, and when it hears a lower
+//! holder (KS vrrp_state_master_rx, `garp_lower_prio_repeat`). Where the lower one hears the
+//! better one first, it steps down without a word, and the caches still name it: nobody reaches
+//! the address until they expire, or until `garp_master_refresh`. So it is after a machine stood
+//! still, or was cut off with its link up, and goes on as holder.
+
+use super::Keepalived;
+use crate::automaton::{Blueprint, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+/// The caches, and the holders that clients reach.
+pub struct Caches {
+    /// Holders of the address that get its packets: what services mean by the address.
+    pub reached: SetId,
+    state: Cached,
+    /// Until they ask again, or are told.
+    stale: Delay,
+}
+
+variables! {
+    struct Cached {
+        /// The machine that they name, plus one; 0: they ask.
+        named: Counter,
+        expiry: Timer = "arp_cache",
+    }
+}
+
+impl Caches {
+    /// `address` is the signal of the configured address.
+    pub fn read<const W: usize>(
+        site: &Site<'_>,
+        address: SetId,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Caches> {
+        let p = site.parameters;
+        let refresh = p.duration("garp_master_refresh")?;
+        let cache = Delay::Fixed(p.positive_duration("arp_cache")?);
+        Ok(Caches {
+            reached: blueprint.for_clients(address),
+            state: Cached::register(site.name, blueprint),
+            stale: if refresh > Nanos::ZERO {
+                Delay::phase(refresh)
+            } else {
+                cache
+            },
+        })
+    }
+}
+
+impl<const W: usize> Keepalived<W> {
+    /// All caches that hear it name this machine from now on.
+    pub(super) fn announce(&self, node: Node, step: &mut Step<'_, W>) {
+        let clients = step.get(self.world.clients);
+        if clients.contains(node)
+            || self
+                .impaired
+                .as_ref()
+                .is_some_and(|net| net.reaches_clients(node, step))
+        {
+            step.set_count(self.caches.state.named, u64::from(node.0) + 1);
+        } else if clients.is_empty() {
+            step.set_count(self.caches.state.named, 0);
+        }
+    }
+
+    /// Holders whose packets go to a machine that no longer has the address, or cannot answer.
+    pub(super) fn missed(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let holders = step.get(self.address);
+        let named = step.count(self.caches.state.named);
+        match named.checked_sub(1).map(|index| Node(index as u16)) {
+            Some(node) if !(holders - self.unusable(step)).contains(node) => holders.without(node),
+            _ => NodeSet::EMPTY,
+        }
+    }
+
+    pub(super) fn follow_caches(&self, step: &mut Step<'_, W>) {
+        let missed = self.missed(step);
+        let expiry = self.caches.state.expiry;
+        if missed.is_empty() {
+            step.cancel(expiry);
+        } else if !step.is_armed(expiry) {
+            step.arm(expiry, self.caches.stale);
+        }
+        step.put(self.caches.reached, step.get(self.address) - missed);
+    }
+
+    /// True if this was the timer of the caches.
+    pub(super) fn caches_expire(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
+        let due = timer == self.caches.state.expiry;
+        if due {
+            step.set_count(self.caches.state.named, 0);
+        }
+        due
+    }
+}

@@ -1,0 +1,607 @@
+//! Keepalived 2.2: a virtual address that moves between nodes by VRRP.
+//!
+//! Sources: (KS) keepalived source, tag v2.2.7; (KM) keepalived.conf(5) of 2.2.7;
+//! (M) measured by this project's lab on keepalived 2.2.7, Debian 12
+//! (`tests/protocols/keepalived/keepalived.csv`). RFC 3768 (version 2) and RFC 5798
+//! (version 3) describe the protocol; where the daemon differs, the daemon counts.
+//!
+//! **Election.** A holder (MASTER) sends an advertisement every `advert_int` = a
+//! from the moment it becomes holder. A backup restarts its timer, 3a + skew, on
+//! every advertisement that it accepts: of its own priority or more, or any with
+//! `nopreempt` or within `preempt_delay`. The skew is (256 - priority)/256 s in
+//! version 2, times a in version 3 (KS VRRP_TIMER_SKEW_CALC). A lower
+//! advertisement is discarded and the timer goes on: pre-emption waits for the
+//! backup's own full timer (KS vrrp_state_backup; M 3, 5a). An advertisement of
+//! priority 0 (a graceful leave) leaves the backups their skew only (M 2). A
+//! holder that hears a higher one (or an equal one of a higher address: later in
+//! the list of members) steps down at once; one that hears a lower one answers at
+//! once, so two holders that meet are one again at the next advertisement of
+//! either (KS vrrp_state_master_rx; M 7).
+//!
+//! **States.** A daemon starts as BACKUP with a full timer, `state MASTER` or
+//! not; left-over addresses are removed first (KS vrrp_init_state; M 9, 6).
+//! `state MASTER` only clears `nopreempt` and `preempt_delay` (M 5m). Loss of
+//! carrier, or a failed check script without weight, makes FAULT: no address, no
+//! votes; then BACKUP with a full timer again.
+//!
+//! **Daemon.** SIGTERM, an orderly shutdown of the node, and SIGKILL of the
+//! parent alone are graceful (the child has a death signal) (M 2, 6_parent).
+//! SIGKILL of the child alone: silent, respawned after 30..230 ms as BACKUP (M
+//! 6_child). SIGKILL of both, which is also how a crash of the process counts:
+//! silent, and **the address stays on the node** until the node goes down or
+//! the daemon starts again (M 6_both). SIGSTOP, a frozen node and an isolated one
+//! keep the address as well (M 6b, 7b); after SIGCONT the queued advertisements
+//! are read at once.
+//!
+//! **Check script**: see `script.rs`; a tracked process: `process.rs`; a sync group: `group.rs`;
+//! who gets the packets of the clients: `caches.rs`; one-way cuts and packet loss: `gray.rs`.
+//! VRRP uses neither the disk nor TCP, so only a check script can notice their faults.
+//!
+//! How time is kept without a clock: a backup that hears an accepted holder runs
+//! no timer. When it stops to hear or to accept the holder, the holder's rhythm is
+//! played: its next advertisement is due after U(0,a), and the backup's timer ends
+//! 2a and its skew later. All backups of one holder share that rhythm as long as
+//! any of them depends on it, whether they lose it together or one by one. Own full
+//! timers are a wait of 3a, then the skew, so that a change of priority in between
+//! shifts them.
+//!
+//! NOT modelled: the transient second holder of a loaded machine (the skews of neighbouring
+//! priorities are 3.9 ms apart; seen in 11 of 118 trials with ordinary scheduling); priority 255
+//! (address owner); address owners by IPv6; gratuitous ARP that a switch ignores; a backup whose
+//! path heals during the very skew in which it would take over; a rise of priority within that skew
+//! (78 ms at most for -20).
+
+mod caches;
+mod election;
+mod gray;
+mod group;
+mod process;
+mod reasons;
+mod script;
+mod settings;
+
+use super::optional_set::OptionalSet;
+use super::{About, Protocol, Resolver, Site};
+use crate::automaton::gray::{Detector, Transport};
+use crate::automaton::narration::{Narrator, Remark};
+use crate::automaton::{
+    Automaton, Blueprint, Command, Counters, Delay, KillTarget, Mark, Nanos, Node, NodeSet,
+    ProcessCommand, Reason, SetId, Sets, State, Step, Timer, Timers,
+};
+use crate::scenario::error::Result;
+use crate::world::WorldSignals;
+use crate::world::process::ProcessSignals;
+use caches::Caches;
+use gray::Impaired;
+use process::TrackedProcess;
+use quorate_core::{signals, variables};
+use script::Script;
+use settings::Settings;
+
+/// One virtual router on several nodes.
+pub struct Keepalived<const W: usize> {
+    name: String,
+    process_name: String,
+    members: NodeSet<W>,
+    settings: Settings,
+    script: Option<Script<W>>,
+    tracked: TrackedProcess<W>,
+    /// Where the other instances of its sync group are sound.
+    group: OptionalSet<W>,
+    world: WorldSignals,
+    /// For each node, those whose advertisements reach it.
+    hears: Sets,
+    impaired: Option<Impaired<W>>,
+    process: ProcessSignals,
+    /// Nodes that have the address configured.
+    address: SetId,
+    address_name: String,
+    caches: Caches,
+    signals: Signals,
+    own: Own,
+    timers: RouterTimers,
+    seen: Seen,
+}
+
+signals! {
+    /// What scenarios may name, besides the address.
+    struct Signals {
+        /// Nodes whose daemon is in the MASTER state, even if it hangs.
+        master,
+        /// Nodes whose daemon is in the BACKUP state.
+        backup,
+        /// Nodes whose daemon is in the FAULT state, because the link is down or a script without
+        /// weight has failed.
+        fault,
+        /// Nodes on which this instance has no fault of its own; used by the other instances of a
+        /// sync group.
+        sound,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "Keepalived",
+    version: "2.2.7",
+    models: "VRRP elections, check scripts, tracked processes, sync groups, preemption, crashes \
+             of the parent and child processes, ARP caches, one-way cuts, packet loss",
+    leaves_out: "a second holder of the virtual IP caused by overload",
+    evidence: "lab",
+    faults: "`kill` of `process`, or of only its parent or child; `stop` and `freeze` of \
+             `process`; `cut` with and without `carrier`; `freeze` and failure of nodes.",
+    signals: &[
+        ("NAME", Signals::MEANINGS),
+        ("NAME", &[("demoted", DEMOTED)]),
+        ("ADDRESS", &[("", ADDRESS)]),
+    ],
+    actions: &[],
+};
+
+const ADDRESS: &str = "The virtual IP, named by the parameter `address`: nodes that hold it. Two \
+                       holders are a split brain. In a service, a holder counts only if clients \
+                       reach it, which a stale ARP cache can prevent.";
+const DEMOTED: &str = "Nodes whose check script has failed, which lowers their priority or, if \
+                       the script has no weight, puts them in FAULT.";
+
+variables! {
+    /// What the daemons know.
+    struct Own {
+        /// Daemons that have not reached their first state yet.
+        starting: SetId,
+        /// Of these, the ones that have removed left-over addresses.
+        flushed: SetId,
+        /// Backups that hear a holder whose advertisements they accept.
+        held: SetId,
+        /// Backups whose holder's next advertisement is not due yet.
+        awaiting_missed_advertisement: SetId,
+        /// Nodes whose timer ran out while they were frozen.
+        overdue: SetId,
+        /// Backups whose `preempt_delay` is over.
+        impatient: SetId,
+        /// Holders that a better one does not hear before they hear it.
+        unheard: SetId,
+        /// Holders whose script moves the address.
+        notified: SetId,
+        /// The holder that a backup heard last, plus one; 0 for none. A holder keeps
+        /// the one after whose silence it took over: that fixes their phases.
+        heard: Counters,
+        /// The priority with which the running skew was reckoned.
+        skewed_by: Counters,
+    }
+}
+
+variables! {
+    struct RouterTimers {
+        /// By holder: its next advertisement is due.
+        beat: Timers = "silence",
+        /// By holder: until two that can hear each other have done so.
+        meet: Timers,
+        /// By backup: own full timer, without the skew.
+        wait: Timers,
+        skew: Timers,
+        /// From becoming holder to having the address.
+        take: Timers,
+        boot: Timers = "start",
+        /// From the loss of carrier to FAULT.
+        link: Timers,
+        patience: Timers = "preempt_delay",
+    }
+}
+
+variables! {
+    /// What the world looked like last time.
+    struct Seen {
+        works: SetId,
+        up: SetId,
+        present: SetId,
+        carrier: SetId,
+        pass: SetId,
+        hang: SetId,
+        tracked: SetId,
+        group: SetId,
+        /// Machines that were up and did not run.
+        stood: SetId,
+        reach: Sets,
+    }
+}
+
+impl<const W: usize> Keepalived<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let members = site.members();
+        let settings = Settings::read(site, blueprint)?;
+        let script = Script::read(site, blueprint, members)?;
+        let tracked = TrackedProcess::read(site, members)?;
+        let group = OptionalSet::read(site, "sync_group", members)?;
+        let process = site.process("process")?;
+        let name = site.name;
+        let address_name = settings::address_name(site, blueprint)?;
+        let address = blueprint.signal(&address_name, members);
+        let detector = Detector {
+            transport: Transport::Datagram,
+            interval: settings.advert_int,
+            timeout: settings.down,
+        };
+        let channel = site.channel("advertisements", detector, members, blueprint);
+        Ok(Keepalived {
+            name: name.to_owned(),
+            process_name: site.parameters.text("process")?.to_owned(),
+            members,
+            settings,
+            script,
+            tracked,
+            group,
+            world: site.through(channel).signals,
+            hears: channel.hears,
+            impaired: Impaired::new(name, blueprint),
+            process,
+            address,
+            address_name,
+            caches: Caches::read(site, address, blueprint)?,
+            signals: Signals::register(name, members, blueprint),
+            own: Own::register(name, blueprint),
+            timers: RouterTimers::register(name, blueprint),
+            seen: Seen::register(&format!("{name}.seen"), blueprint),
+        })
+    }
+
+    /// Daemons that hear and speak.
+    #[inline]
+    fn live(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.process.works) & self.members
+    }
+
+    /// Nodes with a daemon, frozen or not, as far as this automaton knows.
+    fn known(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.signals.master)
+            | step.get(self.signals.backup)
+            | step.get(self.signals.fault)
+            | step.get(self.own.starting)
+    }
+
+    /// The state of a cluster that has been running for a long time.
+    fn lay_out(&self, step: &mut Step<'_, W>) {
+        let live = self.live(step);
+        if let Some(script) = &self.script {
+            let failed = live - script.passing(step);
+            step.put(script.failing, failed);
+        }
+        self.tell_group(step);
+        let able = live & step.get(self.signals.sound) & self.group.value(step);
+        let best = able.iter().max_by_key(|node| self.rank(*node, step));
+        let holder = best.map_or(NodeSet::EMPTY, NodeSet::single);
+        step.put(self.address, holder);
+        step.put(self.signals.master, holder);
+        step.put(self.signals.backup, able - holder);
+        step.put(self.own.held, able - holder);
+        step.put(self.signals.fault, live - able);
+        for backup in able - holder {
+            step.set_count(
+                self.own.heard.at(backup),
+                best.map_or(0, |node| u64::from(node.0) + 1),
+            );
+        }
+        best.into_iter().for_each(|node| self.announce(node, step));
+        self.follow_caches(step);
+        self.remember(step);
+    }
+
+    /// Has anything changed that this automaton reads? Most calls end here.
+    fn anything_new(&self, step: &Step<'_, W>) -> bool {
+        let same = |now: NodeSet<W>, seen: SetId| now & self.members == step.get(seen);
+        let same_checks = self.script.as_ref().is_none_or(|script| {
+            same(script.passing(step), self.seen.pass) && same(script.hanging(step), self.seen.hang)
+        });
+        let tracked = &self.tracked.ok;
+        let same_processes = !tracked.is_given() || same(tracked.value(step), self.seen.tracked);
+        let same_group = !self.group.is_given() || same(self.group.value(step), self.seen.group);
+        let world = same_checks
+            && same_processes
+            && same_group
+            && step.get(self.world.up) - step.get(self.world.running) == step.get(self.seen.stood)
+            && same(step.get(self.process.works), self.seen.works)
+            && same(step.get(self.process.present), self.seen.present)
+            && same(step.get(self.world.up), self.seen.up)
+            && same(step.get(self.world.carrier), self.seen.carrier);
+        let paths = |node: Node| same(step.get(self.hears.at(node)), self.seen.reach.at(node));
+        !(world && self.members.iter().all(paths))
+    }
+
+    fn remember(&self, step: &mut Step<'_, W>) {
+        let world = [
+            (self.process.works, self.seen.works),
+            (self.process.present, self.seen.present),
+            (self.world.up, self.seen.up),
+            (self.world.carrier, self.seen.carrier),
+        ];
+        for (now, seen) in world {
+            step.put(seen, step.get(now) & self.members);
+        }
+        step.put(
+            self.seen.tracked,
+            self.tracked.ok.value(step) & self.members,
+        );
+        step.put(self.seen.group, self.group.value(step) & self.members);
+        let stood = step.get(self.world.up) - step.get(self.world.running);
+        step.put(self.seen.stood, stood);
+        for node in self.members {
+            step.put(
+                self.seen.reach.at(node),
+                step.get(self.hears.at(node)) & self.members,
+            );
+        }
+        if let Some(script) = &self.script {
+            step.put(self.seen.pass, script.passing(step) & self.members);
+            step.put(self.seen.hang, script.hanging(step) & self.members);
+        }
+    }
+
+    /// Daemons that have ended, started or woken up since the last look.
+    fn follow_daemons(&self, step: &mut Step<'_, W>) {
+        let (works, seen) = (self.live(step), step.get(self.seen.works));
+        let up = step.get(self.world.up);
+        let known = self.known(step);
+        for node in known - works {
+            // systemd sends SIGCONT after SIGTERM, so a frozen daemon leaves as well.
+            let heeds = seen.contains(node) || step.has(self.world.running, node);
+            if heeds && step.has(self.process.stopped, node) {
+                self.leave(node, step);
+                self.forget(node, false, step);
+            } else if !step.has(self.process.present, node) {
+                // Killed: nobody is told, and nobody takes the address away.
+                self.forget(node, up.contains(node), step);
+            }
+        }
+        step.put(self.address, step.get(self.address) & up);
+        for node in works - seen {
+            if known.contains(node) {
+                self.thaw(node, step);
+            } else {
+                step.insert(self.own.starting, node);
+                step.arm(self.timers.boot.at(node), self.settings.start_flush);
+            }
+        }
+    }
+
+    /// A frozen daemon goes on: what was due meanwhile is done now.
+    fn thaw(&self, node: Node, step: &mut Step<'_, W>) {
+        if step.has(self.own.overdue, node) {
+            step.remove(self.own.overdue, node);
+            let late = if step.has(self.own.starting, node) {
+                self.timers.boot
+            } else {
+                self.timers.skew
+            };
+            step.arm(late.at(node), Delay::Fixed(Nanos::ZERO));
+        }
+        if step.has(self.signals.master, node) {
+            self.meet_after(node, self.settings.thaw, step);
+        }
+    }
+
+    /// FAULT follows the loss of carrier, BACKUP its return.
+    fn follow_links(&self, step: &mut Step<'_, W>) {
+        let carrier = step.get(self.world.carrier);
+        for node in self.live(step) & (self.known(step) - step.get(self.own.starting)) {
+            let link = self.timers.link.at(node);
+            if carrier.contains(node) {
+                step.cancel(link);
+                if step.has(self.signals.fault, node) && !self.script_forbids(node, step) {
+                    step.remove(self.signals.fault, node);
+                    step.insert(self.signals.backup, node);
+                }
+            } else if !step.has(self.signals.fault, node) && !step.is_armed(link) {
+                step.arm(link, self.settings.carrier_loss);
+            }
+            if self.is_barred(node, step) && !step.has(self.signals.fault, node) {
+                self.enter_fault(node, step);
+            }
+        }
+    }
+
+    fn enter_fault(&self, node: Node, step: &mut Step<'_, W>) {
+        self.leave(node, step);
+        self.drop_roles(node, step);
+        step.remove(self.address, node);
+        step.insert(self.signals.fault, node);
+    }
+
+    /// A new daemon (or child) gets ready: first it removes a left-over address.
+    fn booted(&self, node: Node, step: &mut Step<'_, W>) {
+        if !step.has(self.process.works, node) {
+            step.insert(self.own.overdue, node);
+            return;
+        }
+        step.remove(self.address, node);
+        if !step.has(self.own.flushed, node) {
+            step.insert(self.own.flushed, node);
+            step.arm(self.timers.boot.at(node), self.settings.start_settle);
+            return;
+        }
+        step.remove(self.own.starting, node);
+        step.remove(self.own.flushed, node);
+        self.first_check(node, step);
+        let able = step.has(self.world.carrier, node) && !self.script_forbids(node, step);
+        step.insert(
+            if able {
+                self.signals.backup
+            } else {
+                self.signals.fault
+            },
+            node,
+        );
+    }
+
+    /// Forgets a daemon that has ended. Its address may stay behind.
+    fn forget(&self, node: Node, keep_address: bool, step: &mut Step<'_, W>) {
+        self.drop_roles(node, step);
+        for id in [self.signals.fault, self.own.starting, self.own.flushed] {
+            step.remove(id, node);
+        }
+        step.cancel(self.timers.boot.at(node));
+        step.cancel(self.timers.link.at(node));
+        if !keep_address {
+            step.remove(self.address, node);
+        }
+        if let Some(script) = &self.script {
+            script.forget(node, step);
+        }
+    }
+
+    /// SIGKILL of one of the two processes, which the process table does not know.
+    fn killed(&self, target: KillTarget, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        for node in nodes & self.known(step) & step.get(self.seen.works) {
+            let present = step.has(self.process.present, node);
+            match target {
+                KillTarget::Parent if !present => {
+                    self.leave(node, step);
+                    self.forget(node, false, step);
+                }
+                KillTarget::Child if step.has(self.process.works, node) => {
+                    self.forget(node, true, step);
+                    step.insert(self.own.starting, node);
+                    step.insert(self.own.flushed, node);
+                    step.arm(self.timers.boot.at(node), self.settings.respawn);
+                    step.mark(Mark::Fault);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn ran_out(&self, timer: Timer, step: &mut Step<'_, W>) {
+        if let Some(holder) = self.timers.beat.node(timer) {
+            self.beats(holder, step);
+        } else if let Some(node) = self.timers.skew.node(timer) {
+            self.skew_is_over(node, step);
+        } else if let Some(node) = self.timers.take.node(timer) {
+            match self.settings.notify {
+                Some(notify) if !step.has(self.own.notified, node) => {
+                    step.insert(self.own.notified, node);
+                    step.arm(timer, notify);
+                }
+                _ => {
+                    step.insert(self.address, node);
+                    self.announce(node, step);
+                }
+            }
+        } else if self.caches_expire(timer, step) {
+        } else if let Some(node) = self.timers.wait.node(timer) {
+            self.arm_skew(node, step);
+        } else if let Some(node) = self.timers.meet.node(timer) {
+            self.met(node, step);
+        } else if let Some(node) = self.timers.boot.node(timer) {
+            self.booted(node, step);
+        } else if let Some(node) = self.timers.link.node(timer) {
+            if step.has(self.process.works, node) {
+                self.enter_fault(node, step);
+            }
+        } else if let Some(node) = self.timers.patience.node(timer) {
+            step.insert(self.own.impatient, node);
+        } else if let Some(script) = &self.script
+            && let Some(node) = script.runs.check.node(timer)
+        {
+            self.checked(script, node, step);
+        } else if let Some(impaired) = &self.impaired {
+            impaired.fire(timer, step);
+        }
+    }
+}
+
+impl<const W: usize> Protocol<W> for Keepalived<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.tracked.ok.link(resolve)?;
+        self.group.link(resolve)?;
+        match &mut self.script {
+            Some(script) => script.link(resolve),
+            None => Ok(()),
+        }
+    }
+}
+
+impl<const W: usize> Narrator<W> for Keepalived<W> {
+    fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
+        let remark = Remark::if_several("virtual-ip-held-twice", state.set(self.address));
+        Vec::from_iter(remark.map(|remark| remark.about(&self.address_name)))
+    }
+}
+
+impl<const W: usize> Automaton<W> for Keepalived<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let mut reads = vec![
+            self.process.works,
+            self.process.present,
+            self.process.stopped,
+            self.world.up,
+            self.world.running,
+            self.world.carrier,
+            self.world.clients,
+        ];
+        self.tracked.signals(&mut reads);
+        self.group.signals(&mut reads);
+        reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
+        if let Some(script) = &self.script {
+            script.signals(&mut reads);
+        }
+        if let Some(impaired) = &self.impaired {
+            reads.extend(self.members.iter().map(|node| self.hears.at(node)));
+            reads.extend(impaired.reads(self.members));
+        }
+        reads
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    // What the script sees may itself still be finding its initial state.
+    fn begin_again(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell(step)
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        if self.anything_new(step) {
+            self.follow_daemons(step);
+            self.follow_links(step);
+            self.watch_checks(step);
+            self.yield_to_better(step);
+            self.remember(step);
+            self.settle(step);
+        } else if self.impaired.is_some() {
+            self.answer_rivals(step);
+            self.follow_caches(step);
+        }
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        self.ran_out(timer, step);
+        self.yield_to_better(step);
+        self.settle(step);
+    }
+
+    fn hears(&self, command: &Command<W>) -> bool {
+        matches!(command, Command::Process(_, name, _) if *name == self.process_name)
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        if let Command::Process(ProcessCommand::Kill(target), name, nodes) = command
+            && *name == self.process_name
+            && *target != KillTarget::All
+        {
+            self.killed(*target, *nodes, step);
+            self.settle(step);
+        }
+    }
+}

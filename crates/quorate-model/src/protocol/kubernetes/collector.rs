@@ -1,0 +1,109 @@
+//! The pod garbage collector, and the two ways in which it learns that a node is really off: the
+//! out-of-service taint, and the deletion of the Node by a cloud provider.
+
+use super::Cluster;
+use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer, Waits};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+pub struct Collector {
+    out_of_service: SetId,
+    /// Does the taint release pods and volumes, besides evicting?
+    releases: bool,
+    taint_removal: Delay,
+    node_deletion: Option<Delay>,
+    period: Nanos,
+    quarantine: Nanos,
+    own: Own,
+}
+
+variables! {
+    struct Own {
+        /// Nodes whose instance the cloud provider has terminated.
+        terminated: SetId,
+        /// Nodes without a Node object.
+        deleted: SetId,
+        node_deletion: Waits,
+        out_of_service_removal: Waits,
+        pod_gc: Waits,
+    }
+}
+
+impl Collector {
+    pub fn new<const W: usize>(
+        site: &Site<'_>,
+        out_of_service: SetId,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let p = site.parameters;
+        Ok(Collector {
+            out_of_service,
+            releases: p.flag("node_out_of_service_volume_detach")?,
+            taint_removal: site.delay("out_of_service_removal", blueprint)?,
+            node_deletion: site.delay_if_any("node_deletion", blueprint)?,
+            period: p.positive_duration("pod_gc.period")?,
+            quarantine: p.duration("pod_gc.quarantine")?,
+            own: Own::register(site.name, blueprint),
+        })
+    }
+
+    pub fn deleted<const W: usize>(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.own.deleted)
+    }
+
+    /// The nodes whose taint releases their pods and volumes.
+    pub fn released<const W: usize>(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.out_of_service).when(self.releases)
+    }
+
+    pub fn tend_nodes<const W: usize>(
+        &self,
+        nodes: NodeSet<W>,
+        cluster: &Cluster<W>,
+        step: &mut Step<'_, W>,
+    ) {
+        let own = &self.own;
+        let back = cluster.out_of_service & cluster.ready & cluster.connected;
+        own.out_of_service_removal
+            .keep(back, self.taint_removal, step);
+        let Some(delay) = self.node_deletion else {
+            return;
+        };
+        step.remove_all(own.terminated, cluster.up);
+        let terminated = step.get(own.terminated);
+        own.node_deletion
+            .keep(nodes - cluster.up - terminated, delay, step);
+        let missing = (terminated - cluster.ready).when(cluster.is_controlled);
+        step.put(own.deleted, (cluster.deleted | missing) - cluster.connected);
+    }
+
+    /// `hosts` have pods that were not evicted, and `terminating` have pods that were.
+    pub fn tend_pods<const W: usize>(
+        &self,
+        hosts: NodeSet<W>,
+        terminating: NodeSet<W>,
+        cluster: &Cluster<W>,
+        step: &mut Step<'_, W>,
+    ) {
+        let orphaned = (hosts | terminating) & cluster.deleted;
+        let garbage = orphaned | ((terminating & cluster.released) - cluster.ready);
+        let delay = |node, _: &Step<'_, W>| match orphaned.contains(node) {
+            true => Delay::after(self.quarantine, self.period),
+            false => Delay::phase(self.period),
+        };
+        let garbage = garbage.when(cluster.is_controlled);
+        self.own.pod_gc.keep_each(garbage, &delay, step);
+    }
+
+    /// Returns the node whose pods are to be deleted now, if there is one.
+    pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
+        let own = &self.own;
+        if let Some(node) = own.node_deletion.over(timer, step) {
+            step.insert(own.terminated, node);
+        } else if let Some(node) = own.out_of_service_removal.over(timer, step) {
+            step.remove(self.out_of_service, node);
+        }
+        own.pod_gc.over(timer, step)
+    }
+}

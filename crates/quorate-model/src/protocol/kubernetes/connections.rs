@@ -1,0 +1,128 @@
+//! The connections of kubelets to API servers under loss, delay and one-way cuts.
+//!
+//! A kubelet uses one API server at a time; they are assumed to be spread evenly. It gives a
+//! heartbeat until the next one is due, and then closes its connections (pull request 63492).
+//!
+//! Before 1.11 it kept a connection whose packets vanish until the kernel gave up, although other
+//! API servers answered (issue 48638). Backports of the fix are not modelled.
+
+use crate::automaton::gray::{Detector, Gray, Transport};
+use crate::automaton::{
+    Blueprint, Counters, Delay, Nanos, Node, NodeSet, SetId, Sets, Step, Timer, Waits,
+};
+use crate::protocol::Site;
+use crate::protocol::daemons::Daemons;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+/// When Linux gives up a connection with `tcp_retries2` = 15.
+const TCP_TIMEOUT: Nanos = Nanos(924_600_000_000);
+
+pub(super) struct Connections<const W: usize> {
+    gray: Gray<W>,
+    kubelets: Daemons<W>,
+    /// The paths on which heartbeats succeed.
+    reach: Sets,
+    /// Only for releases that keep dead connections.
+    kept: Option<Kept>,
+}
+
+variables! {
+    struct Kept {
+        /// The API server of each kubelet, plus one.
+        server: Counters,
+        dead_connection: Waits,
+    }
+}
+
+impl<const W: usize> Connections<W> {
+    /// None if no path can be impaired.
+    pub fn new(
+        site: &Site<'_>,
+        kubelets: Daemons<W>,
+        api_servers: NodeSet<W>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Option<Self>> {
+        if blueprint.gray.impairments.is_empty() {
+            return Ok(None);
+        }
+        let p = site.parameters;
+        let interval = p.positive_duration("node_lease_renewal")?;
+        let detector = Detector {
+            transport: Transport::Connect(interval),
+            interval,
+            timeout: p.positive_duration("node_monitor_grace_period")?,
+        };
+        let is_old = (p.release()).is_some_and(|one| matches!(one.order().1, [1, 0..=10, ..]));
+        Ok(Some(Connections {
+            gray: blueprint.gray.clone(),
+            kubelets,
+            reach: site
+                .channel("heartbeat", detector, api_servers, blueprint)
+                .reach,
+            kept: is_old.then(|| Kept::register(site.name, blueprint)),
+        }))
+    }
+
+    pub fn reads(&self) -> Vec<SetId> {
+        let reach = self.kubelets.members.iter().map(|node| self.reach.at(node));
+        reach.chain(self.gray.network_reads()).collect()
+    }
+
+    /// The one of `servers` that a node connects to. It prefers those on usable paths.
+    fn choose(&self, node: Node, servers: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
+        let usable = servers & self.kubelets.reach(node, step);
+        let choices = if usable.is_empty() { servers } else { usable };
+        choices.iter().nth(node.index().checked_rem(choices.len())?)
+    }
+
+    /// The kubelets that wait on a dead connection.
+    pub fn hanging(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        (self.kept.as_ref()).map_or(NodeSet::EMPTY, |kept| kept.dead_connection.nodes(step))
+    }
+
+    /// The nodes whose heartbeats would reach one of `servers`.
+    pub fn in_reach(&self, servers: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        (self.kubelets.members - self.hanging(step)).filter(|node| {
+            let server = self.choose(node, servers, step);
+            server.is_some_and(|server| step.has(self.reach.at(node), server))
+        })
+    }
+
+    pub fn tend(&self, servers: NodeSet<W>, step: &mut Step<'_, W>) {
+        let Some(kept) = &self.kept else {
+            return;
+        };
+        let (ended, mut hanging) = (self.kubelets.ended(step), NodeSet::EMPTY);
+        for node in self.kubelets.members {
+            let runs = !ended.contains(node);
+            let is_dead = |server: u64| {
+                let path = self.gray.path(Some(node), Some(Node(server as u16)), step);
+                runs && path.round_trip().loss >= 1.0
+            };
+            if step
+                .count(kept.server.at(node))
+                .checked_sub(1)
+                .is_some_and(is_dead)
+            {
+                hanging.insert(node);
+                continue;
+            }
+            let usable = (servers & self.kubelets.reach(node, step)).when(runs);
+            let server = self.choose(node, usable, step);
+            step.set_count(
+                kept.server.at(node),
+                server.map_or(0, |one| u64::from(one.0) + 1),
+            );
+        }
+        (kept.dead_connection).keep(hanging, Delay::Fixed(TCP_TIMEOUT), step);
+    }
+
+    pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        if let Some(kept) = &self.kept
+            && let Some(node) = kept.dead_connection.over(timer, step)
+        {
+            step.set_count(kept.server.at(node), 0);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! Leader election among the controller managers.
+
+use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer, Waits};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+pub struct Election {
+    lease_duration: Nanos,
+    renew_deadline: Nanos,
+    retry_period: Nanos,
+    own: Own,
+}
+
+variables! {
+    struct Own {
+        /// The node whose process believes that it holds the lease.
+        leading: SetId,
+        /// Candidates that have read the last renewal, and count from it.
+        watching: SetId,
+        /// Those of them for which the lease has expired.
+        expired: SetId,
+        renew: Waits,
+        lease: Waits,
+        acquire: Waits,
+    }
+}
+
+impl Election {
+    pub fn new<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let p = site.parameters;
+        Ok(Election {
+            lease_duration: p.positive_duration("leader_elect.lease_duration")?,
+            renew_deadline: p.positive_duration("leader_elect.renew_deadline")?,
+            retry_period: p.positive_duration("leader_elect.retry_period")?,
+            own: Own::register(site.name, blueprint),
+        })
+    }
+
+    pub fn has_leader<const W: usize>(&self, step: &Step<'_, W>) -> bool {
+        !step.get(self.own.leading).is_empty()
+    }
+
+    pub fn acquire<const W: usize>(&self, node: Node, step: &mut Step<'_, W>) {
+        step.put(self.own.leading, NodeSet::single(node));
+    }
+
+    /// `able` can use an API server, and `ended` have lost their memory. Returns the active leader.
+    pub fn tend<const W: usize>(
+        &self,
+        able: NodeSet<W>,
+        ended: NodeSet<W>,
+        step: &mut Step<'_, W>,
+    ) -> NodeSet<W> {
+        let (own, retry) = (&self.own, self.retry_period);
+        step.remove_all(own.leading, ended);
+        let leading = step.get(own.leading);
+        let acting = leading & able;
+        let renew = Delay::after(self.renew_deadline, retry);
+        own.renew.keep(leading - acting, renew, step);
+
+        let watched = (step.get(own.watching) - ended).when(acting.is_empty());
+        let watching = (watched | able) - leading;
+        step.put(own.watching, watching);
+        let candidates = watching.when(acting.is_empty());
+        step.retain(own.expired, candidates);
+        let expired = step.get(own.expired);
+        // A candidate trusts only its own clock, so a new one waits for a whole lease.
+        let lease = |node, _: &Step<'_, W>| match watched.contains(node) {
+            true => Delay::after(self.lease_duration.since(retry), retry.times(2)),
+            false => Delay::Fixed(self.lease_duration),
+        };
+        own.lease.keep_each(candidates - expired, &lease, step);
+        own.acquire.keep(expired & able, Delay::phase(retry), step);
+        acting
+    }
+
+    pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        if let Some(node) = own.renew.over(timer, step) {
+            step.remove(own.leading, node);
+        } else if let Some(node) = own.lease.over(timer, step) {
+            step.insert(own.expired, node);
+        } else if let Some(node) = own.acquire.over(timer, step) {
+            self.acquire(node, step);
+        }
+    }
+}

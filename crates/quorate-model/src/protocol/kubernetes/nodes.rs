@@ -1,0 +1,188 @@
+//! The node lifecycle controller: which nodes are Ready, and whose pods are to be evicted.
+
+use super::Cluster;
+use super::zones::Zones;
+use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, Reason, SetId, Step, Timer, Waits};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+pub struct Lifecycle<const W: usize> {
+    nodes: NodeSet<W>,
+    zones: Vec<NodeSet<W>>,
+    ready: SetId,
+    grace: Nanos,
+    renewal: Nanos,
+    period: Nanos,
+    unhealthy_share: f64,
+    /// A zone with more nodes is large.
+    small_size: usize,
+    /// Between two taints in a healthy zone, and in a large unhealthy one; none: no taints.
+    normal_pause: Option<Nanos>,
+    secondary_pause: Option<Nanos>,
+    own: Own,
+}
+
+variables! {
+    struct Own {
+        /// Nodes of which the present controller has seen a renewal.
+        heard: SetId,
+        /// Nodes whose grace period is over: the controller finds them in its next pass.
+        overdue: SetId,
+        /// NotReady nodes that wait for their taint.
+        queued: SetId,
+        tainted: SetId,
+        grace: Waits,
+        monitor: Timer,
+        heartbeat: Waits,
+        eviction_rate: Waits,
+    }
+}
+
+impl<const W: usize> Lifecycle<W> {
+    pub fn new(
+        site: &Site<'_>,
+        ready: SetId,
+        zones: &Zones<W>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let p = site.parameters;
+        let pause = |path| {
+            p.rate(path)
+                .map(|rate| (rate > 0.0).then(|| Nanos::from_seconds(1.0 / rate)))
+        };
+        Ok(Lifecycle {
+            nodes: blueprint.set_info(ready).domain,
+            zones: zones.groups.clone(),
+            ready,
+            grace: p.positive_duration("node_monitor_grace_period")?,
+            renewal: p.positive_duration("node_lease_renewal")?,
+            period: p.positive_duration("node_monitor_period")?,
+            unhealthy_share: p.share("unhealthy_zone_threshold")?,
+            small_size: p.integer("large_cluster_size_threshold", 0, 1_000_000)? as usize,
+            normal_pause: pause("node_eviction_rate")?,
+            secondary_pause: pause("secondary_node_eviction_rate")?,
+            own: Own::register(site.name, blueprint),
+        })
+    }
+
+    pub fn tainted(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.own.tainted)
+    }
+
+    /// The time from one taint to the next in a zone.
+    fn pause(&self, zone: NodeSet<W>, ready: NodeSet<W>) -> Option<Nanos> {
+        let (lost, all) = ((zone - ready).len(), zone.len());
+        let is_unhealthy = lost > 2 && lost as f64 >= self.unhealthy_share * all as f64;
+        if ready.is_empty() {
+            None
+        } else if is_unhealthy && lost < all {
+            self.secondary_pause.filter(|_| all > self.small_size)
+        } else {
+            self.normal_pause
+        }
+    }
+
+    /// The zones, without the nodes that have been deleted.
+    fn zones(&self, cluster: &Cluster<W>) -> impl Iterator<Item = NodeSet<W>> {
+        self.zones.iter().map(|zone| *zone - cluster.deleted)
+    }
+
+    pub fn tend(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
+        let (own, lost) = (&self.own, self.nodes - cluster.ready);
+        let heard = ((step.get(own.heard) | cluster.connected) - lost).when(cluster.has_leader);
+        step.put(own.heard, heard);
+        let silent = (cluster.ready - cluster.connected).when(cluster.has_leader);
+        step.retain(own.overdue, silent);
+        // The controller counts from the pass in which it saw the last renewal.
+        let grace = |node, _: &Step<'_, W>| match heard.contains(node) {
+            true => Delay::after(self.grace.since(self.renewal), self.renewal + self.period),
+            false => Delay::Fixed(self.grace),
+        };
+        own.grace
+            .keep_each(silent - step.get(own.overdue), &grace, step);
+        own.heartbeat
+            .keep(lost & cluster.connected, Delay::phase(self.renewal), step);
+
+        let lost = lost - cluster.deleted;
+        step.retain(own.tainted, lost.when(!cluster.ready.is_empty()));
+        step.retain(own.queued, lost.when(cluster.has_leader));
+        if cluster.is_controlled && !step.get(own.queued).is_empty() {
+            self.taint(cluster, step);
+        }
+        let unseen = step.get(own.overdue) | (lost - step.get(own.queued) - self.tainted(step));
+        if unseen.is_empty() || !cluster.is_controlled {
+            step.cancel(own.monitor);
+        } else if !step.is_armed(own.monitor) {
+            step.arm(own.monitor, Delay::phase(self.period));
+        }
+    }
+
+    /// Taints the next node of each zone whose rate limit allows it.
+    fn taint(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        for zone in &self.zones {
+            let limiting = own.eviction_rate.nodes(step);
+            if let Some(pause) = self.pause(*zone - cluster.deleted, cluster.ready)
+                && !limiting.intersects(*zone)
+            {
+                let next = (step.get(own.queued) & *zone).at_most(1);
+                step.remove_all(own.queued, next);
+                step.insert_all(own.tainted, next);
+                own.eviction_rate
+                    .keep(limiting | next, Delay::Fixed(pause), step);
+            }
+        }
+    }
+
+    pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        if let Some(node) = own.grace.over(timer, step) {
+            step.insert(own.overdue, node);
+        } else if let Some(node) = own.heartbeat.over(timer, step) {
+            step.insert(self.ready, node);
+        } else if timer == own.monitor {
+            // A pass queues the nodes that were already NotReady when it began.
+            let lost = self.nodes - step.get(self.ready);
+            step.put(own.queued, lost - self.tainted(step));
+            step.remove_all(self.ready, step.get(own.overdue));
+            step.arm(own.monitor, Delay::Fixed(self.period));
+        } else {
+            own.eviction_rate.over(timer, step);
+        }
+    }
+
+    /// The NotReady nodes of a zone whose pods are not evicted.
+    fn spared_in(&self, zone: NodeSet<W>, cluster: &Cluster<W>) -> NodeSet<W> {
+        let untainted = zone - cluster.ready - cluster.tainted;
+        untainted.when(!untainted.is_empty() && self.pause(zone, cluster.ready).is_none())
+    }
+
+    /// The same for all zones.
+    pub fn spared(&self, cluster: &Cluster<W>) -> NodeSet<W> {
+        let zones = self.zones(cluster);
+        zones.fold(NodeSet::EMPTY, |all, zone| {
+            all | self.spared_in(zone, cluster)
+        })
+    }
+
+    pub fn tell(&self, cluster: &Cluster<W>) -> Vec<Reason<'_, W>> {
+        let spared = self.spared(cluster);
+        if spared.is_empty() {
+            return Vec::new();
+        } else if cluster.ready.is_empty() {
+            return vec![Reason::keyed("kubernetes.full_disruption", spared)];
+        } else if self.normal_pause.is_none() {
+            return vec![Reason::keyed("kubernetes.eviction_disabled", spared)];
+        }
+        let stopped = self.zones(cluster).filter(|zone| zone.intersects(spared));
+        let reason = |zone: NodeSet<W>| {
+            match self.zones.len() {
+                1 => Reason::keyed("kubernetes.eviction_stopped", spared),
+                _ => Reason::keyed("kubernetes.eviction_stopped_in_zone", zone & spared),
+            }
+            .with([(zone - cluster.ready).len(), zone.len()])
+        };
+        stopped.map(reason).collect()
+    }
+}

@@ -1,0 +1,443 @@
+//! The pods of one Deployment, StatefulSet or DaemonSet: what the control plane records, what the
+//! kubelets run, and where kube-proxy sends requests.
+
+mod ledger;
+mod pods;
+mod reasons;
+mod scheduler;
+mod settings;
+
+use super::Cluster;
+use super::zones::Zones;
+use crate::automaton::evaluate::Count;
+use crate::automaton::{Blueprint, Delay, Level, Node, NodeSet, SetId, Step, Timer, Waits};
+use crate::protocol::optional_set::OptionalSet;
+use crate::protocol::pool::{Members, Pool};
+use crate::protocol::{Meanings, Resolver, Site};
+use crate::scenario::error::Result;
+use ledger::{Ledger, Phase, Pod};
+use pods::Pods;
+use quorate_core::{signals, variables};
+use scheduler::View;
+use settings::{Kind, Settings, Volume};
+
+pub struct Workload<const W: usize> {
+    name: String,
+    settings: Settings<W>,
+    /// The nodes through whose kube-proxy requests enter.
+    entrances: NodeSet<W>,
+    /// The nodes on which its pods work, and pass their readiness probe.
+    passing: OptionalSet<W>,
+    ledger: Ledger,
+    signals: Signals,
+    available: Level,
+    endpoints: Level,
+    /// All that services can ask of it.
+    outputs: [SetId; 4],
+    own: Own,
+}
+
+signals! {
+    /// What scenarios may name.
+    pub struct Signals {
+        /// Nodes with a pod that receives and answers requests.
+        serving = "",
+        /// Nodes with evicted pods that cannot be replaced elsewhere.
+        stuck,
+    }
+}
+
+pub const LEVELS: Meanings = &[
+    (
+        "available",
+        "Number of pods that receive and answer requests, for `level(...)`.",
+    ),
+    (
+        "endpoints",
+        "Number of pods that receive requests, including failed ones, for `level(...)`.",
+    ),
+];
+
+variables! {
+    struct Own {
+        /// Pods that the API assigns to a node, and those of them that the endpoints list.
+        bound: Pods,
+        listed: Pods,
+        /// Pods whose containers run. A kubelet stops evicted ones only when it hears of it.
+        running: Pods,
+        /// The endpoints as kube-proxy last heard them.
+        routed: Pods,
+        /// Nodes whose routed addresses belong to pods from before a reboot.
+        outdated: SetId,
+        /// Nodes with evicted pods that are in the way of their replacements.
+        terminating: SetId,
+        /// Nodes that hold volumes of deleted pods, and those whose unmount wait is over.
+        attached: SetId,
+        detachable: SetId,
+        /// Nodes whose toleration is over.
+        expired: SetId,
+        /// Nodes whose kubelet has marked the pods as not ready.
+        unready: SetId,
+        start: Waits,
+        toleration: Waits,
+        detach: Waits,
+        probe: Waits,
+    }
+}
+
+impl<const W: usize> Workload<W> {
+    pub fn new(
+        site: &Site<'_>,
+        name: &str,
+        workers: NodeSet<W>,
+        zones: &Zones<W>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let full = format!("{}.{name}", site.name);
+        if blueprint.signal_named(&full).is_some() {
+            let message = format!("`{full}` is a signal of the cluster itself");
+            return Err(site
+                .parameters
+                .error(&format!("workload.{name}.replicas"), message)
+                .help("give the workload another name"));
+        }
+        let settings = Settings::read(site, name, workers, zones, blueprint)?;
+        let (nodes, replicas) = (settings.scheduler.nodes, settings.replicas);
+        let signals = Signals::register(&full, nodes, blueprint);
+        let [available, endpoints] = ["available", "endpoints"]
+            .map(|what| blueprint.level(&format!("{full}.{what}"), replicas));
+        let identities = replicas as usize * usize::from(settings.has_identities());
+        let probe = format!("workload.{name}.readiness_probe.ok");
+        Ok(Workload {
+            name: name.to_owned(),
+            settings,
+            entrances: workers | nodes,
+            passing: OptionalSet::read(site, &probe, nodes)?,
+            ledger: Ledger::new(identities, blueprint),
+            signals,
+            available,
+            endpoints,
+            outputs: [
+                signals.serving,
+                signals.stuck,
+                available.changed,
+                endpoints.changed,
+            ],
+            own: Own::register(&full, blueprint),
+        })
+    }
+
+    pub fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.passing.link(resolve)
+    }
+
+    pub fn reads(&self, found: &mut Vec<SetId>) {
+        self.passing.signals(found);
+    }
+
+    /// Requests are divided among the endpoints, whether or not their pods answer.
+    pub fn pool(&self) -> Pool<W> {
+        let replicas = self.settings.replicas;
+        Pool {
+            signal: self.signals.serving,
+            members: Members::Instances {
+                answering: Count::Level(self.available, replicas),
+                all: Count::Level(self.endpoints, replicas),
+            },
+        }
+    }
+
+    fn is_daemon(&self) -> bool {
+        self.settings.kind == Kind::DaemonSet
+    }
+
+    fn is_stateful(&self) -> bool {
+        self.settings.kind == Kind::StatefulSet
+    }
+
+    /// The nodes to which pods are bound.
+    pub fn hosts(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.own.bound.hosts(step)
+    }
+
+    pub fn terminating(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.own.terminating)
+    }
+
+    /// The nodes with pods that a drain waits for.
+    pub fn undrained(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let nodes = self.hosts(step) | self.own.running.hosts(step) | self.terminating(step);
+        nodes.when(!self.is_daemon())
+    }
+
+    fn unbound(&self, step: &Step<'_, W>) -> u64 {
+        self.settings.replicas - self.own.bound.total(step)
+    }
+
+    /// The nodes whose terminating pods block replacements, and that no controller will clear.
+    fn blocking(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let left = self.terminating(step) - cluster.released - cluster.deleted;
+        left.when(!left.is_empty() && self.unbound(step) > 0)
+    }
+
+    /// The nodes from which no controller will detach the volumes.
+    fn undetached(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        (step.get(self.own.attached) - cluster.released).when(self.settings.detach.is_none())
+    }
+
+    /// The nodes whose pods only an operator can move. Pods on `spared` are not evicted.
+    pub fn stranded(
+        &self,
+        spared: NodeSet<W>,
+        cluster: &Cluster<W>,
+        step: &Step<'_, W>,
+    ) -> NodeSet<W> {
+        let kept = (self.hosts(step) & spared) - cluster.out_of_service;
+        let nodes = kept | self.blocking(cluster, step) | self.undetached(cluster, step);
+        nodes.when(!self.is_daemon() && self.settings.volume != Volume::Local)
+    }
+
+    pub fn begin(&self, ready: NodeSet<W>, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        let view = View {
+            open: ready,
+            deleted: NodeSet::EMPTY,
+            bound: own.bound,
+            terminating: NodeSet::EMPTY,
+        };
+        self.schedule(view, false, step);
+        for pods in [own.running, own.listed, own.routed] {
+            pods.copy(own.bound, step);
+        }
+        self.ledger
+            .advance(ready, (Phase::Starting, Phase::Started), step);
+    }
+
+    fn view(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> View<W> {
+        let cordoned = cluster.cordoned.when(!self.is_daemon());
+        View {
+            open: cluster.ready - cordoned - cluster.out_of_service - cluster.pressured,
+            deleted: cluster.deleted,
+            bound: self.own.bound,
+            terminating: self.terminating(step),
+        }
+    }
+
+    /// The nodes that can use the volume of a pod that last ran on `last`.
+    fn usable(&self, last: Option<Node>) -> NodeSet<W> {
+        let scheduler = &self.settings.scheduler;
+        match (self.settings.volume, last) {
+            (Volume::Local, Some(node)) => NodeSet::single(node),
+            (Volume::Zonal, Some(node)) => scheduler.zones.of(node) & scheduler.nodes,
+            _ => scheduler.nodes,
+        }
+    }
+
+    fn is_ready(&self, pod: Pod, step: &Step<'_, W>) -> bool {
+        pod.phase == Phase::Started && pod.is_on(self.own.listed.hosts(step))
+    }
+
+    fn bind(&self, last: Option<Node>, view: View<W>, step: &mut Step<'_, W>) -> Option<Node> {
+        let scheduler = &self.settings.scheduler;
+        let node = scheduler.choose(self.usable(last), view, step).ok()?;
+        let others = view.bound.on(node, step);
+        // The container of a deleted pod must not pass for that of the new one.
+        self.own.running.limit(node, others, step);
+        view.bound.put(node, others + 1, step);
+        Some(node)
+    }
+
+    /// Creates the missing pods, and binds the pending ones.
+    fn schedule(&self, view: View<W>, is_ordered: bool, step: &mut Step<'_, W>) {
+        let mut unbound = self.unbound(step);
+        if unbound == 0 || !self.settings.has_identities() {
+            while unbound > 0 && self.bind(None, view, step).is_some() {
+                unbound -= 1;
+            }
+            return;
+        }
+        let mut may_create = true;
+        for ordinal in 0..self.ledger.len {
+            let mut pod = self.ledger.get(ordinal, step);
+            if pod.phase == Phase::Missing && may_create {
+                pod.phase = Phase::Pending;
+            }
+            if pod.phase == Phase::Pending
+                && let Some(node) = self.bind(pod.node, view, step)
+            {
+                (pod.phase, pod.node) = (Phase::Starting, Some(node));
+            }
+            self.ledger.put(ordinal, pod, step);
+            may_create &= !is_ordered || self.is_ready(pod, step);
+        }
+    }
+
+    /// Evicts all but `left` pods of a node, those first that have not started.
+    fn evict(&self, node: Node, left: u64, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        let mut count = own.bound.on(node, step) - left;
+        if count == 0 {
+            return;
+        }
+        own.bound.put(node, left, step);
+        own.listed.limit(node, left, step);
+        if self.settings.has_identities() || self.settings.scheduler.reserves_zones() {
+            step.insert(own.terminating, node);
+        }
+        for from in [Phase::Starting, Phase::Started] {
+            let (nodes, phases) = (NodeSet::single(node), (from, Phase::Terminating));
+            count = self.ledger.advance_some(nodes, phases, count, step);
+        }
+    }
+
+    /// Removes the terminating pods of these nodes from the API.
+    fn finish(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        let nodes = nodes & self.terminating(step);
+        step.remove_all(self.own.terminating, nodes);
+        let next = match self.settings.attaches() {
+            true => Phase::Detaching,
+            false => Phase::Missing,
+        };
+        step.insert_all(self.own.attached, nodes.when(self.settings.attaches()));
+        self.ledger.advance(nodes, (Phase::Terminating, next), step);
+    }
+
+    /// Deletes the pods of these nodes without waiting for their kubelets.
+    pub fn force_delete(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        for node in nodes & self.hosts(step) {
+            self.evict(node, 0, step);
+        }
+        self.finish(nodes, step);
+    }
+
+    /// Updates the endpoints, and evicts because of taints and drains.
+    fn control(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
+        let (own, hosts) = (&self.own, self.hosts(step));
+        own.listed.clear(hosts - cluster.ready, step);
+        for node in hosts & cluster.ready & cluster.connected {
+            let running = own.running.on(node, step).min(own.bound.on(node, step));
+            let passing = running * u64::from(!step.has(own.unready, node));
+            own.listed.put(node, passing, step);
+        }
+        let failed = cluster.pressured & cluster.connected;
+        for node in hosts & (step.get(own.expired) | cluster.out_of_service | failed) {
+            self.evict(node, 0, step);
+        }
+        for node in (hosts & cluster.cordoned).when(!self.is_daemon()) {
+            if let Some(spare) = own.listed.total(step).checked_sub(self.settings.budget) {
+                self.evict(node, own.listed.on(node, step).saturating_sub(spare), step);
+            }
+        }
+    }
+
+    fn detach(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        let forced = (step.get(own.detachable) - cluster.ready) | cluster.released;
+        let freed = step.get(own.attached) & (cluster.connected | forced);
+        step.remove_all(own.attached, freed);
+        self.ledger
+            .advance(freed, (Phase::Detaching, Phase::Missing), step);
+    }
+
+    pub fn tend(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        let off = self.settings.scheduler.nodes - cluster.up;
+        own.running.clear(off | cluster.pressured, step);
+        step.retain(own.expired, cluster.tainted.when(cluster.has_leader));
+        if cluster.is_controlled {
+            self.control(cluster, step);
+        }
+        for node in own.running.hosts(step) & cluster.connected {
+            own.running.limit(node, own.bound.on(node, step), step);
+        }
+        if self.terminating(step).intersects(cluster.connected) {
+            self.finish(cluster.connected, step);
+        }
+        if cluster.is_controlled {
+            self.detach(cluster, step);
+            self.schedule(self.view(cluster, step), self.settings.is_ordered, step);
+        }
+        self.keep_timers(cluster, step);
+        self.route(off, cluster, step);
+        step.put(self.signals.stuck, self.stuck(step));
+    }
+
+    fn keep_timers(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
+        let (own, settings, hosts) = (&self.own, &self.settings, self.hosts(step));
+        let starting = ((hosts & cluster.connected) - cluster.pressured)
+            .filter(|node| own.running.on(node, step) < own.bound.on(node, step));
+        own.start.keep(starting, settings.start, step);
+        let tolerating = (hosts & cluster.tainted) - step.get(own.expired);
+        let tolerating = tolerating.when(cluster.has_leader && !self.is_daemon());
+        own.toleration.keep(tolerating, settings.toleration, step);
+        if let Some(delay) = settings.detach.filter(|_| settings.attaches()) {
+            let attached = step.get(own.attached).when(cluster.has_leader);
+            step.retain(own.detachable, attached);
+            own.detach
+                .keep(attached - step.get(own.detachable), delay, step);
+        }
+        if self.passing.is_given() {
+            let running = own.running.hosts(step);
+            step.retain(own.unready, running);
+            let (failing, unready) = (running - self.passing.value(step), step.get(own.unready));
+            let period = settings.probe_period;
+            let delay = |node, _: &Step<'_, W>| match failing.contains(node) {
+                true => Delay::after(period.times(settings.failure_threshold - 1), period),
+                false => Delay::phase(period),
+            };
+            let changing = ((failing - unready) | (unready - failing)) & cluster.connected;
+            own.probe.keep_each(changing, &delay, step);
+        }
+    }
+
+    /// Passes the endpoints on to kube-proxy, and counts the pods that get requests.
+    fn route(&self, off: NodeSet<W>, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        let listed = own.listed.hosts(step);
+        if cluster.informed.intersects(self.entrances) {
+            own.routed.copy(own.listed, step);
+            let current = cluster.connected.when(cluster.is_controlled);
+            step.retain(own.outdated, listed - current);
+        }
+        let routed = own.routed.hosts(step);
+        step.insert_all(own.outdated, off & (listed | routed));
+        let working = own.running.hosts(step) & cluster.answering & self.passing.value(step);
+        let serving = (working & routed) - step.get(own.outdated);
+        let available = serving
+            .iter()
+            .map(|node| own.running.on(node, step).min(own.routed.on(node, step)))
+            .sum();
+        step.put(self.signals.serving, serving);
+        step.put_level(self.available, available);
+        step.put_level(self.endpoints, own.routed.total(step));
+    }
+
+    fn stuck(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let held = self.terminating(step) | step.get(self.own.attached);
+        let is_local = self.settings.volume == Volume::Local;
+        if (held.is_empty() && !is_local) || self.unbound(step) == 0 {
+            return NodeSet::EMPTY;
+        }
+        let pods = self.ledger.pods(step);
+        let waiting = pods.filter(|pod| is_local && pod.phase == Phase::Pending);
+        held | waiting.filter_map(|pod| pod.node).collect::<NodeSet<W>>()
+    }
+
+    pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        if let Some(node) = own.start.over(timer, step) {
+            if own.running.on(node, step) == 0 && !self.passing.value(step).contains(node) {
+                step.insert(own.unready, node);
+            }
+            own.running.put(node, own.bound.on(node, step), step);
+            let phases = (Phase::Starting, Phase::Started);
+            self.ledger.advance(NodeSet::single(node), phases, step);
+        } else if let Some(node) = own.toleration.over(timer, step) {
+            step.insert(own.expired, node);
+        } else if let Some(node) = own.detach.over(timer, step) {
+            step.insert(own.detachable, node);
+        } else if let Some(node) = own.probe.over(timer, step) {
+            step.assign(own.unready, node, !step.has(own.unready, node));
+        }
+    }
+}

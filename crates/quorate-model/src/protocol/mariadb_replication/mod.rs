@@ -1,0 +1,491 @@
+//! MariaDB (MySQL) asynchronous replication, two-way or in a chain, with clients that fail
+//! over by themselves.
+//!
+//! Sources: (M) measured by this project's lab on MariaDB 10.11.19, Debian 12; (MD) the
+//! server's documentation; (CJ) Connector/J's failover mode; (CS) apache/cloudstack, which
+//! uses it; (T) follows from these, not measured.
+//!
+//! **Commits return before anybody else has them.** When a source dies, acknowledged writes
+//! are missing on its replicas in 5 of 9 cases (M); all that was written since the replica
+//! lost touch, always (M). They come back with the source's disk (M 14 of 14).
+//!
+//! **Replication**: a source that vanishes is noticed `slave_net_timeout` after its last packet;
+//! heartbeats come each half of that. Then the replica tries at once, and again every
+//! `connect_retry` (MD slave.cc). A source whose kernel answers is missed at once, and tried
+//! likewise. After `master-retry-count` attempts (60 days by default) the replica stops until an
+//! operator or a restart starts it. **Semi-synchronous** (`semi_sync`): a commit waits for a replica, so that none of
+//! what was acknowledged is lost; where none answers, writes wait `semi_sync_timeout` and go on
+//! without; so do those of a source that starts before its replica reconnects.
+//!
+//! **Clients** (Connector/J, CJ): a list of servers, the members in order. At the first error a
+//! client goes to the next server that answers, and stays there until `queries_before_retry`
+//! queries of each connection or `seconds_before_retry`, whichever comes first. Connections
+//! return at different times while new ones go to the first server at once: **until the
+//! slowest has returned, both servers are written to** (T). A server that vanishes in
+//! silence is noticed only by TCP, after a quarter of an hour. A pool that tests its connections
+//! (`clients.pool = "hikari"`, CloudStack since 4.20) notices in half a minute, and keeps none
+//! longer than ten minutes (CS TransactionLegacy).
+//!
+//! **Conflicts** while two servers are written to and replicate each other: error 1062 stops
+//! both sides until somebody acts, or rows differ from then on and nobody is told (M).
+//!
+//! NOT modelled: relay log purges, full disks, replicas used
+//! for reading, delay of replication under load, GTID gaps, several clusters of clients.
+
+mod clients;
+mod flows;
+mod reasons;
+mod replica;
+
+use super::optional_set::OptionalSet;
+use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::{
+    Automaton, Blueprint, Command, Counters, Delay, Mark, Nanos, Node, NodeSet, Reason,
+    Replication, SetId, Sets, Step, Timer, TimerClass, Timers,
+};
+use crate::scenario::error::Result;
+use crate::world::WorldSignals;
+use crate::world::process::ProcessSignals;
+use quorate_core::{signals, variables};
+
+const ACTIONS: [&str; 2] = names(ABOUT.actions);
+/// The default of `master-retry-count` (mysqld--help.result of MariaDB 10.3).
+const RETRY_COUNT: u64 = 86_400;
+
+/// Servers and the clients that use them.
+pub struct MariadbReplication<const W: usize> {
+    name: String,
+    order: Vec<Node>,
+    members: NodeSet<W>,
+    /// (source, replica) of each stream of replication.
+    streams: Vec<(Node, Node)>,
+    client_nodes: NodeSet<W>,
+    client_alive: OptionalSet<W>,
+    settings: Settings,
+    world: WorldSignals,
+    process: ProcessSignals,
+    signals: Signals,
+    own: Own,
+    by_stream: Streams,
+    timers: ClientTimers,
+    conflict: Timer,
+}
+
+/// Everything that the automaton does not change.
+struct Settings {
+    net_timeout: Delay,
+    retry: Nanos,
+    /// From the last simulated attempt to the last real one.
+    give_up: Delay,
+    catch_up: Delay,
+    loss: f64,
+    /// The longest that a connection stays away from the first server; None: for good.
+    away: Option<Nanos>,
+    /// How long writes wait for a replica that does not answer; None: they never do.
+    semi_sync: Option<Delay>,
+    read_only: bool,
+    silent: Delay,
+    connect: Delay,
+    refused: Delay,
+    /// Seconds between conflicts while two are written to; none where there are none.
+    conflict: Option<Delay>,
+    stops: f64,
+    /// How far a replica is behind.
+    lag: Nanos,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Servers that receive writes.
+        written,
+        /// Client nodes that are connected to a server.
+        connected,
+        /// Client nodes that can write.
+        writing,
+        /// Servers that lack acknowledged writes.
+        behind,
+        /// Servers that receive writes but lack acknowledged writes of a failed server.
+        lost,
+        /// Replicas that are replicating from their source.
+        replicating,
+        /// Replicas stopped by a conflict, or because they have used up their attempts to reconnect.
+        stopped,
+        /// Servers whose data has permanently diverged.
+        diverged,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "MariaDB replication, Connector/J",
+    version: "10.11.19",
+    models: "two-way and chained replication, lost writes, semi-synchronous commits, \
+             reconnection, client failover and failback, conflicts",
+    leaves_out: "relay logs, replication lag under load",
+    evidence: "lab (lost writes, conflicts), source code (clients)",
+    faults: "`kill` and `stop` of `process`; `cut`, `partition` and node failure.",
+    signals: &[("NAME", Signals::MEANINGS)],
+    actions: &[
+        (
+            "skip",
+            "Skips the conflict, if there is one, and runs START SLAVE on the stopped replicas.",
+        ),
+        (
+            "rebuild",
+            "Rebuilds the named nodes as replicas; by default, all nodes but the first.",
+        ),
+    ],
+};
+
+variables! {
+    /// What servers have, and where clients are.
+    struct Own {
+        works: SetId,
+        /// For each server: those that lack acknowledged writes of it.
+        ahead: Sets,
+        /// Client nodes whose connections have all returned to the first server.
+        home: SetId,
+        /// Client nodes that had a connection to their server when it was last there.
+        established: SetId,
+        /// Client nodes that know that their server refuses connections.
+        refused: SetId,
+        /// Servers whose writes wait for a replica.
+        waiting: SetId,
+        /// Stopped replicas that have used up their attempts to reconnect.
+        gave_up: SetId,
+        /// Client nodes whose attempts to return fail, and are not simulated, while the first
+        /// server is down.
+        exiled: SetId,
+        /// The server to which a client node has failed over, plus one.
+        server: Counters,
+    }
+}
+
+/// What exists once for each stream of replication.
+struct Streams {
+    /// 1 while it flows.
+    flows: Counters,
+    /// Until the replica notices, and until it tries again.
+    notice: Timers,
+    retry: Timers,
+    catch_up: Timers,
+    /// Failed attempts to reconnect, and the last attempt.
+    failed: Counters,
+    give_up: Timers,
+}
+
+impl Streams {
+    fn register<const W: usize>(name: &str, count: usize, blueprint: &mut Blueprint<W>) -> Streams {
+        let mut row = |what: &str| blueprint.timer_row(name, what, count, TimerClass::Reaction);
+        Streams {
+            notice: row("notice"),
+            retry: row("retry"),
+            catch_up: row("catch_up"),
+            give_up: row("give_up"),
+            flows: blueprint.counters(count),
+            failed: blueprint.counters(count),
+        }
+    }
+}
+
+variables! {
+    struct ClientTimers {
+        detect: Timers,
+        away: Timers,
+        semi_sync: Timers,
+    }
+}
+
+impl Settings {
+    fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Settings> {
+        let p = site.parameters;
+        let slowest = p.rate("clients.slowest_connection")?;
+        let seconds = p.duration("clients.seconds_before_retry")?;
+        let queries = p.integer("clients.queries_before_retry", 0, 1_000_000_000)? as f64;
+        // Zero switches either of them off.
+        let by_queries = match slowest > 0.0 && queries > 0.0 {
+            true => Nanos::from_seconds(queries / slowest),
+            false => Nanos(u64::MAX),
+        };
+        let by_time = if seconds.0 > 0 {
+            seconds
+        } else {
+            Nanos(u64::MAX)
+        };
+        let tested = p.word("clients.pool", &[("plain", false), ("hikari", true)])?;
+        let oldest = match tested {
+            true => p.positive_duration("clients.longest_life")?,
+            false => Nanos(u64::MAX),
+        };
+        let away = by_queries.min(by_time).min(oldest);
+        let silent = if tested {
+            "clients.test_timeout"
+        } else {
+            "clients.silent_timeout"
+        };
+        let rate = p.rate("conflict.rate")?;
+        let conflict = (rate > 0.0).then(|| {
+            let mean = 1.0 / rate;
+            blueprint.delay(&crate::automaton::Distribution::Exponential { mean })
+        });
+        let retry = p.positive_duration("connect_retry")?;
+        let net_timeout = p.positive_duration("slave_net_timeout")?;
+        let mut delay = |path: &str| -> Result<Delay> {
+            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+        };
+        Ok(Settings {
+            lag: p.duration("lag")?,
+            net_timeout: Delay::Uniform {
+                low: Nanos(net_timeout.0 / 2),
+                high: net_timeout,
+            },
+            retry,
+            give_up: Delay::Fixed(retry.times(RETRY_COUNT - replica::ATTEMPTS_SIMULATED)),
+            catch_up: delay("catch_up")?,
+            loss: p.share("loss")?,
+            away: (away.0 < u64::MAX).then_some(away),
+            semi_sync: match p.flag("semi_sync")? {
+                true => Some(Delay::Fixed(p.positive_duration("semi_sync_timeout")?)),
+                false => None,
+            },
+            read_only: p.flag("clients.fail_over_read_only")?,
+            silent: delay(silent)?,
+            connect: delay("clients.connect_timeout")?,
+            refused: delay("clients.refused")?,
+            conflict,
+            stops: p.share("conflict.stops")?,
+        })
+    }
+}
+
+impl<const W: usize> MariadbReplication<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (p, name, members) = (site.parameters, site.name, site.members());
+        site.may_need_somebody(blueprint);
+        let two_way = p.word("topology", &[("two-way", true), ("chain", false)])?;
+        let mut streams: Vec<(Node, Node)> = site
+            .nodes
+            .windows(2)
+            .map(|pair| (pair[0], pair[1]))
+            .collect();
+        if two_way && site.nodes.len() > 1 {
+            streams.push((site.nodes[1], site.nodes[0]));
+        }
+        let client_nodes = site.nodes_or("clients.on", members, blueprint)?;
+        let signals = Signals::register(name, members, blueprint);
+        for id in [signals.connected, signals.writing] {
+            blueprint.set_domain(id, client_nodes);
+        }
+        Ok(MariadbReplication {
+            name: name.to_owned(),
+            order: site.nodes.clone(),
+            members,
+            client_nodes,
+            client_alive: OptionalSet::read(site, "clients.alive", client_nodes)?,
+            settings: Settings::read(site, blueprint)?,
+            world: site.signals,
+            process: site.process("process")?,
+            signals,
+            own: Own::register(name, blueprint),
+            by_stream: Streams::register(name, streams.len().max(1), blueprint),
+            timers: ClientTimers::register(name, blueprint),
+            conflict: blueprint.timer(name, "conflict", TimerClass::Chance),
+            streams,
+        })
+    }
+
+    fn works(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.process.works) & self.members
+    }
+
+    /// Can a client or replica on one node talk to a server on another one?
+    #[inline]
+    fn can_use(&self, from: Node, server: Node, step: &Step<'_, W>) -> bool {
+        self.members.contains(server)
+            && step.has(self.process.works, server)
+            && step.has(self.world.reach.at(from), server)
+            && step.has(self.world.reach.at(server), from)
+    }
+
+    /// Does the kernel of a server say that nobody listens?
+    fn refuses(&self, from: Node, server: Node, step: &Step<'_, W>) -> bool {
+        step.has(self.world.running, server)
+            && step.has(self.world.reach.at(from), server)
+            && !step.has(self.process.present, server)
+    }
+
+    /// Client nodes on which a program runs.
+    fn clients(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.client_alive.value(step) & step.get(self.world.running) & self.client_nodes
+    }
+
+    fn lay_out(&self, step: &mut Step<'_, W>) {
+        step.put_private(self.own.works, self.works(step));
+        step.put_private(self.own.home, self.client_nodes);
+        for node in self.client_nodes {
+            step.set_count(self.own.server.at(node), u64::from(self.order[0].0) + 1);
+        }
+        for (index, (source, replica)) in self.streams.iter().enumerate() {
+            let flows =
+                self.can_use(*replica, *source, step) && self.works(step).contains(*replica);
+            step.set_count(self.by_stream.flows.nth(index), u64::from(flows));
+        }
+        self.publish(step);
+    }
+
+    fn publish(&self, step: &mut Step<'_, W>) {
+        self.publish_clients(step);
+        let written = step.get(self.signals.written);
+        let works = self.works(step);
+        let (mut behind, mut lost) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        for node in self.members {
+            let lacking = step.get(self.own.ahead.at(node));
+            behind |= lacking;
+            if !works.contains(node) {
+                lost |= lacking & written;
+            }
+        }
+        step.put(self.signals.behind, behind);
+        step.put(self.signals.lost, lost);
+        let stopped = step.get(self.signals.stopped);
+        let mut replicating = self.members;
+        for (index, (_, replica)) in self.streams.iter().enumerate() {
+            if step.count(self.by_stream.flows.nth(index)) == 0 || stopped.contains(*replica) {
+                replicating.remove(*replica);
+            }
+        }
+        step.put(self.signals.replicating, replicating & works);
+    }
+
+    fn settle(&self, step: &mut Step<'_, W>) {
+        self.follow_servers(step);
+        self.follow_clients(step);
+        self.publish(step);
+        self.write(step);
+        self.follow_conflicts(step);
+        self.publish(step);
+    }
+
+    /// Two servers that are written to may be given the same rows.
+    fn follow_conflicts(&self, step: &mut Step<'_, W>) {
+        let Some(delay) = self.settings.conflict else {
+            return;
+        };
+        let both = step.get(self.signals.written).len() > 1;
+        if !both {
+            step.cancel(self.conflict);
+        } else if !step.is_armed(self.conflict) {
+            step.arm(self.conflict, delay);
+        }
+    }
+
+    fn conflict(&self, step: &mut Step<'_, W>) {
+        let written = step.get(self.signals.written);
+        if step.chance(self.settings.stops) {
+            let replicas = self.streams.iter().filter(|(source, replica)| {
+                written.contains(*source) && written.contains(*replica)
+            });
+            let stopped: NodeSet<W> = replicas.map(|(_, replica)| *replica).collect();
+            step.put(
+                self.signals.stopped,
+                step.get(self.signals.stopped) | stopped,
+            );
+        } else {
+            step.put(
+                self.signals.diverged,
+                step.get(self.signals.diverged) | written,
+            );
+        }
+        step.mark(Mark::Fault);
+    }
+}
+
+impl<const W: usize> Protocol<W> for MariadbReplication<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.client_alive.link(resolve)
+    }
+}
+
+impl<const W: usize> Automaton<W> for MariadbReplication<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let p = &self.process;
+        let mut reads = vec![p.works, p.present, p.stopped, self.world.running];
+        let nodes = self.members | self.client_nodes;
+        reads.extend(nodes.iter().map(|node| self.world.reach.at(node)));
+        self.client_alive.signals(&mut reads);
+        reads
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    fn begin_again(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    fn begun(&self, step: &mut Step<'_, W>) {
+        self.settle(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell(step)
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        self.settle(step);
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let t = &self.timers;
+        if let Some(stream) = self.by_stream.notice.position(timer) {
+            self.noticed(stream, step);
+        } else if let Some(stream) = self.by_stream.retry.position(timer) {
+            self.retried(stream, step);
+        } else if let Some(stream) = self.by_stream.catch_up.position(timer) {
+            self.caught_up(stream, step);
+        } else if let Some(stream) = self.by_stream.give_up.position(timer) {
+            self.gives_up(stream, step);
+        } else if let Some(node) = t.detect.node(timer) {
+            self.fails_over(node, step);
+        } else if let Some(node) = t.away.node(timer) {
+            self.returns(node, step);
+        } else if let Some(node) = t.semi_sync.node(timer) {
+            step.remove_private(self.own.waiting, node);
+        } else if timer == self.conflict {
+            self.conflict(step);
+        }
+        self.settle(step);
+    }
+
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        let Some((action, nodes)) = command.action_for(&self.name) else {
+            return;
+        };
+        match action {
+            "skip" => self.start_replicas(self.members, step),
+            "rebuild" => self.rebuild(nodes, step),
+            _ => return,
+        }
+        step.mark(Mark::Return);
+        self.settle(step);
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        &ACTIONS
+    }
+}

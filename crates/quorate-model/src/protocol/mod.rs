@@ -1,0 +1,417 @@
+//! The models of real systems, one file or folder each. Its doc comment is its specification, with
+//! sources. Its defaults are in `models/KIND/parameters.toml`, and its texts in `models/KIND/words.toml`.
+//!
+//! A protocol is a type that implements [`Protocol`] and [`Automaton`], with a `mod` line and an entry
+//! in the table below. `docs/first-protocol.md` is the checklist for adding one.
+
+use crate::automaton::evaluate::{Groups, Set};
+use crate::automaton::gray::{Channel, Detector};
+use crate::automaton::{Automaton, Blueprint, Delay, Node, NodeSet, TimerClass};
+use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::parameters::{LocatedSet, Parameters, in_expression};
+use crate::scenario::{Files, Group, ProcessSpec, ProtocolSpec};
+use crate::world::WorldSignals;
+use crate::world::process::ProcessSignals;
+use membership::Membership;
+use std::cell::RefCell;
+
+pub mod by_node;
+pub mod cloudstack;
+pub mod copysets;
+pub mod corosync;
+pub mod daemons;
+pub mod drbd;
+pub mod dynamic_voting;
+pub mod enough_replicas;
+pub mod failover_manager;
+mod full_disks;
+pub mod galera;
+pub mod generations;
+pub mod gluster;
+pub mod group_replication;
+pub mod haproxy;
+pub(crate) mod hosted;
+pub mod kafka;
+pub mod keepalived;
+pub mod kubernetes;
+pub mod mariadb_replication;
+pub mod membership;
+pub mod mongodb;
+pub mod optional_set;
+pub mod pacemaker;
+pub mod patroni;
+pub(crate) mod pool;
+pub mod prometheus;
+pub(crate) mod proxmox;
+pub mod rabbitmq;
+pub mod raft;
+pub mod redis_cluster;
+pub mod redis_sentinel;
+mod refusals;
+pub mod resync;
+pub mod router;
+pub mod slurm;
+pub mod standby;
+mod start_deadline;
+pub mod streaming;
+pub(crate) mod wsfc;
+
+/// The protocols: kind, file, type.
+macro_rules! protocols {
+    ($($kind:literal => $module:ident :: $type:ident),* $(,)?) => {
+        /// Every kind of protocol with the text of its parameter file.
+        pub const CATALOGUE: &[(&str, &str)] = &[
+            $(($kind, crate::data::text($kind, "parameters.toml"))),*
+        ];
+
+        /// What users are told of a kind of protocol.
+        pub fn about(kind: &str) -> Option<&'static About> {
+            match kind {
+                $($kind => Some(&$module::ABOUT),)*
+                _ => None,
+            }
+        }
+
+        /// Builds a protocol instance of the given kind.
+        pub fn build<const W: usize>(
+            kind: &str,
+            site: &Site<'_>,
+            blueprint: &mut Blueprint<W>,
+        ) -> Result<Box<dyn Protocol<W>>> {
+            match kind {
+                $($kind => Ok(Box::new($module::$type::<W>::new(site, blueprint)?)),)*
+                _ => Err(ScenarioError::at(
+                    site.parameters.origin(),
+                    format!("there is no protocol `{kind}`"),
+                    "unknown protocol",
+                )),
+            }
+        }
+    };
+}
+
+protocols! {
+    "cloudstack" => cloudstack::Cloudstack,
+    "copysets" => copysets::Copysets,
+    "corosync" => corosync::Corosync,
+    "drbd" => drbd::Drbd,
+    "dynamic_voting" => dynamic_voting::DynamicVoting,
+    "failover_manager" => failover_manager::FailoverManager,
+    "galera" => galera::Galera,
+    "gluster" => gluster::Gluster,
+    "group_replication" => group_replication::GroupReplication,
+    "haproxy" => haproxy::Haproxy,
+    "kafka" => kafka::Kafka,
+    "keepalived" => keepalived::Keepalived,
+    "kubernetes" => kubernetes::Kubernetes,
+    "mariadb_replication" => mariadb_replication::MariadbReplication,
+    "mongodb" => mongodb::Mongodb,
+    "pacemaker" => pacemaker::Pacemaker,
+    "patroni" => patroni::Patroni,
+    "prometheus" => prometheus::Prometheus,
+    "proxmox" => proxmox::Proxmox,
+    "rabbitmq" => rabbitmq::Rabbitmq,
+    "raft" => raft::Raft,
+    "redis_cluster" => redis_cluster::RedisCluster,
+    "redis_sentinel" => redis_sentinel::RedisSentinel,
+    "resync" => resync::Resync,
+    "router" => router::Router,
+    "slurm" => slurm::Slurm,
+    "standby" => standby::Standby,
+    "wsfc" => wsfc::Wsfc,
+}
+
+/// Names with what they say.
+pub type Meanings = &'static [(&'static str, &'static str)];
+
+/// What users are told of a protocol: `quorate protocols` and docs/protocols.md are made from it.
+pub struct About {
+    /// The real system, or what stands for many.
+    pub system: &'static str,
+    /// Its version that the model was checked against; none for textbook models.
+    pub version: &'static str,
+    /// What is modelled.
+    pub models: &'static str,
+    /// What one might expect and is not modelled. All of it stands in the protocol's file.
+    pub leaves_out: &'static str,
+    /// Where the facts come from: this project's lab, the source, the documentation, papers.
+    pub evidence: &'static str,
+    /// The faults that it understands, as fault scripts and loads name them.
+    pub faults: &'static str,
+    /// Signals, by what stands before them: NAME is that of the instance.
+    pub signals: &'static [(&'static str, Meanings)],
+    /// What operators can do.
+    pub actions: Meanings,
+}
+
+/// The names alone.
+const fn names<const N: usize>(of: Meanings) -> [&'static str; N] {
+    assert!(of.len() == N);
+    let mut names = [""; N];
+    let mut place = 0;
+    while place < N {
+        names[place] = of[place].0;
+        place += 1;
+    }
+    names
+}
+
+/// Looks up a set expression of the scenario.
+pub type Resolver<'a, const W: usize> = dyn Fn(&LocatedSet) -> Result<Set<W>> + 'a;
+
+/// An automaton that models a real system.
+pub trait Protocol<const W: usize>: Automaton<W> + upcast::Upcast<W> {
+    /// Looks up the set expressions among the parameters. Called once, when all
+    /// signals of the scenario have their names.
+    fn link(&mut self, _resolve: &Resolver<'_, W>) -> Result<()> {
+        Ok(())
+    }
+
+    /// Shows it the scenario's processes, if it must know what systemd does after an exit.
+    #[doc(hidden)]
+    fn read_units(&mut self, _units: &[ProcessSpec]) {}
+
+    /// What it tells others of who is there, if that is its business.
+    fn membership(&self) -> Option<Membership> {
+        None
+    }
+
+    /// Its signals in which failed servers keep receiving requests until they are detected.
+    #[doc(hidden)]
+    fn pools(&self) -> Vec<pool::Pool<W>> {
+        Vec::new()
+    }
+
+    /// The protocol as a plain automaton.
+    fn into_automaton(self: Box<Self>) -> Box<dyn Automaton<W>>
+    where
+        Self: 'static,
+    {
+        self.upcast()
+    }
+}
+
+/// Lets [`Protocol::into_automaton`] have a default, where `Self` is not known to be sized.
+mod upcast {
+    use crate::automaton::Automaton;
+
+    pub trait Upcast<const W: usize> {
+        fn upcast(self: Box<Self>) -> Box<dyn Automaton<W>>
+        where
+            Self: 'static;
+    }
+
+    impl<const W: usize, T: Automaton<W>> Upcast<W> for T {
+        fn upcast(self: Box<Self>) -> Box<dyn Automaton<W>>
+        where
+            Self: 'static,
+        {
+            self
+        }
+    }
+}
+
+/// Where a protocol instance is set up.
+#[derive(Clone)]
+pub struct Site<'a> {
+    /// The name of the instance; its signals begin with it.
+    pub name: &'a str,
+    /// Its nodes in the order in which the scenario lists them.
+    pub nodes: Vec<Node>,
+    /// Its parameters.
+    pub parameters: &'a Parameters,
+    /// The signals of the world.
+    pub signals: WorldSignals,
+    /// The processes of the scenario by name.
+    pub processes: Vec<(&'a str, ProcessSignals)>,
+    /// The membership services that come before it in the scenario, by name.
+    pub memberships: Vec<(&'a str, Membership)>,
+    /// All protocols of the scenario, for what one must know of another's settings.
+    pub protocols: &'a [ProtocolSpec],
+    /// The groups of nodes, for parameters that name nodes.
+    pub groups: &'a [Group],
+    /// Finds files that distributions name.
+    pub files: &'a dyn Files,
+    /// Processes that were asked for and are not there; they are told together.
+    pub missing: &'a RefCell<Vec<Missing>>,
+}
+
+/// A process that a protocol needs and the scenario does not have.
+pub struct Missing {
+    needs: String,
+    table: String,
+    error: Box<ScenarioError>,
+}
+
+impl Missing {
+    /// One error for all of them, if there are any.
+    pub fn together(all: Vec<Missing>) -> Option<Box<ScenarioError>> {
+        let unique = |of: fn(&Missing) -> &str| {
+            let mut found: Vec<&str> = Vec::new();
+            for text in all.iter().map(of) {
+                if !found.contains(&text) {
+                    found.push(text);
+                }
+            }
+            found.join(", ")
+        };
+        let (needs, tables) = (unique(|one| &one.needs), unique(|one| &one.table));
+        let several = tables.contains(',');
+        let first = all.into_iter().next()?.error;
+        Some(match several {
+            true => first.saying(needs).help(format!("add {tables}")),
+            false => first,
+        })
+    }
+}
+
+/// The purpose of a timer that never runs. It stands for the person that a rule of the protocol
+/// waits for ([`Reason::until_somebody_acts`](crate::automaton::Reason::until_somebody_acts)):
+/// what a service waits for is told by timers.
+pub const SOMEBODY: &str = "somebody";
+
+impl Site<'_> {
+    /// The network as a failure detector sees it whose heartbeats run between the members and
+    /// `peers`. `what` names the heartbeats.
+    pub(crate) fn channel<const W: usize>(
+        &self,
+        what: &str,
+        detector: Detector,
+        peers: NodeSet<W>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Channel {
+        let name = format!("{}.{what}", self.name);
+        let WorldSignals { reach, severed, .. } = self.signals;
+        let channel = blueprint.channel(&name, detector, (self.members(), peers));
+        channel.unwrap_or(Channel {
+            reach,
+            hears: reach,
+            severed,
+        })
+    }
+
+    /// This site with the paths of a channel in place of the network's.
+    pub(crate) fn through(&self, channel: Channel) -> Self {
+        let mut site = self.clone();
+        (site.signals.reach, site.signals.severed) = (channel.reach, channel.severed);
+        site
+    }
+
+    /// Some rules of the protocol wait for a person.
+    pub fn may_need_somebody<const W: usize>(&self, blueprint: &mut Blueprint<W>) {
+        blueprint.timer(self.name, SOMEBODY, TimerClass::Reaction);
+    }
+
+    /// The same for a parameter that may be empty, and then means `otherwise`.
+    pub fn nodes_or<const W: usize>(
+        &self,
+        path: &str,
+        otherwise: NodeSet<W>,
+        blueprint: &Blueprint<W>,
+    ) -> Result<NodeSet<W>> {
+        match self.parameters.set(path)? {
+            Some(_) => self.fixed_nodes(path, blueprint),
+            None => Ok(otherwise),
+        }
+    }
+
+    /// The nodes that the set expression in a parameter names: nodes and groups
+    /// only, because what is registered for each of them must be known now.
+    pub fn fixed_nodes<const W: usize>(
+        &self,
+        path: &str,
+        blueprint: &Blueprint<W>,
+    ) -> Result<NodeSet<W>> {
+        let Some(located) = self.parameters.set(path)? else {
+            return Err(self
+                .parameters
+                .error(path, format!("`{path}` must name nodes or groups")));
+        };
+        let groups = Groups {
+            groups: self
+                .groups
+                .iter()
+                .map(|group| {
+                    (
+                        group.name.clone(),
+                        group.members.iter().map(|&i| Node(i as u16)).collect(),
+                    )
+                })
+                .collect(),
+            ..Groups::default()
+        };
+        let set = Set::compile(&located.expression, blueprint, &groups)
+            .map_err(|e| in_expression(&located.origin, &e.span, e.message, e.help))?;
+        let mut signals = Vec::new();
+        set.signals(&mut signals);
+        // Without signals the value is the same in every state.
+        let nodes = set.value(&blueprint.blank_state());
+        if !signals.is_empty() || nodes.is_empty() {
+            return Err(self
+                .parameters
+                .error(path, format!("`{path}` must name nodes or groups"))
+                .help("this list is fixed, so it cannot use signals, which change over time"));
+        }
+        Ok(nodes)
+    }
+
+    /// The distribution in a parameter, registered.
+    pub fn delay<const W: usize>(&self, path: &str, blueprint: &mut Blueprint<W>) -> Result<Delay> {
+        Ok(blueprint.delay(&self.parameters.distribution(path, self.files)?))
+    }
+
+    /// The same for a parameter that may be empty.
+    pub fn delay_if_any<const W: usize>(
+        &self,
+        path: &str,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Option<Delay>> {
+        match self.parameters.text_if_any(path) {
+            Some("") => Ok(None),
+            _ => self.delay(path, blueprint).map(Some),
+        }
+    }
+
+    /// The members as a set.
+    pub fn members<const W: usize>(&self) -> NodeSet<W> {
+        self.nodes.iter().copied().collect()
+    }
+
+    /// The membership service that the parameter `path` names.
+    pub fn membership(&self, path: &str) -> Result<Membership> {
+        let name = self.parameters.text(path)?;
+        let found = self.memberships.iter().find(|(known, _)| *known == name);
+        found.map(|(_, membership)| *membership).ok_or_else(|| {
+            let message = format!("`{}` needs a membership service `{name}`", self.name);
+            self.parameters.error(path, message).help(format!(
+                "add [protocol.{name}] with kind = \"corosync\" before it, or name another one with {path} = \"...\""
+            ))
+        })
+    }
+
+    /// The signals of the process that the parameter `path` names.
+    pub fn process(&self, path: &str) -> Result<ProcessSignals> {
+        let name = self.parameters.text(path)?;
+        let found = self.processes.iter().find(|(known, _)| *known == name);
+        if let Some((_, signals)) = found {
+            return Ok(*signals);
+        }
+        let needs = format!("`{}` needs a process `{name}`", self.name);
+        let table = format!("[process.{name}]");
+        let help = format!("add {table}, or name another process with {path} = \"...\"");
+        self.missing.borrow_mut().push(Missing {
+            error: self.parameters.error(path, &needs).help(help),
+            needs,
+            table,
+        });
+        // The model is refused when all that is missing is known: any signals will do until then.
+        let any = self.signals.up;
+        Ok(ProcessSignals {
+            works: any,
+            present: any,
+            active: any,
+            frozen: any,
+            stopped: any,
+        })
+    }
+}

@@ -1,0 +1,445 @@
+//! Fencing: a node that may still run something is shot before it is replaced.
+//!
+//! One shot at a time in each partition, or all at once with `concurrent_fencing` (PM). The
+//! device is asked after `pcmk_delay_base` and a random part of whole seconds below
+//! `pcmk_delay_max` less that base (PS `rand() % (max - base)`: two equal draws are likely).
+//! **A request that has been sent is carried out even if its sender dies meanwhile**: two nodes
+//! that shoot each other are both off, unless one has lost its power before its own delay is over
+//! (M 5 double kills in 10 with a maximum of 5 s and an agent of 2 s). `priority_fencing_delay`
+//! lets the side with the more important resources shoot first (PM). The power is gone before the
+//! device reports it: Corosync notices meanwhile (M 7.3 to 8.5 s after a failed stop).
+//!
+//! A device that fails is tried `pcmk_reboot_retries` times, then the next one that has the target
+//! (a fencing topology), and all of that in each of `stonith_max_attempts` attempts (M: 20 tries
+//! of 2.5 s, then silence). Then nothing happens until the scheduler has another reason to
+//! act, at the latest after `cluster_recheck_interval` (PM). A device that has its power from its
+//! target does not answer when the target has none.
+//!
+//! Watchdogs: see `watchdog.rs`.
+
+use super::Pacemaker;
+use super::device::{Agent, Device};
+use super::resource::Resource;
+use super::settings::NoQuorum;
+use crate::automaton::{
+    Blueprint, Command, Counters, Delay, Nanos, Node, NodeCommand, NodeSet, SetId, Sets, State,
+    Step, Timer, Timers,
+};
+use crate::protocol::{Resolver, Site};
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+/// The devices of a cluster and what they are doing.
+pub struct Fencing<const W: usize> {
+    pub devices: Vec<Device<W>>,
+    concurrent: bool,
+    /// After so long a controller tries again what it has given up.
+    recheck: Delay,
+    /// How much longer the node with the more important resources is left alone.
+    priority_delay: Nanos,
+    powered: SetId,
+    unplugged: SetId,
+    known: Known,
+    timers: FenceTimers,
+}
+
+variables! {
+    struct Known {
+        /// For each target: the nodes that wait for the report of its shot.
+        waiting: Sets = "waits_for_shot",
+        /// For each node: targets that it has tried to shoot in vain.
+        given_up: Sets,
+        /// Of each target: the controller that is about to shoot it, plus one, the tries so far,
+        /// and the device that did it.
+        by: Counters,
+        tries: Counters,
+        device: Counters,
+    }
+}
+
+variables! {
+    struct FenceTimers {
+        /// Of each target: until its device is asked (again), until it is off, and until that is
+        /// reported.
+        aim: Timers,
+        shot: Timers,
+        report: Timers,
+        /// Of each controller: until it tries again.
+        recheck: Timers,
+    }
+}
+
+/// A fencing action that has taken effect.
+pub(super) struct CarriedOut<const W: usize> {
+    pub target: Node,
+    /// The partitions that asked for it.
+    pub requesters: NodeSet<W>,
+    /// False if the requesters only trust the target's watchdog.
+    pub by_device: bool,
+}
+
+impl<const W: usize> Fencing<W> {
+    pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (name, p) = (site.name, site.parameters);
+        let devices = p
+            .names("stonith")
+            .iter()
+            .map(|device| Device::read(device, site, blueprint))
+            .collect::<Result<Vec<_>>>()?;
+        Ok(Fencing {
+            devices,
+            concurrent: p.flag("concurrent_fencing")?,
+            recheck: Delay::Fixed(p.positive_duration("cluster_recheck_interval")?),
+            priority_delay: p.duration("priority_fencing_delay")?,
+            powered: site.signals.powered,
+            unplugged: site.signals.unplugged,
+            known: Known::register(name, blueprint),
+            timers: FenceTimers::register(name, blueprint),
+        })
+    }
+
+    pub fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.devices
+            .iter_mut()
+            .try_for_each(|device| device.works.link(resolve))
+    }
+
+    pub fn signals(&self, found: &mut Vec<SetId>) {
+        for device in &self.devices {
+            device.works.signals(found);
+        }
+    }
+
+    /// Nodes that are being shot.
+    pub fn targets(&self, members: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let underway = |node: &Node| {
+            step.is_armed(self.timers.shot.at(*node)) || step.is_armed(self.timers.report.at(*node))
+        };
+        members.iter().filter(underway).collect()
+    }
+
+    /// The fencing action that takes effect if this timer expires in this state.
+    pub(super) fn carried_out(&self, timer: Timer, state: &State<W>) -> Option<CarriedOut<W>> {
+        let by_device = self.timers.shot.node(timer);
+        let has_no_device = |target: &Node| self.devices_for(*target).next().is_none();
+        let target = by_device.or(self.timers.report.node(timer).filter(has_no_device))?;
+        Some(CarriedOut {
+            target,
+            requesters: state.set(self.known.waiting.at(target)),
+            by_device: by_device.is_some(),
+        })
+    }
+
+    /// A node that shoots no more; what it has sent is carried out.
+    pub fn forget(&self, node: Node, members: NodeSet<W>, step: &mut Step<'_, W>) {
+        for target in members {
+            if step.count(self.known.by.at(target)) == u64::from(node.0) + 1 {
+                self.let_go(target, step);
+            }
+        }
+        self.try_again(node, step);
+    }
+
+    /// Nobody is about to shoot this one any more.
+    fn let_go(&self, target: Node, step: &mut Step<'_, W>) {
+        step.cancel(self.timers.aim.at(target));
+        step.set_count(self.known.by.at(target), 0);
+        step.set_count(self.known.tries.at(target), 0);
+    }
+
+    /// A new transition: what was given up is tried again.
+    pub fn try_again(&self, controller: Node, step: &mut Step<'_, W>) {
+        step.cancel(self.timers.recheck.at(controller));
+        step.put_private(self.known.given_up.at(controller), NodeSet::EMPTY);
+    }
+
+    fn give_up(&self, controller: Node, target: Node, step: &mut Step<'_, W>) {
+        let given_up = step.get(self.known.given_up.at(controller)).with(target);
+        step.put_private(self.known.given_up.at(controller), given_up);
+        self.let_go(target, step);
+        let recheck = self.timers.recheck.at(controller);
+        if !step.is_armed(recheck) {
+            step.arm(recheck, self.recheck);
+        }
+    }
+
+    /// Why a controller cannot have a node shot, as long as nothing changes.
+    pub fn hindrance(
+        &self,
+        controller: Node,
+        target: Node,
+        step: &Step<'_, W>,
+    ) -> Option<&'static str> {
+        let mut devices = self.devices_for(target).peekable();
+        let Some((_, first)) = devices.peek() else {
+            return Some("pacemaker.no_device_for_node");
+        };
+        let powered = step.get(self.powered) - step.get(self.unplugged);
+        let unpowered = first.shared_power && !powered.contains(target);
+        if devices.any(|(_, device)| self.answers(device, controller, target, step)) {
+            return step
+                .has(self.known.given_up.at(controller), target)
+                .then_some("pacemaker.fencing_attempts_used_up");
+        }
+        Some(if unpowered {
+            "pacemaker.fence_device_without_power"
+        } else {
+            "pacemaker.fence_device_failed"
+        })
+    }
+
+    /// The devices that can shoot a node, by their places, in the order in which they are tried.
+    fn devices_for(&self, target: Node) -> impl Iterator<Item = (usize, &Device<W>)> {
+        let has = move |(_, device): &(usize, &Device<W>)| device.targets.contains(target);
+        self.devices.iter().enumerate().filter(has)
+    }
+
+    /// Does a device do what this controller asks of it?
+    fn answers(
+        &self,
+        device: &Device<W>,
+        controller: Node,
+        target: Node,
+        step: &Step<'_, W>,
+    ) -> bool {
+        let works = device.works.value(step);
+        match device.agent {
+            Agent::Disk => works.contains(controller),
+            Agent::Power => {
+                let powered = step.get(self.powered) - step.get(self.unplugged);
+                works.contains(target) && (!device.shared_power || powered.contains(target))
+            }
+        }
+    }
+}
+
+impl<const W: usize> Pacemaker<W> {
+    /// Can a node be shot at all?
+    pub(super) fn can_fence(&self) -> bool {
+        !self.fencing.devices.is_empty() || self.watchdog.believed.is_some()
+    }
+
+    /// A controller goes about the nodes that have to be shot.
+    pub(super) fn fence(&self, controller: Node, step: &mut Step<'_, W>) {
+        if !self.settings.stonith {
+            return;
+        }
+        let partition = self.partition(controller, step);
+        let unclean = step.get(self.own.unclean.at(controller));
+        let given_up = step.get(self.fencing.known.given_up.at(controller)) & unclean;
+        step.put_private(self.fencing.known.given_up.at(controller), given_up);
+        let targets = match self.without_quorum(controller, step) {
+            None => unclean,
+            Some(NoQuorum::Suicide) => partition,
+            // One's own members can be shot without quorum.
+            Some(_) => unclean & partition,
+        };
+        let targets = targets - given_up;
+        let own = u64::from(controller.0) + 1;
+        let known = &self.fencing.known;
+        let busy = |target: &Node, step: &Step<'_, W>| {
+            step.count(known.by.at(*target)) == own
+                || step.has(known.waiting.at(*target), controller)
+        };
+        let alone = !self.fencing.concurrent;
+        if alone && self.members.iter().any(|target| busy(&target, step)) {
+            return;
+        }
+        // Others first.
+        let order = targets.without(controller).iter();
+        for target in order.chain((targets & NodeSet::single(controller)).iter()) {
+            let taken = step.count(known.by.at(target)) != 0;
+            if !taken && !busy(&target, step) {
+                self.aim(controller, target, step);
+                if alone && step.count(known.by.at(target)) != 0 {
+                    return;
+                }
+            }
+        }
+    }
+
+    fn aim(&self, controller: Node, target: Node, step: &mut Step<'_, W>) {
+        let fencing = &self.fencing;
+        let Some((_, device)) = fencing.devices_for(target).next() else {
+            if let Some(wait) = self.watchdog.believed {
+                // Its own watchdog has ended it by then.
+                let partition = self.partition(controller, step).with(controller);
+                let waiting = fencing.known.waiting.at(target);
+                step.put_private(waiting, step.get(waiting) | partition);
+                if !step.is_armed(fencing.timers.report.at(target)) {
+                    step.arm(fencing.timers.report.at(target), wait);
+                }
+                return;
+            }
+            return fencing.give_up(controller, target, step);
+        };
+        step.set_count(fencing.known.by.at(target), u64::from(controller.0) + 1);
+        step.set_count(fencing.known.tries.at(target), 0);
+        let choices = vec![1.0; device.delay_choices];
+        let extra = if choices.len() > 1 {
+            step.choose(&choices)
+        } else {
+            0
+        };
+        let base = device.delay_base + self.priority_delay(controller, target, step);
+        let delay = Nanos(base.0 + extra as u64 * Nanos::SECOND.0);
+        step.arm(fencing.timers.aim.at(target), Delay::Fixed(delay));
+    }
+
+    /// Without a majority, the node with the most important resources is shot later than others.
+    fn priority_delay(&self, controller: Node, target: Node, step: &Step<'_, W>) -> Nanos {
+        let delay = self.fencing.priority_delay;
+        let majority = 2 * self.partition(controller, step).len() > self.members.len();
+        if delay == Nanos::ZERO || majority {
+            return Nanos::ZERO;
+        }
+        let weight = |node: Node| -> i64 {
+            let on = |resource: &&Resource<W>| step.has(resource.cells.located, node);
+            let of = |resource: &Resource<W>| {
+                let promoted = step.has(resource.signals.promoted, node) && resource.priority != 0;
+                resource.priority + i64::from(promoted)
+            };
+            self.resources.iter().filter(on).map(of).sum()
+        };
+        let all: Vec<i64> = self.members.iter().map(weight).collect();
+        let (least, most) = (all.iter().min(), all.iter().max());
+        if least != most && Some(&weight(target)) == most {
+            delay
+        } else {
+            Nanos::ZERO
+        }
+    }
+
+    /// The device is asked.
+    fn pull(&self, target: Node, step: &mut Step<'_, W>) {
+        let fencing = &self.fencing;
+        let Some(number) = step.count(fencing.known.by.at(target)).checked_sub(1) else {
+            return;
+        };
+        let controller = Node(number as u16);
+        let suicide = self.without_quorum(controller, step) == Some(NoQuorum::Suicide);
+        if !step.has(self.own.unclean.at(controller), target) && !suicide {
+            return fencing.let_go(target, step);
+        }
+        let tries = step.count(fencing.known.tries.at(target));
+        let round: u64 = fencing
+            .devices_for(target)
+            .map(|(_, device)| device.tries)
+            .sum();
+        let mut turn = tries % round.max(1);
+        let next = fencing.devices_for(target).find(|(_, device)| {
+            let now = turn < device.tries;
+            turn = turn.saturating_sub(device.tries);
+            now
+        });
+        let Some((place, device)) = next else {
+            return fencing.give_up(controller, target, step);
+        };
+        if fencing.answers(device, controller, target, step) && !step.chance(device.failure) {
+            fencing.let_go(target, step);
+            let waiting = fencing.known.waiting.at(target);
+            let partition = self.partition(controller, step).with(controller);
+            step.put_private(waiting, step.get(waiting) | partition);
+            let underway = [fencing.timers.shot, fencing.timers.report]
+                .map(|timers| step.is_armed(timers.at(target)));
+            if underway == [false, false] {
+                step.set_count(fencing.known.device.at(target), place as u64);
+                step.arm(fencing.timers.shot.at(target), device.power_off);
+            }
+            return;
+        }
+        if tries + 1 < self.settings.attempts * round {
+            step.set_count(fencing.known.tries.at(target), tries + 1);
+            step.arm(fencing.timers.aim.at(target), device.retry);
+        } else {
+            fencing.give_up(controller, target, step);
+        }
+    }
+
+    /// A timer of a device has run out.
+    pub(super) fn fence_timer(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
+        let fencing = &self.fencing;
+        if let Some(target) = fencing.timers.aim.node(timer) {
+            self.pull(target, step);
+        } else if let Some(target) = fencing.timers.shot.node(timer) {
+            self.is_off(target, step);
+        } else if let Some(target) = fencing.timers.report.node(timer) {
+            self.is_reported(target, step);
+        } else if let Some(controller) = fencing.timers.recheck.node(timer) {
+            fencing.try_again(controller, step);
+        } else {
+            return false;
+        }
+        true
+    }
+
+    fn is_off(&self, target: Node, step: &mut Step<'_, W>) {
+        self.switch_off(target, step);
+        let device = step.count(self.fencing.known.device.at(target)) as usize;
+        if let Some(device) = self.fencing.devices.get(device) {
+            step.arm(self.fencing.timers.report.at(target), device.report);
+        }
+    }
+
+    /// The power of a node is gone.
+    pub(super) fn switch_off(&self, target: Node, step: &mut Step<'_, W>) {
+        step.insert(self.signals.off, target);
+        step.order(Command::Nodes(
+            NodeCommand::SwitchOff,
+            NodeSet::single(target),
+        ));
+    }
+
+    fn is_reported(&self, target: Node, step: &mut Step<'_, W>) {
+        let waiting = step.get(self.fencing.known.waiting.at(target));
+        step.put_private(self.fencing.known.waiting.at(target), NodeSet::EMPTY);
+        // Every fencer of the partition hears of the result, also when the controller that
+        // asked for it was the target.
+        let mut left = waiting.without(target);
+        while let Some(node) = left.first() {
+            left = (left - self.partition(node, step)).without(node);
+            self.is_fenced(node, target, step);
+        }
+        if self.settings.reboot && step.has(self.signals.off, target) {
+            step.act_by_itself();
+            self.power_on(NodeSet::single(target), step);
+        }
+    }
+
+    /// The partition of a node knows that one is down.
+    fn is_fenced(&self, node: Node, target: Node, step: &mut Step<'_, W>) {
+        let partition = self.partition(node, step);
+        for other in partition {
+            let unclean = step.get(self.own.unclean.at(other)).without(target);
+            step.put_private(self.own.unclean.at(other), unclean);
+        }
+        if partition.is_empty() {
+            return;
+        }
+        for index in 0..self.resources.len() {
+            self.is_not_there(index, target, step);
+        }
+        if partition.contains(target) {
+            step.insert_private(self.own.shot, target);
+        }
+        self.call(node, self.settings.fenced, step);
+    }
+
+    /// Somebody says that these nodes are down.
+    pub(super) fn confirm(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        for controller in self.controllers(step) {
+            for target in nodes & step.get(self.own.unclean.at(controller)) {
+                self.is_fenced(controller, target, step);
+            }
+        }
+    }
+
+    /// Nodes that were shot are switched on.
+    pub(super) fn power_on(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        if nodes.is_empty() {
+            return;
+        }
+        step.put(self.signals.off, step.get(self.signals.off) - nodes);
+        step.order(Command::Nodes(NodeCommand::Release, nodes));
+    }
+}

@@ -1,0 +1,284 @@
+//! One resource: its operations, its timers and what is known of it.
+
+use super::constraint::{self, Score};
+use super::schedule::Primitive;
+use crate::automaton::{
+    Blueprint, Counters, Delay, Life, Nanos, NodeSet, SetId, TimerClass, Timers,
+};
+use crate::protocol::optional_set::OptionalSet;
+use crate::protocol::{Resolver, Site};
+use crate::scenario::document::Value;
+use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::reader;
+use quorate_core::{signals, variables};
+
+/// An operation with a time-out.
+#[derive(Clone, Copy)]
+pub struct Operation {
+    pub takes: Delay,
+    pub timeout: Nanos,
+    /// It fails with this probability when it ends.
+    pub failure: f64,
+}
+
+impl Operation {
+    /// Can it take longer than its time-out?
+    pub fn may_hang(&self) -> bool {
+        match self.takes {
+            Delay::Fixed(value) => value > self.timeout,
+            Delay::Uniform { high, .. } => high > self.timeout,
+            Delay::Drawn(_) | Delay::FixedThenDrawn(..) => true,
+        }
+    }
+}
+
+/// What becomes of a resource whose monitor has failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OnFail {
+    Restart,
+    /// Nothing: it counts as running.
+    Ignore,
+    /// Nobody touches it until somebody cleans up.
+    Block,
+    /// It is stopped, and started nowhere.
+    Stop,
+    /// Its node is shot.
+    Fence,
+    /// Everything leaves its node.
+    Standby,
+}
+
+const ON_FAIL: [(&str, OnFail); 6] = [
+    ("restart", OnFail::Restart),
+    ("ignore", OnFail::Ignore),
+    ("block", OnFail::Block),
+    ("stop", OnFail::Stop),
+    ("fence", OnFail::Fence),
+    ("standby", OnFail::Standby),
+];
+
+/// A resource of the cluster.
+pub struct Resource<const W: usize> {
+    pub name: String,
+    pub start: Operation,
+    pub stop: Operation,
+    pub promote: Delay,
+    pub demote: Delay,
+    /// How often somebody looks at an instance that is not promoted, and at one that is. Zero:
+    /// nobody does.
+    monitor: [Nanos; 2],
+    /// How long that takes, and how long it waits for one that hangs.
+    monitor_run: Nanos,
+    monitor_timeout: Nanos,
+    pub on_fail: OnFail,
+    pub life: Option<(Timers, Life)>,
+    /// So many failures drive it away; None: none do. At zero even a failed start is forgiven.
+    pub threshold: Option<u64>,
+    /// Whose node is shot last where two sides shoot each other.
+    pub priority: i64,
+    pub failure_timeout: Nanos,
+    pub is_clone: bool,
+    interleave: bool,
+    pub promoted_max: usize,
+    stickiness: Score,
+    pub needs: OptionalSet<W>,
+    pub promotable: OptionalSet<W>,
+    pub preferred: OptionalSet<W>,
+    pub signals: Signals,
+    pub cells: Cells,
+    pub timers: ResourceTimers,
+}
+
+signals! {
+    /// What is true of a resource and what is known of its failures.
+    pub struct Signals {
+        /// Nodes on which the resource is working. Two nodes for a primitive resource are the split
+        /// brain that fencing prevents.
+        pub works = "",
+        /// Nodes on which the resource is promoted.
+        pub promoted,
+        /// Nodes on which the resource is known to have failed.
+        pub failed,
+        /// Nodes on which the resource could not be stopped.
+        pub blocked,
+        /// Nodes on which the resource may not run until its failures are cleaned up or expire.
+        pub banned,
+    }
+}
+
+variables! {
+    /// What else is known of a resource.
+    pub struct Cells {
+        /// Nodes on which the cluster believes it active, working or not.
+        pub located: SetId,
+        pub starting: SetId,
+        pub stopping: SetId,
+        pub promoting: SetId,
+        pub demoting: SetId,
+        /// Where it was until it was stopped to be restarted there: to the scheduler it still is.
+        pub home: SetId,
+        /// Nodes on which it stands still.
+        pub hung: SetId,
+        /// Where it is to be started once the copies that ran twice have stopped.
+        pub goal: SetId,
+        pub fails: Counters,
+    }
+}
+
+variables! {
+    pub struct ResourceTimers {
+        /// The end of what is being done.
+        pub operation: Timers,
+        pub limit: Timers = "timeout",
+        pub detect: Timers = "monitor",
+        pub forgive: Timers = "failure_timeout",
+    }
+}
+
+impl<const W: usize> Resource<W> {
+    /// Reads `resource.NAME` and registers what it needs.
+    pub fn new(
+        name: &str,
+        site: &Site<'_>,
+        members: NodeSet<W>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let p = site.parameters;
+        let path = |what: &str| format!("resource.{name}.{what}");
+        let mut delay = |what: &str| -> Result<Delay> {
+            Ok(blueprint.delay(&p.distribution(&path(what), site.files)?))
+        };
+        let operation = |takes: Delay, what: &str| -> Result<Operation> {
+            Ok(Operation {
+                takes,
+                timeout: p.positive_duration(&path(&format!("{what}_timeout")))?,
+                failure: p.share(&path(&format!("{what}_failure")))?,
+            })
+        };
+        let (start, stop) = (delay("start")?, delay("stop")?);
+        let (promote, demote) = (delay("promote")?, delay("demote")?);
+        let failure = p.distribution(&path("failure"), site.files)?;
+        let full = format!("{}.{name}", site.name);
+        let never = failure == crate::automaton::Distribution::Never;
+        let life = (!never).then(|| {
+            let purpose = format!("{full}.failure");
+            let timers = blueprint.timers_per_node(&purpose, TimerClass::Chance);
+            // A cluster manager starts again what has failed.
+            (timers, blueprint.life_of_part(&failure, true))
+        });
+        let is_clone = p.flag(&path("clone"))?;
+        let promoted_max = p.integer(&path("promoted_max"), 0, 1024)? as usize;
+        if promoted_max > 0 && !is_clone {
+            return Err(p
+                .error(&path("promoted_max"), format!("`{name}` is not a clone"))
+                .help("add clone = true"));
+        }
+        let timers = ResourceTimers::register(&full, blueprint);
+        Ok(Resource {
+            name: name.to_owned(),
+            start: operation(start, "start")?,
+            stop: operation(stop, "stop")?,
+            promote,
+            demote,
+            monitor: monitors(site, name)?,
+            monitor_run: Nanos::from_seconds(
+                p.distribution(&path("monitor_run"), site.files)?.mean(),
+            ),
+            monitor_timeout: p.duration(&path("monitor_timeout"))?,
+            on_fail: p.word(&path("on_fail"), &ON_FAIL)?,
+            life,
+            threshold: threshold(site, name)?,
+            priority: p.integer(
+                &path("priority"),
+                -constraint::INFINITY,
+                constraint::INFINITY,
+            )?,
+            failure_timeout: p.duration(&path("failure_timeout"))?,
+            is_clone,
+            interleave: p.flag(&path("interleave"))?,
+            promoted_max,
+            stickiness: stickiness(site, name, is_clone)?,
+            needs: OptionalSet::read(site, &path("needs"), members)?,
+            promotable: OptionalSet::read(site, &path("promotable"), members)?,
+            preferred: OptionalSet::read(site, &path("preferred"), NodeSet::EMPTY)?,
+            signals: Signals::register(&full, members, blueprint),
+            cells: Cells::register(&full, blueprint),
+            timers,
+        })
+    }
+
+    pub fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.needs.link(resolve)?;
+        self.promotable.link(resolve)?;
+        self.preferred.link(resolve)
+    }
+
+    /// Until somebody finds that it does not work on a node; None: nobody looks.
+    pub fn noticed(&self, promoted: bool, hangs: bool) -> Option<Delay> {
+        let interval = self.monitor[usize::from(promoted)];
+        let takes = if hangs {
+            self.monitor_timeout
+        } else {
+            self.monitor_run
+        };
+        (interval > Nanos::ZERO).then(|| Delay::Uniform {
+            low: takes,
+            high: takes + interval,
+        })
+    }
+
+    /// As the scheduler sees it, before any constraint.
+    pub fn primitive(&self, nodes: usize) -> Primitive {
+        Primitive {
+            stickiness: self.stickiness,
+            is_clone: self.is_clone,
+            interleave: self.interleave,
+            promoted_max: self.promoted_max,
+            location: vec![0; nodes],
+        }
+    }
+}
+
+/// A monitor without a role looks at instances that are not promoted. Agents come with one for
+/// each role, which pcs takes over unless somebody writes a monitor of his own.
+fn monitors(site: &Site<'_>, name: &str) -> Result<[Nanos; 2]> {
+    let p = site.parameters;
+    let (plain, promoted) = (
+        format!("resource.{name}.monitor"),
+        format!("resource.{name}.monitor_promoted"),
+    );
+    let interval = p.duration(&plain)?;
+    let of_promoted = match p.text(&promoted) {
+        Ok("") if p.is_own(&plain) => Nanos::ZERO,
+        Ok("") => interval,
+        _ => p.duration(&promoted)?,
+    };
+    Ok([interval, of_promoted])
+}
+
+/// `INFINITY` or a number.
+fn threshold(site: &Site<'_>, name: &str) -> Result<Option<u64>> {
+    let path = format!("resource.{name}.migration_threshold");
+    match &site.parameters.item(&path).value {
+        Value::Text(text) if constraint::score(text) == Ok(constraint::INFINITY) => Ok(None),
+        _ => match site.parameters.integer(&path, 0, 1_000_000) {
+            Ok(failures) => Ok(Some(failures as u64)),
+            Err(error) => Err(error.with_choices(["1", "INFINITY"].into_iter())),
+        },
+    }
+}
+
+fn stickiness(site: &Site<'_>, name: &str, is_clone: bool) -> Result<Score> {
+    let p = site.parameters;
+    let item = p.item(&format!("resource.{name}.stickiness"));
+    let read = |item: &crate::scenario::document::Item| match &item.value {
+        Value::Text(text) => constraint::score(text)
+            .map_err(|message| ScenarioError::at(&item.origin, message, "stickiness")),
+        _ => reader::integer(item, -constraint::INFINITY, constraint::INFINITY),
+    };
+    match &item.value {
+        Value::Text(text) if text == "inherit" && is_clone => Ok(1),
+        Value::Text(text) if text == "inherit" => read(p.item("resource_stickiness")),
+        _ => read(item),
+    }
+}

@@ -1,0 +1,426 @@
+//! Prometheus and Alertmanager: who notices that something is down, and how soon.
+//!
+//! Sources: `rules/alerting.go` and `config/config.go` of Prometheus 2.42; (PD) the documentation of
+//! Prometheus 2 and of Alertmanager. Nothing was measured.
+//!
+//! A server scrapes every target once in `scrape_interval`; one that it cannot
+//! reach costs `scrape_timeout`. Rules are evaluated every `evaluation_interval`: the
+//! first evaluation after a bad scrape makes the alert pending, the first at which it
+//! has been pending for `for` makes it fire. Alertmanager sends it after `group_wait`,
+//! as soon as the server has a path to the clients (people are where they are). So
+//! people know after `U(0,scrape) + U(0,evaluation) + for (rounded up) + group_wait`:
+//! 30 to 150 s with the defaults. An alert that joins a group of which people have been told
+//! waits for the next message of that group, which comes every `group_interval`: the second
+//! dead server is announced minutes later than the first (dispatch.go of 0.28). A target that is
+//! well again is resolved after `U(0,scrape) + U(0,evaluation)`; what happens between two scrapes
+//! is never seen, so a brief recovery does not reset `for`.
+//!
+//! A server that is down or cut off notices nothing, and nobody is told that it does
+//! not. One that cannot reach a target calls it down, whatever it does. Pending alerts
+//! are forgotten with the server; what people have been told they know until a working
+//! server sees that it is over. Several servers each scrape everything.
+//!
+//! NOT modelled: Alertmanager as a process of its own or as a cluster, repetition
+//! (`repeat_interval`), that the end of an alert waits for the group as well, silences, inhibition,
+//! pages that nobody reads (the operator's `notices`), restoring pending alerts after a restart.
+
+use super::optional_set::OptionalSet;
+use super::{About, Protocol, Resolver, Site};
+use crate::automaton::{
+    Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
+    Timer, Timers,
+};
+use crate::scenario::error::Result;
+use crate::world::WorldSignals;
+use crate::world::process::ProcessSignals;
+use quorate_core::{signals, variables};
+
+/// All is well, as far as the server knows.
+const FINE: u64 = 0;
+/// The next scrape will find it down.
+const UNSCRAPED: u64 = 1;
+/// Scraped as down; the next evaluation makes the alert pending.
+const SCRAPED: u64 = 2;
+/// Waits for `for`.
+const PENDING: u64 = 3;
+/// Waits for the next message of its group.
+const FIRING: u64 = 4;
+/// Waits for a path to the people.
+const UNSENT: u64 = 5;
+/// People know.
+const KNOWN: u64 = 6;
+/// Well again: the next scrape, and the next evaluation, will say so.
+const RECOVERED: u64 = 7;
+const RESOLVING: u64 = 8;
+
+/// Servers that watch the same targets.
+pub struct Prometheus<const W: usize> {
+    name: String,
+    members: NodeSet<W>,
+    targets: NodeSet<W>,
+    watches: OptionalSet<W>,
+    scrape_interval: Nanos,
+    scrape_timeout: Nanos,
+    evaluation_interval: Nanos,
+    /// `for`, rounded up to whole evaluations.
+    pending: Nanos,
+    group_wait: Nanos,
+    group_interval: Nanos,
+    /// Does every target have a group of its own?
+    alone: bool,
+    world: WorldSignals,
+    process: ProcessSignals,
+    views: Vec<View>,
+    signals: Signals,
+    seen_live: SetId,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Targets with a firing alert of which operators have been notified.
+        alert,
+        /// Servers that are scraping and can notify operators.
+        working,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "Prometheus, Alertmanager",
+    version: "2.x",
+    models: "scrapes, alerting rules and alert grouping, which determine the time to notify \
+             operators",
+    leaves_out: "silences, remote storage",
+    evidence: "source code and documentation",
+    faults: "`kill` and `stop` of `process`, and any fault that changes `watches`; `cut` and node \
+             failure.",
+    signals: &[("NAME", Signals::MEANINGS)],
+    actions: &[],
+};
+
+variables! {
+    /// What one server knows.
+    struct View(node: Node) {
+        /// Targets that it would find well now.
+        seen_well: SetId = "well",
+        /// Targets that it has told people of.
+        told: SetId,
+        stage: Counters,
+        timer: Timers = "",
+        /// The scrape that ends an alert which has not been sent.
+        clear: Timers,
+        /// The next message of the group.
+        flush: Timer,
+    }
+}
+
+impl<const W: usize> Prometheus<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let p = site.parameters;
+        let name = site.name;
+        let targets = site.nodes_or("targets", blueprint.all_nodes(), blueprint)?;
+        let watches = OptionalSet::read(site, "watches", targets)?;
+        if !watches.is_given() {
+            return Err(p
+                .error("watches", "`watches` is not set, so no alert can fire")
+                .help("name what should be up, e.g. watches = \"proc.mariadb.active\""));
+        }
+        let evaluation_interval = p.positive_duration("evaluation_interval")?;
+        let rounds = p.duration("for")?.0.div_ceil(evaluation_interval.0);
+        let scrape_interval = p.positive_duration("scrape_interval")?;
+        let mut scrape_timeout = p.positive_duration("scrape_timeout")?;
+        if scrape_timeout > scrape_interval {
+            if p.is_own("scrape_timeout") {
+                return Err(p.error(
+                    "scrape_timeout",
+                    "Prometheus refuses a scrape_timeout longer than the scrape_interval",
+                ));
+            }
+            // One that nobody has set is lowered by itself.
+            scrape_timeout = scrape_interval;
+        }
+        let views = site
+            .nodes
+            .iter()
+            .map(|node| {
+                let view = format!("{name}.seen_by.{}", blueprint.node_name(*node));
+                View::register(&view, *node, blueprint)
+            })
+            .collect();
+        let signals = Signals::register(name, site.members(), blueprint);
+        blueprint.set_domain(signals.alert, targets);
+        Ok(Prometheus {
+            name: name.to_owned(),
+            members: site.members(),
+            targets,
+            watches,
+            scrape_interval,
+            scrape_timeout,
+            evaluation_interval,
+            pending: evaluation_interval.times(rounds),
+            group_wait: p.duration("group_wait")?,
+            group_interval: p.positive_duration("group_interval")?,
+            alone: p.word("group_by", &[("alertname", false), ("instance", true)])?,
+            world: site.signals,
+            process: site.process("process")?,
+            views,
+            signals,
+            seen_live: blueprint.private_set(&format!("{name}.seen_live")),
+        })
+    }
+
+    /// Targets that a server can reach at all.
+    fn reached(&self, view: &View, step: &Step<'_, W>) -> NodeSet<W> {
+        let reach = step.get(self.world.reach.at(view.node));
+        self.targets & reach & step.get(self.world.running)
+    }
+
+    fn well(&self, view: &View, step: &Step<'_, W>) -> NodeSet<W> {
+        self.reached(view, step) & self.watches.value(step)
+    }
+
+    fn works(&self, view: &View, step: &Step<'_, W>) -> bool {
+        step.has(self.process.works, view.node)
+    }
+
+    fn lay_out(&self, step: &mut Step<'_, W>) {
+        for view in &self.views {
+            let well = self.well(view, step);
+            let told = if self.works(view, step) {
+                self.targets - well
+            } else {
+                NodeSet::EMPTY
+            };
+            step.put_private(view.seen_well, well);
+            step.put_private(view.told, told);
+            for node in self.targets {
+                let stage = if told.contains(node) { KNOWN } else { FINE };
+                step.set_count(view.stage.at(node), stage);
+            }
+        }
+        self.show(step);
+    }
+
+    fn show(&self, step: &mut Step<'_, W>) {
+        let told = self
+            .views
+            .iter()
+            .fold(NodeSet::EMPTY, |all, view| all | step.get(view.told));
+        step.put(self.signals.alert, told);
+        let live = self.live(step);
+        step.put_private(self.seen_live, live);
+        step.put(self.signals.working, live & step.get(self.world.clients));
+    }
+
+    /// Servers that scrape.
+    fn live(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.process.works) & self.members
+    }
+
+    /// Why nobody is told of anything.
+    fn tell_why(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        if !step.get(self.signals.working).is_empty() {
+            return Vec::new();
+        }
+        vec![Reason::keyed("prometheus.no_server", self.members).with([self.members.len()])]
+    }
+
+    fn enter(
+        &self,
+        view: &View,
+        node: Node,
+        stage: u64,
+        delay: Option<Delay>,
+        step: &mut Step<'_, W>,
+    ) {
+        step.set_count(view.stage.at(node), stage);
+        match delay {
+            Some(delay) => step.arm(view.timer.at(node), delay),
+            None => step.cancel(view.timer.at(node)),
+        }
+    }
+
+    /// The server is gone, and what it has not yet told anybody.
+    fn forget(&self, view: &View, step: &mut Step<'_, W>) {
+        let told = step.get(view.told);
+        for node in self.targets {
+            let stage = if told.contains(node) { KNOWN } else { FINE };
+            self.enter(view, node, stage, None, step);
+            step.cancel(view.clear.at(node));
+        }
+        step.cancel(view.flush);
+    }
+
+    /// An alert joins its group. The first one waits for `group_wait`; the others for the next
+    /// message, whose rhythm nobody keeps while there is nothing to say.
+    fn join(&self, view: &View, node: Node, step: &mut Step<'_, W>) {
+        if self.alone {
+            let wait = Delay::Fixed(self.group_wait);
+            return self.enter(view, node, FIRING, Some(wait), step);
+        }
+        self.enter(view, node, FIRING, None, step);
+        if step.is_armed(view.flush) {
+            return;
+        }
+        let known = !step.get(view.told).is_empty();
+        let wait = match known {
+            true => Delay::phase(self.group_interval),
+            false => Delay::Fixed(self.group_wait),
+        };
+        step.arm(view.flush, wait);
+    }
+
+    /// The group sends what it has.
+    fn flushed(&self, view: &View, step: &mut Step<'_, W>) {
+        let firing = |node: &Node| step.count(view.stage.at(*node)) == FIRING;
+        let firing: NodeSet<W> = self.targets.iter().filter(firing).collect();
+        for node in firing {
+            self.tell(view, node, step);
+        }
+        if !firing.is_empty() {
+            step.arm(view.flush, Delay::Fixed(self.group_interval));
+        }
+    }
+
+    /// Does the truth about a target differ from what the server is about to say?
+    fn follow(&self, view: &View, node: Node, well: bool, step: &mut Step<'_, W>) {
+        let stage = step.count(view.stage.at(node));
+        let scrape = Delay::phase(self.scrape_interval);
+        // An alert keeps its course until a scrape finds the target well.
+        let clear = view.clear.at(node);
+        if !well || !(SCRAPED..=UNSENT).contains(&stage) {
+            step.cancel(clear);
+        } else if !step.is_armed(clear) {
+            step.arm(clear, scrape);
+        }
+        match (stage, well) {
+            (FINE, false) => self.enter(view, node, UNSCRAPED, Some(scrape), step),
+            // Over before a scrape has seen it.
+            (UNSCRAPED, true) => self.enter(view, node, FINE, None, step),
+            (KNOWN, true) => self.enter(view, node, RECOVERED, Some(scrape), step),
+            (RECOVERED | RESOLVING, false) => self.enter(view, node, KNOWN, None, step),
+            (UNSENT, false) => self.tell(view, node, step),
+            _ => {}
+        }
+    }
+
+    fn tell(&self, view: &View, node: Node, step: &mut Step<'_, W>) {
+        if step.has(self.world.clients, view.node) {
+            self.enter(view, node, KNOWN, None, step);
+            step.insert(view.told, node);
+        } else {
+            self.enter(view, node, UNSENT, None, step);
+        }
+    }
+
+    fn advance(&self, view: &View, node: Node, step: &mut Step<'_, W>) {
+        let evaluation = Delay::phase(self.evaluation_interval);
+        let fixed = |time| Some(Delay::Fixed(time));
+        match step.count(view.stage.at(node)) {
+            UNSCRAPED => {
+                let stalls = !self.reached(view, step).contains(node);
+                let low = if stalls {
+                    self.scrape_timeout
+                } else {
+                    Nanos::ZERO
+                };
+                let high = low + self.evaluation_interval;
+                let delay = Delay::Uniform { low, high };
+                self.enter(view, node, SCRAPED, Some(delay), step);
+            }
+            SCRAPED => self.enter(view, node, PENDING, fixed(self.pending), step),
+            PENDING => self.join(view, node, step),
+            FIRING => self.tell(view, node, step),
+            RECOVERED => self.enter(view, node, RESOLVING, Some(evaluation), step),
+            RESOLVING => {
+                step.remove(view.told, node);
+                self.enter(view, node, FINE, None, step);
+            }
+            _ => {}
+        }
+    }
+
+    fn settle(&self, step: &mut Step<'_, W>) {
+        for view in &self.views {
+            let well = self.well(view, step);
+            step.put_private(view.seen_well, well);
+            if self.works(view, step) {
+                for node in self.targets {
+                    self.follow(view, node, well.contains(node), step);
+                }
+            } else {
+                self.forget(view, step);
+            }
+        }
+        self.show(step);
+    }
+}
+
+impl<const W: usize> Protocol<W> for Prometheus<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.watches.link(resolve)
+    }
+}
+
+impl<const W: usize> Automaton<W> for Prometheus<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let mut reads = vec![self.process.works, self.world.running, self.world.clients];
+        reads.extend(self.views.iter().map(|v| self.world.reach.at(v.node)));
+        self.watches.signals(&mut reads);
+        reads
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    fn begin_again(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    fn begun(&self, step: &mut Step<'_, W>) {
+        self.settle(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell_why(step)
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        let same = self.live(step) == step.get(self.seen_live)
+            && self.live(step) & step.get(self.world.clients) == step.get(self.signals.working)
+            && self
+                .views
+                .iter()
+                .all(|view| self.well(view, step) == step.get(view.seen_well));
+        if !same {
+            self.settle(step);
+        }
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        for view in &self.views {
+            if !self.works(view, step) {
+                continue;
+            }
+            if let Some(node) = view.timer.node(timer) {
+                self.advance(view, node, step);
+            } else if let Some(node) = view.clear.node(timer) {
+                self.enter(view, node, FINE, None, step);
+            } else if timer == view.flush {
+                self.flushed(view, step);
+            }
+        }
+        self.settle(step);
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
+    }
+}

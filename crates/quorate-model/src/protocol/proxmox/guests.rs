@@ -1,0 +1,391 @@
+//! Where guests run: what the master decides in its rounds, and what the LRMs do in theirs.
+
+use super::{Policy, Proxmox};
+use crate::automaton::{
+    Blueprint, Counter, Delay, Mark, Nanos, Node, NodeSet, Reason, SetId, Step, Timer,
+};
+use crate::protocol::hosted::{Hosted, change, keep, least_loaded};
+use crate::protocol::{Site, by_node};
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+/// A virtual machine or container that HA manages.
+pub(super) struct Guest<const W: usize> {
+    pub hosted: Hosted<W>,
+    /// The nodes that may run it, in groups of falling priority.
+    ranks: Vec<NodeSet<W>>,
+    allowed: NodeSet<W>,
+    first_node: NodeSet<W>,
+    failback: bool,
+    max_restart: u64,
+    max_relocate: u64,
+    migration: Delay,
+    own: Own,
+}
+
+variables! {
+    struct Own {
+        /// Its node, while it is in the state `freeze`.
+        frozen: SetId,
+        /// The node that it was migrated from for a shutdown, and returns to.
+        fallback: SetId,
+        /// The node whose LRM has reported that it cannot start it, and all such nodes.
+        refused: SetId,
+        tried: SetId,
+        /// Its node, if it was running there when the LRM last looked.
+        was_running: SetId,
+        restarts: Counter,
+        relocations: Counter,
+    }
+}
+
+impl<const W: usize> Guest<W> {
+    pub fn new(site: &Site<'_>, name: &str, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (p, members) = (site.parameters, site.members());
+        let path = |what: &str| format!("guest.{name}.{what}");
+        let listed = site.nodes_or(&path("nodes"), members, blueprint)? & members;
+        let priority =
+            by_node::numbers_or(site, blueprint, &path("priority"), &site.nodes, 1000, 0)?;
+        let (mut ranks, mut rest) = (Vec::new(), listed);
+        while let Some(top) = rest.iter().map(|node| priority[node.index()]).max() {
+            let rank = rest.filter(|node| priority[node.index()] == top);
+            ranks.push(rank);
+            rest -= rank;
+        }
+        let others = (members - listed).when(!p.flag(&path("strict"))?);
+        ranks.push(others);
+        Ok(Guest {
+            hosted: Hosted::new(site, "guest", name, blueprint)?,
+            ranks,
+            allowed: listed | others,
+            first_node: site.nodes_or(&path("node"), members, blueprint)?,
+            failback: p.flag(&path("failback"))?,
+            max_restart: p.integer(&path("max_restart"), 0, 1000)? as u64,
+            max_relocate: p.integer(&path("max_relocate"), 0, 1000)? as u64,
+            migration: site.delay(&path("migration"), blueprint)?,
+            own: Own::register(&format!("{}.{name}", site.name), blueprint),
+        })
+    }
+
+    /// Those of the nodes that have the highest priority.
+    fn best(&self, online: NodeSet<W>) -> NodeSet<W> {
+        let rank = self.ranks.iter().find(|rank| rank.intersects(online));
+        rank.map_or(NodeSet::EMPTY, |rank| *rank & online)
+    }
+
+    /// Its node, unless it is frozen or in the error state.
+    fn managed(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let hosted = &self.hosted;
+        step.get(hosted.cells.home) - step.get(self.own.frozen) - step.get(hosted.signals.failed)
+    }
+
+    /// Its node, if the LRM there has to start it.
+    fn to_start(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.managed(step) - step.get(self.hosted.cells.alive) - step.get(self.own.refused)
+    }
+
+    fn forget_failures(&self, step: &mut Step<'_, W>) {
+        step.put_private(self.own.tried, NodeSet::EMPTY);
+        step.set_count(self.own.restarts, 0);
+        step.set_count(self.own.relocations, 0);
+    }
+
+    /// A running guest is migrated, and any other is only assigned to the target.
+    fn migrate(&self, from: Node, to: Node, step: &mut Step<'_, W>) {
+        let cells = &self.hosted.cells;
+        let (runs, boots) = (step.has(cells.alive, from), step.has(cells.starting, from));
+        let hung = step.has(cells.hung, from);
+        self.hosted.assign(NodeSet::single(from), Some(to), step);
+        if runs {
+            let delay = if boots {
+                self.hosted.boot
+            } else {
+                self.migration
+            };
+            self.hosted.launch(to, delay, step);
+            change(
+                cells.hung,
+                NodeSet::single(to).when(hung),
+                NodeSet::EMPTY,
+                step,
+            );
+        }
+    }
+}
+
+impl<const W: usize> Proxmox<W> {
+    /// Places the guests of a cluster that has been running for long; returns their nodes.
+    pub(super) fn lay_out(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
+        self.hosted()
+            .for_each(|one| one.lay_out(NodeSet::EMPTY, step));
+        let mut used = NodeSet::EMPTY;
+        for guest in &self.guests {
+            let online = self.writing(self.lrm, step) & guest.hosted.needs.value(step);
+            let named = guest.best(online & guest.first_node);
+            let nodes = if named.is_empty() {
+                guest.best(online)
+            } else {
+                named
+            };
+            let node = least_loaded(nodes, self.hosted(), step)
+                .into_iter()
+                .collect();
+            guest.hosted.lay_out(node, step);
+            used |= node;
+        }
+        used
+    }
+
+    pub(super) fn freeze(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        for guest in &self.guests {
+            change(
+                guest.own.frozen,
+                guest.managed(step) & nodes,
+                NodeSet::EMPTY,
+                step,
+            );
+        }
+    }
+
+    /// Nodes shut down gracefully. Those without quorum cannot tell anyone.
+    pub(super) fn shut_down(&self, nodes: NodeSet<W>, reboot: bool, step: &mut Step<'_, W>) {
+        let reporting = step.get(self.own.reporting);
+        let leaving = nodes & reporting;
+        if self.policy == Policy::Freeze || self.policy == Policy::Conditional && reboot {
+            self.freeze(leaving, step);
+        }
+        for guest in self
+            .guests
+            .iter()
+            .filter(|_| self.policy == Policy::Migrate)
+        {
+            for node in guest.managed(step) & leaving {
+                let online =
+                    (self.ring(node, step) & reporting) - nodes - step.get(self.signals.fence);
+                let targets = guest.best(online) & guest.hosted.needs.value(step);
+                if let Some(target) = least_loaded(targets, self.hosted(), step) {
+                    guest.migrate(node, target, step);
+                    step.put_private(guest.own.fallback, NodeSet::single(node));
+                }
+            }
+        }
+        self.release(leaving, step);
+    }
+
+    /// Nodes with guests that these masters do not see, and have not yet marked for fencing.
+    pub(super) fn missed(&self, masters: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let mut missed = NodeSet::EMPTY;
+        for master in masters {
+            for guest in &self.guests {
+                let seen = step
+                    .get(guest.hosted.cells.home)
+                    .intersects(self.ring(master, step));
+                missed |= guest.managed(step).when(!seen);
+            }
+        }
+        missed - step.get(self.signals.fence)
+    }
+
+    /// One round of a master. Without `acts` it only tells whether there is anything to do.
+    fn manage(&self, master: Node, acts: bool, step: &mut Step<'_, W>) -> bool {
+        let ring = self.ring(master, step);
+        let fence = step.get(self.signals.fence);
+        let lrm = self.writing(self.lrm, step);
+        // A mark on a node of its own ring that others do not see is another partition's.
+        let fenced = fence - step.get(self.own.agent_locked) - (ring - self.heard(step));
+        let online = ring - fence;
+        let mut busy = !fenced.is_empty();
+        if acts {
+            step.remove_all(self.signals.fence, fenced);
+            // The master now holds their locks, and lets them expire.
+            change(self.own.agent_locked, fenced, NodeSet::EMPTY, step);
+        }
+        for guest in &self.guests {
+            let (hosted, own) = (&guest.hosted, &guest.own);
+            let taken = (guest.managed(step) & fenced).when(acts);
+            // The node may still run it, if it hangs or has a quorum of its own.
+            change(
+                hosted.cells.home,
+                NodeSet::EMPTY,
+                taken - (lrm - ring),
+                step,
+            );
+            change(own.refused, NodeSet::EMPTY, taken, step);
+            let home = step.get(hosted.cells.home);
+            let best = guest.best(online);
+            let Some(node) = (home & ring).first() else {
+                if (home.is_empty() || !taken.is_empty()) && !best.is_empty() {
+                    busy = true;
+                    if acts {
+                        hosted.assign(
+                            NodeSet::EMPTY,
+                            least_loaded(best, self.hosted(), step),
+                            step,
+                        );
+                    }
+                }
+                continue;
+            };
+            let here = NodeSet::single(node);
+            let copies =
+                ((home | step.get(hosted.cells.alive)) & ring) - here - step.get(self.own.expired);
+            let thaws = step.has(own.frozen, node) && lrm.contains(node);
+            let refused = step.has(own.refused, node) && online.contains(node);
+            let back = step.get(own.fallback) & online & lrm;
+            let better = match (back & best).is_empty() {
+                true => best.when(guest.failback && !best.contains(node)),
+                false => back - here,
+            };
+            let movable = guest.managed(step) & step.get(hosted.cells.alive) & self.unfenced(step);
+            let better = (better & hosted.needs.value(step)).when(movable.contains(node));
+            busy |= thaws || refused || !(copies | back | better).is_empty();
+            if !acts {
+                continue;
+            }
+            hosted.assign(copies, None, step);
+            change(own.frozen, NodeSet::EMPTY, here.when(thaws) | copies, step);
+            change(own.fallback, NodeSet::EMPTY, back, step);
+            if refused {
+                self.relocate(guest, node, best, step);
+            } else if let Some(target) = least_loaded(better, self.hosted(), step) {
+                guest.migrate(node, target, step);
+            }
+        }
+        busy
+    }
+
+    /// The LRM of `node` has given up starting a guest.
+    fn relocate(&self, guest: &Guest<W>, node: Node, best: NodeSet<W>, step: &mut Step<'_, W>) {
+        let own = &guest.own;
+        step.remove_private(own.refused, node);
+        step.insert_private(own.tried, node);
+        let relocations = step.count(own.relocations) + 1;
+        step.set_count(own.relocations, relocations);
+        if relocations > guest.max_relocate {
+            guest.forget_failures(step);
+            step.insert(guest.hosted.signals.failed, node);
+        } else if let Some(next) = least_loaded(best - step.get(own.tried), self.hosted(), step) {
+            guest.migrate(node, next, step);
+        }
+    }
+
+    /// One round of an LRM: it becomes active, and starts the guests that are not running.
+    fn start_guests(&self, node: Node, step: &mut Step<'_, W>) {
+        step.insert(self.signals.active, node);
+        for guest in &self.guests {
+            if !guest.to_start(step).contains(node) {
+                continue;
+            }
+            let restarts = step.count(guest.own.restarts);
+            if !guest.hosted.start_fails(node, step) {
+                if step.has(guest.own.was_running, node) {
+                    step.mark(Mark::Return);
+                }
+                guest.forget_failures(step);
+                guest.hosted.launch(node, guest.hosted.boot, step);
+            } else if restarts < guest.max_restart {
+                step.set_count(guest.own.restarts, restarts + 1);
+                step.arm(self.own.lrm_round.at(node), Delay::Fixed(self.times.round));
+            } else {
+                step.set_count(guest.own.restarts, 0);
+                step.insert_private(guest.own.refused, node);
+            }
+        }
+    }
+
+    pub(super) fn tend_guests(&self, step: &mut Step<'_, W>) {
+        let (own, times) = (&self.own, &self.times);
+        let up = step.get(self.world.up);
+        let [mut homes, mut managed, mut to_start] = [NodeSet::EMPTY; 3];
+        for guest in &self.guests {
+            let hosted = &guest.hosted;
+            hosted.end(self.members - up, step);
+            hosted.publish(step.get(self.world.running), step);
+            let home = step.get(hosted.cells.home);
+            let ran = step.get(guest.own.was_running) | step.get(hosted.cells.alive);
+            step.put_private(guest.own.was_running, ran & home & up);
+            homes |= home;
+            managed |= guest.managed(step);
+            to_start |= guest.to_start(step);
+        }
+        let masters = step.get(self.signals.master);
+        let missed = self.missed(masters & step.get(self.crm.works), step);
+        let masters = masters & self.writing(self.crm, step);
+        let (active, lrm) = (step.get(self.signals.active), self.unfenced(step));
+        let due = lrm & ((to_start & active) | (managed - active - step.get(own.agent_locked)));
+        let idle = (active - homes) & step.get(self.lrm.works) & step.get(self.membership.quorate);
+        for node in self.members {
+            let delay = times.rest_of(times.fence_delay);
+            keep(own.fence_delay.at(node), missed.contains(node), delay, step);
+            keep(
+                own.idle.at(node),
+                idle.contains(node),
+                Delay::Fixed(times.idle),
+                step,
+            );
+            // An LRM repeats a command only when the master has seen its result.
+            let is_due = due.contains(node) && self.ring(node, step).intersects(masters);
+            // An idle LRM looks twice as often.
+            let round = Nanos(times.round.0 >> u32::from(!active.contains(node)));
+            keep(own.lrm_round.at(node), is_due, Delay::phase(round), step);
+        }
+        let busy = masters
+            .iter()
+            .any(|master| self.manage(master, false, step));
+        keep(own.crm_round, busy, Delay::phase(times.round), step);
+    }
+
+    pub(super) fn guest_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let marked = self.own.fence_delay.node(timer);
+        if let Some(node) = marked {
+            step.insert(self.signals.fence, node);
+        }
+        if marked.is_some() || timer == self.own.crm_round {
+            for master in step.get(self.signals.master) & self.writing(self.crm, step) {
+                self.manage(master, true, step);
+            }
+        } else if let Some(node) = self.own.lrm_round.node(timer) {
+            self.start_guests(node, step);
+        }
+        for one in self.hosted() {
+            one.fire(timer, step);
+        }
+    }
+
+    /// The rule that keeps a guest from working.
+    pub(super) fn reason<'a>(
+        &self,
+        guest: &'a Guest<W>,
+        step: &Step<'_, W>,
+    ) -> Option<Reason<'a, W>> {
+        let hosted = &guest.hosted;
+        if !step.get(hosted.signals.works).is_empty() {
+            return None;
+        }
+        let home = step.get(hosted.cells.home);
+        let alive = step.get(hosted.cells.alive) & step.get(self.world.running);
+        let quorate = step.get(self.membership.quorate) & step.get(self.answering);
+        let keyed = |key| Reason::keyed(key, home);
+        let reason = if !step.get(hosted.signals.failed).is_empty() {
+            keyed("proxmox.error_state").until_somebody_acts()
+        } else if alive.intersects(step.get(hosted.cells.hung)) {
+            keyed("proxmox.guest_hangs").until_somebody_acts()
+        } else if !alive.is_empty() {
+            (!alive.intersects(hosted.needs.value(step))).then(|| keyed("proxmox.no_storage"))?
+        } else if quorate.is_empty() {
+            Reason::keyed("proxmox.no_quorum", step.get(self.signals.no_quorum)).follows()
+        } else if !step.get(guest.own.frozen).is_empty() {
+            keyed("proxmox.frozen")
+        } else if !quorate.intersects(step.get(self.crm.works)) {
+            Reason::keyed("proxmox.no_crm", quorate).follows()
+        } else if home.is_empty() && !quorate.intersects(guest.allowed) {
+            Reason::keyed("proxmox.no_recovery_node", guest.allowed)
+        } else if (home & quorate).intersects(self.members - step.get(self.lrm.works)) {
+            keyed("proxmox.no_lrm").follows()
+        } else {
+            return None;
+        };
+        let signals = std::slice::from_ref(&hosted.signals.works);
+        Some(reason.about(&hosted.name).only_for(signals))
+    }
+}

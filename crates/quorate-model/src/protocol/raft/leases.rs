@@ -1,0 +1,120 @@
+//! The leases of etcd's clients, which last `lease_ttl` and are renewed after a third of it.
+//!
+//! Only a committing leader expires leases, and a new one extends them by an election timeout. A
+//! lease that is renewed through a member without contact to the leader expires.
+//!
+//! A leader that hangs in a disk write does not learn that it was deposed, and sees no renewals.
+//! Before 3.4.31 and 3.5.13 it then revokes every lease, which takes effect when its disk returns
+//! (etcd issue 15247, `ensureLeadership` in `server.go`; measured on 3.4.23). A release without a
+//! patch number stands for its latest patch. Clients get a new lease at their next renewal.
+
+use super::Raft;
+use crate::automaton::gray::Gray;
+use crate::automaton::{Blueprint, Delay, Nanos, Reason, SetId, Step, Timer, Waits};
+use crate::protocol::Site;
+use quorate_core::{signals, variables};
+
+pub(super) struct Leases<const W: usize> {
+    gray: Gray<W>,
+    /// Whether a deposed leader revokes leases.
+    revokes: bool,
+    pub signals: Signals,
+    own: Own,
+}
+
+signals! {
+    /// What scenarios may name.
+    pub(super) struct Signals {
+        /// etcd only: voters through which clients have kept their leases (`lease_ttl`). It is
+        /// empty while all leases are revoked.
+        pub leases,
+    }
+}
+
+variables! {
+    struct Own {
+        /// The committing leaders at the last look.
+        lessor: SetId,
+        /// Voters whose clients have lost their leases.
+        expired: SetId,
+        /// Leaders that hang in a disk write, and those of them that have queued the revocations.
+        stuck: SetId,
+        revoking: SetId,
+        lease_expiry: Waits,
+        stale_expiry: Waits,
+        lease_grant: Waits,
+    }
+}
+
+impl<const W: usize> Leases<W> {
+    /// None unless the scenario names the signal or has disk faults.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Option<Self> {
+        let gray = blueprint.gray.clone();
+        let has_bug = |numbers: &[u32]| match *numbers {
+            [3, 4, patch, ..] => patch < 31,
+            [3, 5, patch, ..] => patch < 13,
+            [3, minor, ..] => minor < 4,
+            _ => false,
+        };
+        (gray.has_signals || !gray.disk_reads().is_empty()).then(|| Leases {
+            gray,
+            revokes: (site.parameters.release()).is_some_and(|one| has_bug(one.order().1)),
+            signals: Signals::register(site.name, site.members(), blueprint),
+            own: Own::register(site.name, blueprint),
+        })
+    }
+
+    pub fn why_revoked(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+        let expired = step.get(self.own.expired);
+        let is_revoked = self.revokes && step.get(self.signals.leases).is_empty();
+        is_revoked.then(|| Reason::keyed("raft.leases_revoked", expired))
+    }
+
+    pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        if let Some(node) = own.lease_expiry.over(timer, step) {
+            step.insert(own.expired, node);
+        } else if let Some(node) = own.stale_expiry.over(timer, step) {
+            step.insert(own.revoking, node);
+        } else if let Some(node) = own.lease_grant.over(timer, step) {
+            step.remove(own.expired, node);
+        }
+    }
+}
+
+impl<const W: usize> Raft<W> {
+    pub(super) fn follow_leases(&self, leases: &Leases<W>, step: &mut Step<'_, W>) {
+        let (own, ttl) = (&leases.own, leases.gray.lease_ttl);
+        let (voters, writable) = (
+            step.get(self.signals.voter),
+            step.get(self.signals.writable),
+        );
+        let (before, lessor) = (step.get(own.lessor), step.get(self.signals.committing));
+        step.put(own.lessor, lessor);
+        let renewal = Nanos(ttl.0 / 3);
+        let remaining = Delay::after(ttl.since(renewal), renewal);
+
+        if leases.revokes {
+            let present = step.get(self.process.present);
+            let blocked = leases.gray.disks_slower_than(ttl, step) & present;
+            let stuck = (step.get(own.stuck) | before) & blocked;
+            step.put(own.stuck, stuck);
+            let revoking = step.get(own.revoking) & present;
+            step.insert_all(own.expired, voters.when(revoking.intersects(writable)));
+            step.put(own.revoking, revoking - writable);
+            let deposed = (stuck - lessor - revoking).when(!lessor.is_empty());
+            own.stale_expiry.keep(deposed, remaining, step);
+        }
+
+        step.retain(own.expired, voters);
+        let expired = step.get(own.expired);
+        let expiry = match before == lessor {
+            true => remaining,
+            false => Delay::Fixed(ttl + self.timing.timeout),
+        };
+        let unrenewed = (voters - writable - expired).when(!lessor.is_empty());
+        own.lease_expiry.keep(unrenewed, expiry, step);
+        (own.lease_grant).keep(expired & writable, Delay::Fixed(renewal), step);
+        step.put(leases.signals.leases, voters - expired);
+    }
+}

@@ -1,0 +1,507 @@
+//! Raft: one elected leader and a log that a majority has to hold.
+//!
+//! Sources: (RP) Ongaro and Ousterhout 2014; (RD) Ongaro's dissertation 2014; (E) etcd 3.4 to 3.6;
+//! those of each preset are in `models/raft/parameters.toml`. etcd, ZooKeeper and quorum queues were measured
+//! (`tests/measure/README.md`).
+//!
+//! **Elections** (`election.rs`). A follower that does not hear a leader for a random time between
+//! `election_timeout` and twice that requests votes in a higher term. A member votes once per
+//! term, and only for a candidate whose log is not older than its own, so a leader has every
+//! committed write (RP 5.4). Two that ask within one message of each other can split the votes.
+//! Writes arrive all the time, so a member that loses contact with a committing leader falls behind.
+//!
+//! **Pre-vote** (RD 9.6): a member raises its term only if it could win. Without it, a member that
+//! was partitioned returns with a higher term and deposes a healthy leader. **Check quorum**: a
+//! leader without a majority steps down after one to two election timeouts (E raft.go); until then
+//! it commits nothing. A leader that hangs still considers itself the leader when it resumes.
+//!
+//! **Idle time.** A member whose requests can neither elect it nor disturb another member repeats
+//! them for ever. These rounds are not simulated: its term counts as higher than any that others
+//! reach meanwhile (without pre-vote), and the rest of a timeout is drawn when it has a chance again.
+//!
+//! **Systems** differ in their timers (`timing.rs`) and in these rules (`settings.rs`):
+//!
+//! | | a follower refuses votes | graceful shutdown of the leader | membership |
+//! | --- | --- | --- | --- |
+//! | etcd | while it hears a leader | transfers the leadership | strict reconfiguration check |
+//! | Consul | until its own timeout | like a crash, unless `leave_on_terminate` | autopilot (`autopilot.rs`) |
+//! | ZooKeeper | until `sync_limit` | closes the connections | a new configuration needs a quorum |
+//! | KRaft | with pre-vote, until its fetch timeout | names a successor | a new voter must be reachable |
+//! | quorum queue | only to older logs | closes the connections | three members by default |
+//!
+//! **Membership** (`membership.rs`) changes one member at a time and needs a committing leader.
+//! A forced new cluster does not, and loses the writes that its members lack.
+//!
+//! **Gray failures** are in `gray.rs`, and the leases of etcd in `leases.rs`.
+//!
+//! NOT modelled: snapshots and the time to catch up, disks that lose synced data, clients' retries,
+//! the backoff between the notifications of a ZooKeeper election.
+
+mod autopilot;
+mod ballot;
+mod election;
+mod gray;
+mod leases;
+mod membership;
+mod quorum;
+mod reasons;
+mod settings;
+mod timing;
+
+use super::generations::Generations;
+use super::optional_set::OptionalSet;
+use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::gray::Detector;
+use crate::automaton::voting::Voting;
+use crate::automaton::{
+    Automaton, Blueprint, Command, Counters, Flow, Node, NodeSet, Reason, Replication, SetId, Sets,
+    State, Step, Timer, Timers,
+};
+use crate::scenario::error::Result;
+use crate::world::WorldSignals;
+use crate::world::process::ProcessSignals;
+use autopilot::Autopilot;
+use gray::Impairments;
+use leases::Leases;
+use quorate_core::{signals, variables};
+use quorum::Quorum;
+use settings::{Settings, System};
+use timing::Timing;
+
+/// One group of servers.
+pub struct Raft<const W: usize> {
+    name: String,
+    /// All servers, including those that are not members at the start.
+    servers: NodeSet<W>,
+    settings: Settings<W>,
+    timing: Timing,
+    quorum: Quorum<W>,
+    autopilot: Option<Autopilot>,
+    impairments: Option<Impairments<W>>,
+    leases: Option<Leases<W>>,
+    alive: OptionalSet<W>,
+    world: WorldSignals,
+    process: ProcessSignals,
+    signals: Signals,
+    own: Own,
+    timers: RaftTimers,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Members that consider themselves the leader. If there are two, one of them cannot
+        /// commit, unless a new cluster was forced.
+        leader,
+        /// Leaders that are followed by a majority.
+        committing,
+        /// Members through which a write can be committed: the committing leader and the followers
+        /// in contact with it.
+        writable,
+        /// Members that are requesting votes.
+        candidate,
+        /// Members with a vote, including failed ones.
+        voter,
+        /// Members without a vote, including failed ones.
+        learner,
+        /// Servers that autopilot or a forced new cluster has removed, until they have their place
+        /// again.
+        pending,
+        /// Running servers that a forced new cluster has left out and that an operator must add.
+        outside,
+        /// Servers for which the cluster has refused the last operator action.
+        refused,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "Raft (etcd)",
+    version: "3.5",
+    models: "elections, split votes, pre-vote, check quorum, lagging logs, members without a vote, \
+             membership changes, a forced new cluster, the leases of etcd",
+    leaves_out: "snapshots, catch-up time",
+    evidence: "lab; source code",
+    faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `degrade`, \
+             `partition`, `disk` and node failure.",
+    signals: &[
+        ("NAME", Signals::MEANINGS),
+        ("NAME", leases::Signals::MEANINGS),
+    ],
+    actions: &[
+        (
+            "add_member",
+            "Adds the named servers as voters, which raises the quorum even if they do not run. By \
+             default it adds those in `outside`, or else one running spare server.",
+        ),
+        (
+            "add_learner",
+            "Adds the named servers, or one running spare server, without a vote.",
+        ),
+        (
+            "promote_learner",
+            "Gives a vote to the named learners, or to all that follow the leader.",
+        ),
+        (
+            "remove_member",
+            "Removes the named members, or those that the leader cannot reach.",
+        ),
+        (
+            "replace_member",
+            "Removes the named members, or the voters that the leader cannot reach, and then adds \
+             the named or running spare servers. Without a spare server, a named member that runs \
+             rejoins with empty data.",
+        ),
+        (
+            "force_new_cluster",
+            "Makes the named servers the only voters, without a quorum; writes that they lack are \
+             lost. By default, and only if no leader commits, it takes the survivor with the newest \
+             log (Consul and ZooKeeper: with the voters that it reaches). KRaft lacks this action.",
+        ),
+    ],
+};
+
+const ACTIONS: [&str; 6] = names(ABOUT.actions);
+
+variables! {
+    /// What the servers know.
+    struct Own {
+        live: SetId,
+        /// Followers that have not yet missed the leader that they lost.
+        awaiting: SetId,
+        /// For each of them: the slot of `beat` that it waits for, plus one.
+        slot: Counters,
+        /// Members whose elections cannot succeed, and are not simulated.
+        parked: SetId,
+        /// Members whose term has grown in such elections, and has not been passed on yet.
+        inflated: SetId,
+        /// Leaders that hang.
+        dormant: SetId,
+        /// New leaders that cannot commit yet.
+        syncing: SetId,
+        /// For each leader: those that hear it.
+        followers: Sets,
+        /// Members that receive writes but accept none.
+        silent_copies: SetId,
+        /// Only the order of terms and of logs matters.
+        terms: Generations,
+        logs: Generations,
+        /// Those that have requested a vote or been asked for one since the last look.
+        stirred: SetId,
+        /// For whom a node has voted in its term, plus one.
+        vote: Counters,
+        /// The leader that a node still believes in, plus one.
+        heard: Counters,
+        /// Servers that are meant to stay without a vote.
+        non_voting: SetId,
+        /// The voters before a forced new cluster, and those of them that still run the old one.
+        former: SetId,
+        abandoned: SetId,
+    }
+}
+
+variables! {
+    struct RaftTimers {
+        /// Followers that lost a leader at the same instant miss it together.
+        beat: Timers = "heartbeat",
+        /// Of each other node: it hears no leader for too long.
+        election: Timers,
+        /// Of a candidate: its requests arrive; the answers arrive.
+        ask: Timers = "request",
+        answer: Timers,
+        /// Of a leader: it has no majority for too long; it hears of a higher term.
+        quit: Timers = "check_quorum",
+        overruled: Timers,
+        /// Of a new leader: its followers are in step with it.
+        takeover: Timers,
+    }
+}
+
+impl<const W: usize> Raft<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (name, servers) = (site.name, site.members());
+        let settings = Settings::read(site, blueprint)?;
+        let mut raft = Raft {
+            name: name.to_owned(),
+            servers,
+            timers: RaftTimers::register(name, blueprint),
+            timing: Timing::read(site, settings.system, blueprint)?,
+            quorum: Quorum::read(site, settings.voters, blueprint)?,
+            autopilot: match settings.system {
+                System::Consul => Some(Autopilot::read(site, blueprint)?),
+                _ => None,
+            },
+            settings,
+            impairments: None,
+            leases: None,
+            alive: OptionalSet::read(site, "alive", servers)?,
+            world: site.signals,
+            process: site.process("process")?,
+            signals: Signals::register(name, servers, blueprint),
+            own: Own::register(name, blueprint),
+        };
+        let (system, mut hears) = (raft.settings.system, [raft.world.reach; 2]);
+        if let Some(detector) = raft.timing.detector {
+            let channel = site.channel("heartbeat", detector, servers, blueprint);
+            (raft.world.reach, hears) = (channel.reach, [channel.hears; 2]);
+            if system == System::Etcd {
+                let busy = Detector {
+                    interval: Detector::BUSY_INTERVAL.min(detector.interval),
+                    ..detector
+                };
+                hears[1] = site.channel("entries", busy, servers, blueprint).hears;
+            }
+        }
+        raft.impairments = Impairments::new(
+            system,
+            raft.process.works,
+            raft.timing.timeout,
+            hears,
+            blueprint,
+        );
+        if system == System::Etcd {
+            raft.leases = Leases::new(site, blueprint);
+        }
+        Ok(raft)
+    }
+
+    fn working(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.process.works) & self.servers & self.alive.value(step)
+    }
+
+    fn members(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.signals.voter) | step.get(self.signals.learner)
+    }
+
+    /// The working servers that a node has a path to, itself included.
+    fn in_reach(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.world.reach.at(node)) & step.get(self.own.live)
+    }
+
+    /// The other members of its cluster with which a node can exchange messages.
+    fn peers(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        (self.in_reach(node, step) & self.cluster_of(node, step)).without(node)
+    }
+
+    fn cluster_of(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        match step.has(self.own.abandoned, node) {
+            true => step.get(self.own.abandoned),
+            false => self.members(step),
+        }
+    }
+
+    /// The voters in the configuration of a node.
+    fn voters_of(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        match step.has(self.own.abandoned, node) {
+            true => step.get(self.own.former),
+            false => step.get(self.signals.voter),
+        }
+    }
+
+    /// Is a node a quorum together with these others?
+    fn has_quorum(&self, node: Node, others: NodeSet<W>, step: &Step<'_, W>) -> bool {
+        self.quorum
+            .is_met(others.with(node), self.voters_of(node, step))
+    }
+
+    /// The leader that can change the membership.
+    fn in_charge(&self, step: &Step<'_, W>) -> Option<Node> {
+        (step.get(self.signals.committing) - step.get(self.own.abandoned)).first()
+    }
+
+    /// A leader with its followers.
+    fn group_of(&self, leader: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.own.followers.at(leader)).with(leader)
+    }
+
+    /// The state of a group that has been running for a long time.
+    fn lay_out(&self, step: &mut Step<'_, W>) {
+        let live = self.working(step);
+        step.put_private(self.own.live, live);
+        step.put(self.signals.voter, self.settings.voters);
+        step.put(self.signals.learner, self.settings.learners);
+        step.put_private(self.own.non_voting, self.settings.learners);
+        let able = |node: &Node| self.has_quorum(*node, self.peers(*node, step), step);
+        let leader = (live & self.settings.voters).iter().find(able);
+        step.put(
+            self.signals.leader,
+            leader.map_or(NodeSet::EMPTY, NodeSet::single),
+        );
+        let followers = leader.map_or(NodeSet::EMPTY, |leader| self.peers(leader, step));
+        for node in self.servers {
+            let own = followers.when(leader == Some(node));
+            step.put_private(self.own.followers.at(node), own);
+            let follows = leader.filter(|_| followers.contains(node));
+            step.set_count(self.own.heard.at(node), follows.map_or(0, election::code));
+        }
+        self.publish(step);
+        if let Some(leases) = &self.leases {
+            step.put(leases.signals.leases, self.settings.voters);
+        }
+    }
+
+    fn publish(&self, step: &mut Step<'_, W>) {
+        let [mut committing, mut copies, mut writable] = [NodeSet::<W>::EMPTY; 3];
+        for leader in step.get(self.signals.leader) - step.get(self.own.syncing) {
+            let group = self.group_of(leader, step);
+            let timely = self.timely(leader, group, step);
+            if !timely.is_empty() && self.has_quorum(leader, group, step) {
+                committing.insert(leader);
+                copies |= group;
+                writable |= timely;
+            }
+        }
+        // etcd learners reject writes; those of the other systems forward them.
+        let writable = writable
+            - step
+                .get(self.signals.learner)
+                .when(self.settings.system == System::Etcd);
+        step.put(self.signals.committing, committing);
+        step.put(self.signals.writable, writable);
+        step.put(self.own.silent_copies, copies - writable);
+    }
+
+    /// Brings every server's view up to date.
+    fn settle(&self, step: &mut Step<'_, W>) {
+        let has_started = self.follow_processes(step);
+        self.follow_abandoned(step);
+        self.follow_leaders(step);
+        if let Some(autopilot) = &self.autopilot {
+            self.steer(autopilot, step);
+        }
+        self.follow_silence(has_started, step);
+        if let Some(leases) = &self.leases {
+            self.follow_leases(leases, step);
+        }
+        self.own.terms.close_gaps(self.servers, step);
+        self.own.logs.close_gaps(self.servers, step);
+    }
+}
+
+impl<const W: usize> Protocol<W> for Raft<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.alive.link(resolve)
+    }
+}
+
+impl<const W: usize> Automaton<W> for Raft<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let process = &self.process;
+        let mut reads = vec![
+            process.works,
+            process.stopped,
+            process.frozen,
+            self.world.frozen,
+        ];
+        if self.settings.notices_close {
+            reads.push(self.world.running);
+        }
+        if let Some(impairments) = &self.impairments {
+            reads.extend(impairments.reads(self.servers));
+        }
+        reads.extend(self.leases.as_ref().map(|_| process.present));
+        self.alive.signals(&mut reads);
+        reads.extend(self.servers.iter().map(|node| self.world.reach.at(node)));
+        reads
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    fn begin_again(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    fn begun(&self, step: &mut Step<'_, W>) {
+        self.settle(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        let revoked = self.leases.as_ref().and_then(|one| one.why_revoked(step));
+        self.why_no_leader(step)
+            .into_iter()
+            .chain(revoked)
+            .collect()
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        self.settle(step);
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let t = &self.timers;
+        if let Some(slot) = t.beat.node(timer) {
+            self.miss_leader(slot, step);
+        } else if let Some(node) = t.election.node(timer) {
+            self.time_out(node, step);
+        } else if let Some(node) = t.ask.node(timer) {
+            self.deliver_requests(node, step);
+        } else if let Some(node) = t.answer.node(timer) {
+            self.count_votes(node, step);
+        } else if let Some(leader) = t.quit.node(timer).or(t.overruled.node(timer)) {
+            self.resign(leader, step);
+        } else if let Some(leader) = t.takeover.node(timer) {
+            step.remove_private(self.own.syncing, leader);
+        } else if let Some(autopilot) = &self.autopilot {
+            self.reconcile(autopilot, timer, step);
+        } else if let Some(leases) = &self.leases {
+            leases.fire(timer, step);
+        }
+        self.settle(step);
+    }
+
+    fn hears(&self, command: &Command<W>) -> bool {
+        let action = command.action_for(&self.name);
+        action.is_some_and(|(action, _)| self.actions().contains(&action))
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        if let Some((action, nodes)) = command.action_for(&self.name) {
+            self.operate(action, nodes, step);
+        }
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        match self.settings.system {
+            System::Kraft => &ACTIONS[..ACTIONS.len() - 1],
+            _ => &ACTIONS,
+        }
+    }
+}
+
+impl<const W: usize> Replication<W> for Raft<W> {
+    fn watched(&self) -> Vec<SetId> {
+        let (signals, own) = (&self.signals, &self.own);
+        vec![
+            signals.committing,
+            signals.writable,
+            own.silent_copies,
+            own.abandoned,
+        ]
+    }
+
+    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+        for leader in state.set(self.signals.committing) {
+            let copies = state.set(self.own.followers.at(leader)).with(leader);
+            found.push(Flow {
+                from: NodeSet::single(leader),
+                is_stale: state.has(self.own.abandoned, leader),
+                ..Flow::among(copies, copies & state.set(self.signals.writable))
+            });
+        }
+    }
+}

@@ -1,0 +1,475 @@
+//! Redis Sentinel 7.0: one master with replicas, and sentinels that replace it.
+//!
+//! # Specification
+//!
+//! Sources: (S) `sentinel.c` of redis 7.0.15; (C) its `sentinel.conf`; (M) this
+//! project's measurements of 7.0.15 on Debian 12.
+//!
+//! **Down.** Each sentinel pings the master every second. A ping without answer for
+//! `down_after_milliseconds` makes it down for that sentinel (SDOWN): the time-out
+//! counts from the next ping after a silent death, U(0, 1 s) later; where the connection is
+//! closed the sentinel connects and pings again at once (S sentinelReconnectInstance).
+//! Sentinels look ten times per second.
+//!
+//! **Failover.** A sentinel with SDOWN that hears of `quorum` sentinels with SDOWN
+//! (itself included) asks all for their votes, SDOWN or not. It needs
+//! max(`quorum`, majority of *all* sentinels, dead ones included), so two hosts of
+//! three lost is the end (M S1: none in 60 s). Everybody has one vote in an epoch and who
+//! asks gives it to himself: two that begin within the time of a message and a write to the
+//! disk can both lose. Who has asked or voted does not ask again for 2 x
+//! `failover_timeout`. The leader promotes a running replica within its reach, one in sync
+//! first, but none whose link to the master was lost more than 10 x
+//! `down_after_milliseconds` before the SDOWN (S sentinelSelectSlave); a replica restarted
+//! meanwhile is good enough (unlike in Redis Cluster), and so, as a last resort, is an old master.
+//! The replicas that the leader reaches follow at once; the others stay with the old master
+//! until a Sentinel has reached them for `failover_timeout` (S fix-slave-config). Without a replica
+//! the attempt is lost.
+//!
+//! **An old master that comes back** claims to be master and **takes writes**: it is
+//! made a replica only after it has claimed so for 4 hello periods (8 s) and one more
+//! INFO: 10.3-14.9 s (M), and the writes are lost with the resynchronisation (S). While
+//! the current master is down, no node is reconfigured (S sentinelMasterLooksSane). An
+//! isolated master takes writes as long as the partition lasts, or, with
+//! `min_replicas_to_write`, until its replicas have been silent for
+//! `min_replicas_max_lag`. A process that is back before SDOWN stays master.
+//!
+//! **Gray failures.** Pings use an open TCP connection, which is replaced after half the timeout (S
+//! sentinelCheckSubjectivelyDown): a one-way cut is a cut, packet loss stalls them, and a master
+//! that only refuses new connections is not replaced. A node with a full disk answers writes and
+//! pings with MISCONF (`processCommand` in server.c), which does not count as a reply (S
+//! sentinelPingReplyCallback): it is replaced, and not promoted.
+//!
+//! # Not modelled
+//!
+//! Persistence settings: a full disk acts at once, not at the next snapshot, and slow or stalled
+//! disks have no rule; a replica with a full disk falls out of sync, where the real one exits.
+//! TILT; the order of replica priorities and offsets (the first in sync wins); INFO and hello
+//! phases other than in the delays; sentinels that learn the newest configuration later than the
+//! vote (they do when they reach each other); quorums that differ between sentinels; data lost by a
+//! master without persistence that restarts before SDOWN.
+
+mod ballot;
+mod failover;
+mod flows;
+mod replicas;
+mod settings;
+
+use super::full_disks::FullDisks;
+use super::{About, Protocol, Site, names};
+use crate::automaton::voting::Voting;
+use crate::automaton::{
+    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
+    Timer, Timers,
+};
+use crate::scenario::error::Result;
+use crate::world::process::ProcessSignals;
+use quorate_core::{signals, variables};
+use settings::Settings;
+
+/// A master, its replicas and their sentinels.
+pub struct RedisSentinel<const W: usize> {
+    name: String,
+    redis: ProcessSignals,
+    sentinel: ProcessSignals,
+    up: SetId,
+    reach: Sets,
+    /// The paths on which pings are answered.
+    pings: Sets,
+    full_disks: FullDisks,
+    data: NodeSet<W>,
+    sentinels: NodeSet<W>,
+    first: Node,
+    never_promoted: NodeSet<W>,
+    settings: Settings,
+    known: Known,
+    timers: SentinelTimers,
+    signals: Signals,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Running nodes that consider themselves the master. Clients that have not asked a
+        /// Sentinel may write to them.
+        master,
+        /// The master in the newest configuration, while it is running.
+        writable,
+        /// Other running masters. The writes that they accept will be lost.
+        stale,
+        /// Replicas that are running and in sync.
+        replicas,
+        /// Nodes whose Sentinel considers the master down.
+        suspecting,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "Redis Sentinel",
+    version: "7.0.15",
+    models: "subjective and objective failure (SDOWN, ODOWN), elections, failover, packet loss, \
+             full disks",
+    leaves_out: "scripts, multiple masters",
+    evidence: "lab",
+    faults: "`kill`, `stop` and `freeze` of `process` and `sentinel_process`; `cut`, `partition` \
+             and node failure.",
+    signals: &[("NAME", Signals::MEANINGS)],
+    actions: &[("failover", "Runs SENTINEL FAILOVER, which needs no votes.")],
+};
+
+const ACTIONS: [&str; 1] = names(ABOUT.actions);
+
+variables! {
+    struct Known {
+        /// Processes that run, as seen at the last reaction.
+        redis: SetId = "seen_redis",
+        sentinel: SetId = "seen_sentinel",
+        /// The last reach of each node.
+        reach: Sets = "seen_reach",
+        /// Sentinels with SDOWN for their master.
+        sdown: SetId,
+        /// The last of them.
+        last_down: SetId,
+        /// Sentinels that have asked for votes, and who has voted in this epoch.
+        asking: SetId,
+        voted: SetId,
+        /// Replicas that have long lost their master; those that each sentinel rejects for it.
+        old_links: SetId,
+        too_old: Sets,
+        /// Masters without enough replicas to take writes.
+        refusing: SetId,
+        /// Sentinels that wait for votes or replicas to become possible.
+        resting: SetId,
+        /// Nodes configured as master, running or not.
+        masters: SetId,
+        /// Nodes that follow the newest master.
+        following: SetId,
+        synced: SetId,
+        /// Replicas that need all the data.
+        full: SetId,
+        /// The master that each sentinel believes in, with the epoch of that claim.
+        config: Counters,
+        /// The replica that each leader is about to promote, plus one.
+        chosen: Counters,
+    }
+}
+
+variables! {
+    struct SentinelTimers {
+        watch: Timers,
+        attempt: Timers,
+        vote: Timers,
+        pause: Timers,
+        promote: Timers,
+        convert: Timers,
+        sync: Timers,
+        link: Timers,
+        lag: Timers,
+    }
+}
+
+const OWNER_BITS: u32 = 10;
+
+/// The node in a claim; the newer claim is the larger number.
+fn claimed(config: u64) -> Node {
+    Node((config & ((1 << OWNER_BITS) - 1)) as u16)
+}
+
+impl<const W: usize> RedisSentinel<W> {
+    /// Sets up an instance and its signals.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (name, p) = (site.name, site.parameters);
+        let (redis, sentinel) = (site.process("process")?, site.process("sentinel_process")?);
+        let members = site.members::<W>();
+        let data = members & blueprint.set_info(redis.works).domain;
+        let sentinels = members & blueprint.set_info(sentinel.works).domain;
+        if sentinels.is_empty() {
+            let message = format!("`{name}` has no member that runs a sentinel");
+            return Err(p.error("sentinel_process", message));
+        }
+        let wanted = p.text("master")?;
+        let first = if wanted.is_empty() {
+            site.nodes.iter().copied().find(|n| data.contains(*n))
+        } else {
+            let named = blueprint.node_named(wanted);
+            named.filter(|n| data.contains(*n))
+        };
+        let Some(first) = first else {
+            let message = format!("`{name}` has no member `{wanted}` that runs its process");
+            return Err(p.error("master", message));
+        };
+        let settings = Settings::read(site, blueprint, sentinels.len())?;
+        let signals = Signals::register(name, data, blueprint);
+        blueprint.set_domain(signals.suspecting, sentinels);
+        Ok(RedisSentinel {
+            name: name.to_owned(),
+            redis,
+            sentinel,
+            up: site.signals.up,
+            reach: site.signals.reach,
+            pings: site.channel("pings", settings.pings, data, blueprint).reach,
+            full_disks: FullDisks::new(name, blueprint),
+            data,
+            sentinels,
+            first,
+            never_promoted: site.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
+            settings,
+            known: Known::register(name, blueprint),
+            timers: SentinelTimers::register(name, blueprint),
+            signals,
+        })
+    }
+
+    fn config(&self, sentinel: Node, step: &Step<'_, W>) -> u64 {
+        step.count(self.known.config.at(sentinel))
+    }
+
+    /// The newest configuration that any sentinel has, running or not.
+    fn newest(&self, step: &Step<'_, W>) -> u64 {
+        let all = self.sentinels.iter().map(|s| self.config(s, step));
+        all.max().unwrap_or(0)
+    }
+
+    fn live_redis(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.data & step.get(self.redis.works)
+    }
+
+    fn live_sentinels(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.sentinels & step.get(self.sentinel.works)
+    }
+
+    /// The running sentinels that this one reaches, itself included.
+    fn peers(&self, sentinel: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        self.live_sentinels(step) & step.get(self.reach.at(sentinel))
+    }
+
+    fn votes_needed(&self) -> usize {
+        self.settings.quorum.max(self.sentinels.len() / 2 + 1)
+    }
+
+    /// Compares the world with what was known of it. True if something changed.
+    fn observe(&self, step: &mut Step<'_, W>) -> bool {
+        let k = &self.known;
+        let (redis, sentinel) = (self.live_redis(step), self.live_sentinels(step));
+        let (was_redis, was_sentinel) = (step.get(k.redis), step.get(k.sentinel));
+        let mut changed = redis != was_redis || sentinel != was_sentinel;
+        step.put(k.redis, redis);
+        step.put(k.sentinel, sentinel);
+        let ended = (was_redis - redis) - step.get(self.redis.present);
+        step.put(k.full, step.get(k.full) | ended);
+        for node in was_sentinel - sentinel {
+            self.forget_master(node, step);
+        }
+        for node in self.data | self.sentinels {
+            let reach = step.get(self.reach.at(node));
+            changed |= reach != step.get(k.reach.at(node));
+            step.put(k.reach.at(node), reach);
+        }
+        changed |= self.full_disks.observe(step);
+        // Silences of the pings are not remembered.
+        changed || self.pings.0 != self.reach.0
+    }
+
+    fn follow_up(&self, step: &mut Step<'_, W>) {
+        let live = self.live_sentinels(step);
+        self.share_configuration(live, step);
+        for sentinel in live {
+            self.watch_master(sentinel, step);
+        }
+        for sentinel in live {
+            self.consider(sentinel, step);
+        }
+        for node in self.data {
+            self.tend_node(node, step);
+        }
+        self.follow_links(step);
+        self.publish(step);
+    }
+
+    /// Sentinels that reach each other agree on the newest configuration.
+    fn share_configuration(&self, live: NodeSet<W>, step: &mut Step<'_, W>) {
+        for sentinel in live {
+            let heard = self.peers(sentinel, step).iter();
+            let newest = heard.map(|s| self.config(s, step)).max().unwrap_or(0);
+            if newest > self.config(sentinel, step) {
+                step.set_count(self.known.config.at(sentinel), newest);
+                self.forget_master(sentinel, step);
+            }
+        }
+    }
+
+    /// What a sentinel thought of the last master does not concern the next one.
+    fn forget_master(&self, sentinel: Node, step: &mut Step<'_, W>) {
+        for timers in [
+            self.timers.watch,
+            self.timers.attempt,
+            self.timers.vote,
+            self.timers.pause,
+            self.timers.promote,
+        ] {
+            step.cancel(timers.at(sentinel));
+        }
+        for id in [self.known.sdown, self.known.resting, self.known.asking] {
+            step.remove(id, sentinel);
+        }
+    }
+
+    /// Why a master that is gone is not replaced.
+    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        let (live, needed) = (self.live_sentinels(step), self.votes_needed());
+        let master = claimed(self.newest(step));
+        if (self.full_disks.nodes(step) & step.get(self.known.redis)).contains(master) {
+            return vec![Reason::keyed(
+                "redis_sentinel.full_disk",
+                NodeSet::single(master),
+            )];
+        }
+        if step.has(self.known.redis, master) || live.is_empty() {
+            return Vec::new();
+        }
+        let most = live
+            .iter()
+            .map(|sentinel| self.peers(sentinel, step).len())
+            .max();
+        let most = most.unwrap_or(0);
+        if most < needed {
+            return vec![
+                Reason::keyed("redis_sentinel.too_few_sentinels", live).with([
+                    most,
+                    self.sentinels.len(),
+                    needed,
+                ]),
+            ];
+        }
+        if live
+            .iter()
+            .all(|sentinel| self.best_replica(sentinel, step).is_none())
+        {
+            return vec![Reason::keyed(
+                "redis_sentinel.no_replica",
+                NodeSet::single(master),
+            )];
+        }
+        Vec::new()
+    }
+
+    fn publish(&self, step: &mut Step<'_, W>) {
+        let (k, s) = (&self.known, &self.signals);
+        let running = step.get(k.redis);
+        let masters = running & step.get(k.masters);
+        let newest = NodeSet::single(claimed(self.newest(step)));
+        step.put(s.master, masters);
+        let takes_writes = masters - step.get(k.refusing) - self.full_disks.nodes(step);
+        step.put(s.writable, takes_writes & newest);
+        step.put(s.stale, takes_writes - newest);
+        step.put(s.replicas, running & step.get(k.synced));
+        step.put(s.suspecting, step.get(k.sdown));
+    }
+}
+
+impl<const W: usize> Automaton<W> for RedisSentinel<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn voting(&self) -> Option<&dyn Voting<W>> {
+        Some(self)
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        Some(self)
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let mut reads = vec![self.up];
+        for process in [self.redis, self.sentinel] {
+            reads.extend([process.works, process.present]);
+        }
+        reads.extend(
+            (self.data | self.sentinels)
+                .iter()
+                .map(|n| self.reach.at(n)),
+        );
+        reads.extend(self.sentinels.iter().map(|n| self.pings.at(n)));
+        reads.extend(&self.full_disks.reads);
+        reads
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        let k = &self.known;
+        for sentinel in self.sentinels {
+            let config = 1 << OWNER_BITS | u64::from(self.first.0);
+            step.set_count(self.known.config.at(sentinel), config);
+        }
+        let replicas = self.data.without(self.first);
+        step.put(k.masters, NodeSet::single(self.first));
+        step.put(k.following, replicas);
+        self.observe(step);
+        step.put(k.synced, replicas & step.get(k.redis));
+        self.follow_up(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell(step)
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        if self.observe(step) {
+            self.follow_up(step);
+        }
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let k = &self.known;
+        if let Some(sentinel) = self.timers.watch.node(timer) {
+            self.judge_master(sentinel, step);
+        } else if let Some(sentinel) = self.timers.attempt.node(timer) {
+            self.ask(sentinel, step);
+        } else if let Some(sentinel) = self.timers.vote.node(timer) {
+            self.count_votes(sentinel, step);
+        } else if let Some(sentinel) = self.timers.pause.node(timer) {
+            if !self.could_succeed(sentinel, step) {
+                step.insert(k.resting, sentinel);
+            }
+        } else if let Some(sentinel) = self.timers.promote.node(timer) {
+            self.promoted(sentinel, step);
+        } else if let Some(node) = self.timers.convert.node(timer) {
+            self.converted(node, step);
+        } else if let Some(node) = self.timers.sync.node(timer) {
+            step.insert(k.synced, node);
+            step.remove(k.full, node);
+        } else if let Some(node) = self.timers.link.node(timer) {
+            step.insert(k.old_links, node);
+        } else if let Some(node) = self.timers.lag.node(timer) {
+            step.insert(k.refusing, node);
+        }
+        self.follow_up(step);
+    }
+
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
+    /// SENTINEL FAILOVER, at the first running sentinel that can do it.
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        let Some(("failover", _)) = command.action_for(&self.name) else {
+            return;
+        };
+        let newest = self.newest(step);
+        let able = self
+            .live_sentinels(step)
+            .iter()
+            .filter(|s| self.config(*s, step) == newest)
+            .find_map(|s| Some((s, self.best_replica(s, step)?)));
+        if let Some((sentinel, replica)) = able {
+            step.set_count(self.known.chosen.at(sentinel), u64::from(replica.0) + 1);
+            step.arm(self.timers.promote.at(sentinel), self.settings.promote);
+        }
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        &ACTIONS
+    }
+}
+
+impl<const W: usize> Protocol<W> for RedisSentinel<W> {}

@@ -1,0 +1,281 @@
+//! Replicated data that has to be copied anew after a failure: two-phase repair and
+//! the loss of data.
+//!
+//! # Specification
+//!
+//! Sources: (PGK) Patterson, Gibson and Katz 1988, mean time to data loss; (GP) Greenan,
+//! Plank and Wylie 2010 for what it leaves out; (T) Trivedi 2002, two-phase repair.
+//!
+//! A copy is *current* as long as its node is alive. A node that comes back holds an old
+//! copy, or an empty disk, and waits until the data have been copied from a current one:
+//! `at_a_time` copies go on together, in the order of `on`, for a time of `copy` each.
+//! Copying begins anew if the node goes down, or if no current copy is left to copy from.
+//!
+//! When the last current copy goes down, either nothing is lost, and those that went down
+//! last are current again when they are back (`after_total_loss = "last"`), or it is the end
+//! (`"lost"`), until somebody acts.
+//!
+//! With `damaged`, a copy that ends while a single other copy is current may have met a
+//! damaged part of it (a latent sector error); then the data are lost as well.
+//!
+//! NOT modelled: copies that slow each other down, donors that are chosen, errors that are
+//! found before they matter (scrubbing; lower `damaged` by it).
+
+use super::optional_set::OptionalSet;
+use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::{
+    Automaton, Blueprint, Command, Delay, Mark, Node, NodeSet, Reason, SetId, Step, Timer, Timers,
+};
+use crate::scenario::error::Result;
+use quorate_core::{signals, variables};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Total {
+    Last,
+    Lost,
+}
+
+const TOTAL: [(&str, Total); 2] = [("last", Total::Last), ("lost", Total::Lost)];
+
+/// Copies of the same data.
+pub struct Resync<const W: usize> {
+    name: String,
+    members: NodeSet<W>,
+    order: Vec<Node>,
+    alive: OptionalSet<W>,
+    copy: Delay,
+    at_a_time: usize,
+    total: Total,
+    damaged: f64,
+    signals: Signals,
+    own: Own,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Nodes with up-to-date data.
+        current,
+        /// Nodes that are being resynchronised.
+        copying,
+        /// Donors: one up-to-date node for each node that is being resynchronised, in node order.
+        donating,
+        /// All members, once the data is lost.
+        lost,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "Resynchronisation after a repair",
+    version: "",
+    models: "two-phase repair, data loss",
+    leaves_out: "contention between concurrent resynchronisations",
+    evidence: "textbooks",
+    faults: "Failure of nodes and components.",
+    signals: &[("NAME", Signals::MEANINGS)],
+    actions: &[(
+        "restore",
+        "Restores the data from a backup, which makes all live nodes up to date.",
+    )],
+};
+
+const ACTIONS: [&str; 1] = names(ABOUT.actions);
+
+variables! {
+    struct Own {
+        /// Those that were current when none was left.
+        last: SetId,
+        copied: Timers = "copy",
+    }
+}
+
+impl<const W: usize> Resync<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let p = site.parameters;
+        let name = site.name;
+        let members = site.members();
+        let alive = OptionalSet::read(site, "alive", members)?;
+        if !alive.is_given() {
+            return Err(p
+                .error("alive", "`alive` is not set, so no node can hold a replica")
+                .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
+        }
+        site.may_need_somebody(blueprint);
+        Ok(Resync {
+            name: name.to_owned(),
+            members,
+            order: site.nodes.clone(),
+            alive,
+            copy: blueprint.delay(&p.distribution("copy", site.files)?),
+            at_a_time: p.integer("at_a_time", 1, 1024)? as usize,
+            total: p.word("after_total_loss", &TOTAL)?,
+            damaged: p.share("damaged")?,
+            signals: Signals::register(name, members, blueprint),
+            own: Own::register(name, blueprint),
+        })
+    }
+
+    fn alive(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.alive.value(step) & self.members
+    }
+
+    fn first(&self, among: NodeSet<W>, count: usize) -> NodeSet<W> {
+        let inside = self
+            .order
+            .iter()
+            .copied()
+            .filter(|node| among.contains(*node));
+        inside.take(count).collect()
+    }
+
+    fn lay_out(&self, step: &mut Step<'_, W>) {
+        step.put(self.signals.current, self.alive(step));
+    }
+
+    /// Who is current now: those that went down are not, and those that went down last
+    /// are again.
+    fn follow_alive(&self, step: &mut Step<'_, W>) {
+        let alive = self.alive(step);
+        let before = step.get(self.signals.current);
+        let mut current = before & alive;
+        if current.is_empty() && !before.is_empty() {
+            match self.total {
+                Total::Last => step.put_private(self.own.last, before),
+                Total::Lost => step.put(self.signals.lost, self.members),
+            }
+        }
+        let back = step.get(self.own.last) & alive;
+        if current.is_empty() && !back.is_empty() {
+            current = back;
+            step.put_private(self.own.last, NodeSet::EMPTY);
+        }
+        step.put(self.signals.current, current);
+    }
+
+    fn follow_copies(&self, step: &mut Step<'_, W>) {
+        let current = step.get(self.signals.current);
+        let stale = if current.is_empty() {
+            NodeSet::EMPTY
+        } else {
+            self.alive(step) - current
+        };
+        let before = step.get(self.signals.copying);
+        for node in before - stale {
+            step.cancel(self.own.copied.at(node));
+        }
+        let kept = before & stale;
+        let more = self.first(stale - kept, self.at_a_time.saturating_sub(kept.len()));
+        for node in more {
+            step.arm(self.own.copied.at(node), self.copy);
+        }
+        step.put(self.signals.copying, kept | more);
+        step.put(
+            self.signals.donating,
+            self.first(current, (kept | more).len()),
+        );
+    }
+
+    fn follow(&self, step: &mut Step<'_, W>) {
+        self.follow_alive(step);
+        self.follow_copies(step);
+    }
+
+    /// A copy has ended, and nothing contradicts the donor but a second current copy.
+    fn has_copied(&self, node: Node, step: &mut Step<'_, W>) {
+        step.remove(self.signals.copying, node);
+        let single = step.get(self.signals.current).len() == 1;
+        if single && self.damaged > 0.0 && step.chance(self.damaged) {
+            step.put(self.signals.current, NodeSet::EMPTY);
+            step.put(self.signals.lost, self.members);
+            step.mark(Mark::Fault);
+        } else {
+            step.insert(self.signals.current, node);
+        }
+    }
+
+    /// Why no copy is current.
+    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        if !step.get(self.signals.lost).is_empty() {
+            return vec![
+                Reason::keyed("resync.no_current_copy", self.members).until_somebody_acts(),
+            ];
+        }
+        let last = step.get(self.own.last);
+        if !step.get(self.signals.current).is_empty() || last.is_empty() {
+            return Vec::new();
+        }
+        vec![Reason::keyed("resync.waiting_for_last_copy", last).with([1])]
+    }
+
+    fn restore(&self, step: &mut Step<'_, W>) {
+        // A backup needs a live node to be restored to.
+        if step.get(self.signals.current).is_empty() && !self.alive(step).is_empty() {
+            step.put(self.signals.lost, NodeSet::EMPTY);
+            step.put_private(self.own.last, NodeSet::EMPTY);
+            step.put(self.signals.current, self.alive(step));
+            step.mark(Mark::Return);
+            self.follow(step);
+        }
+    }
+}
+
+impl<const W: usize> Protocol<W> for Resync<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.alive.link(resolve)
+    }
+}
+
+impl<const W: usize> Automaton<W> for Resync<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let mut reads = Vec::new();
+        self.alive.signals(&mut reads);
+        reads
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    fn begin_again(&self, step: &mut Step<'_, W>) {
+        self.lay_out(step);
+    }
+
+    fn begun(&self, step: &mut Step<'_, W>) {
+        self.follow(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell(step)
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        self.follow(step);
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        if let Some(node) = self.own.copied.node(timer) {
+            self.has_copied(node, step);
+        }
+        self.follow(step);
+    }
+
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(self.name()).is_some()
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        if let Some(("restore", _)) = command.action_for(&self.name) {
+            self.restore(step);
+        }
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        &ACTIONS
+    }
+}

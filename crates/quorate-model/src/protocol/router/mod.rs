@@ -1,0 +1,431 @@
+//! What stands between clients and a database and has to find its primary: a list of hosts in libpq,
+//! PgBouncer, MySQL Router, ProxySQL.
+//!
+//! # Specification
+//!
+//! Sources: those of each preset in `models/router/parameters.toml`. Measured, in a few trials each: libpq 15 with
+//! a server process that hangs, and PgBouncer 1.18 in front of a virtual IP.
+//!
+//! A router keeps its server while that is in `primary` and answers. A server can stop answering in
+//! three ways:
+//!
+//! | the server | what ends the wait |
+//! | --- | --- |
+//! | closes the connection: a crash of the process, or a graceful shutdown | nothing is waited for |
+//! | acknowledges nothing: the node is off or hangs, or the path is cut | `tcp_user_timeout`, by default a quarter of an hour of retransmissions; `query_timeout`; a monitor |
+//! | hangs as a process, while its kernel acknowledges everything | `query_timeout`; a monitor. No TCP timeout or keepalive helps |
+//!
+//! `silent_timeout` is a timeout of the application for both kinds of silence, and replaces the
+//! kernel's default. A monitor derives it from `failed_checks`.
+//!
+//! A connection without acknowledgements resumes, or is reset, at its next retransmission after the
+//! server is back (`tcp`). So is one to a `virtual_ip` that another primary has taken over, and the
+//! router then connects at once. Connections to `hosts` or a `dns` name stay with the old address.
+//!
+//! A router searches once in `retry`, without ever giving up, and takes the first of `servers` that is
+//! a primary, new or old. With `every_primary` it uses all of them. Without a monitor, each unresponsive
+//! host ahead of the primary costs `connect_timeout`; libpq without one waits for ever for a hung
+//! process. A router that `monitors` leaves an unresponsive server as soon as it sees another primary.
+//! MySQL Router asks the last primary first, twice in each refresh, so an unresponsive one slows down
+//! every refresh (`serial_attempts`).
+//!
+//! A router without a monitor keeps a server that refuses new connections, but cannot return to it.
+//!
+//! A demand on `target` loses the requests that routers still send to an unresponsive server.
+//!
+//! # Not modelled
+//!
+//! Pools whose connections notice one by one, idle connections and their keepalives, queries that wait
+//! in the router (a `timeout` of the service's demand does that), reads on replicas (a second router
+//! whose `primary` is `NAME.readable`).
+
+mod settings;
+mod tcp;
+
+use super::daemons::Daemons;
+use super::optional_set::OptionalSet;
+use super::pool::{Members, Pool, Route};
+use super::refusals::Refusals;
+use super::{About, Protocol, Resolver, Site};
+use crate::automaton::evaluate::Set;
+use crate::automaton::narration::{Narrator, Remark};
+use crate::automaton::{
+    Automaton, Blueprint, Command, Delay, Node, NodeSet, Reason, SetId, Sets, State, Step, Timer,
+    Waits,
+};
+use crate::scenario::error::Result;
+use quorate_core::{signals, variables};
+use settings::{Endpoint, Settings};
+use tcp::Tcp;
+
+/// The routers of one database.
+pub struct Router<const W: usize> {
+    name: String,
+    members: NodeSet<W>,
+    /// Where a router runs.
+    works: SetId,
+    servers: Daemons<W>,
+    refusals: Refusals,
+    primary: OptionalSet<W>,
+    settings: Settings,
+    tcp: Tcp,
+    signals: Signals,
+    own: Own,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Servers that receive writes from a router that clients can reach. In a service, use
+        /// `any(NAME.target & db.writable)`.
+        target,
+        /// Routers that have a server to send writes to.
+        connected,
+        /// Routers that get a response from any server, primary or not.
+        serving,
+        /// Routers that are waiting for an unresponsive server.
+        hanging,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "Clients and proxies that route to a primary",
+    version: "",
+    models: "connections to a failed server or a hung process, TCP retransmissions, host lists, virtual IPs, DNS names, monitors, retries, split brain",
+    leaves_out: "individual connections of a pool, idle connections, queued queries",
+    evidence: "source code, default configuration files and a few trials",
+    faults: "`kill`, `stop` and `freeze` of `process` and `server_process`; `cut`, `partition` \
+             and node failure.",
+    signals: &[("NAME", Signals::MEANINGS)],
+    actions: &[],
+};
+
+variables! {
+    struct Own {
+        /// For each router: the servers that it has connections to.
+        servers: Sets,
+        silent_timeout: Waits,
+        query_timeout: Waits,
+        tcp_user_timeout: Waits,
+        connect: Waits,
+    }
+}
+
+impl<const W: usize> Router<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (p, name, members) = (site.parameters, site.name, site.members());
+        let mut servers = Daemons::of(site, "server_process")?;
+        servers.members = site.nodes_or(
+            "servers",
+            blueprint.set_info(servers.process.works).domain,
+            blueprint,
+        )?;
+        let signals = Signals::register(name, members, blueprint);
+        blueprint.set_domain(signals.target, servers.members);
+        Ok(Router {
+            name: name.to_owned(),
+            members,
+            works: match p.text("process")? {
+                "" => site.signals.running,
+                _ => site.process("process")?.works,
+            },
+            servers,
+            refusals: Refusals::of(site, &servers, blueprint),
+            primary: OptionalSet::required(
+                site,
+                "primary",
+                "say which servers look like a primary: primary = \"db.primary\"",
+            )?,
+            settings: Settings::read(site, blueprint)?,
+            tcp: Tcp::new(name, blueprint),
+            signals,
+            own: Own::register(name, blueprint),
+        })
+    }
+
+    /// The servers that answer a router, on an open connection or a new one.
+    fn answering(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        let closed = self.refusals.nodes(step) - step.get(self.own.servers.at(router));
+        self.servers.answering(router, step) - closed
+    }
+
+    /// The primaries that answer a router.
+    fn found(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        self.primary.value(step) & self.answering(router, step)
+    }
+
+    /// The servers that acknowledge nothing, unless they were heard to close their connections.
+    fn dead(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        let (servers, reach) = (&self.servers, self.servers.reach(router, step));
+        servers.members - (reach & (step.get(servers.world.running) | servers.stopped(step)))
+    }
+
+    /// The servers whose process hangs while their kernel answers.
+    fn hung(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        let servers = &self.servers;
+        let there = servers.reach(router, step) & step.get(servers.world.running);
+        servers.members & there & step.get(servers.process.frozen)
+    }
+
+    /// The unresponsive servers that a router tries before the first of `wanted`.
+    fn ahead(&self, router: Node, wanted: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let silent = self.servers.silent(router, step);
+        silent.filter(|server| Some(server) < wanted.first())
+    }
+
+    /// Does every search end at a hung server, for lack of a timeout?
+    fn is_blocked(&self, router: Node, step: &Step<'_, W>) -> bool {
+        self.settings.walks_list()
+            && self.settings.connect_to_hung.is_none()
+            && self
+                .ahead(router, self.found(router, step), step)
+                .intersects(self.hung(router, step))
+    }
+
+    /// The time until a router has found the primary.
+    fn search(&self, router: Node, step: &Step<'_, W>) -> Delay {
+        let settings = &self.settings;
+        let attempts = |count: usize| settings.connect_to_dead.times(count as u64);
+        if settings.walks_list() {
+            let ahead = self.ahead(router, self.found(router, step), step);
+            return Delay::after(attempts(ahead.len()), settings.retry);
+        }
+        let last = step.get(self.own.servers.at(router)) & self.servers.silent(router, step);
+        let ahead = last | self.ahead(router, self.servers.answering(router, step), step);
+        let serial = settings.serial_attempts * u64::from(settings.monitors);
+        Delay::phase(settings.retry + attempts(ahead.len()).times(serial))
+    }
+
+    fn connect(&self, router: Node, step: &mut Step<'_, W>) {
+        let most = match self.settings.every_primary {
+            true => usize::MAX,
+            false => 1,
+        };
+        step.put(
+            self.own.servers.at(router),
+            self.found(router, step).at_most(most),
+        );
+    }
+
+    /// Has a primary other than its servers taken over the address that a router uses?
+    fn has_moved(&self, router: Node, step: &Step<'_, W>) -> bool {
+        let (kept, found) = (
+            step.get(self.own.servers.at(router)),
+            self.found(router, step),
+        );
+        self.settings.endpoint == Endpoint::VirtualIp
+            && !found.is_empty()
+            && !found.intersects(kept)
+    }
+
+    /// Drops the connections that were closed. Returns the servers that do not acknowledge, and
+    /// those whose process hangs.
+    fn tend_connections(&self, router: Node, step: &mut Step<'_, W>) -> [NodeSet<W>; 2] {
+        let id = self.own.servers.at(router);
+        let kept = step.get(id).when(step.has(self.works, router));
+        let stalled = kept & (self.dead(router, step) | self.tcp.stalled(router, step));
+        let hung = kept & self.hung(router, step);
+        step.put(id, stalled | hung | (kept & self.found(router, step)));
+        // A monitor opens new connections, and does not wait for a retransmission.
+        self.tcp
+            .stall(router, stalled.when(!self.settings.monitors), step);
+        [stalled, hung]
+    }
+
+    fn settle(&self, step: &mut Step<'_, W>) {
+        let (settings, own) = (&self.settings, &self.own);
+        let [mut target, mut connected, mut hanging, mut searching] = [NodeSet::EMPTY; 4];
+        let [mut waiting, mut stalling, mut answered] = [NodeSet::EMPTY; 3];
+        for router in self.members {
+            let [stalled, hung] = self.tend_connections(router, step);
+            let (kept, this) = (step.get(own.servers.at(router)), NodeSet::single(router));
+            let found = self.found(router, step).when(step.has(self.works, router));
+            let usable = kept - stalled - hung;
+            target |= usable.when(step.has(self.servers.world.clients, router));
+            connected |= this.when(!usable.is_empty());
+            waiting |= this.when(usable != kept);
+            if !stalled.is_empty() {
+                stalling |= this;
+                let is_back = !stalled.is_subset(self.dead(router, step));
+                answered |= this.when(is_back || self.has_moved(router, step));
+            }
+            let looks =
+                kept.is_empty() || settings.every_primary || settings.monitors && usable.is_empty();
+            if looks && !found.is_subset(kept) {
+                match self.is_blocked(router, step) {
+                    true => hanging |= this,
+                    false => searching |= this,
+                }
+            }
+        }
+        let search = |router, step: &Step<'_, W>| self.search(router, step);
+        own.connect.keep_each(searching, &search, step);
+        if !settings.monitors {
+            self.tcp.keep_timers(stalling, answered, step);
+        }
+        for (timers, routers, delay) in [
+            (own.silent_timeout, waiting, settings.silent_timeout),
+            (own.query_timeout, waiting, settings.query_timeout),
+            (own.tcp_user_timeout, stalling, settings.tcp_timeout),
+        ] {
+            if let Some(delay) = delay {
+                timers.keep(routers, delay, step);
+            }
+        }
+        step.put(self.signals.target, target);
+        step.put(
+            self.signals.serving,
+            (self.members & step.get(self.works))
+                .filter(|router| !self.answering(router, step).is_empty()),
+        );
+        step.put(self.signals.connected, connected);
+        step.put(self.signals.hanging, hanging | waiting);
+    }
+
+    /// Why a router does not use the primary that it could reach.
+    fn obstacle(&self, router: Node, step: &Step<'_, W>) -> &'static str {
+        let settings = &self.settings;
+        if step.get(self.own.servers.at(router)).is_empty() {
+            "router.connecting_to_hung_server"
+        } else if self.tcp.recovering(step).contains(router) {
+            "router.waiting_for_retransmission"
+        } else if settings.query_timeout.is_some() {
+            "router.waiting_for_query_timeout"
+        } else if settings.silent_timeout.is_some() {
+            "router.waiting_for_old_primary"
+        } else if self.tcp.stalled(router, step).is_empty() {
+            "router.waiting_for_hung_server"
+        } else {
+            "router.waiting_for_tcp"
+        }
+    }
+
+    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        let running = step.get(self.works) & self.members;
+        let seeing = running.filter(|router| !self.found(router, step).is_empty());
+        if seeing.is_empty() && !running.is_empty() {
+            let reason = Reason::keyed("router.no_primary", running);
+            return vec![reason.with([self.servers.members.len()]).follows()];
+        }
+        let mut reasons = Vec::new();
+        let mut stuck = (seeing & step.get(self.signals.hanging)).when(!self.settings.monitors);
+        while let Some(first) = stuck.first() {
+            let key = self.obstacle(first, step);
+            let alike = stuck.filter(|router| self.obstacle(router, step) == key);
+            reasons.push(Reason::keyed(key, alike));
+            stuck -= alike;
+        }
+        reasons
+    }
+}
+
+impl<const W: usize> Protocol<W> for Router<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.primary.link(resolve)
+    }
+
+    fn pools(&self) -> Vec<Pool<W>> {
+        let signals = &self.signals;
+        let route = |router| {
+            let kept = Set::Signal(self.own.servers.at(router));
+            Route {
+                balancer: router,
+                works: Set::Signal(self.servers.world.clients),
+                used: kept.clone(),
+                failing: Set::Without(Box::new(kept), Box::new(Set::Signal(signals.target))),
+                late: Vec::new(),
+            }
+        };
+        vec![Pool {
+            signal: signals.target,
+            members: Members::Servers {
+                routes: self.members.iter().map(route).collect(),
+                entrances: vec![signals.connected, signals.serving],
+            },
+        }]
+    }
+}
+
+impl<const W: usize> Narrator<W> for Router<W> {
+    fn routing(&self, primaries: NodeSet<W>, state: &State<W>) -> Option<Remark<'_, W>> {
+        let targets = state.set(self.signals.target);
+        // It may be the router of another database, or one for reads.
+        if self.primary.in_state(state) != primaries || targets.is_empty() {
+            return None;
+        }
+        let code = match (self.settings.every_primary, targets.len()) {
+            // Its monitor is about to find the other one.
+            (true, 1) => return None,
+            (false, 1) => "router-writes-to-one-primary",
+            (true, _) => "router-writes-to-every-primary",
+            (false, _) => "routers-disagree",
+        };
+        Some(Remark::new(code, targets))
+    }
+}
+
+impl<const W: usize> Automaton<W> for Router<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn narrator(&self) -> Option<&dyn Narrator<W>> {
+        Some(self)
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let (mut reads, world) = (self.servers.reads(), &self.servers.world);
+        reads.extend([self.works, world.clients]);
+        reads.extend(self.members.iter().map(|node| world.reach.at(node)));
+        reads.extend(self.refusals.0);
+        self.primary.signals(&mut reads);
+        reads
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        for router in self.members {
+            self.connect(router, step);
+        }
+        self.settle(step);
+    }
+
+    fn begin_again(&self, step: &mut Step<'_, W>) {
+        self.begin(step);
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        self.settle(step);
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let w = &self.own;
+        if let Some(node) = w.connect.over(timer, step) {
+            self.connect(node, step);
+        } else if let Some(node) = self.tcp.fire(timer, step) {
+            if self.has_moved(node, step) {
+                self.connect(node, step);
+            }
+            let stalled = self.tcp.stalled(node, step) & self.dead(node, step);
+            self.tcp.stall(node, stalled, step);
+        } else if let Some(node) = w.tcp_user_timeout.over(timer, step) {
+            let stalled = self.dead(node, step) | self.tcp.stalled(node, step);
+            step.remove_all(w.servers.at(node), stalled);
+        } else if let Some(node) =
+            (w.silent_timeout.over(timer, step)).or_else(|| w.query_timeout.over(timer, step))
+        {
+            let usable = self.found(node, step) - self.tcp.stalled(node, step);
+            step.retain(w.servers.at(node), usable);
+        }
+        self.settle(step);
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        self.tell(step)
+    }
+
+    fn hears(&self, _: &Command<W>) -> bool {
+        false
+    }
+}

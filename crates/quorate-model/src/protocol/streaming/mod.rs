@@ -1,0 +1,540 @@
+//! A primary that streams its log to replicas: what PostgreSQL, MySQL and MongoDB have in common.
+//! Who is promoted, and when, is the business of the protocol that holds a [`Streaming`].
+//!
+//! **Positions.** The log of a running primary grows; replicas that stream are level with it, all
+//! others fall behind in the order in which they left. A primary that dies is ahead of everybody.
+//! Replicas that are `remote` are behind the others, and all behind those that commits waited for.
+//!
+//! **Timelines.** A promotion begins a new one. Whoever was ahead of the promoted replica has
+//! *diverged*, and so has a primary that still runs or is written to, with its replicas. Such a node
+//! is rewound or rebuilt before it streams again, or stays *broken* until somebody sees to it. One that
+//! was away for longer than the primary keeps its log is broken too.
+//!
+//! **Connections** that break without a word are believed in for `link_timeout`.
+//! A primary that refuses new connections keeps its replicas, and gains none.
+//!
+//! **Disks**, for a protocol that asks for them. A commit needs a flush in time on the primary and on
+//! its synchronous replicas. A replica with a stalled disk falls silent; one with a full disk closes its
+//! connection.
+//!
+//! Not modelled: a time to catch up that grows with the absence, conflicts with queries.
+
+mod cascade;
+mod commit;
+mod managed;
+
+pub use commit::{Quorum, Standbys};
+
+use super::daemons::Daemons;
+use super::generations::Generations;
+use super::optional_set::OptionalSet;
+use super::refusals::Refusals;
+use super::{Resolver, Site};
+use crate::automaton::gray::Gray;
+use crate::automaton::narration::Remark;
+use crate::automaton::{
+    Blueprint, Counters, Delay, Flow, Nanos, Node, NodeSet, Reason, Replication, SetId, Sets,
+    State, Step, Timer, Waits,
+};
+use crate::scenario::error::Result;
+use quorate_core::{signals, variables};
+
+/// What becomes of a replica that has diverged.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Diverged {
+    Rewind,
+    Rebuild,
+    Stay,
+}
+
+/// The copies of one database.
+pub struct Streaming<const W: usize> {
+    pub servers: Daemons<W>,
+    pub signals: Signals,
+    pub(crate) refusals: Refusals,
+    /// None if no disk can fail.
+    disks: Option<Gray<W>>,
+    remote: NodeSet<W>,
+    written: OptionalSet<W>,
+    diverged: Diverged,
+    lag: Nanos,
+    remote_lag: Nanos,
+    catch_up: Delay,
+    rewind: Delay,
+    rebuild: Delay,
+    link_timeout: Delay,
+    log_kept: Option<Delay>,
+    own: Own,
+    waits: StreamingWaits,
+}
+
+signals! {
+    /// What scenarios may name.
+    pub struct Signals {
+        /// Servers running as a primary. Two of them are a split brain.
+        pub primary,
+        /// The most recently promoted primary, while it acknowledges commits.
+        pub writable,
+        /// Other primaries that acknowledge commits, which will be lost.
+        pub stale,
+        /// Servers that answer queries, even with stale data.
+        pub readable,
+        /// Replicas that have caught up and are streaming the log.
+        pub streaming,
+        /// Replicas that had the latest commit when it was acknowledged.
+        pub synchronous,
+        /// Replicas that cannot replicate until an operator rebuilds them.
+        pub broken,
+    }
+}
+
+variables! {
+    struct Own {
+        /// Set up as a primary, running or not; and the one that was promoted last.
+        primaries: SetId,
+        newest: SetId,
+        /// For each primary: those that are set up to stream from it.
+        followers: Sets,
+        position: Counters,
+        behind: SetId,
+        diverged: SetId,
+        /// Without data: a copy is being made.
+        empty: SetId,
+        /// Primaries that were shut down in good order, and have sent all.
+        flushed: SetId,
+    }
+}
+
+variables! {
+    struct StreamingWaits {
+        catch_up: Waits,
+        rewind: Waits,
+        rebuild: Waits,
+        link_timeout: Waits,
+        log_kept: Waits,
+    }
+}
+
+impl<const W: usize> Streaming<W> {
+    /// Reads the parameters that all who stream have.
+    pub fn new(
+        site: &Site<'_>,
+        servers: Daemons<W>,
+        diverged: Diverged,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let p = site.parameters;
+        site.may_need_somebody(blueprint);
+        Ok(Streaming {
+            servers,
+            signals: Signals::register(site.name, servers.members, blueprint),
+            refusals: Refusals::of(site, &servers, blueprint),
+            disks: None,
+            remote: site.nodes_or("remote", NodeSet::EMPTY, blueprint)?,
+            written: OptionalSet::read(site, "written", servers.members)?,
+            diverged,
+            lag: p.duration("lag")?,
+            remote_lag: p.duration("remote_lag")?,
+            catch_up: site.delay("catch_up", blueprint)?,
+            rewind: site.delay("rewind", blueprint)?,
+            rebuild: site.delay("rebuild", blueprint)?,
+            link_timeout: site.delay("link_timeout", blueprint)?,
+            log_kept: site.delay_if_any("log_kept", blueprint)?,
+            own: Own::register(site.name, blueprint),
+            waits: StreamingWaits::register(site.name, blueprint),
+        })
+    }
+
+    /// Makes commits and streams depend on the disks.
+    pub(crate) fn with_disks(mut self, gray: &Gray<W>) -> Self {
+        self.disks = (!gray.disk_reads().is_empty()).then(|| gray.clone());
+        self
+    }
+
+    /// The servers that cannot flush their log before a client gives up.
+    pub(crate) fn not_flushing(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        (self.disks.as_ref()).map_or(NodeSet::EMPTY, |disks| disks.disks_failing(step))
+    }
+
+    /// The servers whose disk writes never return.
+    pub(crate) fn stalled(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        (self.disks.as_ref()).map_or(NodeSet::EMPTY, |disks| disks.disks_stalled(step))
+    }
+
+    /// The servers without disk space.
+    pub(crate) fn full(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        (self.disks.as_ref()).map_or(NodeSet::EMPTY, |disks| disks.disks_full(step))
+    }
+
+    pub fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.written.link(resolve)
+    }
+
+    pub fn reads(&self) -> Vec<SetId> {
+        let mut reads = self.servers.reads();
+        reads.push(self.servers.world.clients);
+        reads.extend(self.refusals.0);
+        reads.extend(self.disks.iter().flat_map(Gray::disk_reads));
+        self.written.signals(&mut reads);
+        reads
+    }
+
+    /// All have been streaming from this one for long.
+    pub fn begin(&self, primary: Node, step: &mut Step<'_, W>) {
+        let replicas = self.servers.members.without(primary);
+        step.insert(self.own.primaries, primary);
+        step.insert(self.own.newest, primary);
+        step.put(self.own.followers.at(primary), replicas);
+        step.put(self.signals.streaming, replicas);
+    }
+
+    fn positions(&self) -> Generations {
+        Generations {
+            row: self.own.position,
+            old: self.own.behind,
+        }
+    }
+
+    /// Those that are set up as a primary, running or not.
+    pub fn primaries(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.own.primaries)
+    }
+
+    /// The one that was promoted last, whatever has become of it.
+    pub fn newest(&self, step: &Step<'_, W>) -> Node {
+        step.get(self.own.newest)
+            .first()
+            .expect("somebody began as the primary")
+    }
+
+    /// Those that are set up to stream from a node.
+    pub fn followers(&self, of: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.own.followers.at(of))
+    }
+
+    /// Those that do.
+    pub fn replicas(&self, of: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        self.followers(of, step) & step.get(self.signals.streaming)
+    }
+
+    /// The same, and those whose connection is broken without either end knowing.
+    pub fn connected(&self, to: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        self.replicas(to, step) | self.followers(to, step) & self.waits.link_timeout.nodes(step)
+    }
+
+    /// Those of `among` that have more of the log than `node`.
+    pub fn ahead(&self, node: Node, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let (newer, same) = self.positions().against(node, among, step);
+        let sure = step.get(self.signals.synchronous) | step.get(self.own.newest);
+        let lag = |node| {
+            if sure.contains(node) {
+                Nanos::ZERO
+            } else {
+                self.lag(node)
+            }
+        };
+        let is_level = step.has(self.own.flushed, self.newest(step));
+        newer | same.filter(|other| !is_level && lag(other) < lag(node))
+    }
+
+    /// Those of `among` of which none of the others is ahead.
+    pub fn most_advanced(&self, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        among.filter(|node| self.ahead(node, among, step).is_empty())
+    }
+
+    /// A replica fetches what another one has more.
+    pub fn level_with(&self, node: Node, other: Node, step: &mut Step<'_, W>) {
+        self.positions().follow(node, other, step);
+    }
+
+    /// A new timeline begins.
+    pub fn promote(&self, node: Node, step: &mut Step<'_, W>) {
+        let (members, own) = (self.servers.members, NodeSet::single(node));
+        step.insert_all(
+            self.own.diverged,
+            self.ahead(node, members, step) | step.get(self.signals.primary),
+        );
+        self.unfollow(own, step);
+        for id in [self.own.diverged, self.own.flushed, self.signals.broken] {
+            step.remove(id, node);
+        }
+        step.put(self.signals.synchronous, NodeSet::EMPTY);
+        step.insert(self.own.primaries, node);
+        step.put(self.own.newest, own);
+        self.positions().renew(own, members, step);
+    }
+
+    /// These are no primaries any more.
+    pub fn demote(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.remove_all(self.own.primaries, nodes);
+    }
+
+    /// The same in good order: their replicas get all of the log first.
+    pub fn step_down(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.insert_all(self.own.flushed, nodes & step.get(self.signals.primary));
+        self.demote(nodes, step);
+    }
+
+    /// These have nothing that the new primary lacks, although they may have.
+    pub fn forgive(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.remove_all(self.own.diverged, nodes);
+    }
+
+    /// Points these at the newest primary.
+    pub fn follow(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (newest, nodes) = (self.newest(step), nodes & self.astray(step));
+        self.demote(nodes, step);
+        self.unfollow(nodes, step);
+        step.insert_all(self.own.followers.at(newest), nodes);
+    }
+
+    /// Those that are not pointed at the newest primary.
+    pub fn astray(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let newest = self.newest(step);
+        self.servers.members.without(newest) - self.followers(newest, step)
+    }
+
+    fn unfollow(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        for node in self.servers.members {
+            step.remove_all(self.own.followers.at(node), nodes);
+        }
+        step.remove_all(self.signals.streaming, nodes);
+        let hanging = self.waits.link_timeout.nodes(step) - nodes;
+        self.waits
+            .link_timeout
+            .keep(hanging, self.link_timeout, step);
+    }
+
+    /// Somebody has these replicas copied anew; without nodes, those that are broken. Nobody wipes
+    /// a disk while there is no primary to copy from.
+    pub fn reinitialize(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        let nodes = if nodes.is_empty() {
+            step.get(self.signals.broken)
+        } else {
+            nodes
+        };
+        let newest = self.newest(step);
+        let able = self
+            .servers
+            .answering(newest, step)
+            .when(step.has(self.signals.primary, newest));
+        let nodes = nodes & able.without(newest);
+        self.follow(nodes, step);
+        self.wipe(nodes, step);
+    }
+
+    fn wipe(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        for id in [
+            self.own.diverged,
+            self.signals.broken,
+            self.signals.streaming,
+        ] {
+            step.remove_all(id, nodes);
+        }
+        step.insert_all(self.own.empty, nodes);
+    }
+
+    /// Brings the streams up to date, where the servers on `live` run.
+    pub fn tend(&self, live: NodeSet<W>, step: &mut Step<'_, W>) {
+        self.tend_with(
+            live,
+            &|primary, all, step| all & self.servers.reach(primary, step),
+            step,
+        );
+    }
+
+    /// The same, where `links` says which of a primary's running followers get its log.
+    pub(crate) fn tend_with(
+        &self,
+        live: NodeSet<W>,
+        links: &dyn Fn(Node, NodeSet<W>, &Step<'_, W>) -> NodeSet<W>,
+        step: &mut Step<'_, W>,
+    ) {
+        let (s, w) = (&self.signals, &self.waits);
+        let (was, primaries) = (step.get(s.primary), self.primaries(step) & live);
+        step.put(s.primary, primaries);
+        step.insert_all(self.own.flushed, was & self.servers.stopped(step));
+        step.remove_all(self.own.flushed, primaries);
+        let linked = self.tend_links(live, links, step);
+        let newest = self.newest(step);
+        let fed = linked & self.followers(newest, step);
+        let diverged = fed & step.get(self.own.diverged);
+        match self.diverged {
+            Diverged::Rewind => w
+                .rewind
+                .keep(diverged - step.get(s.broken), self.rewind, step),
+            Diverged::Rebuild => self.wipe(diverged, step),
+            Diverged::Stay => step.insert_all(s.broken, diverged),
+        }
+        let (empty, broken) = (step.get(self.own.empty), step.get(s.broken));
+        w.rebuild.keep(fed & empty, self.rebuild, step);
+        w.catch_up.keep(
+            linked - diverged - empty - broken - step.get(s.streaming),
+            self.catch_up,
+            step,
+        );
+        step.put(s.readable, live - empty - w.rewind.nodes(step));
+        if let Some(kept) = self.log_kept {
+            let away = self.servers.members.without(newest) - fed - empty - broken;
+            w.log_kept
+                .keep(away.when(primaries.contains(newest)), kept, step);
+        }
+        self.tend_positions(was - step.get(self.own.flushed), step);
+    }
+
+    /// Ends the streams that are cut; returns the replicas that reach their running primary.
+    fn tend_links(
+        &self,
+        live: NodeSet<W>,
+        links: &dyn Fn(Node, NodeSet<W>, &Step<'_, W>) -> NodeSet<W>,
+        step: &mut Step<'_, W>,
+    ) -> NodeSet<W> {
+        let (mut linked, mut hanging) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        let stopped = self.servers.stopped(step);
+        let stalled = self.stalled(step);
+        for primary in self.primaries(step) - stopped {
+            let followers = self.followers(primary, step);
+            let mut receiving = (followers & live) - stalled - self.full(step);
+            if self.refusals.nodes(step).contains(primary) {
+                let w = &self.waits;
+                let copying = w.catch_up.nodes(step) | w.rewind.nodes(step) | w.rebuild.nodes(step);
+                receiving &= self.connected(primary, step) | copying;
+            }
+            linked |= links(primary, receiving, step).when(live.contains(primary));
+            let silent = self.servers.silent(primary, step);
+            let unaware = if silent.contains(primary) {
+                followers
+            } else {
+                silent | stalled
+            };
+            hanging |= self.connected(primary, step) & unaware;
+        }
+        self.waits
+            .link_timeout
+            .keep(hanging - stopped - linked, self.link_timeout, step);
+        step.retain(self.signals.streaming, linked);
+        linked
+    }
+
+    /// `writing`: primaries that have been writing until now, whether or not they still run.
+    fn tend_positions(&self, writing: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (members, newest) = (self.servers.members, self.newest(step));
+        for primary in writing | step.get(self.signals.primary) {
+            let level = self.replicas(primary, step).with(primary);
+            if primary != newest {
+                let written = self.written.value(step) & step.get(self.servers.world.clients);
+                step.insert_all(self.own.diverged, level.when(written.contains(primary)));
+            } else if step.get(self.own.behind) != members - level {
+                self.positions().renew(level, members, step);
+            }
+        }
+        self.positions().close_gaps(members, step);
+    }
+
+    /// Finds the primaries whose commits get their quorum.
+    pub fn acknowledge(
+        &self,
+        quorum: &dyn Fn(Node, &Step<'_, W>) -> Quorum<W>,
+        step: &mut Step<'_, W>,
+    ) {
+        let newest = step.get(self.own.newest);
+        let mut acknowledging = NodeSet::EMPTY;
+        let late = self.not_flushing(step);
+        for primary in step.get(self.signals.primary) - late {
+            let Quorum { count, of } = quorum(primary, step);
+            let have = (self.replicas(primary, step) & of) - late;
+            if have.len() < count {
+                continue;
+            }
+            acknowledging.insert(primary);
+            if newest.contains(primary) {
+                let near = have - self.remote;
+                let first = if near.len() < count { have } else { near };
+                step.put(self.signals.synchronous, first.when(count > 0));
+            }
+        }
+        step.put(self.signals.writable, acknowledging & newest);
+        step.put(self.signals.stale, acknowledging - newest);
+    }
+
+    /// Why commits hang, if they do.
+    pub fn why_commits_wait(&self, quorum: Quorum<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+        let primary = self.newest(step);
+        let have = ((self.replicas(primary, step) & quorum.of) - self.not_flushing(step)).len();
+        let waits = step.has(self.signals.primary, primary) && have < quorum.count;
+        waits.then(|| {
+            Reason::keyed("common.commits_wait", NodeSet::single(primary))
+                .with([have, quorum.count])
+        })
+    }
+
+    /// Whether the writes of clients arrive at a server.
+    pub(crate) fn is_written(&self, server: Node, step: &Step<'_, W>) -> bool {
+        (self.written.value(step) & step.get(self.servers.world.clients)).contains(server)
+    }
+
+    /// A second primary is reported whether or not it gets writes.
+    pub(crate) fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
+        let primaries = state.set(self.signals.primary);
+        Vec::from_iter(Remark::if_several("second-primary", primaries))
+    }
+
+    /// Takes the timers that are its own.
+    pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let w = &self.waits;
+        if let Some(node) = w.catch_up.over(timer, step) {
+            step.insert(self.signals.streaming, node);
+            step.remove(self.own.flushed, node);
+        } else if let Some(node) = w
+            .rewind
+            .over(timer, step)
+            .or_else(|| w.rebuild.over(timer, step))
+        {
+            // Either way it is a copy of the primary now.
+            for id in [self.own.diverged, self.own.empty, self.own.flushed] {
+                step.remove(id, node);
+            }
+            step.insert(self.signals.streaming, node);
+        } else if let Some(node) = w.log_kept.over(timer, step) {
+            step.insert(self.signals.broken, node);
+        } else {
+            w.link_timeout.over(timer, step);
+        }
+    }
+}
+
+impl<const W: usize> Replication<W> for Streaming<W> {
+    fn watched(&self) -> Vec<SetId> {
+        let s = &self.signals;
+        let mut all = vec![s.primary, s.writable, s.stale, s.streaming, s.synchronous];
+        self.written.signals(&mut all);
+        all
+    }
+
+    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+        let s = &self.signals;
+        let written = (state.set(s.writable) | state.set(s.stale)) & self.written.in_state(state);
+        for primary in state.set(s.primary) {
+            let replicas = state.set(self.own.followers.at(primary)) & state.set(s.streaming);
+            found.push(Flow {
+                synchronous: (replicas & state.set(s.synchronous)).with(primary),
+                is_stale: !state.has(self.own.newest, primary),
+                ..Flow::of(primary, replicas, written)
+            });
+        }
+    }
+
+    fn lag(&self, copy: Node) -> Nanos {
+        if self.remote.contains(copy) {
+            self.remote_lag
+        } else {
+            self.lag
+        }
+    }
+
+    fn flushed_to(&self, from: Node, state: &State<W>) -> NodeSet<W> {
+        state
+            .set(self.servers.world.reach.at(from))
+            .when(state.has(self.own.flushed, from))
+    }
+}

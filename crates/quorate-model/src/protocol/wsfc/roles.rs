@@ -1,0 +1,327 @@
+//! Clustered roles: their owners, restarts and failovers.
+
+use super::Wsfc;
+use crate::automaton::{
+    Blueprint, Counter, Delay, Mark, Nanos, Node, NodeSet, Reason, Step, Timer,
+};
+use crate::protocol::Site;
+use crate::protocol::hosted::{Hosted, keep, least_loaded};
+use crate::scenario::error::Result;
+use quorate_core::variables;
+
+/// A group of resources that moves as a whole.
+pub(super) struct Role<const W: usize> {
+    pub hosted: Hosted<W>,
+    is_vm: bool,
+    possible: NodeSet<W>,
+    preferred: NodeSet<W>,
+    failback: bool,
+    looks_alive: Nanos,
+    restarts: Limit,
+    failovers: Limit,
+    retry: Nanos,
+    own: Own,
+}
+
+variables! {
+    struct Own {
+        restarts: Counter,
+        failovers: Counter,
+        restart_period: Timer,
+        failover_period: Timer,
+        health_check: Timer,
+        retry: Timer,
+    }
+}
+
+/// At most `most` attempts in a `period` that begins with the first.
+struct Limit {
+    most: u64,
+    period: Nanos,
+    count: Counter,
+    timer: Timer,
+}
+
+impl Limit {
+    /// Counts an attempt, if one is left.
+    fn admits<const W: usize>(&self, step: &mut Step<'_, W>) -> bool {
+        let count = step.count(self.count);
+        if count < self.most {
+            step.set_count(self.count, count + 1);
+            keep(self.timer, true, Delay::Fixed(self.period), step);
+        }
+        count < self.most
+    }
+
+    fn clear<const W: usize>(&self, step: &mut Step<'_, W>) {
+        step.set_count(self.count, 0);
+        step.cancel(self.timer);
+    }
+}
+
+impl<const W: usize> Role<W> {
+    pub fn new(site: &Site<'_>, name: &str, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (p, members) = (site.parameters, site.members());
+        let path = |what: &str| format!("role.{name}.{what}");
+        let own = Own::register(&format!("{}.{name}", site.name), blueprint);
+        let most = i64::from(u32::MAX);
+        let failovers = match p.integer(&path("failover_threshold"), -1, most)? {
+            count if count < 0 || count == most => members.len().saturating_sub(1) as u64,
+            count => count as u64,
+        };
+        Ok(Role {
+            hosted: Hosted::new(site, "role", name, blueprint)?,
+            is_vm: p.flag(&path("virtual_machine"))?,
+            possible: site.nodes_or(&path("possible_owners"), members, blueprint)?,
+            preferred: site.nodes_or(&path("preferred_owners"), NodeSet::EMPTY, blueprint)?,
+            failback: p.flag(&path("auto_failback"))?,
+            looks_alive: p.positive_duration(&path("looks_alive_poll_interval"))?,
+            restarts: Limit {
+                most: p.integer(&path("restart_threshold"), 0, most)? as u64,
+                period: p.duration(&path("restart_period"))?,
+                count: own.restarts,
+                timer: own.restart_period,
+            },
+            failovers: Limit {
+                most: failovers,
+                period: p.duration(&path("failover_period"))?,
+                count: own.failovers,
+                timer: own.failover_period,
+            },
+            retry: p.positive_duration(&path("retry_period_on_failure"))?,
+            own,
+        })
+    }
+
+    /// An operator starts it, if it has failed: it gets all its attempts again.
+    pub fn clear(&self, step: &mut Step<'_, W>) {
+        if !step.get(self.hosted.signals.failed).is_empty() {
+            self.failovers.clear(step);
+            self.start_again(step);
+        }
+    }
+
+    fn start_again(&self, step: &mut Step<'_, W>) {
+        self.restarts.clear(step);
+        for node in step.get(self.hosted.signals.failed) {
+            self.hosted.launch(node, self.hosted.boot, step);
+        }
+        step.put(self.hosted.signals.failed, NodeSet::EMPTY);
+    }
+
+    /// Moves it to another node; `live` if a running virtual machine can be migrated.
+    fn move_to(&self, from: NodeSet<W>, to: Node, live: bool, step: &mut Step<'_, W>) {
+        let hosted = &self.hosted;
+        let running = step.get(hosted.cells.alive) - step.get(hosted.cells.starting);
+        let live = live && self.is_vm && from.intersects(running);
+        hosted.assign(from, Some(to), step);
+        step.remove_all(hosted.signals.failed, from);
+        self.restarts.clear(step);
+        hosted.launch(
+            to,
+            if live {
+                Delay::Fixed(Nanos::ZERO)
+            } else {
+                hosted.boot
+            },
+            step,
+        );
+    }
+}
+
+impl<const W: usize> Wsfc<W> {
+    /// The best owner among these nodes.
+    fn owner(&self, role: &Role<W>, nodes: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
+        let nodes = nodes & role.possible;
+        let preferred = (nodes & role.preferred).first();
+        preferred.or_else(|| least_loaded(nodes, self.hosted(), step))
+    }
+
+    pub(super) fn lay_out_roles(&self, step: &mut Step<'_, W>) {
+        self.hosted()
+            .for_each(|one| one.lay_out(NodeSet::EMPTY, step));
+        for role in &self.roles {
+            let nodes = step.get(self.own.cluster) & role.hosted.needs.value(step);
+            let owner = self.owner(role, nodes, step);
+            role.hosted.lay_out(owner.into_iter().collect(), step);
+        }
+    }
+
+    /// Moves the roles off nodes that shut down gracefully.
+    pub(super) fn drain(&self, leaving: NodeSet<W>, step: &mut Step<'_, W>) {
+        for role in &self.roles {
+            let from = step.get(role.hosted.cells.home) & leaving;
+            let to = self.owner(role, step.get(self.own.cluster), step);
+            if let Some(to) = to.filter(|_| !from.is_empty()) {
+                role.move_to(from, to, self.drains, step);
+            }
+        }
+    }
+
+    /// Nodes have dropped out: their virtual machines wait for them.
+    pub(super) fn isolate(&self, dropped: NodeSet<W>, step: &mut Step<'_, W>) {
+        let waits = self.times.resiliency > Nanos::ZERO;
+        for role in self.roles.iter().filter(|role| role.is_vm && waits) {
+            step.insert_all(
+                self.signals.isolated,
+                step.get(role.hosted.cells.home) & dropped,
+            );
+        }
+    }
+
+    /// Nodes have joined. Failback is decided at this moment only.
+    pub(super) fn welcome(&self, joined: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.remove_all(self.signals.isolated, joined);
+        for role in &self.roles {
+            let hosted = &role.hosted;
+            // A virtual machine that did not survive on its isolated node is placed again.
+            hosted.assign(joined - step.get(hosted.cells.alive), None, step);
+            let from = step.get(hosted.cells.home) & step.get(self.own.cluster);
+            let to = self.owner(role, joined & role.preferred, step);
+            if let Some(to) = to
+                && role.failback
+                && !from.is_empty()
+                && !from.intersects(role.preferred)
+            {
+                role.move_to(from, to, true, step);
+            }
+        }
+    }
+
+    /// A role has failed on this node, or has failed to start.
+    fn recover(&self, role: &Role<W>, node: Node, step: &mut Step<'_, W>) {
+        let (hosted, here) = (&role.hosted, NodeSet::single(node));
+        hosted.end(here, step);
+        if role.restarts.admits(step) {
+            step.mark(Mark::Return);
+            return hosted.launch(node, hosted.boot, step);
+        }
+        let cluster = step.get(self.own.cluster);
+        let others = (cluster & step.get(self.signals.member) & role.possible)
+            .when(cluster.contains(node))
+            - here;
+        // The nodes are tried in turn, so that each gets an attempt.
+        let next = others.iter().find(|other| *other > node).or(others.first());
+        let first = self
+            .owner(role, others, step)
+            .filter(|_| step.count(role.own.failovers) == 0);
+        match first.or(next) {
+            Some(to) if role.failovers.admits(step) => role.move_to(here, to, false, step),
+            _ => step.insert(hosted.signals.failed, node),
+        }
+    }
+
+    /// The nodes on which a health check would find that a role has failed.
+    fn ailing(&self, role: &Role<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let hosted = &role.hosted;
+        let watched = step.get(self.signals.member) & step.get(self.process.works);
+        let online = step.get(hosted.cells.home)
+            - step.get(hosted.cells.starting)
+            - step.get(hosted.signals.failed);
+        (online & watched) - hosted.healthy(step)
+    }
+
+    pub(super) fn tend_roles(&self, step: &mut Step<'_, W>) {
+        let (cluster, forced) = (step.get(self.own.cluster), step.get(self.own.forced));
+        let (member, isolated) = (
+            step.get(self.signals.member),
+            step.get(self.signals.isolated),
+        );
+        let up = step.get(self.world.up);
+        for role in &self.roles {
+            let hosted = &role.hosted;
+            let resilient = role.is_vm && self.times.resiliency > Nanos::ZERO;
+            let waiting = isolated.when(resilient);
+            // Roles end with the Cluster service, except virtual machines that may resume.
+            hosted.end(
+                self.members - ((member | waiting | cluster.when(resilient)) & up),
+                step,
+            );
+            hosted.assign(self.members - cluster - forced - waiting, None, step);
+            step.retain(hosted.signals.failed, step.get(hosted.cells.home) & member);
+            for (nodes, claimed) in [(cluster, cluster | waiting), (forced, forced)] {
+                if !step.get(hosted.cells.home).intersects(claimed)
+                    && let Some(owner) = self.owner(role, nodes & member, step)
+                {
+                    role.move_to(NodeSet::EMPTY, owner, false, step);
+                }
+            }
+            hosted.publish(member & step.get(self.world.running), step);
+            let ails = !self.ailing(role, step).is_empty();
+            keep(
+                role.own.health_check,
+                ails,
+                Delay::phase(role.looks_alive),
+                step,
+            );
+            // Retries that must fail are not simulated; the first that can succeed comes at any time.
+            let failed = !step.get(hosted.signals.failed).is_empty();
+            let hopeful = (member & role.possible).intersects(hosted.needs.value(step));
+            keep(
+                role.own.retry,
+                failed && hopeful,
+                Delay::phase(role.retry),
+                step,
+            );
+        }
+        for node in self.members {
+            let delay = Delay::Fixed(self.times.resiliency);
+            keep(
+                self.own.resiliency.at(node),
+                isolated.contains(node),
+                delay,
+                step,
+            );
+        }
+    }
+
+    pub(super) fn role_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
+        if let Some(node) = self.own.resiliency.node(timer) {
+            return step.remove(self.signals.isolated, node);
+        }
+        for role in &self.roles {
+            let own = &role.own;
+            let failing = match role.hosted.fire(timer, step) {
+                Some(node) => NodeSet::single(node).when(role.hosted.start_fails(node, step)),
+                None => self.ailing(role, step).when(timer == own.health_check),
+            };
+            for node in failing {
+                self.recover(role, node, step);
+                if step.has(role.hosted.signals.failed, node) {
+                    step.arm(own.retry, Delay::Fixed(role.retry));
+                }
+            }
+            if timer == own.retry {
+                step.mark(Mark::Return);
+                role.start_again(step);
+            }
+            for limit in [&role.restarts, &role.failovers] {
+                if timer == limit.timer {
+                    limit.clear(step);
+                }
+            }
+        }
+    }
+
+    /// The rule that keeps a role from working in a running cluster.
+    pub(super) fn role_reason<'a>(
+        &self,
+        role: &'a Role<W>,
+        step: &Step<'_, W>,
+    ) -> Option<Reason<'a, W>> {
+        let hosted = &role.hosted;
+        let (home, member) = (step.get(hosted.cells.home), step.get(self.signals.member));
+        let failed = step.get(hosted.signals.failed);
+        let reason = if !failed.is_empty() {
+            Reason::keyed("wsfc.role_failed", failed)
+        } else if home.intersects(step.get(self.signals.isolated)) {
+            Reason::keyed("wsfc.unmonitored", home)
+        } else if home.is_empty() && !member.is_empty() {
+            Reason::keyed("wsfc.no_possible_owner", role.possible)
+        } else {
+            return None;
+        };
+        let signals = std::slice::from_ref(&hosted.signals.works);
+        Some(reason.about(&hosted.name).only_for(signals))
+    }
+}

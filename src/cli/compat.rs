@@ -1,0 +1,202 @@
+//! Items of earlier releases. Each module is merged into the module of `cli` with its name.
+
+pub(super) mod advise {
+    use crate::api::{self, DesignOptions, Source};
+    use crate::cli::Failure;
+    use crate::cli::options::{self, Loaded, ScenarioOptions};
+    use quorate_core::scenario::Scenario;
+    use quorate_core::scenario::advice::{Catalogue, Costs, Proposal};
+    use std::marker::PhantomData;
+    use std::path::Path;
+
+    /// The price list in a file, or the built-in one.
+    pub fn costs(path: Option<&Path>) -> Result<Costs, Failure> {
+        Ok(api::variants::price_list(path)?)
+    }
+
+    /// A scenario that changes can be applied to. See [`api::Design`].
+    pub struct Design<'a> {
+        /// The unchanged scenario.
+        pub loaded: Loaded,
+        design: api::Design,
+        options: PhantomData<&'a ScenarioOptions>,
+    }
+
+    impl<'a> Design<'a> {
+        /// Reads a scenario file.
+        pub fn load(path: &'a Path, change: &'a ScenarioOptions) -> Result<Self, Failure> {
+            let ScenarioOptions { profile, set } = change.clone();
+            let source = Source::from_path(path)?;
+            Ok(Design {
+                loaded: options::load(path, change)?,
+                design: api::Design::load(source, &DesignOptions { profile, set })?,
+                options: PhantomData,
+            })
+        }
+
+        /// The changes of the catalogue that apply to it.
+        pub fn proposals(&self) -> Result<Vec<Proposal>, Failure> {
+            let document = self.design.variant().document()?;
+            Ok(Catalogue::built_in()?.proposals_among(&document, self.design.files())?)
+        }
+
+        /// The scenario with these changes merged into it.
+        pub fn changed(&self, proposals: &[&Proposal]) -> Result<Scenario, Failure> {
+            Ok(self.design.variant().merge_all(proposals)?.scenario()?)
+        }
+    }
+}
+
+pub(super) mod import {
+    use crate::api::import::sources::{self, Cluster};
+    use crate::cli::import::SourceOptions;
+    use crate::cli::{Failure, progress::Progress};
+    use quorate_core::scenario::Scenario;
+    use quorate_import::configuration::{Imported, discovery::Gathered};
+
+    pub const IMPORTED: &str = sources::IMPORTED;
+
+    pub struct Read {
+        pub gathered: Gathered,
+        pub imported: Imported,
+        pub title: String,
+    }
+
+    impl SourceOptions {
+        #[doc(hidden)]
+        pub fn read(&self, name: Option<&str>) -> Result<Read, Failure> {
+            let (files, progress) = (
+                self.files(Default::default()),
+                Progress::new("import", true),
+            );
+            let cluster = Cluster::read(&files, Some(&self.profile), name, &progress)?;
+            Ok(Read {
+                title: name.map_or_else(|| files.title(&cluster.gathered.site), str::to_owned),
+                gathered: cluster.gathered,
+                imported: cluster.imported,
+            })
+        }
+    }
+
+    pub fn missing(gathered: &Gathered) -> String {
+        sources::no_scenario(&gathered.site).to_string()
+    }
+
+    pub fn playable(scenario: &str) -> Result<Scenario, Failure> {
+        Ok(sources::checked_design(scenario)?.scenario().clone())
+    }
+}
+
+pub(super) mod level {
+    use crate::cli::level::LevelOptions;
+    pub use crate::cli::level::Preset as Level;
+    use quorate_core::scenario::Scenario;
+
+    impl LevelOptions {
+        /// The replications that were asked for, or as many as the level makes of the usual ones.
+        pub fn replications(self, asked: Option<u64>, usual: u64) -> u64 {
+            asked.unwrap_or_else(|| self.preset().of(usual))
+        }
+
+        /// The scenario with the replications of the level.
+        pub fn applied(self, scenario: &Scenario) -> Scenario {
+            let mut scenario = scenario.clone();
+            scenario.run.replications = self.preset().of(scenario.run.replications);
+            scenario
+        }
+    }
+}
+
+pub(super) mod load {
+    pub use crate::cli::load::LossOrder as How;
+}
+
+pub(super) mod options {
+    use crate::cli::Failure;
+    use crate::cli::options::{EffortOptions, ScenarioOptions};
+    use quorate_analysis::runner::request::Request;
+    use quorate_analysis::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
+    use quorate_core::scenario::disk::DiskFiles;
+    use quorate_core::scenario::{Files, Scenario};
+    use std::path::Path;
+
+    /// A scenario and the files around it.
+    pub struct Loaded {
+        /// The checked scenario.
+        pub scenario: Scenario,
+        /// Where it finds its files.
+        pub files: DiskFiles,
+    }
+
+    /// Reads a scenario file and prints its diagnostics.
+    pub fn load(path: &Path, options: &ScenarioOptions) -> Result<Loaded, Failure> {
+        Ok(Loaded {
+            scenario: options.load(path)?.scenario().clone(),
+            files: DiskFiles::around(path),
+        })
+    }
+
+    impl EffortOptions {
+        /// The run configuration from these options and, where they are silent, the scenario.
+        pub fn effort(&self, scenario: &Scenario) -> RunConfig {
+            self.effort_within(scenario, u64::MAX)
+        }
+
+        /// The same with at most `most` of the scenario's replications.
+        pub fn effort_within(&self, scenario: &Scenario, most: u64) -> RunConfig {
+            self.request().effort(scenario, most)
+        }
+
+        /// The options on which results depend.
+        pub fn request(&self) -> Request {
+            self.simulation().request()
+        }
+
+        /// Runs a scenario with the engine that was asked for, or with the one that suits it.
+        pub fn run_alone(
+            &self,
+            scenario: &Scenario,
+            files: &dyn Files,
+            effort: &RunConfig,
+            watcher: &dyn ProgressObserver,
+        ) -> Result<RunOutcome, RunError> {
+            self.request()
+                .asked()?
+                .alone(scenario, files, effort, watcher)
+        }
+
+        /// Runs one of several scenarios that are compared.
+        pub fn run(
+            &self,
+            scenario: &Scenario,
+            files: &dyn Files,
+            effort: &RunConfig,
+            watcher: &dyn ProgressObserver,
+        ) -> Result<RunOutcome, RunError> {
+            self.request()
+                .asked()?
+                .among_many(scenario, files, effort, watcher)
+        }
+
+        /// The name of the engine in results.
+        pub fn engine_name(&self) -> &'static str {
+            self.engine.in_results()
+        }
+    }
+}
+
+pub(super) mod run {
+    use crate::cli::Ending;
+    use crate::cli::run::ending_of;
+    use quorate_analysis::runner::RunOutcome;
+
+    /// The ending of outcomes that were computed with the relative error `wanted`.
+    pub fn ending(outcomes: &[RunOutcome], wanted: Option<f64>) -> Ending {
+        let misses =
+            |one: &RunOutcome| wanted.is_some_and(|limit| one.worst_relative_error() > limit);
+        ending_of(
+            outcomes.iter().any(|one| one.interrupted),
+            outcomes.iter().any(misses),
+        )
+    }
+}

@@ -1,0 +1,3 @@
+//! The released paths below `quorate::diagnostic`.
+
+pub use quorate_core::diagnostic::{Diagnostic, Language, Severity, Wording};

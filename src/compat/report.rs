@@ -1,0 +1,167 @@
+//! The released paths below `quorate::report`.
+
+pub use crate::compat::renamed::report::*;
+pub mod escape {
+    pub use quorate_analysis::report::escape::{csv_cell, markdown_cell, shell_word, terminal};
+}
+pub mod files {
+    pub mod csv {
+        pub use quorate_analysis::report::files::csv::{Rows, replications};
+    }
+    pub mod json {
+        pub use crate::compat::renamed::report_files_json::*;
+        pub use quorate_analysis::report::files::json::{FILES, SETTINGS, Settings};
+    }
+    #[cfg(feature = "files")]
+    pub mod lock {
+        pub use quorate_analysis::report::files::lock::{Lock, NoLock};
+    }
+    pub mod markdown {
+        pub use quorate_analysis::report::files::markdown::designs;
+    }
+    #[cfg(feature = "parquet")]
+    pub mod parquet {
+        pub use quorate_analysis::report::files::parquet::Writer;
+    }
+    #[cfg(feature = "files")]
+    pub mod replace {
+        pub use quorate_analysis::report::files::replace::{
+            prepare, probe, replace, replace_with, tidy,
+        };
+    }
+    pub mod schema {
+        pub use crate::render::schema::schema;
+    }
+    pub mod sweep {
+        pub use quorate_analysis::report::files::sweep::{Columns, Making, Row, remembered};
+    }
+    pub mod trace {
+        pub use quorate_analysis::report::files::trace::{
+            EventType, Trace, TracePacket, TrackDescriptor, TrackEvent, encode,
+        };
+    }
+}
+pub mod page {
+    pub use crate::compat::renamed::report_page::*;
+    pub use quorate_analysis::report::page::{KINDS, LANGUAGES, Results, Settings, data, render};
+    #[cfg(feature = "studies")]
+    pub mod study {
+        pub use quorate_analysis::report::page::study::page;
+    }
+}
+#[cfg(feature = "pictures")]
+pub mod pictures {
+    pub mod designs {
+        pub use quorate_analysis::report::pictures::designs::all;
+    }
+    pub mod load {
+        pub use quorate_analysis::report::pictures::load::chart;
+    }
+    pub mod plan {
+        pub use quorate_analysis::report::pictures::plan::chart;
+    }
+    pub mod plot {
+        pub use crate::compat::renamed::report_pictures_plot::*;
+        pub use quorate_analysis::report::pictures::plot::{
+            Attribution, AttributionRow, Availability, AvailabilityRow, Caption, Cause, Chart,
+            Claim, Designs, Distribution, Dot, Downtime, DurationsOf, Failover, FailoverLatency,
+            Front, FrontPoint, Heat, LinePoint, Lines, Load, LoadPanel, LoadPoint, Panels, Planned,
+            PlannedRow, PlotError, SECONDS_PER_YEAR, Scale, ServiceLine, Swept, Swing, Tornado,
+            Unit, Written, YearlyDowntime, YearlyDowntimes,
+        };
+    }
+    pub mod study {
+        pub use quorate_analysis::report::pictures::study::{Sample, Samples, described};
+    }
+    pub mod sweep {
+        pub use quorate_analysis::report::pictures::sweep::all;
+    }
+}
+pub mod text {
+    pub mod advise {
+        pub use crate::compat::renamed::report_text_advise::*;
+        pub use quorate_analysis::report::text::advise::{
+            AdviceReport, ChangeReport, Now, ServiceChange, csv,
+        };
+    }
+    pub mod audit {
+        pub use crate::compat::renamed::report_text_audit::*;
+        pub use crate::render::audit::{
+            AuditReport, Cost, FindingReport, ImportReport, csv, human, markdown,
+        };
+    }
+    pub mod claims {
+        pub use crate::compat::renamed::report_text_claims::*;
+        pub use quorate_analysis::report::text::claims::{
+            CaseReport, ClaimReport, ClaimsReport, ExampleReport, MeasuredReport, NearestReport,
+            VariantReport, csv,
+        };
+    }
+    pub mod comparison {
+        pub use quorate_analysis::report::text::comparison::{Comparison, Difference, is_claim};
+    }
+    pub mod data_loss {
+        pub use quorate_analysis::report::text::data_loss::{cells, table};
+    }
+    pub mod explain {
+        pub use crate::compat::renamed::report_text_explain::*;
+        pub use quorate_analysis::report::text::explain::{csv, human, markdown};
+        pub mod outage {
+            pub use quorate_analysis::report::text::explain::outage::human;
+        }
+    }
+    pub mod explore {
+        pub use quorate_analysis::report::text::explore::{csv, human, markdown, scripts};
+    }
+    pub mod load {
+        pub use quorate_analysis::report::text::load::{csv, human, markdown, of_run};
+    }
+    pub mod numbers {
+        pub use quorate_analysis::report::text::numbers::{
+            TwoLines, availability, counted, duration, grouped, length, nines, percent, plain,
+            quantiles, signed_duration, significant, trimmed_percent, yearly, years,
+        };
+    }
+    pub mod plan {
+        pub use crate::compat::renamed::report_text_plan::*;
+        #[cfg(feature = "pictures")]
+        pub use quorate_analysis::report::text::plan::front;
+        pub use quorate_analysis::report::text::plan::{
+            DesignReport, Making, Meaning, PlanReport, TargetReport, Verdict, csv,
+        };
+    }
+    pub mod planned {
+        pub use quorate_analysis::report::text::planned::tables;
+    }
+    pub mod protocols {
+        pub use quorate_analysis::report::text::protocols::{
+            Basis, Default, Entry, Later, Protocol, all, csv, detail, list, markdown, named,
+        };
+    }
+    pub mod replay {
+        pub use crate::compat::renamed::report_text_replay::*;
+        pub use quorate_analysis::report::text::replay::{csv, human, report};
+    }
+    pub mod sentence {
+        pub use quorate_analysis::report::text::sentence::{
+            arithmetic, more_is_worse, one_year, what_costs_most,
+        };
+    }
+    pub mod slo {
+        pub use quorate_analysis::report::text::slo::{csv, human, markdown};
+    }
+    pub mod solve_for {
+        pub use quorate_analysis::report::text::solve_for::{
+            About, SolveForReport, TriedReport, Turned, csv, human, markdown,
+        };
+    }
+    pub mod sweep {
+        pub use quorate_analysis::report::text::sweep::{human, markdown, measured, title};
+    }
+    pub mod table {
+        pub use quorate_analysis::report::text::table::{comparison, run};
+    }
+    pub mod verify {
+        pub use quorate_analysis::report::text::verify::{csv, human, markdown};
+    }
+}

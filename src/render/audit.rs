@@ -1,0 +1,407 @@
+//! The findings of an audit and their costs: in the style of compiler messages, and as JSON, CSV
+//! and Markdown.
+
+use quorate_analysis::report::escape::{csv_cell, markdown_cell, terminal};
+use quorate_analysis::report::files::csv::Rows;
+use quorate_analysis::report::text::numbers;
+use quorate_engine::estimate::Estimate;
+use quorate_import::configuration::audit::{Finding, Severity, model_rules};
+use quorate_import::configuration::listing::Setting;
+use quorate_import::configuration::secret;
+use quorate_import::configuration::source::Place;
+use serde::Serialize;
+use std::cmp::Ordering;
+use std::collections::BTreeSet;
+use std::fmt::Write;
+
+/// Further locations of one finding that are listed; the others are counted.
+const SHOWN: usize = 4;
+
+/// The downtime that a finding causes.
+#[derive(Clone, Debug, Serialize)]
+pub struct Cost {
+    /// The service that gains most from the fix.
+    pub service: String,
+    /// Minutes of downtime a year that the fix saves.
+    pub minutes_per_year: Estimate,
+}
+
+impl Cost {
+    /// Whether the saving is statistically significant.
+    pub(super) fn is_significant(&self) -> bool {
+        self.minutes_per_year.low > 0.0
+    }
+}
+
+/// One finding of an audit rule.
+#[derive(Clone, Debug, Serialize)]
+pub struct FindingReport {
+    /// The code of the rule.
+    pub code: String,
+    /// error, warning or note.
+    pub severity: &'static str,
+    /// The file, as it was found.
+    pub file: String,
+    /// The line, from 1.
+    pub line: usize,
+    /// The character in the line, from 1.
+    pub column: usize,
+    /// The problem and its consequence.
+    pub message: String,
+    /// What to write instead.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub write: String,
+    /// Whether it risks data loss, whatever its effect on availability.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub about_data: bool,
+    /// The cost, if it was simulated.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cost: Option<Cost>,
+    /// The line as it is written, without secrets.
+    #[serde(skip)]
+    pub(crate) written: String,
+    #[serde(skip)]
+    pub(crate) width: usize,
+    /// `message` and `write` in Korean, where the rule has them.
+    #[serde(skip)]
+    #[cfg_attr(not(feature = "terminal"), expect(dead_code))]
+    pub(crate) korean: Option<[String; 2]>,
+}
+
+impl FindingReport {
+    /// A finding, and what it costs if that is known.
+    pub fn new(finding: &Finding, cost: Option<Cost>) -> FindingReport {
+        let place = &finding.place;
+        FindingReport {
+            code: finding.code.clone(),
+            severity: finding.severity.name(),
+            file: place.source.path.clone(),
+            line: place.line(),
+            column: place.column(),
+            message: finding.message.clone(),
+            write: finding.write.clone(),
+            about_data: finding.about_data,
+            cost,
+            korean: None,
+            written: line_of(place),
+            width: place
+                .text()
+                .lines()
+                .next()
+                .map_or(1, |text| text.chars().count().max(1)),
+        }
+    }
+
+    /// `message` and `write` in a language, or else in English.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn texts(&self, language: quorate_core::diagnostic::Language) -> [&str; 2] {
+        let korean = self
+            .korean
+            .as_ref()
+            .filter(|_| language == quorate_core::diagnostic::Language::Korean);
+        korean.map_or([&self.message, &self.write], |[message, write]| {
+            [message, write]
+        })
+    }
+
+    /// Whether it comes from the model. Two such findings are never repeats of each other.
+    pub(super) fn is_of_model(&self) -> bool {
+        model_rules::ALL.iter().any(|rule| rule.code == self.code)
+    }
+
+    pub(super) fn significant_cost(&self) -> Option<&Cost> {
+        self.cost.as_ref().filter(|cost| cost.is_significant())
+    }
+
+    /// Its statistically significant downtime, in minutes a year.
+    pub(super) fn minutes(&self) -> f64 {
+        self.significant_cost()
+            .map_or(0.0, |cost| cost.minutes_per_year.estimate)
+    }
+
+    /// Errors that cannot be simulated come first, because their daemon does not start. The others
+    /// follow by downtime, severity and data risk.
+    fn order(&self, other: &FindingReport) -> Ordering {
+        let is = |one: &FindingReport, severity: Severity| one.severity == severity.name();
+        let key = |one: &FindingReport| {
+            let is_error = is(one, Severity::Error);
+            let severity = (is_error, is(one, Severity::Warning));
+            (
+                is_error && one.cost.is_none(),
+                one.minutes(),
+                severity,
+                one.about_data,
+            )
+        };
+        key(other)
+            .partial_cmp(&key(self))
+            .unwrap_or(Ordering::Equal)
+    }
+
+    /// Omits the quoted line if it is among these files and line numbers.
+    #[cfg(feature = "files")]
+    pub(crate) fn without_quoting(
+        mut self,
+        lines: &std::collections::HashSet<(String, usize)>,
+    ) -> Self {
+        if lines.contains(&(self.file.clone(), self.line)) {
+            self.written.clear();
+        }
+        self
+    }
+}
+
+/// The line of a place. Nothing of it is shown where it might have a secret.
+fn line_of(place: &Place) -> String {
+    let text = &place.source.text;
+    let start = text[..place.span.start].rfind('\n').map_or(0, |at| at + 1);
+    let line = text[start..].lines().next().unwrap_or_default();
+    match secret::has_secret(line) {
+        true => String::new(),
+        false => terminal(&line.trim_end().replace('\t', " ")).into_owned(),
+    }
+}
+
+/// All findings of a cluster.
+#[derive(Clone, Debug, Serialize)]
+pub struct AuditReport {
+    /// Version of this format.
+    pub schema: u32,
+    /// The findings, by cost.
+    pub findings: Vec<FindingReport>,
+    /// Remarks on how the costs were computed, or why they are missing.
+    pub notes: Vec<String>,
+}
+
+impl AuditReport {
+    /// The number of findings of at least this severity.
+    pub fn count(&self, least: Severity) -> usize {
+        let names = [Severity::Error, Severity::Warning, Severity::Note];
+        let names: Vec<&str> = names
+            .into_iter()
+            .filter(|one| *one >= least)
+            .map(Severity::name)
+            .collect();
+        self.findings
+            .iter()
+            .filter(|one| names.contains(&one.severity))
+            .count()
+    }
+}
+
+#[cfg(feature = "files")]
+pub(crate) fn by_cost(mut findings: Vec<FindingReport>) -> Vec<FindingReport> {
+    findings.sort_by(FindingReport::order);
+    findings
+}
+
+/// The findings by cost, each with its repeats.
+pub(super) fn grouped(report: &AuditReport) -> Vec<Vec<&FindingReport>> {
+    let mut groups: Vec<Vec<&FindingReport>> = Vec::new();
+    for finding in &report.findings {
+        let is_same = |group: &&mut Vec<&FindingReport>| {
+            let is_one = |one: &&FindingReport| {
+                one.file == finding.file && !one.is_of_model() || one.message == finding.message
+            };
+            group[0].code == finding.code && group.iter().any(is_one)
+        };
+        match groups.iter_mut().find(is_same) {
+            Some(group) => group.push(finding),
+            None => groups.push(vec![finding]),
+        }
+    }
+    groups.sort_by(|a, b| a[0].order(b[0]));
+    groups
+}
+
+/// Compiler-style text, by cost. Repeats of a finding are grouped.
+pub fn human(report: &AuditReport) -> String {
+    let groups = grouped(report);
+    let mut text = String::new();
+    for group in &groups {
+        write_group(&mut text, group);
+    }
+    let count = |severity: &str| {
+        groups
+            .iter()
+            .filter(|group| group[0].severity == severity)
+            .count()
+    };
+    let counts =
+        ["error", "warning", "note"].map(|severity| numbers::counted(count(severity), severity));
+    let _ = writeln!(text, "{}", counts.join(", "));
+    for note in &report.notes {
+        let _ = writeln!(text, "{}", terminal(note));
+    }
+    text
+}
+
+fn write_group(text: &mut String, group: &[&FindingReport]) {
+    let first = group[0];
+    let _ = writeln!(
+        text,
+        "{}[{}]: {}",
+        first.severity,
+        first.code,
+        terminal(&first.message)
+    );
+    let margin = " ".repeat(first.line.to_string().len());
+    let _ = writeln!(
+        text,
+        "{margin}--> {}:{}:{}",
+        terminal(&first.file),
+        first.line,
+        first.column
+    );
+    if !first.written.is_empty() {
+        let room = first
+            .written
+            .chars()
+            .count()
+            .saturating_sub(first.column - 1)
+            .max(1);
+        let carets = "^".repeat(first.width.min(room));
+        let before = " ".repeat(first.column - 1);
+        let _ = writeln!(text, "{} | {}", first.line, first.written);
+        let _ = writeln!(text, "{margin} | {before}{carets}");
+    }
+    match &first.cost {
+        Some(cost) if cost.is_significant() || !first.about_data => {
+            let _ = writeln!(text, "{margin} = {}", told(cost));
+        }
+        _ if first.about_data => {
+            let _ = writeln!(
+                text,
+                "{margin} = this risks data loss, whatever its effect on downtime"
+            );
+        }
+        _ => {}
+    }
+    if !first.write.is_empty() {
+        let _ = writeln!(text, "{margin} = fix: {}", terminal(&first.write));
+    }
+    let others: Vec<String> = (group[1..].iter().take(SHOWN))
+        .map(|one| match one.file == first.file {
+            true => format!("line {}", one.line),
+            false => format!("{}:{}", one.file, one.line),
+        })
+        .collect();
+    if !others.is_empty() {
+        let more = group.len() - 1 - others.len();
+        let more = if more > 0 {
+            format!(" and {more} more")
+        } else {
+            String::new()
+        };
+        let _ = writeln!(
+            text,
+            "{margin} = also {}{more}",
+            terminal(&others.join(", "))
+        );
+    }
+    text.push('\n');
+}
+
+/// What a finding costs, in words.
+pub(crate) fn told(cost: &Cost) -> String {
+    let Estimate {
+        estimate,
+        low,
+        high,
+        ..
+    } = cost.minutes_per_year;
+    let minutes = |minutes: f64| numbers::length(minutes * 60.0);
+    match cost.is_significant() {
+        true => format!(
+            "causes {} of downtime per year for {} (confidence interval {} to {})",
+            minutes(estimate),
+            terminal(&cost.service),
+            minutes(low),
+            minutes(high)
+        ),
+        false if high < 0.0 => format!(
+            "causes no downtime: with the fix, {} would be down longer",
+            terminal(&cost.service)
+        ),
+        false => format!(
+            "no statistically significant downtime: at most {} per year",
+            minutes(high.max(0.0))
+        ),
+    }
+}
+
+/// A row for each finding.
+pub fn csv(report: &AuditReport) -> String {
+    let mut rows = Rows::new([
+        "code",
+        "severity",
+        "file",
+        "line",
+        "column",
+        "message",
+        "minutes_per_year",
+    ]);
+    for one in &report.findings {
+        let minutes = one.cost.as_ref().map_or(String::new(), |cost| {
+            format!("{}", cost.minutes_per_year.estimate)
+        });
+        let texts = [
+            csv_cell(&one.file).into_owned(),
+            csv_cell(&one.message).into_owned(),
+        ];
+        rows.add([
+            &one.code,
+            one.severity,
+            &texts[0],
+            &one.line.to_string(),
+            &one.column.to_string(),
+            &texts[1],
+            &minutes,
+        ]);
+    }
+    rows.text()
+}
+
+/// A table in Markdown.
+pub fn markdown(report: &AuditReport) -> String {
+    let mut text =
+        "| code | severity | location | finding | downtime (minutes per year) |\n| --- | --- | --- | --- | --- |\n"
+            .to_owned();
+    let mut seen = BTreeSet::new();
+    for one in (report.findings.iter()).filter(|one| seen.insert((&one.code, &one.message))) {
+        let minutes = one.cost.as_ref().map_or(String::new(), |cost| {
+            numbers::significant(cost.minutes_per_year.estimate, 3)
+        });
+        let repeats = (report.findings.iter())
+            .filter(|other| (&other.code, &other.message) == (&one.code, &one.message));
+        let places = Vec::from_iter(repeats.map(|one| format!("{}:{}", one.file, one.line)));
+        let place = markdown_cell(&places.join(", "));
+        let _ = writeln!(
+            text,
+            "| {} | {} | {place} | {} | {minutes} |",
+            one.code,
+            one.severity,
+            markdown_cell(&one.message)
+        );
+    }
+    text
+}
+
+/// A scenario that was imported, with the settings that it was made from.
+#[derive(Debug, Serialize)]
+pub struct ImportReport {
+    /// Version of this format.
+    pub schema: u32,
+    /// Hosts with files, by name.
+    pub hosts: Vec<String>,
+    /// One entry for each setting.
+    pub values: Vec<Setting>,
+    /// The findings of the audit rules, without costs.
+    pub findings: Vec<FindingReport>,
+    /// The assumptions that stand in for what no file says.
+    pub assumed: Vec<String>,
+    /// Systems that were recognised and that have no model.
+    pub unknown: Vec<String>,
+    /// The scenario, if the files are sufficient for one.
+    pub scenario: Option<String>,
+}

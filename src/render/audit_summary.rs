@@ -1,0 +1,194 @@
+//! The summary of an audit: how many findings there are, and which cause the most downtime.
+
+use super::import_summary as import;
+use crate::render::audit::{AuditReport, FindingReport, grouped};
+use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone, digits};
+use quorate_core::diagnostic::{Diagnostic, Wording, message};
+use quorate_import::configuration::audit::Severity;
+use quorate_import::configuration::audit::model_rules::AVAILABILITY;
+
+const MAX_LINES: usize = 30;
+/// The table leaves out shared folders until no path is longer than this.
+const LONGEST_PATH: usize = 40;
+
+/// A finding and its repeats.
+type Group<'a> = Vec<&'a FindingReport>;
+
+/// The finding to look at first.
+pub(crate) fn first_finding(report: &AuditReport) -> Option<&FindingReport> {
+    grouped(report).first().map(|group| group[0])
+}
+
+pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Wording) -> Summary {
+    let mut summary = Summary::new(wording, MAX_LINES);
+    let groups = grouped(report);
+    let count = |severity: Severity| {
+        let has_it = |group: &&Group<'_>| group[0].severity == severity.name();
+        groups.iter().filter(has_it).count()
+    };
+    let [errors, warnings, notes] = [Severity::Error, Severity::Warning, Severity::Note].map(count);
+    let is_partial = diagnostics.iter().any(import::is_about_unread_file);
+    let tone = match (errors, warnings) {
+        (0, 0) if !is_partial => Tone::Good,
+        (0, _) => Tone::Undecided,
+        _ => Tone::Bad,
+    };
+    let verdict = match groups.is_empty() {
+        true if is_partial => message("summary-audit-clean-so-far"),
+        true => message("summary-audit-clean"),
+        false => message("summary-audit-counts")
+            .value("errors", errors)
+            .value("warnings", warnings)
+            .value("notes", notes),
+    };
+    summary.verdict(tone, &verdict);
+    if diagnostics.iter().any(|one| one.is("audit-interrupted")) {
+        summary.verdict(tone, &Diagnostic::warning("audit-interrupted"));
+    } else if let Some(sentence) = most_downtime(&groups, wording) {
+        summary.verdict(tone, &sentence);
+    }
+    summary.table(table(&by_rule(&groups), diagnostics, wording));
+    if let Some(first) = first_finding(report).filter(|one| !one.message.contains(&one.write)) {
+        let fix = message("summary-audit-fix").value("code", &first.code);
+        let [_, write] = first.texts(wording.language());
+        summary.finding(&fix.value("fix", write));
+    }
+    if let Some(sentence) = import::guess_count(diagnostics) {
+        summary.verdict(tone, &sentence);
+    }
+    import::unread_files(diagnostics).for_each(|caution| summary.caution(&caution));
+    for one in diagnostics {
+        let is_unknown = one.is("audit-costs-unknown") || one.is("audit-fix-not-simulated");
+        if is_unknown || import::is_other_warning(one) && !one.is("audit-interrupted") {
+            summary.caution(one);
+        }
+    }
+    summary
+}
+
+/// The finding with the largest significant downtime. Nothing if no fix was simulated.
+fn most_downtime(groups: &[Group<'_>], wording: Wording) -> Option<Diagnostic> {
+    let findings = groups.iter().map(|group| group[0]);
+    let simulated = findings.filter(|one| one.cost.is_some() && one.code != AVAILABILITY.code);
+    // Of equal ones, `min_by` takes the first in the table.
+    let worst = simulated.min_by(|a, b| b.minutes().total_cmp(&a.minutes()))?;
+    let Some(cost) = worst.significant_cost() else {
+        return Some(message("summary-audit-nothing-significant"));
+    };
+    let seconds = cost.minutes_per_year.scaled(60.0);
+    let interval = digits::duration_interval(&seconds, wording.language());
+    let downtime = match interval.is_empty() {
+        true => message("summary-audit-downtime-exact"),
+        false => message("summary-audit-downtime").value("interval", interval),
+    };
+    let sentence = message("summary-audit-most-downtime")
+        .value("code", &worst.code)
+        .value("service", &cost.service);
+    Some(sentence.value(
+        "downtime",
+        downtime.value("time", digits::duration(&seconds)),
+    ))
+}
+
+fn table(groups: &[Group<'_>], diagnostics: &[Diagnostic], wording: Wording) -> SummaryTable {
+    let text = |label: Diagnostic| label.text(wording);
+    let files: Vec<&str> = groups.iter().map(|group| &*group[0].file).collect();
+    let folder = shared_folder(&files);
+    let row = |group: &Group<'_>| {
+        let one = group[0];
+        let place = format!("{}:{}", &one.file[folder.len()..], one.line);
+        let finding = match group.len() - 1 {
+            0 => message("summary-audit-finding"),
+            more => message("summary-audit-finding-repeated").value("more", more),
+        };
+        let [problem, _] = one.texts(wording.language());
+        vec![
+            text(severity(one)),
+            one.code.clone(),
+            downtime(one, wording),
+            text(finding.value("place", place).value("text", problem)),
+        ]
+    };
+    let header = [
+        message("summary-audit-severity"),
+        message("summary-audit-rule"),
+        message("summary-audit-downtime-per-year"),
+        message("summary-audit-location"),
+    ];
+    let mut legend = Vec::new();
+    if !folder.is_empty() {
+        legend.push(message("summary-audit-folder").value("folder", folder));
+    }
+    let findings = || groups.iter().map(|group| group[0]);
+    if findings().any(|one| one.cost.is_some()) {
+        legend.push(message("summary-audit-legend"));
+        let basis = diagnostics.iter().find(|d| d.is("audit-costs-of-import"));
+        legend.extend(basis.cloned());
+    }
+    if findings().any(|one| one.cost.is_none() && !one.about_data) {
+        legend.push(message("summary-audit-legend-unknown"));
+    }
+    SummaryTable {
+        header: header.map(text).to_vec(),
+        rows: groups.iter().map(row).collect(),
+        numeric: vec![2],
+        legend: legend.into_iter().map(text).collect(),
+    }
+}
+
+fn severity(finding: &FindingReport) -> Diagnostic {
+    match finding.severity {
+        name if name == Severity::Error.name() => message("summary-audit-error"),
+        name if name == Severity::Warning.name() => message("summary-audit-warning"),
+        _ => message("summary-audit-note"),
+    }
+}
+
+fn downtime(finding: &FindingReport, wording: Wording) -> String {
+    match &finding.cost {
+        Some(cost) if cost.is_significant() => {
+            digits::duration(&cost.minutes_per_year.scaled(60.0))
+        }
+        _ if finding.about_data => message("summary-audit-data-risk").text(wording),
+        Some(cost) if cost.minutes_per_year.high > 0.0 => {
+            let mut at_most = cost.minutes_per_year.scaled(60.0);
+            // An estimate of zero is shown as its upper bound.
+            (at_most.estimate, at_most.low) = (0.0, 0.0);
+            digits::duration(&at_most)
+        }
+        Some(_) => message("summary-audit-no-downtime").text(wording),
+        None => "?".to_owned(),
+    }
+}
+
+/// The shared folder, with its final slash, that the table leaves out. As little as possible,
+/// because the rest of a path names the host.
+fn shared_folder<'a>(files: &[&'a str]) -> &'a str {
+    let longest = files.iter().copied().max_by_key(|file| file.len());
+    let (longest, mut shared) = (longest.unwrap_or_default(), "");
+    for (at, _) in longest.match_indices('/') {
+        let folder = &longest[..=at];
+        let is_short = longest.len() - shared.len() <= LONGEST_PATH;
+        if is_short || !files.iter().all(|file| file.starts_with(folder)) {
+            break;
+        }
+        shared = folder;
+    }
+    shared
+}
+
+/// One group for each rule, so that a rule that applies to many hosts leaves room for the others.
+fn by_rule<'a>(groups: &[Group<'a>]) -> Vec<Group<'a>> {
+    let mut merged: Vec<Group<'a>> = Vec::new();
+    for group in groups {
+        let rule = |group: &Group<'a>| (&group[0].code, group[0].severity);
+        match merged
+            .iter_mut()
+            .find(|known| rule(known) == rule(group) && !group[0].is_of_model())
+        {
+            Some(known) => known.extend(group),
+            None => merged.push(group.clone()),
+        }
+    }
+    merged
+}

@@ -1,0 +1,122 @@
+//! The contents of a checked design.
+
+use quorate_analysis::report::files::json::Settings;
+use quorate_analysis::report::text::numbers::counted;
+use quorate_core::diagnostic::Diagnostic;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::fmt;
+
+/// What a valid design contains.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Check {
+    /// The name of the scenario.
+    pub scenario: String,
+    /// The names of the nodes.
+    pub nodes: Vec<String>,
+    /// The nodes of each availability zone, if the scenario declares zones or regions.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) zones: BTreeMap<String, Vec<String>>,
+    /// The same for each region.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) regions: BTreeMap<String, Vec<String>>,
+    /// The names of the dependencies.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) dependencies: Vec<String>,
+    /// The names of the processes.
+    pub processes: Vec<String>,
+    /// The protocol instances.
+    pub protocols: Vec<CheckedProtocol>,
+    /// The names of the services.
+    pub services: Vec<String>,
+    /// The uncertain inputs.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) ranges: Vec<CheckedRange>,
+    /// Every signal that expressions can use, with the nodes that it can contain.
+    pub signals: BTreeMap<String, Vec<String>>,
+    /// The findings in English, and the lists of signals and parameters if they were asked for.
+    pub remarks: Vec<String>,
+    /// Values that the real software refuses.
+    pub refused: Vec<String>,
+    /// The number of timers in the model.
+    pub timers: usize,
+    /// The findings as data, after those of the design.
+    pub diagnostics: Vec<Diagnostic>,
+    /// The source, the overrides, and the options that differ from their defaults.
+    pub settings: Settings,
+    /// `remarks` before values of several lines are split.
+    #[serde(skip)]
+    pub(crate) lines: Vec<String>,
+}
+
+/// An uncertain input, with its values in the syntax of a scenario.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct CheckedRange {
+    pub input: String,
+    pub between: [String; 2],
+    pub central: String,
+}
+
+/// A protocol instance with its parameters.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct CheckedProtocol {
+    /// Its name in the scenario.
+    pub name: String,
+    /// The system that it models.
+    pub kind: String,
+    /// Every parameter by its path.
+    pub parameters: BTreeMap<String, CheckedParameter>,
+}
+
+/// The value of a parameter.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct CheckedParameter {
+    /// The value as it is written.
+    pub value: String,
+    /// Its file and line, or the source of the default.
+    pub from: String,
+}
+
+/// The text for a terminal.
+pub(crate) fn human(check: &Check) -> String {
+    let mut diagnostics = check.diagnostics.iter();
+    let verdict = match diagnostics.any(|one| one.is("check-no-service")) {
+        true => "valid, but it has no service",
+        false => "valid",
+    };
+    let mut text = format!(
+        "{}: {verdict}; {}, {}, {}, {}, {}\n",
+        check.scenario,
+        counted(check.nodes.len(), "node"),
+        counted(check.processes.len(), "process"),
+        counted(check.protocols.len(), "protocol"),
+        counted(check.services.len(), "service"),
+        counted(check.timers, "timer"),
+    );
+    for (kind, places) in [("zone", &check.zones), ("region", &check.regions)] {
+        for (name, nodes) in places {
+            text += &format!("  {kind} {name}: {}\n", nodes.join(" "));
+        }
+    }
+    text.extend((check.dependencies.iter()).map(|name| format!("  dependency {name}\n")));
+    for CheckedRange {
+        input,
+        between: [low, high],
+        central,
+    } in &check.ranges
+    {
+        text += &format!("  range {input}: {low} to {high}, central value {central}\n");
+    }
+    text.extend(check.lines.iter().map(|line| format!("  {line}\n")));
+    text
+}
+
+/// The text that the command line prints.
+impl fmt::Display for Check {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&human(self))
+    }
+}

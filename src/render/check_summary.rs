@@ -1,0 +1,79 @@
+//! The summary of a check: whether the scenario is valid, and what deserves a look.
+
+use crate::render::check::Check;
+use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone, digits};
+use quorate_core::diagnostic::{Diagnostic, Severity, Wording, message};
+
+const MAX_LINES: usize = 30;
+/// Further findings are counted.
+const MAX_FINDINGS: usize = 7;
+
+pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
+    let mut summary = Summary::new(wording, MAX_LINES);
+    let is_warning = |one: &&Diagnostic| one.severity == Severity::Warning;
+    let warnings = check.diagnostics.iter().filter(is_warning).count();
+    let (tone, verdict) = match warnings {
+        0 => (Tone::Good, message("summary-check-valid")),
+        count => (
+            Tone::Undecided,
+            message("summary-check-warnings").value("count", count),
+        ),
+    };
+    let mut contents = message("summary-check-contents")
+        .value("nodes", check.nodes.len())
+        .value("processes", check.processes.len())
+        .value("protocols", check.protocols.len())
+        .value("service_count", check.services.len());
+    for (more, count) in [
+        (message("summary-check-zones"), check.zones.len()),
+        (message("summary-check-regions"), check.regions.len()),
+        (
+            message("summary-check-dependencies"),
+            check.dependencies.len(),
+        ),
+    ] {
+        if count > 0 {
+            contents = more.value("contents", contents).value("count", count);
+        }
+    }
+    summary.verdict(
+        tone,
+        &verdict
+            .value("name", &check.scenario)
+            .value("contents", contents),
+    );
+    let header = [
+        message("column-uncertain-input"),
+        message("column-input-range"),
+        message("column-central-value"),
+    ];
+    let rows = check.ranges.iter().map(|one| {
+        let range = digits::range(&one.between[0], &one.between[1], wording.language());
+        vec![one.input.clone(), range, one.central.clone()]
+    });
+    summary.table(SummaryTable {
+        header: header.iter().map(|title| summary.text(title)).collect(),
+        rows: rows.collect(),
+        ..SummaryTable::default()
+    });
+    // Notes from reading the design were printed when it was read.
+    let notes = (check.diagnostics.iter()).filter(|one| !is_warning(one) && !one.is_about_input());
+    let findings: Vec<_> = check
+        .diagnostics
+        .iter()
+        .filter(is_warning)
+        .chain(notes)
+        .collect();
+    for one in findings.iter().take(MAX_FINDINGS) {
+        let finding = match is_warning(one) {
+            true => message("summary-check-warning"),
+            false => message("summary-check-note"),
+        };
+        summary.finding(&finding.value("text", one));
+    }
+    if findings.len() > MAX_FINDINGS {
+        let more = findings.len() - MAX_FINDINGS;
+        summary.finding(&message("summary-check-more").value("count", more));
+    }
+    summary
+}

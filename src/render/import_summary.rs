@@ -1,0 +1,173 @@
+//! The summary of an import: what was found in the files, and what was assumed.
+
+use crate::render::audit::ImportReport;
+use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone};
+use quorate_core::diagnostic::{Diagnostic, Severity, Wording, message};
+use quorate_core::scenario::Scenario;
+use quorate_import::configuration::draft::guesses::Guesses;
+use quorate_import::configuration::draft::overview::{ImportedMachine, ImportedSystem};
+use serde_json::Value;
+use std::collections::BTreeSet;
+
+const MAX_LINES: usize = 30;
+/// Further assumptions are counted. The scenario lists all of them.
+const MAX_ASSUMPTIONS: usize = 4;
+/// Further names in a list are left out.
+const MAX_NAMES: usize = 8;
+
+/// What an import produced.
+pub(crate) struct Imported<'a> {
+    pub report: &'a ImportReport,
+    pub guesses: &'a Guesses,
+    pub machines: &'a [ImportedMachine],
+    pub diagnostics: &'a [Diagnostic],
+    /// The scenario, unless it needs a correction.
+    pub scenario: Option<&'a Scenario>,
+    /// The file in which it was saved.
+    pub file: Option<String>,
+}
+
+pub(crate) fn of(import: &Imported<'_>, wording: Wording) -> Summary {
+    let mut summary = Summary::new(wording, MAX_LINES);
+    let (guesses, diagnostics) = (import.guesses, import.diagnostics);
+    match import.scenario {
+        Some(scenario) => summary.verdict(Tone::Neutral, &contents(scenario)),
+        None => summary.verdict(Tone::Bad, &message("summary-import-invalid")),
+    }
+    if let Some(sentence) = guess_count(diagnostics) {
+        summary.verdict(Tone::Undecided, &sentence);
+    }
+    let assumed = match &import.file {
+        Some(file) => message("summary-import-check-file").value("file", file),
+        None => message("summary-import-check"),
+    };
+    let count = guesses.assumptions.len();
+    summary.verdict(Tone::Neutral, &assumed.value("count", count));
+    summary.table(table(import, wording));
+    for assumption in guesses.assumptions.iter().take(MAX_ASSUMPTIONS) {
+        let text = assumption.text(wording.language());
+        summary.finding(&message("summary-import-assumed").value("text", text));
+    }
+    if count > MAX_ASSUMPTIONS {
+        summary.finding(&message("summary-import-more").value("count", count - MAX_ASSUMPTIONS));
+    }
+    if guesses.values > 0 {
+        summary.finding(&message("summary-import-values").value("count", guesses.values));
+    }
+    unread_files(diagnostics).for_each(|caution| summary.caution(&caution));
+    for one in diagnostics {
+        if one.is("import-no-model") || is_other_warning(one) && !one.is("import-scenario-invalid")
+        {
+            summary.caution(one);
+        }
+    }
+    summary
+}
+
+fn contents(scenario: &Scenario) -> Diagnostic {
+    let nodes = scenario.nodes.iter().map(|one| one.name.as_str());
+    let services = scenario.services.iter().map(|one| one.name.as_str());
+    let sentence = match scenario.services.len() {
+        0 => message("summary-import-no-service"),
+        count => message("summary-import-found")
+            .value("service_count", count)
+            .value("service_names", few(services)),
+    };
+    sentence
+        .value("node_count", scenario.nodes.len())
+        .value("node_names", few(nodes))
+}
+
+/// For each machine its name, and its systems with their roles. `?` marks a guess.
+pub(crate) fn rows(machines: &[ImportedMachine], wording: Wording) -> Vec<Vec<String>> {
+    let mark = |is_guessed: bool| if is_guessed { "?" } else { "" };
+    let system = |one: &ImportedSystem| match &one.role {
+        Some(role) => format!("{} ({role}){}", one.name, mark(one.guessed)),
+        None => format!("{}{}", one.name, mark(one.guessed)),
+    };
+    let row = |one: &ImportedMachine| {
+        let mut name = format!("{}{}", one.name, mark(one.guessed));
+        if let Some(host) = one.runs_on.as_ref().filter(|host| **host != one.name) {
+            let guest = message("summary-import-on-host").value("name", name);
+            name = guest.value("host", host).text(wording);
+        }
+        vec![
+            name,
+            Vec::from_iter(one.systems.iter().map(system)).join(", "),
+        ]
+    };
+    machines.iter().map(row).collect()
+}
+
+fn table(import: &Imported<'_>, wording: Wording) -> SummaryTable {
+    let text = |label: Diagnostic| label.text(wording);
+    let mut systems = import.machines.iter().flat_map(|one| &one.systems);
+    let marks = systems
+        .any(|one| one.guessed)
+        .then(|| message("summary-import-marks"));
+    let settings = &import.report.values;
+    let used = message("summary-import-settings")
+        .value("used", settings.iter().filter(|one| !one.ignored).count())
+        .value("all", settings.len());
+    let header = [
+        message("summary-import-machine"),
+        message("summary-import-systems"),
+    ];
+    SummaryTable {
+        header: header.map(text).to_vec(),
+        rows: rows(import.machines, wording),
+        numeric: Vec::new(),
+        legend: marks.into_iter().chain([used]).map(text).collect(),
+    }
+}
+
+fn few<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    let mut names: Vec<&str> = names.take(MAX_NAMES + 1).collect();
+    if let Some(extra) = names.get_mut(MAX_NAMES) {
+        *extra = "...";
+    }
+    names.join(", ")
+}
+
+pub(super) fn is_about_unread_file(one: &Diagnostic) -> bool {
+    one.is("import-syntax-error") || skipped_files(one) > 0
+}
+
+/// Whether it is a warning that neither [`unread_files`] nor [`guess_count`] covers.
+pub(super) fn is_other_warning(one: &Diagnostic) -> bool {
+    one.severity == Severity::Warning && !is_about_unread_file(one) && !one.is("design-guess")
+}
+
+/// The number of guesses, if there are any. Each was reported on its own while reading.
+pub(super) fn guess_count(diagnostics: &[Diagnostic]) -> Option<Diagnostic> {
+    let guesses = diagnostics.iter().filter(|one| one.is("design-guess"));
+    let keys = Vec::from_iter(guesses.filter_map(|one| one.values.get("key")?.as_str()));
+    let sentence = message("summary-import-guesses").value("count", keys.len());
+    (!keys.is_empty()).then(|| sentence.value("keys", few(BTreeSet::from_iter(keys).into_iter())))
+}
+
+fn skipped_files(one: &Diagnostic) -> u64 {
+    match one.code.as_str() {
+        "import-file-skipped" => 1,
+        "import-more-files-skipped" => one.values.get("files").and_then(Value::as_u64).unwrap_or(1),
+        _ => 0,
+    }
+}
+
+/// Counts of syntax errors and skipped files. Each was reported on its own while reading.
+pub(super) fn unread_files(diagnostics: &[Diagnostic]) -> impl Iterator<Item = Diagnostic> {
+    let broken = diagnostics
+        .iter()
+        .filter(|one| one.is("import-syntax-error"));
+    let skipped: u64 = diagnostics.iter().map(skipped_files).sum();
+    [
+        (
+            message("summary-import-syntax-errors"),
+            broken.count() as u64,
+        ),
+        (message("summary-import-skipped"), skipped),
+    ]
+    .into_iter()
+    .filter(|(_, count)| *count > 0)
+    .map(|(caution, count)| caution.value("count", count))
+}

@@ -1,0 +1,19 @@
+//! Results that this crate builds itself, and renderers that need the importer or the manual.
+//! All others are in `quorate-analysis`, which an edit to an importer or a page does not rebuild.
+
+pub(crate) mod audit;
+#[cfg(feature = "terminal")]
+pub(crate) mod audit_summary;
+pub(crate) mod check;
+#[cfg(feature = "terminal")]
+pub(crate) mod check_summary;
+#[cfg(feature = "terminal")]
+pub(crate) mod import_summary;
+pub(crate) mod sarif;
+pub(crate) mod schema;
+#[cfg(feature = "studies")]
+pub(crate) mod study_cost;
+#[cfg(feature = "terminal")]
+pub(crate) mod sweep_summary;
+#[cfg(feature = "studies")]
+pub(crate) mod sweep_table;

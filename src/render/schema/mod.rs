@@ -1,0 +1,568 @@
+//! A JSON schema of scenario files, for editors that complete and check TOML: the names and kinds
+//! of all fields, with what the manual says of them, and every protocol's parameters.
+
+mod distribution;
+mod protocol;
+
+use quorate_core::scenario::error::Result;
+use quorate_core::scenario::library;
+use serde_json::{Map, Value, json};
+
+/// The reference of the format: what a field means is said there and nowhere else.
+const REFERENCE: [&str; 3] = [
+    include_str!("../../../docs/scenario.md"),
+    include_str!("../../../docs/load.md"),
+    include_str!("../../../docs/overload.md"),
+];
+
+/// What a field can hold.
+enum Kind {
+    /// A text, also a condition or another expression.
+    Text,
+    /// One of these words.
+    Word(&'static [&'static str]),
+    Flag,
+    /// A whole number within limits.
+    Whole(i64, i64),
+    /// A number or a percentage.
+    Share,
+    /// A duration such as `"4h"`.
+    Time,
+    /// A duration, or a distribution of them.
+    Distribution,
+    /// The name of a node, group or process, or a list of them.
+    Names,
+    /// What has several forms.
+    Any,
+    /// A table with fields of its own, by its name below.
+    Table(&'static str),
+}
+
+use Kind::{Any, Distribution, Flag, Names, Share, Table, Text, Time, Whole, Word};
+
+type Fields = &'static [(&'static str, Kind)];
+
+/// How a table stands in the file: once, as a list, or by names that the scenario gives.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Form {
+    Once,
+    List,
+    Named,
+    /// Only within another one.
+    Within,
+}
+
+const AGES: Kind = Word(&["mixed", "new"]);
+
+/// The fields at the top.
+const TOP: Fields = &[
+    ("schema", Whole(1, 1)),
+    ("name", Text),
+    ("description", Text),
+    ("profile", Text),
+    ("extends", Text),
+    ("arithmetic", Flag),
+    ("environment", Any),
+    ("client_timeout", Time),
+    ("lease_ttl", Time),
+    ("commit_rate", Any),
+    ("ages", AGES),
+    ("zones", Any),
+    ("regions", Any),
+];
+
+/// The fields of a zone, a region and a dependency.
+const OUTAGES: Fields = &[
+    ("availability", Share),
+    ("mtbf", Time),
+    ("mttr", Time),
+    ("failure", Distribution),
+    ("repair", Distribution),
+];
+
+/// Every table: its name, a part of its heading in the reference, and its fields.
+const TABLES: &[(&str, Form, &str, Fields)] = &[
+    (
+        "run",
+        Form::Once,
+        "`[run]`",
+        &[
+            ("horizon", Time),
+            ("warm_up", Time),
+            ("replications", Whole(1, 1_000_000_000)),
+            ("seed", Whole(0, i64::MAX)),
+            ("confidence", Share),
+            ("max_events", Whole(1, 1_000_000_000_000)),
+        ],
+    ),
+    (
+        "guess",
+        Form::List,
+        "`[[guess]]`",
+        &[
+            ("key", Text),
+            ("text", Text),
+            ("text_ko", Text),
+            ("settle", Text),
+        ],
+    ),
+    (
+        "crew",
+        Form::List,
+        "`[[crew]]`",
+        &[
+            ("name", Text),
+            ("size", Whole(1, 1000)),
+            ("order", Word(&["first_come", "listed"])),
+        ],
+    ),
+    (
+        "node",
+        Form::List,
+        "`[[node]]`",
+        &[
+            ("name", Text),
+            ("count", Whole(1, 1024)),
+            ("size", Any),
+            ("zones", Any),
+            ("regions", Any),
+            ("mtbf", Time),
+            ("mttr", Time),
+            ("failure", Distribution),
+            ("availability", Share),
+            ("ages", AGES),
+            ("repair", Distribution),
+            ("boot", Distribution),
+            ("repair_hours", Text),
+            ("crew", Text),
+            ("beta", Share),
+            ("failure_pace", Any),
+            ("repair_pace", Any),
+            ("votes", Whole(0, 1000)),
+        ],
+    ),
+    (
+        "component",
+        Form::List,
+        "`[[component]]`",
+        &[
+            ("name", Text),
+            ("kind", Word(&["power", "switch", "site"])),
+            ("nodes", Names),
+            ("mtbf", Time),
+            ("mttr", Time),
+            ("failure", Distribution),
+            ("availability", Share),
+            ("repair", Distribution),
+            ("ages", AGES),
+            ("battery", Any),
+            ("redundancy", Text),
+        ],
+    ),
+    ("zone", Form::Named, "`[zone.NAME]`", OUTAGES),
+    ("region", Form::Named, "`[region.NAME]`", OUTAGES),
+    ("dependency", Form::Named, "`[dependency.NAME]`", OUTAGES),
+    (
+        "shock",
+        Form::List,
+        "`[[shock]]`",
+        &[
+            ("name", Text),
+            ("every", Distribution),
+            ("rate_per_node", Any),
+            ("nodes", Names),
+            ("hits", Share),
+            ("sizes", Any),
+        ],
+    ),
+    (
+        "partition",
+        Form::List,
+        "`[[partition]]`",
+        &[
+            ("name", Text),
+            ("every", Distribution),
+            ("lasts", Distribution),
+            ("split", Any),
+            ("groups", Any),
+        ],
+    ),
+    (
+        "gray_failure",
+        Form::Named,
+        "`[gray_failure.NAME]`",
+        &[
+            (
+                "do",
+                Word(&[
+                    "cut",
+                    "degrade",
+                    "flap",
+                    "disk",
+                    "pause",
+                    "fail_start",
+                    "crash_loop",
+                    "refuse",
+                    "expire",
+                    "misconfigure",
+                ]),
+            ),
+            ("nodes", Names),
+            ("link", Names),
+            ("mtbf", Time),
+            ("every", Distribution),
+            ("mttr", Time),
+            ("lasts", Distribution),
+            ("length", Distribution),
+            ("together", Flag),
+            ("one_way", Flag),
+            (
+                "direction",
+                Word(&["incoming", "outgoing", "both", "in", "out"]),
+            ),
+            ("loss", Share),
+            ("delay", Time),
+            ("up", Time),
+            ("down", Time),
+            ("carrier", Flag),
+            ("state", Word(&["slow", "stalled", "full"])),
+            ("latency", Time),
+            ("process", Text),
+            ("stagger", Time),
+        ],
+    ),
+    (
+        "process",
+        Form::Named,
+        "`[process.NAME]`",
+        &[
+            ("on", Names),
+            ("requires", Names),
+            ("after", Names),
+            ("binds_to", Names),
+            ("start", Distribution),
+            ("stop", Distribution),
+            (
+                "restart",
+                Word(&["no", "on-failure", "on-abnormal", "always"]),
+            ),
+            ("restart_delay", Time),
+            ("start_limit_burst", Whole(0, 10_000)),
+            ("start_limit_interval", Time),
+            ("start_timeout", Time),
+            ("stop_timeout", Time),
+            ("watchdog", Time),
+            ("enabled", Flag),
+            ("mtbf", Time),
+            ("failure", Distribution),
+            ("ages", AGES),
+            ("failure_pace", Any),
+            ("ready", Text),
+            ("heeds_stop", Text),
+        ],
+    ),
+    (
+        "maintenance",
+        Form::Named,
+        "`[maintenance.NAME]`",
+        &[
+            ("every", Distribution),
+            ("first", Distribution),
+            ("nodes", Names),
+            ("mode", Word(&["rolling", "parallel"])),
+            ("batch", Whole(1, 1024)),
+            ("do", Word(&["restart", "reboot"])),
+            ("processes", Names),
+            ("takes", Distribution),
+            ("pause", Distribution),
+            ("check", Text),
+            ("drain", Text),
+            ("gives_up", Distribution),
+            ("begins_if", Text),
+            ("postponed_for", Distribution),
+            ("bad", Any),
+            ("wrong_node", Share),
+        ],
+    ),
+    (
+        "coverage",
+        Form::Named,
+        "`[coverage.NAME]`",
+        &[
+            ("of", Text),
+            ("works", Share),
+            ("healthy", Text),
+            ("switching", Distribution),
+            ("intervenes", Distribution),
+            ("ends", Word(&["return", "intervention"])),
+        ],
+    ),
+    (
+        "counter",
+        Form::Named,
+        "`[counter.NAME]`",
+        &[("limit", Whole(1, 100_000)), ("start", Whole(0, 100_000))],
+    ),
+    (
+        "transition",
+        Form::Named,
+        "`[transition.NAME]`",
+        &[
+            ("after", Distribution),
+            ("changes", Any),
+            ("outcomes", Any),
+            ("if", Text),
+            ("pace", Any),
+            ("keeps_age", Flag),
+        ],
+    ),
+    (
+        "operator",
+        Form::Named,
+        "`[operator.NAME]`",
+        &[
+            ("when", Text),
+            ("notices", Distribution),
+            ("looks", Distribution),
+            ("acts", Distribution),
+            ("protocol", Text),
+            ("process", Text),
+            ("action", Text),
+        ],
+    ),
+    (
+        "human_error",
+        Form::Named,
+        "`[human_error.NAME]`",
+        &[
+            ("probability", Share),
+            ("hits", Word(&["other", "same"])),
+            ("nodes", Names),
+            ("after", Distribution),
+            ("lasts", Distribution),
+        ],
+    ),
+    (
+        "service",
+        Form::Named,
+        "`[service.NAME]`",
+        &[
+            ("label", Any),
+            ("up", Text),
+            ("read_only", Text),
+            ("success", Any),
+            ("demand", Table("demand")),
+            ("claimed", Share),
+            ("target", Share),
+        ],
+    ),
+    (
+        "demand",
+        Form::Within,
+        "`demand`",
+        &[
+            ("rate", Text),
+            ("peak", Text),
+            ("per_server", Text),
+            ("busy", Any),
+            ("time", Any),
+            ("variability", Any),
+            ("workers", Whole(1, 4096)),
+            ("balance", Text),
+            ("weights", Word(&["size", "equal"])),
+            ("calls", Any),
+            ("writes", Share),
+            ("memory", Any),
+            ("on", Text),
+            ("each", Any),
+            ("tiers", Any),
+            ("timeout", Time),
+            ("queue", Whole(0, 10_000)),
+            ("latency", Any),
+            ("retry", Any),
+            ("cancels", Flag),
+            ("shed", Any),
+            ("operator", Any),
+            ("cold", Any),
+            ("autoscale", Any),
+            ("series", Any),
+        ],
+    ),
+    (
+        "load",
+        Form::Once,
+        "`[load]`",
+        &[
+            ("limit", Share),
+            ("scale", Share),
+            ("cores", Whole(1, 4096)),
+            ("discipline", Word(&["fcfs", "processor_sharing"])),
+            ("slow", Time),
+            ("base", Any),
+            ("day", Any),
+            ("week", Any),
+            ("peaks", Any),
+            ("growth", Text),
+            ("after", Time),
+            ("unresponsive", Time),
+            ("levels", Any),
+            ("documented", Any),
+        ],
+    ),
+    (
+        "tally",
+        Form::Named,
+        "`[tally.NAME]`",
+        &[("of", Text), ("flow", Any)],
+    ),
+    (
+        "claim",
+        Form::List,
+        "`[[claim]]`",
+        &[("id", Text), ("text", Text)],
+    ),
+];
+
+/// The whole schema.
+pub fn schema() -> Result<Value> {
+    let mut properties = table(TOP, "Top-level keys");
+    if let Some(profile) = properties.get_mut("profile") {
+        let known: Vec<&str> = library::profile_names().collect();
+        profile["examples"] = json!(known);
+    }
+    let mut definitions = Map::new();
+    definitions.insert("distribution".to_owned(), distribution::schema());
+    let mut complete = Map::new();
+    for (name, form, place, fields) in TABLES {
+        complete.insert((*name).to_owned(), complete_table(*form, fields));
+        let fields = table(fields, place);
+        let one = json!({ "type": "object", "properties": fields, "additionalProperties": false });
+        definitions.insert((*name).to_owned(), one);
+        let one = reference(name);
+        let holds = match form {
+            Form::Once => one,
+            // A single table may be written for a list of one.
+            Form::List => json!({ "anyOf": [{ "type": "array", "items": one }, one] }),
+            Form::Named => json!({ "type": "object", "additionalProperties": one }),
+            Form::Within => continue,
+        };
+        properties.insert((*name).to_owned(), holds);
+    }
+    let signals = json!({ "type": "object", "additionalProperties": { "type": "string" } });
+    properties.insert("signals".to_owned(), signals);
+    let named = |each: Value| json!({ "type": "object", "additionalProperties": each });
+    properties.insert("protocol".to_owned(), named(reference("protocol")));
+    complete.insert(
+        "protocol".to_owned(),
+        named(protocol::define(&mut definitions)?),
+    );
+    Ok(json!({
+        "$schema": "http://json-schema.org/draft-07/schema#",
+        "title": "Quorate scenario",
+        "type": "object",
+        "properties": properties,
+        "additionalProperties": false,
+        // A scenario that extends another one may leave out whatever it inherits.
+        "if": { "not": { "required": ["extends"] } },
+        "then": { "required": ["schema", "name"], "properties": complete },
+        "definitions": definitions,
+    }))
+}
+
+/// What a table needs where nothing is inherited.
+fn complete_table(form: Form, fields: Fields) -> Value {
+    let distributions = fields
+        .iter()
+        .filter(|(_, kind)| matches!(kind, Distribution));
+    let needs = distributions.map(|(name, _)| ((*name).to_owned(), distribution::complete()));
+    let properties: Map<String, Value> = needs.collect();
+    match form {
+        Form::Once | Form::Within => json!({ "properties": properties }),
+        Form::List => json!({ "items": { "properties": properties }, "properties": properties }),
+        Form::Named => json!({ "additionalProperties": { "properties": properties } }),
+    }
+}
+
+fn reference(name: &str) -> Value {
+    json!({ "$ref": format!("#/definitions/{name}") })
+}
+
+fn table(fields: Fields, place: &str) -> Map<String, Value> {
+    let rows = rows(place);
+    let field = |(name, kind): &(&str, Kind)| {
+        let mut schema = values(kind);
+        let row = rows
+            .iter()
+            .find(|(names, _)| names.iter().any(|known| known == name));
+        if let Some((_, says)) = row {
+            schema["description"] = json!(says);
+        }
+        ((*name).to_owned(), schema)
+    };
+    fields.iter().map(field).collect()
+}
+
+fn values(kind: &Kind) -> Value {
+    match kind {
+        Text => json!({ "type": "string" }),
+        Time => or_range(json!({ "type": ["string", "object"] })),
+        Word(words) => json!({ "enum": words }),
+        Flag => json!({ "type": "boolean" }),
+        Whole(least, most) => json!({ "type": "integer", "minimum": least, "maximum": most }),
+        Share => or_range(json!({ "type": ["number", "string", "object"] })),
+        // Keywords beside a reference count for nothing, so it stands in a list of one.
+        Distribution => json!({ "allOf": [reference("distribution")] }),
+        Names => json!({
+            "anyOf": [{ "type": "string" }, { "type": "array", "items": { "type": "string" } }]
+        }),
+        Any => json!({}),
+        Table(name) => json!({ "allOf": [reference(name)] }),
+    }
+}
+
+/// The fields of `{ between = [low, high] }`.
+fn range_fields() -> Value {
+    json!({
+        "between": {
+            "type": "array",
+            "items": { "type": ["number", "string"] },
+            "minItems": 2,
+            "maxItems": 2,
+            "description": "a range: the 5th and 95th percentile of an uncertain value",
+        },
+        "name": { "type": "string", "description": "ranges of the same name move together" },
+    })
+}
+
+/// The schema of a value, in which a table must be a range.
+fn or_range(mut value: Value) -> Value {
+    value["properties"] = range_fields();
+    value["required"] = json!(["between"]);
+    value["additionalProperties"] = false.into();
+    value
+}
+
+/// The names and meanings in the first table under the heading that contains `heading`, on each
+/// page of the reference.
+fn rows(heading: &str) -> Vec<(Vec<String>, String)> {
+    let table = |page: &'static str| {
+        let lines = page
+            .lines()
+            .skip_while(|line| !(line.starts_with("##") && line.contains(heading)));
+        let lines = lines.skip_while(|line| !line.starts_with("| "));
+        lines.take_while(|line| line.starts_with('|')).skip(2)
+    };
+    let rows = REFERENCE.into_iter().flat_map(table);
+    rows.map(|row| {
+        let cells: Vec<&str> = row.trim_matches('|').split(" | ").map(str::trim).collect();
+        let names = cells[0].split('`').skip(1).step_by(2).map(str::to_owned);
+        let default = cells.get(2).filter(|default| !default.is_empty());
+        let default = default.map(|default| format!(" (default: {default})"));
+        let says = cells.get(1).copied().unwrap_or_default();
+        (
+            names.collect(),
+            format!("{says}{}", default.unwrap_or_default()),
+        )
+    })
+    .collect()
+}

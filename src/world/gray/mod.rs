@@ -1,6 +1,0 @@
-//! Gray failures: when they are in effect (`faults`), and what they do to the network (`paths`) and
-//! to nodes and processes (`symptoms`). A model without them has none of these automata.
-
-pub(crate) mod faults;
-pub(crate) mod paths;
-pub(crate) mod symptoms;
