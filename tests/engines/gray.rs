@@ -157,7 +157,7 @@ fn mistakes_in_a_script_are_named() {
 
 fn random(fault: &str) -> String {
     format!(
-        "{WEB}[run]\nreplications = 40\nhorizon = '40d'\nconfidence = 0.999\n[gray_failure.x]\nmtbf = '9h'\nmttr = '1h'\n{fault}"
+        "{WEB}[run]\nreplications = 40\nhorizon = '100d'\nconfidence = 0.999\n[gray_failure.x]\nmtbf = '9h'\nmttr = '1h'\n{fault}"
     )
 }
 
@@ -178,7 +178,7 @@ fn simulates(text: &str, expected: f64) {
         let service = outcome.service("web").expect("a service");
         let down = &service.unavailability;
         assert!(
-            down.low < expected && expected < down.high && down.high < 3.0 * expected,
+            down.low < expected && expected < down.high && down.high < 2.0 * expected,
             "{down:?}"
         );
         assert!(

@@ -4,6 +4,22 @@ use super::forecasts;
 use quorate::api::{self, Fit, FitOptions, OutageRecord};
 use std::path::PathBuf;
 
+/// Checks docs/history.md#four-full-copies. All values are minutes of downtime a year.
+fn check_four_copies(name: &str, [before, after]: [f64; 2], [low, high]: [f64; 2]) {
+    const EIGHT_NINES: f64 = 0.0053;
+    let misses_claim = ["lanl-2", "gpu-400"].contains(&name);
+    assert_eq!(before.max(after) > EIGHT_NINES, misses_claim, "{name}");
+    // In the other fleets, such outages are too rare for a precise forecast.
+    if misses_claim {
+        assert!(
+            EIGHT_NINES < low && (low..=high).contains(&before),
+            "{name}"
+        );
+        assert!(after <= high, "{name}");
+        assert_eq!(after < low, name == "lanl-2", "{name}");
+    }
+}
+
 /// Prints the tables of docs/history.md#validation. `QUORATE_FLEETS` is a folder with `NAME.csv` for
 /// each fleet, and `fleets.json` with its `nodes` and the dates `from`, `middle` and `to`.
 #[test]
@@ -12,7 +28,7 @@ fn the_first_half_of_a_real_record_forecasts_the_second() {
     let folder = PathBuf::from(std::env::var_os("QUORATE_FLEETS").expect("QUORATE_FLEETS is set"));
     let index = std::fs::read_to_string(folder.join("fleets.json")).expect("fleets.json");
     let fleets: serde_json::Map<_, _> = serde_json::from_str(&index).expect("a JSON object");
-    let mut results = [Vec::new(), Vec::new(), Vec::new()];
+    let mut results = [Vec::new(), Vec::new()];
     for (name, fleet) in &fleets {
         let record = OutageRecord::from_path(folder.join(format!("{name}.csv"))).expect("a record");
         let fit = |from: &str, to: &str| -> Fit {
@@ -23,7 +39,7 @@ fn the_first_half_of_a_real_record_forecasts_the_second() {
             api::fit(std::slice::from_ref(&record), &options).expect("a valid record")
         };
         let (first, second) = (fit("from", "middle"), fit("middle", "to"));
-        for (group, results) in [(1, 1), (2, 3), (4, 4)].into_iter().zip(&mut results) {
+        for (index, group) in [(1, 1), (2, 3), (4, 4)].into_iter().enumerate() {
             let [before, after] = [&first, &second].map(|half| super::row(half, group).recorded);
             let ([low, median, high], _) = forecasts(&first, name, group, None);
             let is_hit = (low..=high).contains(&after);
@@ -31,7 +47,11 @@ fn the_first_half_of_a_real_record_forecasts_the_second() {
                 "{name}, {group:?} down: first half {before:.2e}, forecast {low:.2e} {median:.2e} \
                  {high:.2e}, second half {after:.2e} min/y, contained: {is_hit}"
             );
-            results.push((is_hit, high / low));
+            if group == (4, 4) {
+                check_four_copies(name, [before, after], [low, high]);
+            } else {
+                results[index].push((is_hit, high / low));
+            }
         }
     }
     for (results, widest) in results.iter_mut().zip([20.0, 300.0]) {
