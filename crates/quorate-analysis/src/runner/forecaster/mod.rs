@@ -39,6 +39,8 @@ const RELATIVE_EVENTS: f64 = 1.0;
 const FREE_EVENTS: (u64, u64) = (8_000_000, 1_500_000);
 /// A very short plain run asks for a quick answer: those events are at most this multiple of its own.
 const MAX_MULTIPLE: f64 = 200.0;
+/// Splitting is given up at this multiple of the budget, or of [`FREE_EVENTS`] if that is more.
+const MAX_OVERRUN: u64 = 4;
 /// The most nodes of a cluster whose cut sets are quick to search.
 const SMALL_CLUSTER: usize = 5;
 /// States that take about a second to solve, and the fixed cost of a solution in states.
@@ -221,11 +223,7 @@ impl<'a> Forecaster<'a> {
         central: Option<&RunOutcome>,
         observer: &dyn ProgressObserver,
     ) -> Result<u64, RunError> {
-        let free = match self.largest.0.protocols.is_empty() && self.largest.0.processes.is_empty()
-        {
-            true => FREE_EVENTS.0,
-            false => FREE_EVENTS.1,
-        };
+        let free = free_events(self.largest.0);
         // A run with a target precision has chosen its own sample size.
         let replications = central.map_or(0, |run| run.replications);
         let plain = replications.max(self.config.replications) as f64;
@@ -253,6 +251,14 @@ impl<'a> Forecaster<'a> {
             mean: start + events.iter().sum::<u64>() / events.len().max(1) as u64,
         };
         Ok(*self.pilot.get_or_init(|| pilot))
+    }
+}
+
+fn free_events(scenario: &Scenario) -> u64 {
+    if scenario.protocols.is_empty() && scenario.processes.is_empty() {
+        FREE_EVENTS.0
+    } else {
+        FREE_EVENTS.1
     }
 }
 
@@ -373,16 +379,20 @@ impl Job<'_> {
             Err(_) => return Ok(0),
         };
         let points = self.points(false) / 2;
+        let limit = MAX_OVERRUN * events.max(free_events(&part)) / guides.len().max(1) as u64;
         let needs_simulation = guides.iter().any(|guide| guide.has_single_causes);
         let events = events / if needs_simulation { 3 } else { 1 };
         let each = events / (points * guides.len().max(1)) as u64;
         for guide in &guides {
-            let samples = self.sampler.sample(points, &|point, drawn| {
-                (self.sampler).split((point, drawn), (services, guide), each)
-            })?;
             let names = guide.services.iter().map(|at| &part.services[*at].name);
-            for name in names.filter(|name| samples.failures.is_empty() && services.contains(name))
-            {
+            let names = names.filter(|name| services.contains(name));
+            let Some(samples) = self.sampler.split(points, (services, guide), each, limit)? else {
+                let warning =
+                    |name| Diagnostic::warning("forecast-without-splitting").service(name);
+                self.diagnostics.extend(names.map(warning));
+                continue;
+            };
+            for name in names {
                 if guide.has_single_causes {
                     let overlaps = samples.downtime(name, false, |root| root.overlaps);
                     (self.overlaps)

@@ -247,23 +247,54 @@ impl Sampler<'_> {
         Ok(self.averaged(part, samples, rounds, events))
     }
 
-    /// Simulates one point by importance splitting, for about this many events.
+    /// Simulates the first `count` points by importance splitting, each for about `events` events.
+    ///
+    /// A point takes at least one whole replication, whose clones can cost far more than that.
+    /// Returns none if a point fails or all together exceed `limit`. Neither depends on the order
+    /// in which threads finish.
     pub fn split(
+        &self,
+        count: usize,
+        target: (&[String], &Guide),
+        events: u64,
+        limit: u64,
+    ) -> Result<Option<Samples>, RunError> {
+        let spent = AtomicU64::new(0);
+        let is_over = || spent.load(Ordering::Relaxed) > limit;
+        let samples = self.sample(count, &|point, drawn| {
+            if is_over() {
+                return Err(RunError::Rare("over budget".to_owned()));
+            }
+            let result = self.split_point((point, drawn), target, events, limit);
+            let work = result.as_ref().map_or(limit + 1, |done| done.work);
+            spent.fetch_add(work, Ordering::Relaxed);
+            result
+        })?;
+        Ok((!is_over() && samples.failures.is_empty()).then_some(samples))
+    }
+
+    fn split_point(
         &self,
         (point, scenario): (usize, &Scenario),
         (services, guide): (&[String], &Guide),
         events: u64,
+        limit: u64,
     ) -> Result<Evaluation, RunError> {
         let part = self.part(scenario, services);
-        let run = (&self.config, self.observer);
-        let all = rare::guided(&part, self.files, guide, replications(point), events, run)?;
+        let config = RunConfig {
+            max_events: self.config.max_events.min(limit),
+            ..self.config
+        };
+        let run = (&config, self.observer);
+        let (all, tuning_events) =
+            rare::guided(&part, self.files, guide, replications(point), events, run)?;
         let mut samples = vec![Sample::default(); part.services.len()];
         for totals in &all {
             for (sample, service) in samples.iter_mut().zip(&totals.services) {
                 sample.add(&service.root_causes, service.failed_s);
             }
         }
-        let events = all.iter().map(|totals| totals.events).sum();
+        let events = tuning_events + all.iter().map(|totals| totals.events).sum::<u64>();
         Ok(self.averaged(&part, samples, all.len() as u64, events))
     }
 

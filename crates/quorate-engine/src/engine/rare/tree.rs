@@ -206,12 +206,12 @@ impl<'m, const W: usize> Splitter<'m, W> {
     /// Tunes the levels in a pilot run and returns them. The pilot's replications are not part of
     /// any estimate.
     pub fn tune(self) -> Result<Levels, TreeError> {
-        self.tune_within(PILOT_EVENTS)
+        Ok(self.tune_within(PILOT_EVENTS)?.0)
     }
 
-    /// [`Splitter::tune`] with a pilot run of about this many events.
+    /// [`Splitter::tune`] with a pilot run of about this many events. Also returns their number.
     #[doc(hidden)]
-    pub fn tune_within(mut self, max_events: u64) -> Result<Levels, TreeError> {
+    pub fn tune_within(mut self, max_events: u64) -> Result<(Levels, u64), TreeError> {
         self.pilot = Some(Pilot::default());
         let mut events = 0;
         for replication in 0..PILOT_REPLICATIONS {
@@ -224,7 +224,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 self.levels.tune(pilot.counts());
             }
         }
-        Ok(self.levels)
+        Ok((self.levels, events))
     }
 
     /// Simulates one replication with all its clones. The totals do not depend on earlier

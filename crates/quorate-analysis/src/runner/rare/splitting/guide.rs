@@ -38,7 +38,8 @@ pub(in crate::runner) fn guides(
     with_width!(scenario, W => Runner::<W>::new(scenario, files, config, observer)?.guides())
 }
 
-/// Simulates replications with these indices until about `events` events are spent.
+/// Simulates replications with these indices until about `events` events are spent. Also returns
+/// the events of the pilot run.
 pub(in crate::runner) fn guided(
     scenario: &Scenario,
     files: &dyn Files,
@@ -46,7 +47,7 @@ pub(in crate::runner) fn guided(
     replications: impl Iterator<Item = u64>,
     events: u64,
     (config, observer): (&RunConfig, &dyn ProgressObserver),
-) -> Result<Vec<Totals>, RunError> {
+) -> Result<(Vec<Totals>, u64), RunError> {
     with_width!(scenario, W => {
         Runner::<W>::new(scenario, files, config, observer)?.guided(guide, replications, events)
     })
@@ -89,7 +90,7 @@ impl<const W: usize> Runner<'_, W> {
         guide: &Guide,
         replications: impl Iterator<Item = u64>,
         events: u64,
-    ) -> Result<Vec<Totals>, RunError> {
+    ) -> Result<(Vec<Totals>, u64), RunError> {
         let (model, stop) = (self.model(guide.needed)?, self.observer.stop());
         if structure(&model) != guide.structure {
             let message = "the structure of the model depends on its inputs";
@@ -97,7 +98,7 @@ impl<const W: usize> Runner<'_, W> {
         }
         let pilot_events = (PILOT_SHARE * events as f64) as u64;
         let pilot = splitter(&model, guide.levels.clone(), self.config).heeding(stop);
-        let levels = (pilot.tune_within(pilot_events.max(1)))
+        let (levels, tuning_events) = (pilot.tune_within(pilot_events.max(1)))
             .map_err(|error| failed("the pilot run", error))?;
         let splitter = splitter(&model, levels, self.config).heeding(stop);
         let mut splitter = splitter.tracing(self.sources.clone());
@@ -112,6 +113,6 @@ impl<const W: usize> Runner<'_, W> {
                 break;
             }
         }
-        Ok(all)
+        Ok((all, tuning_events))
     }
 }
