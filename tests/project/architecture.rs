@@ -8,13 +8,15 @@ use quorate::scenario::parameters::Parameters;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-/// From the top to the bottom: a layer may use those after it.
-const LAYERS: [&str; 18] = [
+/// From the top to the bottom: a layer may use those after it. The compiler enforces this between
+/// crates, and this test within each.
+const LAYERS: [&str; 19] = [
     "main",
     "cli",
     "lab",
     "api",
     "study",
+    "render",
     "report",
     "runner",
     "history",
@@ -66,7 +68,9 @@ const OUTSIDE: [&str; 14] = [
 const MACROS: [&str; 2] = ["signals", "variables"];
 
 /// Layers that must not know any protocol by name.
-const NAMELESS: [&str; 6] = ["engine", "estimate", "report", "runner", "model", "world"];
+const NAMELESS: [&str; 7] = [
+    "engine", "estimate", "render", "report", "runner", "model", "world",
+];
 
 const MAX_LINES: usize = 700;
 
@@ -83,14 +87,17 @@ impl Source {
         self.text[..end.unwrap_or(self.text.len())]
             .lines()
             .enumerate()
-            .filter(|(_, line)| !line.contains("crate::compat::old_names!("))
             .map(|(number, line)| (number + 1, without_comment(line)))
     }
 
     /// Its name as a module, e.g. `engine::event_loop`.
     fn module(&self) -> String {
         let path = self.path.with_extension("");
-        let parts = path.iter().skip(1).map(|part| part.to_string_lossy());
+        let parts = path
+            .iter()
+            .skip_while(|part| *part != "src")
+            .skip(1)
+            .map(|part| part.to_string_lossy());
         let name = parts.collect::<Vec<_>>().join("::");
         name.trim_end_matches("::mod").to_owned()
     }
@@ -117,10 +124,15 @@ fn without_comment(line: &str) -> &str {
 
 /// The layered part of the crate: all but its root, the old names and files of test code.
 fn sources() -> Vec<Source> {
-    let mut found = sources_in("src");
+    let mut found: Vec<_> = crate::SOURCE_FOLDERS
+        .into_iter()
+        .flat_map(sources_in)
+        .collect();
     found.retain(|source| {
         let is_test = source.path.ends_with("tests.rs") || source.path.ends_with("testing.rs");
-        !is_test && !["lib", "compat"].contains(&source.layer.as_str())
+        !is_test
+            && !source.path.ends_with("compat.rs")
+            && !["lib", "compat"].contains(&source.layer.as_str())
     });
     assert!(found.len() > 50, "only {} files", found.len());
     found
@@ -158,7 +170,15 @@ fn sources_in(top: &str) -> Vec<Source> {
 /// program itself `quorate::a`.
 fn layers_named(line: &str) -> Vec<String> {
     let mut found = Vec::new();
-    for prefix in ["crate::", "quorate::"] {
+    for prefix in [
+        "crate::",
+        "quorate::",
+        "quorate_analysis::",
+        "quorate_core::",
+        "quorate_engine::",
+        "quorate_import::",
+        "quorate_model::",
+    ] {
         for (place, _) in line.match_indices(prefix) {
             // `$crate::` and words that end in the prefix belong to somebody else.
             let before = line[..place].chars().next_back();
@@ -288,7 +308,7 @@ const OF_THE_PLATFORM: [&str; 10] = [
 fn what_decides_when_something_happens_is_the_same_on_every_platform() {
     let mut wrong = Vec::new();
     for source in &sources() {
-        let is_rare = source.path.starts_with("src/engine/rare");
+        let is_rare = source.module().starts_with("engine::rare");
         if !TIMING.contains(&source.layer.as_str()) && !is_rare {
             continue;
         }
@@ -323,7 +343,7 @@ fn the_inner_layers_touch_nothing_outside() {
 
 #[test]
 fn files_are_short() {
-    for source in &sources_in("src") {
+    for source in crate::SOURCE_FOLDERS.into_iter().flat_map(sources_in) {
         let lines = source.text.lines().count();
         let path = source.path.display();
         assert!(lines <= MAX_LINES, "{path} has {lines} lines");
@@ -356,9 +376,9 @@ fn every_parameter_file_belongs_to_a_protocol() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("models");
     for entry in std::fs::read_dir(folder).expect("models") {
         let path = entry.expect("entry").path();
-        if path.is_file() {
+        if path.join("parameters.toml").is_file() {
             let kind = path.file_stem().expect("name").to_string_lossy();
-            let is_known = kind == "load" || CATALOGUE.iter().any(|(known, _)| *known == kind);
+            let is_known = CATALOGUE.iter().any(|(known, _)| *known == kind);
             assert!(is_known, "{} belongs to no protocol", path.display());
         }
     }

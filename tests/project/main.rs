@@ -10,3 +10,12 @@ mod readme;
 mod scenario_docs;
 mod systems;
 mod wording;
+
+const SOURCE_FOLDERS: [&str; 6] = [
+    "src",
+    "crates/quorate-analysis/src",
+    "crates/quorate-core/src",
+    "crates/quorate-engine/src",
+    "crates/quorate-import/src",
+    "crates/quorate-model/src",
+];

@@ -8,20 +8,26 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The files that a data folder may have. Any other would be ignored without notice.
-const DATA_FILES: [&str; 11] = [
+const DATA_FILES: [&str; 12] = [
     "advice.toml",
     "audit.toml",
     "circumstances.toml",
     "design.toml",
     "import.toml",
     "keywords.toml",
-    "operations.toml",
     "metadata.toml",
+    "operations.toml",
+    "parameters.toml",
     "schema.toml",
     "template.jinja",
     "words.toml",
 ];
-const COMMON_FILES: [&str; 3] = ["cost.toml", "machines.jinja", "three-tier.template.jinja"];
+const COMMON_FILES: [&str; 4] = [
+    "cost.toml",
+    "load.toml",
+    "machines.jinja",
+    "three-tier.template.jinja",
+];
 
 /// Formats of the platform that every system runs on, which shared code may know.
 const PLATFORM: [&str; 8] = [
@@ -40,9 +46,9 @@ const OTHER_NAMES: [&str; 3] = ["mariadb", "postgres", "valkey"];
 
 /// The folders in which each system has a file or folder with its name.
 const HOMES: [&str; 3] = [
-    "src/protocol/",
-    "src/configuration/formats/",
-    "src/configuration/systems/",
+    "crates/quorate-model/src/protocol/",
+    "crates/quorate-import/src/configuration/formats/",
+    "crates/quorate-import/src/configuration/systems/",
 ];
 
 fn read(path: &str) -> String {
@@ -79,6 +85,15 @@ fn sources(folder: &str) -> Vec<(String, String)> {
     for name in entries(folder, true).iter().filter(|name| *name != "tests") {
         all.extend(sources(&format!("{folder}/{name}")));
     }
+    all
+}
+
+fn all_sources() -> Vec<(String, String)> {
+    let mut all: Vec<_> = crate::SOURCE_FOLDERS
+        .into_iter()
+        .flat_map(sources)
+        .collect();
+    all.retain(|(path, _)| !path.starts_with("src/compat/") || path.ends_with("renamed.rs"));
     all
 }
 
@@ -150,12 +165,15 @@ fn the_search_for_names_finds_them() {
 fn shared_code_knows_no_system_by_name() {
     let names = system_names();
     let (mut wrong, mut shared) = (Vec::new(), 0);
-    for (path, mut code) in sources("src").into_iter().chain(sources("python/src")) {
+    for (path, mut code) in all_sources().into_iter().chain(sources("python/src")) {
         let inside = HOMES.iter().find_map(|home| path.strip_prefix(home));
         let is_own = inside.is_some_and(|file| names.iter().any(|name| file.starts_with(name)));
         // `study submit` hands jobs to Slurm, and `fit` reads what Slurm and Prometheus recorded. There
         // they are tools and not modelled systems.
-        if is_own || path.contains("/submit") || path.starts_with("src/history/logs/") {
+        if is_own
+            || path.contains("/submit")
+            || path.starts_with("crates/quorate-analysis/src/history/logs/")
+        {
             continue;
         }
         if inside == Some("mod.rs") {
@@ -208,7 +226,9 @@ fn is_format(name: &str) -> bool {
     let is_derived =
         |(_, code): &(String, String)| code.contains(&format!("Format::derived({name:?}"));
     FORMATS.iter().any(|format| format.name == name)
-        || sources("src/configuration/formats").iter().any(is_derived)
+        || sources("crates/quorate-import/src/configuration/formats")
+            .iter()
+            .any(is_derived)
 }
 
 #[test]
@@ -326,12 +346,13 @@ fn the_keys_of_reasons_in_code_and_data_agree() {
     let mut folders = data_folders();
     folders.retain(|folder| !data(folder, "words.toml").is_empty());
     let mut used = BTreeSet::new();
-    for (path, code) in sources("src") {
+    for (path, code) in all_sources() {
         assert!(
-            !code.contains("Reason::new(") || path == "src/automaton/reason.rs",
+            !code.contains("Reason::new(") || path == "crates/quorate-core/src/automaton/reason.rs",
             "{path}: use Reason::keyed, so that the reason can be translated"
         );
-        if path.starts_with("src/protocol/") || code.contains("Reason::keyed(") {
+        if path.starts_with("crates/quorate-model/src/protocol/") || code.contains("Reason::keyed(")
+        {
             let is_key = |text: &String| {
                 let parts = text.split_once('.').filter(|_| !text.contains([' ', '/']));
                 parts.is_some_and(|(folder, _)| folders.iter().any(|known| known == folder))
@@ -360,18 +381,21 @@ fn the_keys_of_reasons_in_code_and_data_agree() {
 
 #[test]
 fn every_test_folder_is_run() {
-    let main = read("tests/protocols/main.rs");
+    let main = read("crates/quorate-model/tests/protocols/main.rs");
     let systems = data_folders();
-    for folder in entries("tests/protocols", true) {
+    for folder in entries("crates/quorate-model/tests/protocols", true) {
         assert!(
             systems.contains(&folder),
-            "tests/protocols/{folder}/ belongs to no system"
+            "crates/quorate-model/tests/protocols/{folder}/ belongs to no system"
         );
-        let files = entries(&format!("tests/protocols/{folder}"), false);
+        let files = entries(
+            &format!("crates/quorate-model/tests/protocols/{folder}"),
+            false,
+        );
         let line = format!("mod {folder};");
         assert!(
             !files.contains(&"mod.rs".to_owned()) || main.contains(&line),
-            "tests/protocols/main.rs lacks `{line}`"
+            "crates/quorate-model/tests/protocols/main.rs lacks `{line}`"
         );
     }
 }

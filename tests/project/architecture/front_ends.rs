@@ -82,7 +82,8 @@ fn no_message_below_the_command_line_names_a_flag() {
         });
     }
     let mut found = lines_where(&sources, |line| names_a_flag(line, &flags));
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/diagnostics");
+    let folder =
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/quorate-core/assets/diagnostics");
     for entry in std::fs::read_dir(folder).expect("a folder") {
         let path = entry.expect("an entry").path();
         let text = std::fs::read_to_string(&path).expect("text");
