@@ -47,6 +47,21 @@ fn rows(folder: &Path) -> String {
     fs::read_to_string(folder.join("sweep.csv")).expect("rows")
 }
 
+/// The cells that must survive. A sweep's hash of bytes is replaced by the hash of meaning.
+fn cells(name: &str, rows: &str) -> Vec<String> {
+    let mut reader = csv::Reader::from_reader(rows.as_bytes());
+    let header = reader.headers().expect("a header").clone();
+    let mut cells = Vec::new();
+    for row in reader.records() {
+        for (column, cell) in header.iter().zip(&row.expect("a row")) {
+            if column != "fingerprint" || STUDIES.contains(&name) {
+                cells.push(format!("{column}={cell}"));
+            }
+        }
+    }
+    cells
+}
+
 #[track_caller]
 fn succeeds(line: &str, out: &Path) -> Ran {
     let ran = run_line(line, out);
@@ -63,7 +78,11 @@ fn sweeps_and_studies_resume_without_computing() {
             notes.contains("2 of 2 points were already computed"),
             "{name}: {notes}"
         );
-        assert_eq!(rows(&out), rows(&stored(name)), "{name}");
+        assert_eq!(
+            cells(name, &rows(&out)),
+            cells(name, &rows(&stored(name))),
+            "{name}"
+        );
     }
 }
 
@@ -82,7 +101,10 @@ fn partial_sweeps_and_studies_compute_only_the_missing_point() {
             "{name}: {notes}"
         );
         let resumed = rows(&out);
-        assert!(resumed.starts_with(&header_and_first_point), "{name}");
+        assert!(
+            cells(name, &resumed).starts_with(&cells(name, &header_and_first_point)),
+            "{name}"
+        );
         assert_eq!(resumed.lines().count(), lines.len(), "{name}");
     }
 }
