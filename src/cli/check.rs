@@ -7,7 +7,7 @@ use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
 use super::{Ending, Outcome, output, presentation, say};
 use crate::api::{self, Check, CheckOptions, Diagnostic, Source};
-use crate::render::check::human;
+use crate::render::{check::human, check_summary};
 use clap::Args;
 use quorate_analysis::report::files::{json, markdown};
 use std::path::{Path, PathBuf};
@@ -71,7 +71,7 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
             Format::Md => output::print(&markdown::code_block(&human(&check)))?,
             Format::Human if !options.signals && !options.parameters => {
                 let text = presentation::human(
-                    |wording| crate::render::check_summary::of(&check, wording),
+                    |wording| check_summary::of(&check, wording),
                     arguments.next(path, &check),
                     |_| human(&check),
                 );

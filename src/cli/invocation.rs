@@ -52,7 +52,7 @@ pub(super) fn parse(
 }
 
 fn read(words: Vec<OsString>) -> Result<(Arguments, Invocation), clap::Error> {
-    let mut program = Arguments::command();
+    let mut program = super::help::grouped(Arguments::command());
     let matches = program.clone().try_get_matches_from(&words)?;
     let arguments =
         Arguments::from_arg_matches(&matches).map_err(|error| error.format(&mut program))?;

@@ -17,6 +17,7 @@ mod figure_size;
 pub mod fit;
 mod fit_demand;
 pub mod gate;
+mod help;
 pub mod import;
 mod interrupted;
 mod invocation;

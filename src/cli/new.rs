@@ -6,16 +6,21 @@ use super::output;
 use super::{Ending, Failure, Outcome, say};
 use crate::api::import::profile_in_scenario;
 use crate::api::new::{availability, mean_time as time};
-use crate::api::{self, NewOptions};
+use crate::api::{self, Diagnostic, NewOptions};
 use clap::Args;
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::markdown::code_block;
 use quorate_analysis::report::files::replace::replace;
+use quorate_analysis::report::text::layout;
+use quorate_core::scenario::library;
 use quorate_core::scenario::template::{TEMPLATES, Template};
+use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::io::{BufRead, IsTerminal};
 use std::path::{Path, PathBuf};
 
+/// The designs that are named on the line of their family.
+const EXAMPLES: usize = 3;
 /// The default answer for a time.
 const FROM_PROFILE: &str = "from the profile";
 
@@ -24,7 +29,7 @@ const FROM_PROFILE: &str = "from the profile";
 pub struct NewArguments {
     /// A template or a shipped design (see --list); omit it in a terminal to be prompted
     template: Option<String>,
-    /// List the templates and the shipped designs
+    /// List the templates and the families of shipped designs, or the designs of the family named
     #[arg(long)]
     list: bool,
     /// Output format of --list; csv is the same as human, md is human in a code block
@@ -59,10 +64,12 @@ pub struct NewArguments {
 /// Writes a scenario, or lists what it can begin with.
 pub fn new(arguments: &NewArguments) -> Outcome {
     if arguments.list {
+        let family = arguments.template.as_deref();
+        let text = || family.and_then(list_family).unwrap_or_else(list);
         output::print(&match arguments.format {
             Format::Json => json::indented(&api::templates()),
-            Format::Md => code_block(&list()),
-            _ => list(),
+            Format::Md => code_block(&text()),
+            _ => text(),
         })?;
         return Ok(Ending::Ok);
     }
@@ -133,12 +140,46 @@ fn list() -> String {
     for template in &all.templates {
         let _ = writeln!(text, "  {:18} {}", template.name, template.about);
     }
-    text +=
-        "Shipped designs. Run: quorate run @full-copy/4-node. Copy: quorate new full-copy/4-node\n";
-    for name in all.designs {
-        let _ = writeln!(text, "  {name}");
+    text += "\nShipped designs. Run: quorate run @full-copy/4-node. Copy: quorate new full-copy/4-node\n";
+    for (family, designs) in families() {
+        let (shown, others) = designs.split_at(designs.len().min(EXAMPLES));
+        let _ = write!(text, "  {family:18} {}", shown.join(", "));
+        if !others.is_empty() {
+            let _ = write!(text, " and {} more", others.len());
+        }
+        text.push('\n');
     }
-    text
+    text + "All designs of a family: quorate new --list full-copy\n"
+}
+
+/// The names of the shipped designs, by folder.
+fn families() -> BTreeMap<&'static str, Vec<&'static str>> {
+    let mut families: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (family, design) in library::shipped_names()
+        .into_iter()
+        .filter_map(|name| name.split_once('/'))
+    {
+        families.entry(family).or_default().push(design);
+    }
+    families
+}
+
+/// The designs of one family with their descriptions. Warns if there is no such family.
+fn list_family(family: &str) -> Option<String> {
+    let family = family.trim_start_matches('@').trim_end_matches('/');
+    let Some(designs) = families().remove(family) else {
+        say::diagnostic(&Diagnostic::warning("unknown-family").value("name", family));
+        return None;
+    };
+    let mut text = String::new();
+    for design in designs {
+        let name = format!("{family}/{design}");
+        let _ = writeln!(text, "{name}");
+        if let Some(description) = library::description(&name) {
+            let _ = writeln!(text, "    {}", layout::wrapped(description, 4, 4));
+        }
+    }
+    Some(text)
 }
 
 /// Asks what the command line leaves open. Enter takes what stands in brackets.

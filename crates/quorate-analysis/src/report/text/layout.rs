@@ -109,7 +109,7 @@ pub(in crate::report) fn folded_to(width: usize, text: &str) -> String {
 
 /// One line, broken where it would be longer than a table: `begun` characters stand before it, and
 /// `indent` before what is continued.
-pub(in crate::report) fn wrapped(line: &str, begun: usize, indent: usize) -> String {
+pub fn wrapped(line: &str, begun: usize, indent: usize) -> String {
     wrapped_to(WIDTH.into(), line, begun, indent)
 }
 
