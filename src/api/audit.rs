@@ -23,6 +23,7 @@ use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::outcome::SCHEMA;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_import::configuration::audit::{Finding, Rules, findings_with};
+use quorate_import::configuration::cluster;
 use quorate_import::configuration::listing::redacted_lines;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
@@ -228,7 +229,7 @@ fn check_files(
     options: &AuditOptions,
     progress: &dyn Progress,
 ) -> Result<Checked, Error> {
-    let Cluster {
+    let cluster::Cluster {
         gathered,
         imported,
         rules,

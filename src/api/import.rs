@@ -10,6 +10,7 @@ use quorate_analysis::runner::outcome::SCHEMA;
 use quorate_core::diagnostic::{Diagnosed, diagnosed};
 use quorate_core::scenario::library;
 use quorate_import::configuration::audit::{Rules, Setup, findings_with};
+use quorate_import::configuration::cluster;
 use quorate_import::configuration::draft::guesses::Guesses;
 use quorate_import::configuration::hints::Hints;
 use quorate_import::configuration::listing;
@@ -107,7 +108,7 @@ pub fn import(
 ) -> Result<Import, Error> {
     options.validate()?;
     let profile = profile_in_scenario(options.profile.as_deref(), options.output.as_deref());
-    let Cluster {
+    let cluster::Cluster {
         gathered,
         imported,
         guesses,

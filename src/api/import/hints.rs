@@ -1,13 +1,10 @@
-//! The options that settle guesses: their checks, and the warnings about those without effect.
+//! The options that settle guesses, and their checks.
 
 use crate::api::{Diagnostic, Error};
-use quorate_import::configuration::hints::{Hint, Hints, Members};
+use quorate_import::configuration::hints::{Hint, Hints, MAX_MEMBERS, parse_members};
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
-
-/// Members of one system.
-const MAX_MEMBERS: usize = 1024;
 
 /// What the containers of a Compose file stand for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,55 +89,4 @@ impl ClusterFacts {
             ("accept", self.accept.clone()),
         ]
     }
-}
-
-fn parse_members(list: &str) -> Option<Members> {
-    if let Ok(count) = list.trim().parse::<f64>() {
-        let is_valid = count.fract() == 0.0 && (1.0..=MAX_MEMBERS as f64).contains(&count);
-        return is_valid.then_some(Members::Count(count as usize));
-    }
-    let names = Vec::from_iter(list.split(',').map(|name| name.trim().to_owned()));
-    let distinct: BTreeSet<_> = (names.iter())
-        .filter(|name| name.contains(char::is_alphanumeric))
-        .collect();
-    (distinct.len() == names.len() && names.len() <= MAX_MEMBERS).then_some(Members::Named(names))
-}
-
-/// A warning for each hint that the import did not read.
-pub(super) fn unused(hints: &Hints) -> Vec<Diagnostic> {
-    let mut warnings = Vec::new();
-    let mut check = |is_used: bool, option: &str, reason: Diagnostic| {
-        let warning = Diagnostic::warning("import-option-unused").value("option", option);
-        warnings.extend((!is_used).then(|| warning.value("reason", reason)));
-    };
-    if let Some(hint) = &hints.containers_are_machines {
-        check(
-            hint.is_used(),
-            "containers",
-            Diagnostic::note("import-no-containers"),
-        );
-    }
-    for (system, hint) in &hints.members {
-        let reason = Diagnostic::note("import-no-such-system").value("name", system);
-        check(hint.is_used(), "members", reason);
-    }
-    let absent = |name: &str| Diagnostic::note("import-no-such-name").value("name", name);
-    for hint in &hints.addresses {
-        check(hint.is_used(), "address", absent(&hint.value.1));
-    }
-    for (name, hint) in &hints.variables {
-        check(hint.is_used(), "env", absent(name));
-    }
-    for hint in &hints.excluded {
-        check(
-            hint.is_used(),
-            "exclude",
-            absent(&hint.value.to_string_lossy()),
-        );
-    }
-    for hint in &hints.accepted {
-        let reason = Diagnostic::note("import-no-such-guess").value("name", &hint.value);
-        check(hint.is_used(), "accept", reason);
-    }
-    warnings
 }

@@ -1,37 +1,26 @@
 //! Reads the configuration files of a cluster and drafts its scenario: the first step of both
 //! `import` and `audit`.
 
-use super::hints::{self, ClusterFacts};
+use super::hints::ClusterFacts;
 use crate::api::{Design, Diagnostic, Error, Progress, Settings, Source, settings};
 use quorate_analysis::report::text::numbers::counted;
-use quorate_core::data::words::Text;
 use quorate_core::diagnostic::Language;
 use quorate_core::scenario::nearest::suggestion;
-use quorate_core::scenario::{document, guess, library};
-use quorate_import::configuration::audit::{Rules, doubts};
-use quorate_import::configuration::discovery::{Gathered, Skipped, gather};
-use quorate_import::configuration::draft::guesses::Guesses;
-use quorate_import::configuration::draft::overview::ImportedMachine;
-use quorate_import::configuration::hints::Hints;
+use quorate_core::scenario::{document, library};
+use quorate_import::configuration::cluster::{self, ReadError, Reader};
+use quorate_import::configuration::discovery::Gathered;
 use quorate_import::configuration::site::Site;
-use quorate_import::configuration::{Imported, import_with};
 use quorate_import::data::import::missing_fact;
 use quorate_model::model::{build, with_width};
 use quorate_model::protocol::CATALOGUE;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 /// The failure profile of an imported scenario unless the caller names another.
 pub(crate) use library::DEFAULT_PROFILE;
 /// The name of an imported scenario in error messages.
 pub(crate) const IMPORTED: &str = "imported.toml";
-/// Of the files that are skipped for one reason, this many are named and the others counted.
-const MAX_NAMED: usize = 5;
-/// Hosts with files of one format. Rules compare each of them with all others.
-const MAX_HOSTS: usize = 300;
-/// Settings in one file. Importers and rules relate its sections to each other.
-const MAX_SETTINGS: usize = 50_000;
 
 /// Where the configuration files of a cluster are.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,20 +84,10 @@ impl ConfigurationFiles {
         settings
     }
 
-    /// The default name of the design: that of the host for a single /etc, else that of the folder.
+    /// The default name of the design.
+    #[cfg(all(feature = "terminal", not(test)))]
     pub(crate) fn title(&self, site: &Site) -> String {
-        let is_etc = |path: &PathBuf| path.canonicalize().is_ok_and(|path| path.ends_with("etc"));
-        if let [host] = site.hosts.as_slice()
-            && !host.name.is_empty()
-            && self.paths.iter().any(is_etc)
-        {
-            return host.name.clone();
-        }
-        let first = self.all_paths().next().cloned().unwrap_or_default();
-        let first = first.canonicalize().unwrap_or(first);
-        let mut names = first.ancestors().filter_map(Path::file_stem);
-        let name = names.find(|name| *name != "etc");
-        name.map_or("my cluster".into(), |name| name.to_string_lossy().into())
+        cluster::title(&self.paths, &self.hosts, site)
     }
 
     /// The error for a search that found no configuration file, with what the files look like.
@@ -136,17 +115,8 @@ impl ConfigurationFiles {
     }
 }
 
-/// The files of a cluster, and the scenario that follows from them.
-pub(crate) struct Cluster {
-    pub gathered: Gathered,
-    pub imported: Imported,
-    pub guesses: Guesses,
-    pub machines: Vec<ImportedMachine>,
-    pub rules: Rules,
-    pub hints: Hints,
-    /// Remarks about the input. The observer has already received them.
-    pub diagnostics: Vec<Diagnostic>,
-}
+/// The importer, with the checks and errors of the library.
+pub(crate) struct Cluster;
 
 impl Cluster {
     pub(crate) fn read(
@@ -154,7 +124,7 @@ impl Cluster {
         profile: Option<&str>,
         name: Option<&str>,
         progress: &dyn Progress,
-    ) -> Result<Cluster, Error> {
+    ) -> Result<cluster::Cluster, Error> {
         files.validate()?;
         let profile = profile.unwrap_or(DEFAULT_PROFILE);
         let profile_text = profile_text(profile)?;
@@ -165,88 +135,35 @@ impl Cluster {
         }
         let named = files.hosts.iter().map(|(name, _)| name.clone());
         let hints = files.facts.hints(named.collect())?;
-        let mut gathered = gather(&files.paths, &files.hosts, &hints);
-        let mut diagnostics = skipped_files(&gathered.skipped);
-        diagnostics.extend(syntax_errors(&gathered.site));
-        // Reported now, because they explain the error below.
-        diagnostics.iter().for_each(|one| progress.diagnostic(one));
-        if gathered.site.hosts.is_empty() {
-            return Err(files.nothing_found(&gathered));
-        }
-        check_size(&gathered.site)?;
-        let rules = Rules::built_in()?;
-        let doubts = doubts(&gathered.site, &rules, &hints, &gathered.setup)?;
-        gathered.assumptions.extend(doubts);
-        let title = name.map_or_else(|| files.title(&gathered.site), str::to_owned);
-        let (imported, guesses, machines) = import_with(
-            &gathered.site,
-            &gathered.assumptions,
-            &hints,
-            &title,
-            (profile, &profile_text),
-            CATALOGUE,
-            &|text| match checked_design(text) {
-                Err(Error::Scenario(error)) if error.place().file == IMPORTED => {
-                    Some(error.place().line)
-                }
-                _ => None,
-            },
-        );
-        let warnings = [hints::unused(&hints), warnings_about(&guesses)].concat();
-        warnings.iter().for_each(|one| progress.diagnostic(one));
-        diagnostics.extend(warnings);
+        let reader = Reader {
+            paths: &files.paths,
+            hosts: &files.hosts,
+            name,
+            profile: (profile, &profile_text),
+            catalogue: CATALOGUE,
+        };
+        let refused_line = |text: &str| match checked_design(text) {
+            Err(Error::Scenario(error)) if error.place().file == IMPORTED => {
+                Some(error.place().line)
+            }
+            _ => None,
+        };
+        let cluster = reader
+            .read(hints, &refused_line, &|remark| progress.diagnostic(remark))
+            .map_err(|error| match error {
+                ReadError::NothingFound(gathered) => files.nothing_found(&gathered),
+                ReadError::TooLarge(reason) => Error::invalid(reason),
+                ReadError::Rules(message) => Error::Failed(message),
+            })?;
+        let guesses = &cluster.guesses;
         if files.facts.strict && !guesses.open.is_empty() {
             let keys = Vec::from_iter(guesses.open.iter().map(|one| &one.key));
             return Err(Error::invalid(
                 Diagnostic::error("import-strict").value("keys", keys),
             ));
         }
-        Ok(Cluster {
-            gathered,
-            imported,
-            guesses,
-            machines,
-            rules,
-            hints,
-            diagnostics,
-        })
+        Ok(cluster)
     }
-}
-
-fn check_size(site: &Site) -> Result<(), Error> {
-    if let Some(file) = site
-        .files()
-        .find(|file| file.has_more_settings_than(MAX_SETTINGS))
-    {
-        return Err(Error::invalid(
-            Diagnostic::error("import-too-many-settings")
-                .value("file", &file.root.place.source.path)
-                .value("limit", MAX_SETTINGS),
-        ));
-    }
-    for format in BTreeSet::from_iter(site.files().map(|file| file.format.name)) {
-        let hosts = site.with(format).count();
-        if hosts > MAX_HOSTS {
-            return Err(Error::invalid(
-                Diagnostic::error("import-too-many-hosts")
-                    .value("hosts", hosts)
-                    .value("format", format)
-                    .value("limit", MAX_HOSTS),
-            ));
-        }
-    }
-    Ok(())
-}
-
-fn warnings_about(guesses: &Guesses) -> Vec<Diagnostic> {
-    let open = guesses.open.iter().map(|one| {
-        let (en, ko) = (one.text.clone(), one.text_ko.clone());
-        guess::warning(&one.key, &Text { en, ko }, Some(&one.settle))
-    });
-    let repair_hours = (guesses.assumptions.iter())
-        .filter(|one| one.key == "shared-host-repair-hours")
-        .map(|_| Diagnostic::warning("import-repair-hours-unused"));
-    open.chain(repair_hours).collect()
 }
 
 /// Checks an option that names a failure profile.
@@ -276,38 +193,6 @@ fn is_archive(path: &Path) -> bool {
     let name = path.to_string_lossy().to_lowercase();
     let suffixes = [".tar", ".tgz", ".gz", ".xz", ".bz2", ".zst", ".zip"];
     path.is_file() && suffixes.iter().any(|suffix| name.ends_with(suffix))
-}
-
-fn skipped_files(skipped: &[Skipped]) -> Vec<Diagnostic> {
-    let mut by_reason: BTreeMap<&str, Vec<&Skipped>> = BTreeMap::new();
-    for one in skipped {
-        by_reason.entry(&one.why.code).or_default().push(one);
-    }
-    let mut notes = Vec::new();
-    for files in by_reason.values() {
-        let (named, counted) = files.split_at(files.len().min(MAX_NAMED));
-        notes.extend(named.iter().map(|one| {
-            Diagnostic::note("import-file-skipped")
-                .value("file", &one.file)
-                .value("reason", &one.why)
-        }));
-        notes.extend(counted.first().map(|one| {
-            Diagnostic::note("import-more-files-skipped")
-                .value("files", counted.len())
-                .value("reason", &one.why)
-        }));
-    }
-    notes
-}
-
-fn syntax_errors(site: &Site) -> impl Iterator<Item = Diagnostic> {
-    site.files().flat_map(|file| &file.problems).map(|problem| {
-        Diagnostic::warning("import-syntax-error")
-            .value("file", &problem.place.source.path)
-            .value("line", problem.place.line())
-            .value("column", problem.place.column())
-            .value("message", &problem.message)
-    })
 }
 
 /// Why these files do not make a scenario.

@@ -1,6 +1,6 @@
 //! What the user states about a cluster where its files are silent or ambiguous.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The options that settle guesses. Each remembers whether it was read, so that one without effect
@@ -52,4 +52,20 @@ impl<T> Hint<T> {
         self.is_used.store(true, Ordering::Relaxed);
         &self.value
     }
+}
+
+/// Members of one system.
+pub const MAX_MEMBERS: usize = 1024;
+
+/// Parses a number of members, or their names with commas between them.
+pub fn parse_members(list: &str) -> Option<Members> {
+    if let Ok(count) = list.trim().parse::<f64>() {
+        let is_valid = count.fract() == 0.0 && (1.0..=MAX_MEMBERS as f64).contains(&count);
+        return is_valid.then_some(Members::Count(count as usize));
+    }
+    let names = Vec::from_iter(list.split(',').map(|name| name.trim().to_owned()));
+    let distinct: BTreeSet<_> = (names.iter())
+        .filter(|name| name.contains(char::is_alphanumeric))
+        .collect();
+    (distinct.len() == names.len() && names.len() <= MAX_MEMBERS).then_some(Members::Named(names))
 }

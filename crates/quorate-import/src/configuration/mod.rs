@@ -10,6 +10,7 @@ mod ansible;
 mod assemble;
 pub mod assumption;
 pub mod audit;
+pub mod cluster;
 mod compose;
 mod container;
 mod declared;
