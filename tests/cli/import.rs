@@ -1,52 +1,36 @@
 //! Configuration files of whole clusters (`tests/data/clusters`, written for these tests) become
 //! scenarios that are sound, and that react to a fault as fast as their files say.
 
-mod ansible;
-mod balancer_pairs;
-mod balancers;
+#[path = "../support/import_case.rs"]
 mod case;
-mod compose;
-mod conflicts;
-mod coordination;
 mod disclosure;
-mod docker;
-mod drift;
-mod edits;
-mod ensembles;
+#[path = "../support/import_fixtures.rs"]
+mod fixtures;
 mod guesses;
-mod includes;
-mod kubernetes;
-mod large_files;
 mod library;
-mod machines;
-mod managers;
-mod manifests;
-mod mysql;
-mod mysql_rules;
-mod mysql_setups;
-mod omissions;
 mod options;
-mod postgresql;
-mod postgresql_setups;
-mod recognition;
-mod redis;
-use crate::support::program;
-mod rules;
+mod reports;
 mod sarif;
-mod serving;
 mod single_points;
-mod store_members;
-mod stores;
-mod tiers;
-mod vagrant;
-mod volumes;
 
-use crate::support::program::{folder, run, succeeds};
+use crate::support::program::{self, folder, run, succeeds};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
 fn cluster(name: &str) -> String {
     format!("tests/data/clusters/{name}")
+}
+
+/// The JSON of `quorate import`. Its scenario, if there is one, must be valid.
+fn import_json(path: &str, options: &[&str]) -> Value {
+    let text = succeeds(&[&["import", path, "--format=json"], options].concat());
+    let json: Value = serde_json::from_str(&text).expect("JSON");
+    assert!(
+        !text.contains("import-scenario-invalid"),
+        "{}",
+        json["warnings"]
+    );
+    json
 }
 
 /// The scenario of a cluster, in a file of its own.

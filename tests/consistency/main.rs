@@ -4,6 +4,8 @@ mod dependencies;
 mod designs;
 mod diagnostics;
 mod honesty;
+#[path = "../support/paths.rs"]
+mod paths;
 #[path = "../support/program.rs"]
 mod program;
 mod properties;

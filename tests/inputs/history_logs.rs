@@ -3,6 +3,7 @@
 //! The other formats are tested in `src/history/logs/tests.rs`.
 
 use crate::support::program::{folder, run, succeeds};
+use crate::support::tools;
 use serde_json::Value;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -104,7 +105,7 @@ fn fit_finds_the_outages_that_a_real_prometheus_saw() {
         .stderr(Stdio::null())
         .spawn();
     let Ok(_prometheus) = started.map(Prometheus) else {
-        println!("SKIPPED: there is no prometheus (Debian: apt-get install prometheus)");
+        tools::missing("prometheus", "apt-get install prometheus");
         return;
     };
 

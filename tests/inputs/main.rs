@@ -3,7 +3,6 @@
 #[path = "../support/mod.rs"]
 mod support;
 
-mod fuzz_configuration;
 mod fuzz_scenario;
 mod history_logs;
 mod mean_times;

@@ -1,8 +1,9 @@
-//! The files in `tests/protocols/KIND/`, found by listing the folders.
+//! The files in `crates/quorate-model/tests/protocols/KIND/`, found by listing the folders.
 
-use quorate::protocol::CATALOGUE;
-use quorate::scenario::defaults::presets;
-use std::path::{Path, PathBuf};
+use super::paths::repository;
+use quorate_core::scenario::defaults::presets;
+use quorate_model::protocol::CATALOGUE;
+use std::path::PathBuf;
 
 /// Begins the line of `outage.toml` with the reason that a replay must give at the end.
 const EXPECT: &str = "# expect: ";
@@ -40,7 +41,7 @@ impl Case {
 
     /// One of its files in `models/KIND/`; empty if there is none.
     pub fn data(&self, name: &str) -> toml::Table {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("models");
+        let path = repository("models");
         let text = std::fs::read_to_string(path.join(self.kind).join(name));
         toml::from_str(&text.unwrap_or_default()).expect("TOML")
     }
@@ -60,7 +61,7 @@ impl Case {
 }
 
 fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/protocols")
+    repository("crates/quorate-model/tests/protocols")
 }
 
 /// One case for every kind of protocol.
@@ -70,7 +71,7 @@ pub fn cases() -> impl Iterator<Item = Case> {
 
 /// The path and text of every `cases.toml`.
 pub fn case_tables() -> Vec<(PathBuf, String)> {
-    let folders = std::fs::read_dir(root()).expect("tests/protocols");
+    let folders = std::fs::read_dir(root()).expect("crates/quorate-model/tests/protocols");
     let mut paths: Vec<PathBuf> = folders
         .map(|folder| folder.expect("an entry").path().join("cases.toml"))
         .filter(|path| path.is_file())

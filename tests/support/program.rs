@@ -1,7 +1,7 @@
 //! The program itself, as users start it.
 
+pub use super::paths::folder;
 use std::io::Write;
-use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
 /// The program, ready to be given arguments, in the folder of the repository.
@@ -9,7 +9,7 @@ pub fn quorate(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
     command
         .args(arguments)
-        .current_dir(env!("CARGO_MANIFEST_DIR"))
+        .current_dir(super::paths::repository(""))
         .env_remove("COLUMNS")
         .env_remove("NO_COLOR")
         .env_remove("RAYON_NUM_THREADS")
@@ -59,12 +59,4 @@ pub fn succeeds(arguments: &[&str]) -> String {
     let ran = run(arguments);
     assert_eq!(ran.code, Some(0), "{arguments:?}: {}", ran.stderr);
     ran.stdout
-}
-
-/// An empty folder of a test's own.
-pub fn folder(name: &str) -> PathBuf {
-    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("folder");
-    folder
 }

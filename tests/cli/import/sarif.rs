@@ -1,6 +1,7 @@
 //! SARIF is valid by the OASIS schema, and has what GitHub code scanning requires.
 
 use super::program::{Ran, folder, quorate, succeeds};
+use crate::support::tools;
 use serde_json::Value;
 use std::path::PathBuf;
 use std::process::Command;
@@ -51,11 +52,8 @@ fn logs(name: &str) -> [Value; 3] {
 #[test]
 fn logs_are_valid_by_the_schema_of_the_standard() {
     let Some(schema) = schema() else {
-        assert!(
-            std::env::var_os("QUORATE_TEST_SARIF").is_none(),
-            "no schema"
-        );
-        return eprintln!("SKIPPED: {} cannot be downloaded", CRATE.0);
+        let download = format!("cargo info {}@{}", CRATE.0, CRATE.1);
+        return tools::missing("the SARIF schema", &download);
     };
     let options = jsonschema::options().should_validate_formats(true);
     let validator = options.build(&schema).expect("a schema");

@@ -1,5 +1,6 @@
 //! Opens pages in headless Chromium.
 
+use crate::support::tools;
 use std::path::Path;
 use std::process::Command;
 
@@ -14,8 +15,7 @@ impl Browser {
             tried.is_ok_and(|output| output.status.success())
         });
         if found.is_none() {
-            let names = browsers.join(" or ");
-            eprintln!("SKIPPED: there is no {names} to open the page in");
+            tools::missing(&browsers.join(" or "), "apt-get install chromium");
         }
         found.map(Browser)
     }

@@ -35,7 +35,7 @@
 //!
 //! **Gray failures.** knet passes data only on links whose pings are answered, so a one-way cut is a
 //! cut. Under packet loss a path counts as cut while its pings go unanswered for longer than `token`
-//! (`tests/measure/gray/pairs.csv`). The ring id is stored without a sync, so a slow disk has no
+//! (`quorate-analysis/tests/measure/gray/pairs.csv`). The ring id is stored without a sync, so a slow disk has no
 //! effect (`corosync_ring_id_store`).
 //!
 //! # Not modelled

@@ -3,7 +3,7 @@
 //! An advertisement is a datagram that nobody acknowledges, and a backup sends nothing. So a holder
 //! that receives nothing keeps the address, and one that cannot send gets a rival. Under loss a
 //! backup takes over after `down_timer_adverts` losses in a row, and steps down at the next
-//! advertisement that arrives (M `tests/measure/gray/keepalived.csv`).
+//! advertisement that arrives (M `quorate-analysis/tests/measure/gray/keepalived.csv`).
 //!
 //! Such a false failover turns the ARP caches to the backup. The better holder turns them back only
 //! if one of the backup's advertisements reaches it (KS vrrp_state_master_rx). An address that

@@ -2,7 +2,7 @@
 //!
 //! # Specification
 //!
-//! Sources: (M) measurements of 5.0.3, 7.0.34 and 8.3.7 in `tests/measure/`, and their logs; (S)
+//! Sources: (M) measurements of 5.0.3, 7.0.34 and 8.3.7 in `quorate-analysis/tests/measure/`, and their logs; (S)
 //! `topology_coordinator.cpp`, `repl_set_config.cpp` and `README.md` in `src/mongo/db/repl/`.
 //! Replication itself is [`streaming`](super::streaming).
 //!

@@ -1,4 +1,4 @@
-//! Reactions to lossy and slow paths, and to disk faults. etcd was measured (`tests/measure/gray`).
+//! Reactions to lossy and slow paths, and to disk faults. etcd was measured (`quorate-analysis/tests/measure/gray`).
 //!
 //! **Paths.** All these systems use TCP, so a one-way cut is a cut. Loss stalls the two directions
 //! of a stream separately: a follower times out only if it does not hear the leader, and a leader

@@ -2,7 +2,7 @@
 //!
 //! Sources: (RP) Ongaro and Ousterhout 2014; (RD) Ongaro's dissertation 2014; (E) etcd 3.4 to 3.6;
 //! those of each preset are in `models/raft/parameters.toml`. etcd, ZooKeeper and quorum queues were measured
-//! (`tests/measure/README.md`).
+//! (`quorate-analysis/tests/measure/README.md`).
 //!
 //! **Elections** (`election.rs`). A follower that does not hear a leader for a random time between
 //! `election_timeout` and twice that requests votes in a higher term. A member votes once per

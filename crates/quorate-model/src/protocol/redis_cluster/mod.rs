@@ -60,7 +60,7 @@
 //!
 //! A connection that has stalled for NT/2 is opened again (S clusterCron). Data on the peer's own
 //! connection also defers PFAIL, which is left out: at 30% loss the model suspects about three times
-//! as often as measured (`tests/measure/gray/pairs.csv`).
+//! as often as measured (`quorate-analysis/tests/measure/gray/pairs.csv`).
 //!
 //! # Not modelled
 //!

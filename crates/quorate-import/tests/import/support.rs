@@ -1,0 +1,8 @@
+//! The shared helpers that these tests need.
+// Each test binary uses a part of them.
+#![allow(dead_code)]
+
+#[path = "../../../../tests/support/paths.rs"]
+pub mod paths;
+#[path = "../../../../tests/support/tools.rs"]
+pub mod tools;

@@ -1,0 +1,16 @@
+//! The shared helpers that these tests need.
+// Each test binary uses a part of them.
+#![allow(dead_code)]
+
+#[path = "../../../../tests/support/catalogue.rs"]
+pub mod catalogue;
+#[path = "../../../../tests/support/lab.rs"]
+pub mod lab;
+#[path = "../../../../tests/support/paths.rs"]
+pub mod paths;
+#[path = "../../../../tests/support/scenarios.rs"]
+pub mod scenarios;
+#[path = "../../../../tests/support/tools.rs"]
+pub mod tools;
+
+pub use lab::*;
