@@ -481,3 +481,18 @@ fn there_are_no_import_cycles() {
     }
     assert!(left.is_empty(), "these need each other: {:#?}", left.keys());
 }
+
+#[test]
+fn every_ignored_test_is_in_a_long_group() {
+    let script: Vec<&str> = include_str!("../../.ci/long").split_whitespace().collect();
+    let mut ignored = Vec::new();
+    for source in ["crates", "src", "tests"].into_iter().flat_map(sources_in) {
+        let mut lines = source.text.lines().map(str::trim);
+        while lines.any(|line| line.starts_with("#[ignore")) {
+            ignored.extend(lines.find_map(|line| line.strip_prefix("fn ")).map(word));
+        }
+    }
+    assert!(ignored.len() > 20, "only {ignored:?} were found");
+    ignored.retain(|name| !script.contains(&name.as_str()));
+    assert!(ignored.is_empty(), ".ci/long lacks {ignored:?}");
+}

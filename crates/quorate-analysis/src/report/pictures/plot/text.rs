@@ -190,7 +190,7 @@ mod tests {
         for word in ["서버", "सर्वर", "เซิร์ฟเวอร์"] {
             let label = Label::new(word, 100.0, 50.0);
             if has_missing_glyph(&label) {
-                assert!(std::env::var_os("QUORATE_TEST_FONTS").is_none(), "{word}");
+                assert!(std::env::var_os("CI").is_none(), "{word}");
                 eprintln!("SKIPPED: no font has {word}");
                 continue;
             }

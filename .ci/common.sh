@@ -1,0 +1,41 @@
+# Shared by run and long, which source it from the root of the checkout.
+# shellcheck shell=bash
+
+export CARGO_TERM_COLOR=never
+mkdir -p "${CARGO_TARGET_DIR:=target}"
+CARGO_TARGET_DIR=$(realpath "$CARGO_TARGET_DIR")
+export CARGO_TARGET_DIR
+times=()
+
+fail() {
+  echo "error: $*" >&2
+  exit 1
+}
+
+# check_names PREFIX NAME...: each NAME must have a function PREFIX_NAME.
+check_names() {
+  local name
+  for name in "${@:2}"; do
+    declare -F "$1_$name" >/dev/null ||
+      fail "unknown $1 '$name'; choose from: $(compgen -A function "$1_" | sed "s/^$1_//" | xargs)"
+  done
+}
+
+# timed PREFIX NAME: runs the function PREFIX_NAME, records its time and sets `status`.
+timed() {
+  local start=$SECONDS result=passed
+  printf '\n== %s\n' "$2"
+  # Not `(...) || status=$?`, which would switch off `set -e` inside the function.
+  set +e
+  (set -e; "$1_$2")
+  status=$?
+  set -e
+  [ "$status" = 0 ] || result=FAILED
+  times+=("$(printf '%-12s %5d s  %s' "$2" $((SECONDS - start)) $result)")
+  echo "== ${times[-1]}"
+}
+
+print_times() {
+  printf '%s\n' "" "${times[@]}"
+  printf '%-12s %5d s\n' total $SECONDS
+}

@@ -1,0 +1,75 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ["v*"]
+  pull_request:
+  schedule:
+    - cron: "0 2 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    runs-on: ubuntu-latest
+    # The scripts install Debian's packages.
+    container:
+      image: rust:1.95-bookworm
+      options: --init
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Install Python and the linters
+        run: |
+          apt-get update && apt-get install -y python3-venv
+          rustup component add clippy rustfmt
+      - run: .ci/run
+      - name: Collect the archive, the wheel and the lab
+        if: github.ref_type == 'tag'
+        run: |
+          python3 -m venv target/venv
+          target/venv/bin/pip wheel --no-deps --wheel-dir target/archive ./python
+          cp lab/dist/quorate-lab.html target/archive/
+      - uses: actions/upload-artifact@v4
+        if: github.ref_type == 'tag'
+        with:
+          name: release
+          path: target/archive/
+          if-no-files-found: error
+
+  long:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [statistics, coverage, explore, scenarios, load, fuzz, install]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # `cargo install --git` needs the whole history.
+          fetch-depth: 0
+      - run: .ci/long ${{ matrix.group }}
+
+  release:
+    if: github.ref_type == 'tag'
+    needs: check
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - run: gh release create "$GITHUB_REF_NAME" ./* --repo "$GITHUB_REPOSITORY" --notes "See CHANGELOG.md."
+        env:
+          GH_TOKEN: ${{ github.token }}
