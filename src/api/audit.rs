@@ -7,7 +7,7 @@ mod lines;
 mod model;
 
 use super::import::sources::{
-    Cluster, ConfigurationFiles, checked_design, no_scenario, unused_options,
+    ConfigurationFiles, checked_design, no_scenario, read_cluster, unused_options,
 };
 use super::observer::WithRows;
 use super::{
@@ -236,7 +236,7 @@ fn check_files(
         hints,
         mut diagnostics,
         ..
-    } = Cluster::read(files, options.profile.as_deref(), None, progress)?;
+    } = read_cluster(files, options.profile.as_deref(), None, progress)?;
     let mut findings = findings_with(&gathered.site, &rules, &hints, &gathered.setup)?;
     if hints
         .containers_are_machines

@@ -16,7 +16,7 @@ use quorate_import::configuration::hints::Hints;
 use quorate_import::configuration::listing;
 use quorate_import::configuration::site::{Host, Site};
 use serde::{Deserialize, Serialize};
-use sources::{Cluster, ConfigurationFiles, checked_design, no_scenario, unused_options};
+use sources::{ConfigurationFiles, checked_design, no_scenario, read_cluster, unused_options};
 use std::path::{Path, PathBuf};
 
 /// Options of [`import`].
@@ -116,7 +116,7 @@ pub fn import(
         rules,
         hints,
         mut diagnostics,
-    } = Cluster::read(files, profile.as_deref(), options.name.as_deref(), progress)?;
+    } = read_cluster(files, profile.as_deref(), options.name.as_deref(), progress)?;
     let site = &gathered.site;
     let settings = files.settings(options);
     diagnostics.extend(site.hosts.iter().map(files_of));

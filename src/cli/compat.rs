@@ -48,7 +48,7 @@ pub(super) mod advise {
 }
 
 pub(super) mod import {
-    use crate::api::import::sources::{self, Cluster};
+    use crate::api::import::sources::{self, read_cluster};
     use crate::cli::import::SourceOptions;
     use crate::cli::{Failure, progress::Progress};
     use quorate_core::scenario::Scenario;
@@ -69,7 +69,7 @@ pub(super) mod import {
                 self.files(Default::default()),
                 Progress::new("import", true),
             );
-            let cluster = Cluster::read(&files, Some(&self.profile), name, &progress)?;
+            let cluster = read_cluster(&files, Some(&self.profile), name, &progress)?;
             Ok(Read {
                 title: name.map_or_else(|| files.title(&cluster.gathered.site), str::to_owned),
                 gathered: cluster.gathered,

@@ -116,54 +116,48 @@ impl ConfigurationFiles {
 }
 
 /// The importer, with the checks and errors of the library.
-pub(crate) struct Cluster;
-
-impl Cluster {
-    pub(crate) fn read(
-        files: &ConfigurationFiles,
-        profile: Option<&str>,
-        name: Option<&str>,
-        progress: &dyn Progress,
-    ) -> Result<cluster::Cluster, Error> {
-        files.validate()?;
-        let profile = profile.unwrap_or(DEFAULT_PROFILE);
-        let profile_text = profile_text(profile)?;
-        if let Some(path) = files.all_paths().find(|path| !path.exists()) {
-            let path = path.display().to_string();
-            let message = format!("{path} does not exist");
-            return Err(Error::File { path, message });
-        }
-        let named = files.hosts.iter().map(|(name, _)| name.clone());
-        let hints = files.facts.hints(named.collect())?;
-        let reader = Reader {
-            paths: &files.paths,
-            hosts: &files.hosts,
-            name,
-            profile: (profile, &profile_text),
-            catalogue: CATALOGUE,
-        };
-        let refused_line = |text: &str| match checked_design(text) {
-            Err(Error::Scenario(error)) if error.place().file == IMPORTED => {
-                Some(error.place().line)
-            }
-            _ => None,
-        };
-        let cluster = reader
-            .read(hints, &refused_line, &|remark| progress.diagnostic(remark))
-            .map_err(|error| match error {
-                ReadError::NothingFound(gathered) => files.nothing_found(&gathered),
-                ReadError::TooLarge(reason) => Error::invalid(reason),
-                ReadError::Rules(message) => Error::Failed(message),
-            })?;
-        let guesses = &cluster.guesses;
-        if files.facts.strict && !guesses.open.is_empty() {
-            let keys = Vec::from_iter(guesses.open.iter().map(|one| &one.key));
-            return Err(Error::invalid(
-                Diagnostic::error("import-strict").value("keys", keys),
-            ));
-        }
-        Ok(cluster)
+pub(crate) fn read_cluster(
+    files: &ConfigurationFiles,
+    profile: Option<&str>,
+    name: Option<&str>,
+    progress: &dyn Progress,
+) -> Result<cluster::Cluster, Error> {
+    files.validate()?;
+    let profile = profile.unwrap_or(DEFAULT_PROFILE);
+    let profile_text = profile_text(profile)?;
+    if let Some(path) = files.all_paths().find(|path| !path.exists()) {
+        let path = path.display().to_string();
+        let message = format!("{path} does not exist");
+        return Err(Error::File { path, message });
     }
+    let named = files.hosts.iter().map(|(name, _)| name.clone());
+    let hints = files.facts.hints(named.collect())?;
+    let reader = Reader {
+        paths: &files.paths,
+        hosts: &files.hosts,
+        name,
+        profile: (profile, &profile_text),
+        catalogue: CATALOGUE,
+    };
+    let refused_line = |text: &str| match checked_design(text) {
+        Err(Error::Scenario(error)) if error.place().file == IMPORTED => Some(error.place().line),
+        _ => None,
+    };
+    let cluster = reader
+        .read(hints, &refused_line, &|remark| progress.diagnostic(remark))
+        .map_err(|error| match error {
+            ReadError::NothingFound(gathered) => files.nothing_found(&gathered),
+            ReadError::TooLarge(reason) => Error::invalid(reason),
+            ReadError::Rules(message) => Error::Failed(message),
+        })?;
+    let guesses = &cluster.guesses;
+    if files.facts.strict && !guesses.open.is_empty() {
+        let keys = Vec::from_iter(guesses.open.iter().map(|one| &one.key));
+        return Err(Error::invalid(
+            Diagnostic::error("import-strict").value("keys", keys),
+        ));
+    }
+    Ok(cluster)
 }
 
 /// Checks an option that names a failure profile.

@@ -358,7 +358,7 @@ mod tests {
 
     #[test]
     fn tcp_stalls_as_often_as_measured() {
-        let samples = include_str!("../../../../../tests/measure/gray/tcp.csv");
+        let samples = include_str!("../../../../quorate-analysis/tests/measure/gray/tcp.csv");
         for (pattern, transport) in [
             ("stream", Transport::Stream),
             ("request", Transport::Request),
