@@ -7,7 +7,6 @@ use super::{
 use crate::render::check::CheckedRange;
 use quorate_analysis::runner::analysis::explore::{self, DeadEnd};
 use quorate_core::automaton::{Distribution, Timer};
-use quorate_core::data;
 use quorate_core::scenario::ages::Ages;
 use quorate_core::scenario::document::Value;
 use quorate_core::scenario::range::{Range, UPPER_SCORE};
@@ -138,7 +137,7 @@ fn parameters(protocol: &ProtocolSpec) -> impl Iterator<Item = (String, CheckedP
         let origin = &parameter.item.origin;
         let from = match parameter.overridden {
             true => origin.line(),
-            false => data::parameters::of(&protocol.kind).source(&parameter.source),
+            false => parameter.source.clone(),
         };
         let value = match parameter.item.value {
             Value::Table(_) => defaults::on_one_line(&parameter.item),

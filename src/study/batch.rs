@@ -195,11 +195,8 @@ impl Batch<'_> {
 
     /// The same with the hashes of all that its rows depend on and no other column tells.
     pub(super) fn fingerprinted(&self, index: usize) -> Result<(Scenario, Fingerprints), Failure> {
-        let (scenario, meaning) = self.read(index, read::scenario_and_meaning)?;
-        let plain = Fingerprints {
-            text: scenario.fingerprint,
-            meaning,
-        };
+        let (scenario, inputs) = self.read(index, read::scenario_and_inputs)?;
+        let plain = Fingerprints::new(&inputs, scenario.fingerprint);
         let fingerprints = match (self.script(index), self.request.states) {
             (Some(Script { text, .. }), _) => plain.with(text, &meaning::of_text(text).to_string()),
             (None, Some(states)) if self.request.engine == EngineName::Solve => {
@@ -228,12 +225,8 @@ impl Batch<'_> {
 
     fn making(&self, index: usize, scenario: &Scenario, fingerprints: Fingerprints) -> Making {
         let effort = self.request.effort(scenario, u64::MAX);
-        let fingerprint = match self.points.is_fingerprinted_by_meaning() {
-            true => fingerprints.meaning,
-            false => fingerprints.text,
-        };
         let mut by_chance = Making {
-            fingerprint: format!("{fingerprint:016x}"),
+            fingerprint: format!("{:016x}", fingerprints.meaning),
             engine: self.request.engine.in_results(),
             generator: streams::GENERATOR,
             seed: effort.seed,

@@ -1,10 +1,11 @@
 //! The two hashes of a point, and how rows that show the hash of a text are matched by meaning.
 //!
-//! Rows of a study show the hash of meaning. Rows of a sweep, and those that earlier builds wrote for
-//! a study, show the hash of the text. What such a hash meant is known if the text is unchanged,
-//! or from the manifest of a study, which has the texts themselves.
+//! Rows show the hash of meaning. Those of earlier releases may show the hash of the text. What such a
+//! hash meant is known if the user's files are unchanged, or from the manifest of a study, which has
+//! the texts themselves.
 
 use super::manifest::Manifest;
+use super::released;
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::meaning::Meaning;
@@ -14,20 +15,29 @@ use std::path::{Path, PathBuf};
 /// The hashes of one point.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Fingerprints {
-    /// Of the bytes of all that was read, as `quorate run` prints it.
+    /// Of the bytes of all that was read, with shipped files in their released wording.
     pub text: u64,
     /// Of what that means.
     pub meaning: u64,
 }
 
 impl Fingerprints {
+    pub fn new(inputs: &[Vec<u8>], meaning: u64) -> Fingerprints {
+        let text = fnv1a(
+            inputs
+                .iter()
+                .flat_map(|input| released::wording(input))
+                .copied(),
+        );
+        Fingerprints { text, meaning }
+    }
+
     /// With one more input.
     pub fn with(self, text: &str, meaning: &str) -> Fingerprints {
-        let with =
-            |hash: u64, more: &str| fnv1a(hash.to_le_bytes().into_iter().chain(more.bytes()));
+        let with = |hash: u64, more: &[u8]| fnv1a(hash.to_le_bytes().iter().chain(more).copied());
         Fingerprints {
-            text: with(self.text, text),
-            meaning: with(self.meaning, meaning),
+            text: with(self.text, released::wording(text.as_bytes())),
+            meaning: with(self.meaning, meaning.as_bytes()),
         }
     }
 }

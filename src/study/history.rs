@@ -120,8 +120,8 @@ fn unchanged(source: &Source) -> Option<u64> {
         profile: None,
         overrides: &[],
     };
-    let found = read::scenario_and_meaning(&source.name, &source.text, &around);
-    found.ok().map(|(_, meaning)| meaning)
+    let found = read::scenario(&source.name, &source.text, &around);
+    found.ok().map(|scenario| scenario.fingerprint)
 }
 
 /// The manifests of the studies that were computed in a folder before the last one.

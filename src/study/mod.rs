@@ -15,6 +15,7 @@ pub mod manifest;
 pub mod opened;
 pub mod points;
 pub mod publish;
+mod released;
 mod remarks;
 pub mod shard;
 mod spool;

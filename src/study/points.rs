@@ -28,10 +28,9 @@ pub trait Points: Sync {
         None
     }
 
-    /// Do its rows show the hash of what the scenario means? Those of a sweep show the hash of its
-    /// text, as `quorate run` does.
+    /// Unused, and kept for programs that implement it: all rows show the hash of meaning.
     fn is_fingerprinted_by_meaning(&self) -> bool {
-        false
+        true
     }
 
     /// Whether runs count lost writes even if no column keeps them.
@@ -103,10 +102,6 @@ impl Points for Study {
 
     fn profile(&self, index: usize) -> Option<&str> {
         self.value(index, PROFILE)
-    }
-
-    fn is_fingerprinted_by_meaning(&self) -> bool {
-        true
     }
 
     fn title(&self) -> Option<&str> {

@@ -31,7 +31,7 @@ pub(crate) fn files(name: &str) -> impl Iterator<Item = &'static File> {
 }
 
 /// The file with this name in one folder.
-pub(crate) fn file(folder: &str, name: &str) -> Option<&'static File> {
+pub fn file(folder: &str, name: &str) -> Option<&'static File> {
     files(name).find(|file| file.folder == folder)
 }
 

@@ -1,4 +1,4 @@
-//! Types, descriptions and rules of protocol parameters: `models/*/metadata.toml`.
+//! Types, evidence and rules of protocol parameters: `models/*/metadata.toml`.
 
 use super::PerFolder;
 use super::words::Text;
@@ -24,27 +24,6 @@ pub struct Description {
     pub unused: Vec<Unused>,
     pub quorum: Vec<Quorum>,
     pub pool: Option<Pool>,
-    /// By parameter; they replace the comments of the model file.
-    pub descriptions: BTreeMap<String, String>,
-    /// The same by preset.
-    pub presets: BTreeMap<String, String>,
-    /// Replacements for the source notes of the model file, by their text.
-    pub sources: BTreeMap<String, String>,
-    pub abbreviations: BTreeMap<String, String>,
-}
-
-impl Description {
-    /// A source note of the model file as users see it: reworded, and without abbreviations.
-    pub fn source(&self, written: &str) -> String {
-        let reworded = self.sources.get(written).map_or(written, String::as_str);
-        let mut text = String::new();
-        for part in reworded.split_inclusive([' ', '(']) {
-            let word = part.trim_end_matches([' ', ':', ',', ';', ')']);
-            text += self.abbreviations.get(word).map_or(word, String::as_str);
-            text += &part[word.len()..];
-        }
-        text
-    }
 }
 
 /// What the model of a kind or preset rests on.

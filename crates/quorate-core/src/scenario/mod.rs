@@ -210,7 +210,7 @@ pub struct Scenario {
     pub traffic: traffic::Traffic,
     /// Statements about the design, in words; what is checked stands in [`claims`].
     pub claims: Vec<Claim>,
-    /// A hash of everything that the result depends on, for reports.
+    /// A hash of everything that the result depends on. Wording and layout do not change it.
     pub fingerprint: u64,
     /// Findings from reading it: values that the real software refuses, inputs without effect, and
     /// the placement of nodes in resized groups.

@@ -182,7 +182,7 @@ fn describe(
     let preset = |name: &str| {
         let heading = model.find(&format!("[{PRESET}{name}]")).unwrap_or(0);
         let comment = comment_before(model, heading + 1);
-        entry(name, texts.presets.get(name).unwrap_or(&comment))
+        entry(name, &comment)
     };
     let signals = about.signals.iter().flat_map(|(before, signals)| {
         let entry = |(name, says)| entry(&full_name(before, name), says);
@@ -190,7 +190,7 @@ fn describe(
     });
     let declared: BTreeMap<_, _> = parameters.templates().chain(parameters.iter()).collect();
     let described = |(path, one)| {
-        let (place, mut default) = default(path, declared.get(path).unwrap_or(&one), one, texts);
+        let (place, mut default) = default(path, declared.get(path).unwrap_or(&one), one);
         default.unit = in_force.unit(path).map(str::to_owned);
         let options = texts.option.iter();
         let options = options.filter(|option| option.parameter == path && option.concerns(kind));
@@ -248,32 +248,24 @@ fn entry(name: &str, says: &str) -> Entry {
 }
 
 /// A parameter with its place in the file of the model, where comments say what it is.
-fn default(
-    path: &str,
-    declared: &Parameter,
-    parameter: &Parameter,
-    texts: &Description,
-) -> (usize, Default) {
+fn default(path: &str, declared: &Parameter, parameter: &Parameter) -> (usize, Default) {
     let origin = &declared.item.origin;
     let text = &origin.source.text;
     let later = parameter.later.iter().map(|later| Later {
         since: later.since.clone(),
         default: on_one_line(&later.item),
-        source: texts.source(&later.source),
+        source: later.source.clone(),
     });
     let name = path.replace('*', "NAME");
-    let described = texts.descriptions.get(&name).cloned();
     let limits = parameter.limits.iter();
     let default = Default {
         name,
         also: Vec::from_iter(parameter.also.iter().map(|name| name.replace('*', "NAME"))),
         unit: None,
         default: on_one_line(&parameter.item),
-        says: described.unwrap_or_else(|| comment_before(text, origin.span.start)),
-        source: texts.source(&parameter.source),
-        limits: limits
-            .map(|limit| texts.source(&limit.to_string()))
-            .collect(),
+        says: comment_before(text, origin.span.start),
+        source: parameter.source.clone(),
+        limits: limits.map(ToString::to_string).collect(),
         later: later.collect(),
     };
     (origin.span.start, default)

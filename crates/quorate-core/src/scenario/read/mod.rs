@@ -6,6 +6,7 @@ mod coverage;
 mod demand;
 mod dependencies;
 mod environment;
+mod fingerprint;
 mod human_error;
 mod load;
 mod maintenance;
@@ -32,14 +33,13 @@ use super::gray;
 use super::overrides::{self, Applied};
 use super::range::{self, Range, Scores, Uncertainty};
 use super::reader::{self, Reader};
-use super::series::{self, SeriesAnswer, SeriesRequest};
-use super::{Files, Scenario, encoding, library, shorthand, unused};
-use crate::automaton::fnv::fnv1a;
+use super::series;
+use super::{Files, Scenario, library, shorthand, unused};
 use crate::diagnostic::Diagnostic;
+use fingerprint::{Witness, fingerprint};
 pub use names::WORLD;
 use names::{Names, NodeNames};
 use profile::Profile;
-use std::cell::RefCell;
 use std::sync::Arc;
 
 /// The version of the scenario format that this program reads.
@@ -139,7 +139,7 @@ fn merged_at(
 
 /// Reads and checks a scenario.
 pub fn scenario(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Scenario> {
-    Ok(with_documents(name, text, around, &|_| 0.0)?.0)
+    Ok(with_inputs(name, text, around, &|_| 0.0)?.0)
 }
 
 /// A scenario read again with its ranges at `scores`. Changes that were made to it after it was
@@ -157,40 +157,25 @@ pub fn drawn(scenario: &Scenario, files: &dyn Files, scores: Scores<'_>) -> Resu
         profile: source.profile.as_deref(),
         overrides: &source.overrides,
     };
-    Ok(with_documents(&source.name, &source.text, &around, scores)?.0)
+    Ok(with_inputs(&source.name, &source.text, &around, scores)?.0)
 }
 
-/// Reads a scenario, and hashes what it means however its files are spelled.
-pub fn scenario_and_meaning(
+/// Reads a scenario, and returns the bytes of all its inputs with their separators. Earlier releases
+/// stored the hash of these as the fingerprint.
+pub fn scenario_and_inputs(
     name: &str,
     text: &str,
     around: &Surroundings<'_>,
-) -> Result<(Scenario, u64)> {
-    use super::meaning::{Meaning, entries};
-    let (scenario, item, profile) = with_documents(name, text, around, &|_| 0.0)?;
-    let mut meaning = Meaning::with_files(around.files);
-    meaning.document(entries(&item), &["protocol"]);
-    scenario.protocols.iter().for_each(|p| meaning.protocol(p));
-    for (path, value) in around.overrides {
-        meaning.argument(path, value);
-    }
-    for range in scenario.ranges() {
-        meaning.word(&format!("{} {}", range.name, range.sigma()));
-    }
-    meaning.word(profile.name.as_deref().unwrap_or_default());
-    if let Some(profile) = profile.reader()? {
-        meaning.document(profile.entries().map(|(key, _, item)| (key, item)), &[]);
-    }
-    Ok((scenario, meaning.hash()))
+) -> Result<(Scenario, Vec<Vec<u8>>)> {
+    with_inputs(name, text, around, &|_| 0.0)
 }
 
-/// A scenario with the merged document and the profile that it was read from.
-fn with_documents(
+fn with_inputs(
     name: &str,
     text: &str,
     around: &Surroundings<'_>,
     scores: Scores<'_>,
-) -> Result<(Scenario, Item, Profile)> {
+) -> Result<(Scenario, Vec<Vec<u8>>)> {
     let witness = Witness::new(around.files);
     let around = &Surroundings {
         files: &witness,
@@ -281,7 +266,7 @@ fn with_documents(
         targets: services::targets(&r)?,
         uncertainty: None,
         environment: Environment {
-            profile_revision: profile.text.as_deref().map_or(0, library::revision),
+            profile_revision: library::revision(&profile.texts.concat()),
             ..Default::default()
         },
         rate_sources,
@@ -289,12 +274,13 @@ fn with_documents(
         load,
         traffic,
         claims: services::claims(&r)?,
-        fingerprint: fingerprint(text, around, &profile, &protocols, &witness, &applied),
+        fingerprint: 0,
         diagnostics: Vec::new(),
         protocols,
         groups,
         nodes,
     };
+    let inputs = witness.inputs(text, around, &profile, &scenario.protocols, &applied);
     environment::expand(&r, &mut scenario, &mut layout, &mut names, files)?;
     let mut of_zones = Vec::from_iter(pending.unused_zone_count(&layout));
     of_zones.extend(layout.finish(&mut scenario)?);
@@ -316,7 +302,8 @@ fn with_documents(
     let resizes = applied.resizes.iter();
     let resized: Vec<Diagnostic> = resizes.filter_map(|one| one.summary(&scenario)).collect();
     scenario.diagnostics = [super::refused::diagnostics(&scenario), warnings, resized].concat();
-    Ok((scenario, item, profile))
+    scenario.fingerprint = fingerprint(&scenario, &item, &profile, around)?;
+    Ok((scenario, inputs))
 }
 
 /// Adds the tables `[gray_failure.NAME]`, and returns the warnings about them.
@@ -413,103 +400,4 @@ fn title(r: &Reader<'_>) -> Result<String> {
         .help("put longer text in `description`"));
     }
     Ok(title.to_owned())
-}
-
-/// Passes files on and keeps what was read, for the fingerprint.
-struct Witness<'a> {
-    files: &'a dyn Files,
-    seen: RefCell<Vec<FileRead>>,
-}
-
-/// A file that was read.
-struct FileRead {
-    path: String,
-    typed: bool,
-    bytes: Vec<u8>,
-}
-
-impl<'a> Witness<'a> {
-    fn new(files: &'a dyn Files) -> Self {
-        Witness {
-            files,
-            seen: RefCell::default(),
-        }
-    }
-
-    fn once(
-        &self,
-        path: &str,
-        typed: bool,
-        read: impl Fn() -> std::result::Result<Vec<u8>, String>,
-    ) -> std::result::Result<Vec<u8>, String> {
-        let mut seen = self.seen.borrow_mut();
-        let known = seen.iter().find(|s| s.path == path && s.typed == typed);
-        if let Some(known) = known {
-            return Ok(known.bytes.clone());
-        }
-        let bytes = read()?;
-        seen.push(FileRead {
-            path: path.to_owned(),
-            typed,
-            bytes: bytes.clone(),
-        });
-        Ok(bytes)
-    }
-}
-
-impl Files for Witness<'_> {
-    fn read(&self, path: &str) -> std::result::Result<String, String> {
-        let read = || self.files.read(path).map(String::into_bytes);
-        let bytes = self.once(path, false, read)?;
-        encoding::text_of(path, bytes)
-    }
-
-    fn bytes(&self, path: &str, typed: bool) -> std::result::Result<Vec<u8>, String> {
-        self.once(path, typed, || self.files.bytes(path, typed))
-    }
-
-    fn series(&self, request: &SeriesRequest) -> SeriesAnswer {
-        let fit = self.files.series(request)?;
-        self.seen.borrow_mut().push(FileRead {
-            path: format!("the fit of {}", request.path),
-            typed: request.typed,
-            bytes: [&fit.digest.to_le_bytes(), fit.text.as_bytes()].concat(),
-        });
-        Ok(fit)
-    }
-}
-
-/// A hash of everything that the result depends on: the scenario, the arguments,
-/// the profile, the parameters of the protocols in use, and recorded times.
-fn fingerprint(
-    text: &str,
-    around: &Surroundings<'_>,
-    profile: &Profile,
-    protocols: &[super::ProtocolSpec],
-    witness: &Witness<'_>,
-    applied: &Applied,
-) -> u64 {
-    let own = profile.text.as_deref().unwrap_or_default();
-    let mut parts: Vec<&[u8]> = vec![text.as_bytes(), own.as_bytes()];
-    for (path, value) in around.overrides {
-        parts.extend([path.as_bytes(), value.as_bytes()]);
-    }
-    // Stored rows from builds that did not rewrite these values describe another design.
-    let rewritten = applied.resizes.iter().flat_map(|one| &one.rewritten);
-    parts.extend(rewritten.map(String::as_bytes));
-    for (kind, parameters) in around.catalogue {
-        if protocols.iter().any(|p| p.kind == *kind) {
-            parts.extend([kind.as_bytes(), parameters.as_bytes()]);
-        }
-    }
-    let seen = witness.seen.borrow();
-    for file in seen.iter() {
-        parts.extend([file.path.as_bytes(), &file.bytes]);
-    }
-    // No text holds the byte ff, so that no two lists of parts look the same.
-    fnv1a(
-        parts
-            .into_iter()
-            .flat_map(|part| part.iter().copied().chain([0xff])),
-    )
 }

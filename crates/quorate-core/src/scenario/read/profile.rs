@@ -22,7 +22,7 @@ pub struct Profile {
     /// Its name or path.
     pub name: Option<String>,
     /// The text of its file, and of those that it extends.
-    pub text: Option<String>,
+    pub texts: Vec<String>,
     item: Option<Item>,
 }
 
@@ -36,16 +36,16 @@ impl Profile {
             (None, None) => {
                 return Ok(Profile {
                     name: None,
-                    text: None,
+                    texts: Vec::new(),
                     item: None,
                 });
             }
         };
-        let (item, text) = load(&name, &origin, origin.is_typed(), around, 0)?;
+        let (item, texts) = load(&name, &origin, origin.is_typed(), around, 0)?;
         check(&item)?;
         Ok(Profile {
             name: Some(name),
-            text: Some(text),
+            texts,
             item: Some(item),
         })
     }
@@ -334,15 +334,15 @@ fn load(
     is_typed: bool,
     around: &Surroundings<'_>,
     depth: usize,
-) -> Result<(Item, String)> {
+) -> Result<(Item, Vec<String>)> {
     let (file, text) = find_text(name, origin, is_typed, around)?;
     let mut item = document::parse(&file, &text)?;
     shorthand::profile(&mut item, around.files)?;
     let Value::Table(own) = &mut item.value else {
-        return Ok((item, text));
+        return Ok((item, vec![text]));
     };
     let Some(place) = own.entries.iter().position(|entry| entry.key == "extends") else {
-        return Ok((item, text));
+        return Ok((item, vec![text]));
     };
     let base = own.entries.remove(place).item;
     if depth == MAX_CHAIN {
@@ -358,13 +358,13 @@ fn load(
         Some(_) => written.into(),
         None => beside.to_string_lossy(),
     };
-    let (below, base_text) = load(&path, &base.origin, is_typed, around, depth + 1)?;
+    let (below, base_texts) = load(&path, &base.origin, is_typed, around, depth + 1)?;
     if let Value::Table(mut merged) = below.value {
         environment::keep_inherited(own, &merged);
         extend::lay(&mut merged, own, around.files);
         *own = merged;
     }
-    Ok((item, text + &base_text))
+    Ok((item, [vec![text], base_texts].concat()))
 }
 
 fn find_text(

@@ -1,0 +1,132 @@
+//! The fingerprint of a scenario, and the inputs that it was read from.
+
+use super::Surroundings;
+use super::profile::Profile;
+use crate::scenario::document::Item;
+use crate::scenario::error::Result;
+use crate::scenario::meaning::{Meaning, entries};
+use crate::scenario::overrides::Applied;
+use crate::scenario::series::{SeriesAnswer, SeriesRequest};
+use crate::scenario::{Files, ProtocolSpec, Scenario, encoding};
+use std::cell::RefCell;
+
+/// No text contains this byte, so two lists of texts never look the same.
+const SEPARATOR: &[u8] = &[0xff];
+
+/// Hashes what a scenario means, however its files are worded and laid out.
+pub(super) fn fingerprint(
+    scenario: &Scenario,
+    merged: &Item,
+    profile: &Profile,
+    around: &Surroundings<'_>,
+) -> Result<u64> {
+    let mut meaning = Meaning::with_files(around.files);
+    meaning.document(entries(merged), &["protocol"]);
+    scenario.protocols.iter().for_each(|p| meaning.protocol(p));
+    for (path, value) in around.overrides {
+        meaning.argument(path, value);
+    }
+    for range in scenario.ranges() {
+        meaning.word(&format!("{} {}", range.name, range.sigma()));
+    }
+    meaning.word(profile.name.as_deref().unwrap_or_default());
+    if let Some(profile) = profile.reader()? {
+        meaning.document(profile.entries().map(|(key, _, item)| (key, item)), &[]);
+    }
+    Ok(meaning.hash())
+}
+
+/// Reads each file once, and keeps it.
+pub(super) struct Witness<'a> {
+    files: &'a dyn Files,
+    seen: RefCell<Vec<FileRead>>,
+}
+
+/// A file that was read.
+struct FileRead {
+    path: String,
+    typed: bool,
+    bytes: Vec<u8>,
+}
+
+impl<'a> Witness<'a> {
+    pub fn new(files: &'a dyn Files) -> Self {
+        Witness {
+            files,
+            seen: RefCell::default(),
+        }
+    }
+
+    /// See [`super::scenario_and_inputs`]. Stored sweeps depend on the order.
+    pub fn inputs(
+        &self,
+        text: &str,
+        around: &Surroundings<'_>,
+        profile: &Profile,
+        protocols: &[ProtocolSpec],
+        applied: &Applied,
+    ) -> Vec<Vec<u8>> {
+        let mut parts = vec![text.as_bytes(), SEPARATOR];
+        parts.extend(profile.texts.iter().map(String::as_bytes));
+        parts.push(SEPARATOR);
+        for (path, value) in around.overrides {
+            parts.extend([path.as_bytes(), SEPARATOR, value.as_bytes(), SEPARATOR]);
+        }
+        // Stored rows from builds that did not rewrite these values describe another design.
+        for path in applied.resizes.iter().flat_map(|resize| &resize.rewritten) {
+            parts.extend([path.as_bytes(), SEPARATOR]);
+        }
+        for (kind, parameters) in around.catalogue {
+            if protocols.iter().any(|protocol| protocol.kind == *kind) {
+                parts.extend([kind.as_bytes(), SEPARATOR, parameters.as_bytes(), SEPARATOR]);
+            }
+        }
+        let seen = self.seen.borrow();
+        for file in seen.iter() {
+            parts.extend([file.path.as_bytes(), SEPARATOR, &file.bytes, SEPARATOR]);
+        }
+        parts.into_iter().map(<[u8]>::to_vec).collect()
+    }
+
+    fn once(
+        &self,
+        path: &str,
+        typed: bool,
+        read: impl Fn() -> std::result::Result<Vec<u8>, String>,
+    ) -> std::result::Result<Vec<u8>, String> {
+        let mut seen = self.seen.borrow_mut();
+        let known = seen.iter().find(|s| s.path == path && s.typed == typed);
+        if let Some(known) = known {
+            return Ok(known.bytes.clone());
+        }
+        let bytes = read()?;
+        seen.push(FileRead {
+            path: path.to_owned(),
+            typed,
+            bytes: bytes.clone(),
+        });
+        Ok(bytes)
+    }
+}
+
+impl Files for Witness<'_> {
+    fn read(&self, path: &str) -> std::result::Result<String, String> {
+        let read = || self.files.read(path).map(String::into_bytes);
+        let bytes = self.once(path, false, read)?;
+        encoding::text_of(path, bytes)
+    }
+
+    fn bytes(&self, path: &str, typed: bool) -> std::result::Result<Vec<u8>, String> {
+        self.once(path, typed, || self.files.bytes(path, typed))
+    }
+
+    fn series(&self, request: &SeriesRequest) -> SeriesAnswer {
+        let fit = self.files.series(request)?;
+        self.seen.borrow_mut().push(FileRead {
+            path: format!("the fit of {}", request.path),
+            typed: request.typed,
+            bytes: [&fit.digest.to_le_bytes(), fit.text.as_bytes()].concat(),
+        });
+        Ok(fit)
+    }
+}
