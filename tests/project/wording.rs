@@ -68,6 +68,14 @@ fn sentences(value: &toml::Value) -> String {
     }
 }
 
+/// The comments of a TOML file, including those at the end of a line.
+fn comments(text: &str) -> String {
+    text.lines()
+        .filter_map(|line| line.split_once('#'))
+        .map(|(_, comment)| format!("{comment}\n"))
+        .collect()
+}
+
 #[test]
 fn a_paraphrase_is_found_as_whole_words_only() {
     assert_eq!(
@@ -106,6 +114,27 @@ fn the_manual_and_the_texts_use_standard_terms() {
             text = sentences(&toml::Value::Table(text.parse().expect("TOML")));
         }
         found.extend(complaints(&path.to_string_lossy(), &text));
+    }
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn scenarios_profiles_and_parameters_use_standard_terms() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let names = ["parameters.toml", "metadata.toml", "load.toml"];
+    let mut paths = files(&root.join("models"), "toml");
+    paths.retain(|path| names.iter().any(|name| path.ends_with(name)));
+    paths.extend(files(&root.join("models/profiles"), "toml"));
+    paths.extend(files(&root.join("scenarios"), "toml"));
+    let mut found = Vec::new();
+    for path in paths {
+        let text = std::fs::read_to_string(&path).expect("a file");
+        let mut table: toml::Table = text.parse().expect("TOML");
+        // Stored results refer to names, and claims quote their source.
+        table.remove("name");
+        table.remove("claim");
+        let prose = comments(&text) + &sentences(&toml::Value::Table(table));
+        found.extend(complaints(&path.to_string_lossy(), &prose));
     }
     assert!(found.is_empty(), "{found:#?}");
 }
