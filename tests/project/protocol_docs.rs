@@ -1,4 +1,4 @@
-//! docs/protocols.md has the signals and actions of every protocol, as the code says them.
+//! docs/reference/protocols.md has the signals and actions of every protocol, as the code says them.
 //!
 //! `UPDATE_README=1 cargo test --test project protocol_docs::` writes them anew.
 
@@ -12,7 +12,7 @@ const UNTIL: &str = "\n<!-- until here -->";
 
 #[test]
 fn the_page_says_what_the_code_says() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/protocols.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/protocols.md");
     let page = std::fs::read_to_string(&path).expect("the page");
     let (before, rest) = page.split_once(FROM).expect("a beginning");
     let (shown, after) = rest.split_once(UNTIL).expect("an end");
@@ -23,7 +23,7 @@ fn the_page_says_what_the_code_says() {
     } else {
         assert!(
             shown == made,
-            "docs/protocols.md is not what the code says: UPDATE_README=1 cargo test --test project protocol_docs::"
+            "docs/reference/protocols.md is not what the code says: UPDATE_README=1 cargo test --test project protocol_docs::"
         );
     }
 }

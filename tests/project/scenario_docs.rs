@@ -1,5 +1,5 @@
-//! The examples of docs/scenario.md load, the page describes every key, and the built-in failure
-//! profiles match their sources.
+//! The examples in docs/reference/scenario load, the pages describe every key, and the built-in
+//! failure profiles match their sources.
 
 use crate::support::cases as scenarios;
 use quorate::automaton::Distribution;
@@ -40,7 +40,7 @@ fn try_read(text: &str, files: &dyn Files, profile: Option<&str>) -> Scenario {
         profile,
         overrides: &[],
     };
-    let scenario = read::scenario("docs/scenario.md", text, &around)
+    let scenario = read::scenario("example.toml", text, &around)
         .unwrap_or_else(|e| panic!("{:?}\n{text}", miette::Report::new(*e)));
     if scenario.protocols.is_empty() {
         build::model::<1>(&scenario, files)
@@ -51,7 +51,7 @@ fn try_read(text: &str, files: &dyn Files, profile: Option<&str>) -> Scenario {
 
 fn read_script(text: &str) {
     let scenario = try_read(&whole(""), &NoFiles, None);
-    faults::script("docs/scenario.md", text)
+    faults::script("example.toml", text)
         .and_then(|script| {
             let scenario = scenario.for_script(&script)?;
             Plan::new(&script, &build::model::<1>(&scenario, &NoFiles)?, &scenario)
@@ -62,10 +62,16 @@ fn read_script(text: &str) {
 #[test]
 fn examples_in_the_documentation() {
     let page = concat!(
-        include_str!("../../docs/scenario.md"),
-        include_str!("../../docs/gray-failures.md"),
-        include_str!("../../docs/load.md"),
-        include_str!("../../docs/overload.md"),
+        include_str!("../../docs/reference/scenario/README.md"),
+        include_str!("../../docs/reference/scenario/values.md"),
+        include_str!("../../docs/reference/scenario/hardware.md"),
+        include_str!("../../docs/reference/scenario/software.md"),
+        include_str!("../../docs/reference/scenario/services.md"),
+        include_str!("../../docs/reference/scenario/profiles.md"),
+        include_str!("../../docs/reference/scenario/fault-scripts.md"),
+        include_str!("../../docs/reference/gray-failures.md"),
+        include_str!("../../docs/reference/load.md"),
+        include_str!("../../docs/reference/overload.md"),
     );
     let mut seen = 0;
     for block in page.split("\n```toml").skip(1) {
@@ -90,7 +96,7 @@ fn examples_in_the_documentation() {
     assert!(seen >= 10, "{seen} examples");
 }
 
-/// `quorate schema` finds its descriptions by the headings and tables of the page.
+/// `quorate schema` finds its descriptions by the headings and tables of the pages.
 #[test]
 fn every_key_has_a_row_in_the_documentation() {
     let schema = schema::schema().expect("sound models");

@@ -9,10 +9,14 @@ use quorate_core::scenario::library;
 use serde_json::{Map, Value, json};
 
 /// The reference of the format: what a field means is said there and nowhere else.
-const REFERENCE: [&str; 3] = [
-    include_str!("../../../docs/scenario.md"),
-    include_str!("../../../docs/load.md"),
-    include_str!("../../../docs/overload.md"),
+const REFERENCE: [&str; 7] = [
+    include_str!("../../../docs/reference/scenario/README.md"),
+    include_str!("../../../docs/reference/scenario/values.md"),
+    include_str!("../../../docs/reference/scenario/hardware.md"),
+    include_str!("../../../docs/reference/scenario/software.md"),
+    include_str!("../../../docs/reference/scenario/services.md"),
+    include_str!("../../../docs/reference/load.md"),
+    include_str!("../../../docs/reference/overload.md"),
 ];
 
 /// What a field can hold.
