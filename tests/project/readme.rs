@@ -166,3 +166,15 @@ fn links_lead_to_files_and_headings() {
     }
     assert!(broken.is_empty(), "{broken:#?}");
 }
+
+#[test]
+fn the_index_lists_every_page() {
+    let index = read("docs/README.md");
+    let pages = pages();
+    let missing: Vec<&str> = pages
+        .iter()
+        .filter_map(|page| page.strip_prefix("docs/"))
+        .filter(|page| *page != "README.md" && !index.contains(&format!("]({page})")))
+        .collect();
+    assert!(missing.is_empty(), "docs/README.md lacks {missing:#?}");
+}
