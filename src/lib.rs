@@ -7,7 +7,7 @@
 //! * [`automaton`] is the toolkit for modelling another system.
 //!
 //! All other modules are internal and hidden here. Paths that an earlier release made public keep
-//! working. `docs/architecture.md` has the code map.
+//! working. `docs/contributing/architecture.md` has the code map.
 //!
 //! | feature | adds | default |
 //! | --- | --- | --- |
@@ -46,10 +46,10 @@ pub use quorate_core::{automaton, signals, variables};
 
 /// Compiles the examples of the protocol tutorial.
 #[cfg(doctest)]
-#[doc = include_str!("../docs/first-protocol.md")]
+#[doc = include_str!("../docs/contributing/first-protocol.md")]
 mod first_protocol {}
 
 /// The examples on the page about the library run.
 #[cfg(doctest)]
-#[doc = include_str!("../docs/library.md")]
+#[doc = include_str!("../docs/reference/library.md")]
 mod library_page {}

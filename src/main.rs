@@ -1,5 +1,5 @@
 //! The `quorate` program. `cli` parses the command line, calls `api` and prints the result;
-//! `docs/architecture.md` follows a question through the layers.
+//! `docs/contributing/architecture.md` follows a question through the layers.
 
 use std::process::ExitCode;
 

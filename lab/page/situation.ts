@@ -3,7 +3,7 @@
 
 import type { Subject } from "./answers";
 
-/** One thing done to the cluster; the fields are those of fault scripts (docs/scenario.md). */
+/** One thing done to the cluster; the fields are those of fault scripts (docs/reference/scenario/fault-scripts.md). */
 export interface Act {
   /** Milliseconds from the beginning. */
   at: number;

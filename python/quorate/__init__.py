@@ -5,7 +5,7 @@
     >>> result["database_write"].downtime
 
 Results match the `quorate` command: the engine, defaults and seed are the same. The manual is
-`docs/python.md`.
+`docs/reference/python.md`.
 """
 
 from . import _engine

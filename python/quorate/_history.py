@@ -30,7 +30,7 @@ Record: TypeAlias = "FilePath | _Pandas | _Polars"
 
 
 class RecordOptions(TypedDict, total=False):
-    """What a record does not say itself: the flags in `docs/history.md`."""
+    """What a record does not say itself: the flags in `docs/reference/history.md`."""
 
     nodes: int | None
     """The size of the fleet, including the nodes that never failed."""
@@ -88,8 +88,8 @@ def fit_demand(
     """Estimate the shape, peak and growth of demand, with their ranges, from a measured series.
 
     `unit` says what the values are if their header does not: `"/s"`, `"/min"`, `"count"` for the
-    requests in each interval, or `"counter"`. `docs/demand-series.md` has the other arguments. A
-    data frame needs its times in a column, not in its index.
+    requests in each interval, or `"counter"`. `docs/reference/demand-series.md` has the other
+    arguments. A data frame needs its times in a column, not in its index.
     """
     options = given(
         unit=unit,

@@ -146,7 +146,7 @@ def claims(
     seed: int | None = None,
     progress: Progress = None,
 ) -> Claims:
-    """Test claims against their designs (`docs/claims.md`).
+    """Test claims against their designs (`docs/reference/claims.md`).
 
     `places` are claim files, or folders that are searched recursively for `claims.toml`. `only`
     restricts the test to these claim ids. `replications` is the number of simulation runs per

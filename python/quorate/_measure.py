@@ -244,11 +244,11 @@ def study(
 ) -> Study:
     """Evaluate many designs, in this process or on a Dask cluster.
 
-    `study` is a path, a TOML string or a dictionary (`docs/studies.md`). `out` is a folder for
-    `sweep.csv`, `sweep.parquet`, figures and an HTML page; after Ctrl-C the same call resumes from
-    it. With a `dask.distributed` `client`, the workers compute `shards` parts of similar cost and
-    produce the same rows. The other arguments are those of `run`, and override the study's
-    settings.
+    `study` is a path, a TOML string or a dictionary (`docs/reference/studies.md`). `out` is a
+    folder for `sweep.csv`, `sweep.parquet`, figures and an HTML page; after Ctrl-C the same call
+    resumes from it. With a `dask.distributed` `client`, the workers compute `shards` parts of
+    similar cost and produce the same rows. The other arguments are those of `run`, and override the
+    study's settings.
     """
     how = simulation(
         replications=replications,

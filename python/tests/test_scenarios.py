@@ -59,7 +59,7 @@ def test_values_of_python_and_of_numpy(pair):
 
 
 def test_shipped_designs_and_profiles():
-    assert "floating address" in quorate.designs()["@full-copy/4-node"]
+    assert "virtual IP" in quorate.designs()["@full-copy/4-node"]
     assert "small-server-room" in quorate.profiles()
     with pytest.raises(quorate.ScenarioError, match="no shipped design `nowhere`"):
         quorate.run("@nowhere")

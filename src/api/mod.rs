@@ -2,7 +2,7 @@
 //!
 //! A function takes a [`Design`], its options and a [`Progress`] observer, and returns plain data
 //! whose JSON is what the command prints with `--format json`. It prints nothing, and writes files
-//! only into the folder of a sweep or study. `docs/library.md` has more examples and the stability
+//! only into the folder of a sweep or study. `docs/reference/library.md` has more examples and the stability
 //! rule.
 //!
 //! ```

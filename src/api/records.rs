@@ -73,7 +73,7 @@ impl fmt::Debug for OutageRecord {
     }
 }
 
-/// What a record does not say itself. `docs/history.md` describes the formats.
+/// What a record does not say itself. `docs/reference/history.md` describes the formats.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]

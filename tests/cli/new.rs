@@ -195,3 +195,37 @@ fn mtbf_and_mttr_are_flags_keys_and_unknowns() {
     assert_eq!(solved("mttr"), solved("repair"));
     assert_eq!(solved("node.server.mtbf"), solved("node.server.failure"));
 }
+
+#[test]
+fn the_list_has_one_line_for_each_family_and_leads_to_every_design() {
+    let folder = empty_folder("new-families");
+    let list = succeeds(&folder, &["new", "--list"]);
+    let (_, families) = list.split_once("Shipped designs").expect("a heading");
+    let mut designs = Vec::new();
+    for line in families.lines().filter(|line| line.starts_with("  ")) {
+        let family = line.split_whitespace().next().expect("a name");
+        let members = succeeds(&folder, &["new", "--list", family]);
+        designs.extend(
+            members
+                .lines()
+                .filter(|line| !line.starts_with(' '))
+                .map(str::to_owned),
+        );
+    }
+    assert_eq!(designs, quorate::scenario::library::shipped_names());
+}
+
+#[test]
+fn a_forecast_from_few_runs_gives_up_splitting_on_any_number_of_threads() {
+    let folder = empty_folder("new-few-runs");
+    succeeds(&folder, &["new", "galera"]);
+    let [serial, parallel] = ["--threads=1", "--threads=3"].map(|threads| {
+        let designs = ["compare", "galera.toml", "@full-copy/3-node"];
+        succeeds(
+            &folder,
+            &[designs, ["--replications=4", "--format=json", threads]].concat(),
+        )
+    });
+    assert!(serial.contains("forecast-without-splitting"));
+    assert!(serial == parallel);
+}

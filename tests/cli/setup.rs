@@ -167,11 +167,7 @@ fn every_command_prints_json() {
         serde_json::from_str(&succeeds(&["new", "--list", "--format", "json"])).expect("JSON");
     assert!(new["templates"].as_array().is_some_and(|all| all.len() > 4));
     let help = succeeds(&["--help"]);
-    let commands = help
-        .lines()
-        .skip_while(|line| !line.starts_with("Commands"))
-        .skip(1);
-    let commands = commands.take_while(|line| !line.is_empty());
+    let commands = help.lines().take_while(|line| *line != "Options:");
     let names = commands.filter(|line| line.starts_with("  ") && !line.starts_with("   "));
     let mut seen = 0;
     for name in names.filter_map(|line| line.split_whitespace().next()) {

@@ -1,4 +1,4 @@
-//! The invariants of docs/architecture.md that can be checked on the source text.
+//! The invariants of docs/contributing/architecture.md that can be checked on the source text.
 
 mod front_ends;
 

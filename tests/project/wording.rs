@@ -1,4 +1,4 @@
-//! What users read uses the terms of docs/glossary.md, not paraphrases of them.
+//! What users read uses the terms of docs/reference/glossary.md, not paraphrases of them.
 
 use crate::support::program::succeeds;
 use clap::CommandFactory;
@@ -95,6 +95,8 @@ fn the_manual_and_the_texts_use_standard_terms() {
         ("python/quorate", "py"),
         ("models", "jinja"),
         ("assets", "toml"),
+        ("crates/quorate-analysis/assets", "toml"),
+        ("crates/quorate-core/assets", "toml"),
         ("exercises", "toml"),
         ("course", "toml"),
     ];

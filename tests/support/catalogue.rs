@@ -55,7 +55,10 @@ impl Case {
     pub fn read(&self, name: &str) -> String {
         let path = self.path(name);
         std::fs::read_to_string(&path).unwrap_or_else(|error| {
-            panic!("{}: {error}; see docs/first-protocol.md", path.display())
+            panic!(
+                "{}: {error}; see docs/contributing/first-protocol.md",
+                path.display()
+            )
         })
     }
 }

@@ -60,7 +60,7 @@ impl ClaimsOptions {
 }
 
 /// Checks claims against their designs. Each path is a claims file, a folder with a `claims.toml`,
-/// or a folder whose subfolders have one. `docs/claims.md` describes the format.
+/// or a folder whose subfolders have one. `docs/reference/claims.md` describes the format.
 ///
 /// A refuted claim is a result, not an error. If `progress` stops the check, the result has the
 /// verdicts so far and `interrupted` set. `progress` receives the diagnostics of each design when it

@@ -105,7 +105,7 @@ impl ConfigurationFiles {
                     .iter()
                     .map(|one| format!("\n- {}", one.text(Language::English)));
                 format!(
-                    "no supported configuration file was found in {}{}\ndocs/import-formats.md lists the supported files. \
+                    "no supported configuration file was found in {}{}\ndocs/reference/import-formats.md lists the supported files. \
                      To describe the cluster yourself, start from a template of `quorate new`",
                     counted(others, "file"),
                     String::from_iter(signs)

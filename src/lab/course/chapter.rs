@@ -1,4 +1,4 @@
-//! The files in `course/`; docs/course.md describes their keys.
+//! The files in `course/`; docs/reference/course.md describes their keys.
 
 use super::{budget, faults};
 use crate::lab::bench::{Bench, Subject};

@@ -205,6 +205,7 @@ fn folders_of_3dfc9b9_continue_merge_and_reproduce() {
     says(place, SWEEP, "2 of 2 points were already computed");
     // The first edit comes before this build has seen the study.
     respell(place);
+    says(place, SWEEP, "2 of 2 points were already computed");
     says(
         place,
         "study study.toml --shard 1/1 --out part-1",

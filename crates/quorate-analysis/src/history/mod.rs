@@ -1,6 +1,6 @@
 //! Outage records: reading them, and estimating failure and repair rates from them.
 //!
-//! See docs/history.md. [`demand`] fits measured series of requests with the same readers.
+//! See docs/reference/history.md. [`demand`] fits measured series of requests with the same readers.
 
 mod clean;
 pub mod demand;

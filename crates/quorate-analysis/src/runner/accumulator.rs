@@ -1,6 +1,6 @@
 //! Accumulates the records of replications, in order, into estimates with confidence intervals.
 //!
-//! See docs/methods.md#confidence-intervals.
+//! See docs/explanation/methods.md#confidence-intervals.
 
 use super::RunConfig;
 use super::causes::{CauseSum, Names};

@@ -1,7 +1,7 @@
 //! A batch of replications that threads simulate in parallel. It ends early on cancellation or on
 //! the first failure.
 //!
-//! See docs/methods.md#discrete-event-simulation.
+//! See docs/explanation/methods.md#discrete-event-simulation.
 
 use super::{ProgressObserver, RunError};
 use std::ops::Range;

@@ -1,7 +1,7 @@
 //! Cause attribution: names the root causes of downtime and the mechanisms that prolong it, and
 //! computes their shares. `engine::causes` defines both.
 //!
-//! See docs/methods.md#cause-attribution.
+//! See docs/explanation/methods.md#cause-attribution.
 
 use super::analysis::explain::waits::Rule;
 use crate::automaton::{Timer, TimerClass};
@@ -43,7 +43,7 @@ pub struct Causes {
 pub struct RootCause {
     /// In words, e.g. `failure of rack1`.
     pub cause: String,
-    /// What happened, e.g. `component` or `primary_crash`; docs/causes.md lists them.
+    /// What happened, e.g. `component` or `primary_crash`; docs/explanation/causes.md lists them.
     pub kind: &'static str,
     /// The name in the scenario of what failed or acted; may be empty.
     pub subject: String,

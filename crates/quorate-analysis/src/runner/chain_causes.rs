@@ -1,6 +1,6 @@
 //! Cause attribution on a Markov chain, from its state probabilities and transition frequencies.
 //!
-//! See docs/methods.md#cause-attribution.
+//! See docs/explanation/methods.md#cause-attribution.
 
 use crate::diagnostic::Diagnostic;
 use crate::engine::causes::Sources;

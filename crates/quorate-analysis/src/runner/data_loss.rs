@@ -1,7 +1,7 @@
 //! Accumulates lost writes and write interruptions of replicated systems: recovery point (RPO) and
 //! recovery time (RTO).
 //!
-//! See docs/methods.md#data-loss.
+//! See docs/explanation/methods.md#data-loss.
 
 use super::RunConfig;
 use crate::automaton::Nanos;

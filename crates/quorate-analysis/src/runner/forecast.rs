@@ -1,7 +1,7 @@
 //! A forecast: the distribution of a service's expected unavailability over the uncertain inputs,
 //! and the decisions that follow from it. [`forecaster`](super::forecaster) computes it.
 //!
-//! See docs/methods.md#forecasts.
+//! See docs/explanation/methods.md#forecasts.
 
 use crate::estimate::surface::{REPLICATES, Surface};
 use crate::scenario::range::{Range, UPPER_SCORE};

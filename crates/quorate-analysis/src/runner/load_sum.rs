@@ -1,6 +1,6 @@
 //! Accumulates failed and delayed requests and node utilisation over replications.
 //!
-//! See docs/methods.md#load.
+//! See docs/explanation/methods.md#load.
 
 use super::RunConfig;
 use super::latency::{LatencyObjectiveOutcome, ServedSum};

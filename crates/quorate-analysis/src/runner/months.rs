@@ -1,6 +1,6 @@
 //! Downtime per calendar month and year of simulated time, for service level objectives.
 //!
-//! See docs/methods.md#measures.
+//! See docs/explanation/methods.md#measures.
 
 use crate::automaton::Nanos;
 use crate::engine::record::{MONTHS, ServiceRecord};

@@ -1,4 +1,4 @@
-//! The result of a run. Its field names are the JSON keys that docs/output.md describes.
+//! The result of a run. Its field names are the JSON keys that docs/reference/output.md describes.
 
 use super::RunConfig;
 use super::causes::Causes;

@@ -2,7 +2,7 @@
 //! the same results.
 //!
 //! All of them go through one loop over indices, because rayon's iterators are compiled again for
-//! each closure, which took a twentieth of the build. See docs/architecture.md.
+//! each closure, which took a twentieth of the build. See docs/contributing/architecture.md.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};

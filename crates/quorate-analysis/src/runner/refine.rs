@@ -1,7 +1,7 @@
 //! Refinement: re-estimates the means of some services with another engine, and merges them into
 //! the result of a simulation. [`select`](super::select) decides which engine and how much.
 //!
-//! See docs/methods.md#engine-selection.
+//! See docs/explanation/methods.md#engine-selection.
 
 use super::outcome::{EngineKind, ServiceOutcome};
 use super::rare::{self, Method};

@@ -1,6 +1,6 @@
 //! The simulation options as a user gives them. The scenario supplies whatever they leave out.
 //!
-//! See docs/methods.md#engine-selection.
+//! See docs/explanation/methods.md#engine-selection.
 
 use super::outcome::EngineKind;
 use super::rare::Method;

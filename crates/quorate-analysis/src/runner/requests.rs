@@ -1,7 +1,7 @@
 //! Request availability of services with a demand. Only simulation models load, so the results of
 //! other engines are completed from a simulation.
 //!
-//! See docs/methods.md#load.
+//! See docs/explanation/methods.md#load.
 
 use super::forecast::Forecast;
 use super::outcome::ServiceOutcome;

@@ -15,7 +15,7 @@
 //! 3. importance splitting, if no single event takes the service down;
 //! 4. many more replications of that service alone.
 //!
-//! See docs/methods.md#engine-selection.
+//! See docs/explanation/methods.md#engine-selection.
 
 use super::outcome::{EngineKind, ServiceOutcome};
 use super::rare::{self, Method};

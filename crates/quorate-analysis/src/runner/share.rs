@@ -1,4 +1,4 @@
-//! Combines the progress of several runs into one figure. See docs/architecture.md.
+//! Combines the progress of several runs into one figure. See docs/contributing/architecture.md.
 
 use super::ProgressObserver;
 use crate::diagnostic::Diagnostic;

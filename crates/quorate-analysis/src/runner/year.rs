@@ -1,7 +1,7 @@
 //! The distribution of the downtime in one year (interval availability), from a chain or from
 //! simulated years.
 //!
-//! See docs/methods.md#measures.
+//! See docs/explanation/methods.md#measures.
 
 use super::RunConfig;
 use super::outcome::YearOutcome;

@@ -5,7 +5,7 @@
 //! platforms in the last digit; this one uses only operations that IEEE 754
 //! defines exactly. And it is the costliest part of drawing an exponential: a
 //! table and a short polynomial without a division keep the processor waiting
-//! half as long (docs/tuning.md).
+//! half as long (docs/contributing/tuning.md).
 
 /// The table has one entry for each value of the first seven bits of the mantissa.
 const BITS: u32 = 7;

@@ -1,5 +1,5 @@
 //! The toolkit for protocol authors: node sets, named timers, delays and the [`Automaton`] trait.
-//! `docs/first-protocol.md` builds a protocol with it step by step.
+//! `docs/contributing/first-protocol.md` builds a protocol with it step by step.
 //!
 //! An automaton has no clock and draws no random numbers. It reads and writes node sets and
 //! counters in a shared [`State`], arms and cancels named timers, and asks the engine for weighted

@@ -1,7 +1,7 @@
 //! Uncertain inputs: `{ between = ["1y", "5y"] }` in place of a number.
 //!
 //! A range stays in the document while its layers are merged, and is replaced by one value just
-//! before the document is read. See docs/scenario.md#ranges.
+//! before the document is read. See docs/reference/scenario/values.md#ranges.
 
 use super::document::{Entry, Item, Table, Value};
 use super::error::{Result, ScenarioError};

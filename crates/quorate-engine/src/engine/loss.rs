@@ -1,5 +1,5 @@
 //! Fault injection without random events: powers nodes off and simulates until the cluster is
-//! quiescent. See `docs/methods.md`.
+//! quiescent. See `docs/explanation/methods.md`.
 
 use super::event_loop::{EventLoop, SimulationError};
 use crate::automaton::{Command, Nanos, NodeCommand, NodeSet, State};

@@ -1,5 +1,5 @@
 //! Outage timelines by deterministic replay: reruns a replication of `simulate` to find its
-//! outages, and again to record what led to one of them. See `docs/methods.md`.
+//! outages, and again to record what led to one of them. See `docs/explanation/methods.md`.
 
 use super::causes::{Root, Sources, Tracer};
 use super::changes::{Change, Recording, Writer};

@@ -6,7 +6,7 @@
 //! disk still does. So a cluster that waits for its last copy loses time but no data.
 //!
 //! The split of writes among several primaries is unknown, so a second counts once and in full if
-//! any of its writes is lost. See `docs/replication.md` and `docs/methods.md`.
+//! any of its writes is lost. See `docs/explanation/replication.md` and `docs/explanation/methods.md`.
 
 pub use super::flapping::Flapping;
 use super::flapping::PrimaryMoves;

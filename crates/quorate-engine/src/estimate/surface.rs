@@ -2,7 +2,7 @@
 //!
 //! Each part is a quasi-likelihood regression with a log link, whose terms are chosen by forward
 //! selection. Its sampling error comes from a multiplier bootstrap of the scores. See
-//! docs/methods.md#forecasts.
+//! docs/explanation/methods.md#forecasts.
 //!
 //! References: McCullagh and Nelder, Generalized Linear Models, 2nd edition, 1989; Kline and
 //! Santos, A score based approach to wild bootstrap inference, 2012.

@@ -2,7 +2,7 @@
 //! sources. Its defaults are in `models/KIND/parameters.toml`, and its texts in `models/KIND/words.toml`.
 //!
 //! A protocol is a type that implements [`Protocol`] and [`Automaton`], with a `mod` line and an entry
-//! in the table below. `docs/first-protocol.md` is the checklist for adding one.
+//! in the table below. `docs/contributing/first-protocol.md` is the checklist for adding one.
 
 use crate::automaton::evaluate::{Groups, Set};
 use crate::automaton::gray::{Channel, Detector};
@@ -124,7 +124,7 @@ protocols! {
 /// Names with what they say.
 pub type Meanings = &'static [(&'static str, &'static str)];
 
-/// What users are told of a protocol: `quorate protocols` and docs/protocols.md are made from it.
+/// What users are told of a protocol: `quorate protocols` and docs/reference/protocols.md are made from it.
 pub struct About {
     /// The real system, or what stands for many.
     pub system: &'static str,

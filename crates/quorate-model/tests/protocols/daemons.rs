@@ -1,6 +1,6 @@
 //! What the real daemons do where a model once did something else, and the options that decide how
 //! real clusters behave: each with a small cluster, faults, and what must come of them, with the
-//! option and without it. Each system has them in `tests/protocols/KIND/cases.toml`.
+//! option and without it. Each system has them in `crates/quorate-model/tests/protocols/KIND/cases.toml`.
 
 use crate::support::catalogue;
 use crate::support::{Lab, Timeline};

@@ -1,5 +1,5 @@
 //! Seeded random fault scripts for every kind and every pair of values of its main options, which
-//! `tests/protocols/KIND/random.toml` lists.
+//! `crates/quorate-model/tests/protocols/KIND/random.toml` lists.
 //!
 //! A script injects faults, leaves them in place for a while, then heals and starts everything. If the
 //! service is still down, an operator applies the recoveries of `models/KIND/operations.toml`.

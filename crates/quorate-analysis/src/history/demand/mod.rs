@@ -2,7 +2,7 @@
 //!
 //! [`rates`] turns files into one series of requests per second, [`events`] sets outages and one-off
 //! peaks aside, [`shape`] and [`trend`] fit the rest, and [`peak`] finds what servers must carry.
-//! See docs/demand-series.md.
+//! See docs/reference/demand-series.md.
 
 mod bins;
 mod events;

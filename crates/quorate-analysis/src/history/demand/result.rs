@@ -1,4 +1,4 @@
-//! The fit of a series, as it is printed in JSON. docs/output.md describes the keys.
+//! The fit of a series, as it is printed in JSON. docs/reference/output.md describes the keys.
 
 use crate::diagnostic::{Diagnostic, diagnosed};
 use crate::history::fit::{Bounds, Ranged};

@@ -1,4 +1,4 @@
-//! The result of a fit, as it is printed in JSON. docs/output.md describes the keys.
+//! The result of a fit, as it is printed in JSON. docs/reference/output.md describes the keys.
 
 use crate::diagnostic::{Diagnostic, diagnosed};
 use serde::Serialize;

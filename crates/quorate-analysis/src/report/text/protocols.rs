@@ -1,4 +1,4 @@
-//! The reference of all protocols: `quorate protocols`, and the tables of docs/protocols.md.
+//! The reference of all protocols: `quorate protocols`, and the tables of docs/reference/protocols.md.
 
 use crate::automaton::variables::full_name;
 use crate::data::parameters::{self, Description, Evidence, ReleaseOption};

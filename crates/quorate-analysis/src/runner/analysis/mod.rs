@@ -1,5 +1,5 @@
 //! Analyses that go beyond a single run: each simulates or solves many variants of a scenario. See
-//! `docs/methods.md`.
+//! `docs/explanation/methods.md`.
 
 pub mod advise;
 #[cfg(feature = "history")]

@@ -1,5 +1,5 @@
 //! The trajectory of a service in one replay of a fault script, and the times derived from it. See
-//! docs/methods.md for replay.
+//! docs/explanation/methods.md for replay.
 
 use crate::automaton::Timer;
 use crate::engine::event_loop::EventLoop;

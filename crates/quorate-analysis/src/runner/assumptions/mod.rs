@@ -1,6 +1,6 @@
 //! What a result assumes, and which causes of downtime it leaves out. Both follow from the scenario.
 //!
-//! See docs/output.md#assumptions.
+//! See docs/reference/output.md#assumptions.
 
 mod gray;
 mod merge;

@@ -2,7 +2,7 @@
 //! surface to the results, and takes the percentiles of that surface.
 //!
 //! Budgets count events and states, not seconds, so results do not depend on the machine. See
-//! docs/methods.md#forecasts.
+//! docs/explanation/methods.md#forecasts.
 
 mod fitted;
 mod sampler;

@@ -1,6 +1,6 @@
 //! Accumulates the weighted totals of importance-splitting replications into estimates.
 //!
-//! See docs/methods.md#importance-splitting.
+//! See docs/explanation/methods.md#importance-splitting.
 
 use super::super::outcome::{
     CauseShare, NodesDown, PlannedOutcome, ServiceOutcome, TallyLevel, TallyMean,

@@ -1,5 +1,5 @@
 //! Gray failures: faults between working and dead, in fault scripts and as random events. See
-//! docs/gray-failures.md.
+//! docs/reference/gray-failures.md.
 
 pub mod probes;
 pub(crate) mod read;

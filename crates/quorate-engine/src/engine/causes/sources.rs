@@ -1,5 +1,5 @@
 //! Classification of timers into external events, which can be root causes, and reactions. See
-//! `docs/methods.md`.
+//! `docs/explanation/methods.md`.
 
 use crate::automaton::{Disturbance, Node, NodeSet, SetId, State, Timer, TimerClass};
 use crate::model::Model;

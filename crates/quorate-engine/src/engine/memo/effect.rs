@@ -1,4 +1,4 @@
-//! Timer operations as the memoisation caches record them. See `docs/methods.md`.
+//! Timer operations as the memoisation caches record them. See `docs/explanation/methods.md`.
 
 use crate::automaton::{Delay, DistributionId, Driver, StreamId, Timer};
 use std::hash::{Hash, Hasher};

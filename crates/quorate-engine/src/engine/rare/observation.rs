@@ -1,5 +1,5 @@
 //! Weighted accumulation of service and tally measures over the trajectories of a splitting
-//! replication. See `docs/methods.md`.
+//! replication. See `docs/explanation/methods.md`.
 
 use crate::automaton::{Nanos, State};
 use crate::engine::causes::CauseTimes;

@@ -1,5 +1,5 @@
 //! Timers of one splitting trajectory, with the ages that conditional resampling needs. See
-//! `docs/methods.md`.
+//! `docs/explanation/methods.md`.
 
 use super::levels::{Levels, NO_EVENT};
 use super::variates::Variates;

@@ -1,6 +1,6 @@
 //! The approximations in a chain and the reasons why there is no chain, as diagnostics.
 //!
-//! See `docs/methods.md`.
+//! See `docs/explanation/methods.md`.
 
 use super::stop::Stopped;
 use crate::diagnostic::Diagnostic;

@@ -6,7 +6,7 @@
 //! | `call` | waiting plus service, also under processor sharing |
 //! | `request` | calls to several servers and tiers, and retries |
 //!
-//! See docs/latency.md for what is exact, and for the accuracy of the rest.
+//! See docs/reference/latency.md for what is exact, and for the accuracy of the rest.
 
 mod call;
 mod request;

@@ -8,7 +8,7 @@ pub struct ModelRule {
     pub text: &'static str,
 }
 
-pub(super) const SOURCE: &str = "the model of the cluster (docs/audit.md)";
+pub(super) const SOURCE: &str = "the model of the cluster (docs/reference/audit.md)";
 pub const ALL: [&ModelRule; 4] = [&MACHINE, &PROCESS, &PATH, &AVAILABILITY];
 
 pub const MACHINE: ModelRule = ModelRule {

@@ -386,7 +386,7 @@ impl Rules {
                 "a file has a syntax error",
                 "the daemon's file format",
             ),
-            (INCOMPLETE, INCOMPLETE_TEXT, "docs/audit.md"),
+            (INCOMPLETE, INCOMPLETE_TEXT, "docs/reference/audit.md"),
             (MISSPELT, "a keyword is misspelt", keywords),
             (
                 UNFIT,
@@ -439,7 +439,7 @@ impl Rules {
             severity: Severity::Note,
             text: DRIFT_TEXT.to_owned(),
             write: String::new(),
-            source: "a comparison of the hosts' files (docs/audit.md)",
+            source: "a comparison of the hosts' files (docs/reference/audit.md)",
         });
         all.extend(of_rules.chain(of_agreements).chain(of_traps));
         all.extend(model_rules::ALL.map(|rule| Summary {

@@ -6,7 +6,7 @@
 //! Sources: corosync.conf(5), votequorum(5), corosync-qdevice(8); the source of corosync
 //! 3.1.7 (`exec/totemsrp.c`, `exec/votequorum.c`), of kronosnet 1.25 and of
 //! corosync-qdevice 3.0.3; this project's measurements of 3.1.7 on Debian 12
-//! (`tests/protocols/corosync/`). The numbers stand in `models/corosync/parameters.toml`. The node ids
+//! (`crates/quorate-model/tests/protocols/corosync/`). The numbers stand in `models/corosync/parameters.toml`. The node ids
 //! follow the order in which the scenario lists its nodes.
 //!
 //! **Rings** (`totem`). Each member has a ring: the members that it delivers messages

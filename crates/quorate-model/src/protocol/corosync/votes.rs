@@ -3,7 +3,7 @@
 //! The functions follow `exec/votequorum.c` step by step, message by message, because
 //! much of what it does hangs on the order: a quorum never falls by itself, who is not
 //! quorate believes the expected votes of somebody who is, and wait_for_all comes back
-//! with every loss of quorum. `tests/protocols/corosync/vqsim.rs` plays the same scripts to the
+//! with every loss of quorum. `crates/quorate-model/tests/protocols/corosync/vqsim.rs` plays the same scripts to the
 //! original. Where wait_for_all, last_man_standing or auto_tie_breaker is on and a member has
 //! lost its quorum, what becomes of it in its next ring depends in the original on the order in
 //! which the members speak: they speak of what they were before. Here they speak in the order

@@ -4,7 +4,7 @@
 //!
 //! Sources: the provider's code (gcomm `evs_proto.cpp`, `pc_proto.cpp`, `view.cpp`,
 //! gcs, release 26.4.18), its documentation, and this project's measurements of
-//! MariaDB 10.11.19 with Galera 26.4.23 on Debian 12 (`tests/protocols/galera/`).
+//! MariaDB 10.11.19 with Galera 26.4.23 on Debian 12 (`crates/quorate-model/tests/protocols/galera/`).
 //! The numbers stand in `models/galera/parameters.toml`.
 //!
 //! **Views** (`view`). Each member has installed one view: the nodes that deliver

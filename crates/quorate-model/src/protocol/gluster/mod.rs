@@ -4,7 +4,7 @@
 //!
 //! Sources: the program's code (xlators/cluster/afr, rpc/rpc-lib; v10.3), its option
 //! texts, and this project's measurements of GlusterFS 10.3 on Debian 12
-//! (`tests/protocols/gluster/gluster.csv`). The numbers stand in `models/gluster/parameters.toml`.
+//! (`crates/quorate-model/tests/protocols/gluster/gluster.csv`). The numbers stand in `models/gluster/parameters.toml`.
 //! Parameters are named as the options are, with `_` for `-`.
 //!
 //! **No view, no agreement.** Each client judges from its own connections to the

@@ -2,7 +2,7 @@
 //!
 //! Sources: (HD) configuration.txt of HAProxy 2.6; (HS) its source, tag v2.6.0;
 //! (M) measured by this project's lab on HAProxy 2.6.12, Debian 12
-//! (`tests/protocols/haproxy/haproxy.csv`).
+//! (`crates/quorate-model/tests/protocols/haproxy/haproxy.csv`).
 //!
 //! **A check** of the application (`option httpchk`, `tcp-check expect` ...) passes
 //! where the server answers well, fails at once where the connection is refused or the

@@ -2,7 +2,7 @@
 //!
 //! Sources: (KS) keepalived source, tag v2.2.7; (KM) keepalived.conf(5) of 2.2.7;
 //! (M) measured by this project's lab on keepalived 2.2.7, Debian 12
-//! (`tests/protocols/keepalived/keepalived.csv`). RFC 3768 (version 2) and RFC 5798
+//! (`crates/quorate-model/tests/protocols/keepalived/keepalived.csv`). RFC 3768 (version 2) and RFC 5798
 //! (version 3) describe the protocol; where the daemon differs, the daemon counts.
 //!
 //! **Election.** A holder (MASTER) sends an advertisement every `advert_int` = a

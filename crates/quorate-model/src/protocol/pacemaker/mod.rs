@@ -2,7 +2,7 @@
 //!
 //! Sources: (PM) metadata of the daemons of 2.1.5 and "Pacemaker Explained"; (PS) its
 //! source; (M) measured by this project's lab on pacemaker 2.1.5 over corosync 3.1.7,
-//! Debian 12 (`tests/protocols/pacemaker/*.csv`).
+//! Debian 12 (`crates/quorate-model/tests/protocols/pacemaker/*.csv`).
 //!
 //! **Who decides.** The nodes of one Corosync ring whose Pacemaker takes part are a
 //! partition; the first of them plays the designated controller (DC). A ring that

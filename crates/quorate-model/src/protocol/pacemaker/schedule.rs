@@ -9,7 +9,7 @@
 //! that it is colocated with. A colocation that is optional and leaves no node at all is left
 //! out. The highest score of zero or more wins; among equals the node on which the resource runs if
 //! that score is positive, else the one with the fewest resources, then by name.
-//! `tests/protocols/pacemaker/simulate.rs` holds this to the original.
+//! `crates/quorate-model/tests/protocols/pacemaker/simulate.rs` holds this to the original.
 
 use super::constraint::{INFINITY, Score, add};
 use crate::automaton::{Node, NodeSet};

@@ -4,7 +4,7 @@
 //!
 //! Sources: (S) `cluster.c`, `cluster.h`, `server.c` of redis 7.0.15; (C) its
 //! `redis.conf`; (M) this project's measurements of 7.0.15 on Debian 12
-//! (`tests/protocols/redis_cluster/redis-cluster.csv`). NT is `cluster_node_timeout`. The unit
+//! (`crates/quorate-model/tests/protocols/redis_cluster/redis-cluster.csv`). NT is `cluster_node_timeout`. The unit
 //! of the model is the *instance*: a node may run several.
 //!
 //! **Detection** (`detect`). Each instance pings each peer; a ping that waits longer

@@ -2,7 +2,7 @@
 //!
 //! Sources: (SD) slurm.conf(5) and the administrator guides of 22.05; (SS) its
 //! source (backup.c, heartbeat.c, controller.c, slurm_protocol_api.c); (M) measured
-//! by this project's lab on 22.05.8, Debian 12 (`tests/protocols/slurm/slurm.csv`);
+//! by this project's lab on 22.05.8, Debian 12 (`crates/quorate-model/tests/protocols/slurm/slurm.csv`);
 //! (T) follows from the source, not measured.
 //!
 //! **Controllers**: the members in order are the SlurmctldHost lines. The first is

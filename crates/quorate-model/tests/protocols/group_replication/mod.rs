@@ -1,5 +1,5 @@
 //! Group Replication against the half of the measurements that its parameters were not fitted on
-//! (`tests/protocols/group_replication/ORIGIN.md`).
+//! (`crates/quorate-model/tests/protocols/group_replication/ORIGIN.md`).
 
 use crate::support::{Lab, agree, held_out, refusal, within};
 

@@ -1,5 +1,5 @@
 //! Patroni against the half of the measurements that its parameters were not fitted on
-//! (`tests/protocols/patroni/ORIGIN.md`). Rules that were not measured are in `cases.toml`.
+//! (`crates/quorate-model/tests/protocols/patroni/ORIGIN.md`). Rules that were not measured are in `cases.toml`.
 
 use crate::support::{Lab, Timeline, agree, held_out, within};
 

@@ -3,7 +3,7 @@
 //! Few groups are enumerated. Otherwise they are sampled from a mixture: uniformly, and for each
 //! `j` in proportion to the time for which `j` of a group's nodes are down together. The fleet's
 //! average of each such time is known, so it is a control variate too, and a service that only
-//! counts nodes has no sampling error. See docs/history.md#backtest.
+//! counts nodes has no sampling error. See docs/reference/history.md#backtest.
 
 use super::fleet::{Donor, Fleet, Random};
 use super::placement::Placement;

@@ -1,5 +1,5 @@
 //! Backtests: replays recorded node outages through a design in place of its random failures, and
-//! compares the result with a forecast from earlier records. See docs/history.md#backtest.
+//! compares the result with a forecast from earlier records. See docs/reference/history.md#backtest.
 
 mod causes;
 mod example;

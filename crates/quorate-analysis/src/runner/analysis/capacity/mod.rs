@@ -1,5 +1,5 @@
 //! Capacity planning: headroom after the worst loss, the first shortfall under growth, and the
-//! purchases that avoid it. See docs/capacity.md.
+//! purchases that avoid it. See docs/reference/capacity.md.
 
 mod cautions;
 mod cluster;

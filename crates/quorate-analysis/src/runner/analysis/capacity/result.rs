@@ -1,4 +1,4 @@
-//! The result of capacity planning. See docs/capacity.md.
+//! The result of capacity planning. See docs/reference/capacity.md.
 
 use crate::diagnostic::Diagnostic;
 use crate::runner::assumptions::Assumed;

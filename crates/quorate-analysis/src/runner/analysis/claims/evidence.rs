@@ -1,5 +1,5 @@
 //! Lazily computed and cached runs and capacity analyses of each design, with two-stage sampling: a
-//! claim that the first run leaves undecided gets one larger run. See `docs/methods.md` for the
+//! claim that the first run leaves undecided gets one larger run. See `docs/explanation/methods.md` for the
 //! engines.
 
 use super::{Design, Settings};

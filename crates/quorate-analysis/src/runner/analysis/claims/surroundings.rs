@@ -1,7 +1,7 @@
 //! One-at-a-time robustness analysis of supported claims: each is checked again under one
 //! perturbation after another, the likeliest first, until one breaks it.
 //!
-//! `docs/claims.md` defines which perturbations are ordinary. Reference: A. Saltelli et al.,
+//! `docs/reference/claims.md` defines which perturbations are ordinary. Reference: A. Saltelli et al.,
 //! *Global Sensitivity Analysis: The Primer*, 2008 (one-at-a-time designs and their limits).
 
 use super::asks::{Dependencies, causes};

@@ -5,7 +5,7 @@
 //! 3. perturb every setting on common random numbers ([`sensitivity`]).
 //!
 //! A design with ranges then gets a forecast, and the inputs on which it depends (`uncertainty`).
-//! `outage` reconstructs one outage instead. Each stage cites its method; docs/methods.md has an
+//! `outage` reconstructs one outage instead. Each stage cites its method; docs/explanation/methods.md has an
 //! overview.
 
 mod baseline;

@@ -1,5 +1,5 @@
 //! Which uncertain input makes a forecast wide, and the values at which a decision would flip. See
-//! docs/methods.md#decisions-over-ranges.
+//! docs/explanation/methods.md#decisions-over-ranges.
 
 use super::Explanation;
 use crate::diagnostic::Diagnosed;

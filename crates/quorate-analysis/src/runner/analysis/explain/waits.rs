@@ -1,5 +1,5 @@
 //! Names for the timers on the critical path of an outage. Timers that differ only in their node
-//! share one rule. See docs/methods.md for the critical path.
+//! share one rule. See docs/explanation/methods.md for the critical path.
 
 use crate::automaton::Timer;
 use crate::model::Model;

@@ -1,5 +1,5 @@
-//! Diagnostics about the parts of an exploration that exceeded a limit. See docs/budget.md for the
-//! work budget and docs/methods.md for the search.
+//! Diagnostics about the parts of an exploration that exceeded a limit. See docs/reference/budget.md for the
+//! work budget and docs/explanation/methods.md for the search.
 
 use super::GroupCuts;
 use crate::diagnostic::Diagnostic;

@@ -1,4 +1,4 @@
-//! The result of an exploration. Field names are JSON keys; docs/methods.md describes the search.
+//! The result of an exploration. Field names are JSON keys; docs/explanation/methods.md describes the search.
 
 use super::DeadEnd;
 use crate::data::words::Text;

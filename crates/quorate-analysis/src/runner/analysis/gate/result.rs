@@ -1,4 +1,4 @@
-//! The result of a gate. Its field names are the JSON keys that docs/output.md describes.
+//! The result of a gate. Its field names are the JSON keys that docs/reference/output.md describes.
 
 use crate::automaton::Nanos;
 use crate::data::words::Text;

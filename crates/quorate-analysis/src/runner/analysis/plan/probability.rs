@@ -1,5 +1,5 @@
 //! Judges the availability of a design by the probability that it meets the target, over the ranges
-//! of the inputs. See docs/methods.md#decisions-over-ranges.
+//! of the inputs. See docs/explanation/methods.md#decisions-over-ranges.
 
 use super::verdict::{Judgement, Verdict};
 use super::{Simulated, Targets};

@@ -1,5 +1,5 @@
 //! The timeline of one replication: the engine's changes with names in place of indices. See
-//! docs/methods.md for replay.
+//! docs/explanation/methods.md for replay.
 
 use crate::automaton::{Node, NodeSet, SetId};
 use crate::diagnostic::Language;

@@ -1,5 +1,5 @@
 //! Resolves the name that `solve-for` is given to the settings that it varies. See
-//! `docs/methods.md` for the search.
+//! `docs/explanation/methods.md` for the search.
 
 use crate::diagnostic::Diagnostic;
 use crate::runner::analysis::error::AnalysisError;

@@ -1,7 +1,7 @@
 //! `[environment]`: causes of downtime that fit any design, expanded into the parts of a scenario.
 //!
 //! A profile and a scenario write it in the same words. Each section yields to the scenario's own
-//! parts of the same kind. See docs/scenario.md#operating-environment-environment.
+//! parts of the same kind. See docs/reference/scenario/profiles.md#operating-environment-environment.
 
 mod conditions;
 pub(super) mod gray;

@@ -2,7 +2,7 @@
 //! places fail. Each place that holds nodes becomes a component of kind `site`.
 //!
 //! A place takes its rates from its own table, else from `[environment]`, else from a site of the
-//! profile. See docs/scenario.md#zones-and-regions.
+//! profile. See docs/reference/scenario/hardware.md#zones-and-regions.
 
 mod spread;
 mod warnings;
