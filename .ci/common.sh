@@ -21,21 +21,22 @@ check_names() {
   done
 }
 
-# timed PREFIX NAME: runs the function PREFIX_NAME, records its time and sets `status`.
-timed() {
-  local start=$SECONDS result=passed
-  printf '\n== %s\n' "$2"
-  # Not `(...) || status=$?`, which would switch off `set -e` inside the function.
-  set +e
-  (set -e; "$1_$2")
-  status=$?
-  set -e
-  [ "$status" = 0 ] || result=FAILED
-  times+=("$(printf '%-12s %5d s  %s' "$2" $((SECONDS - start)) $result)")
-  echo "== ${times[-1]}"
-}
-
-print_times() {
+# run_all PREFIX NAME...: runs each function PREFIX_NAME, prints their times, and fails if any did.
+run_all() {
+  local name start status result failures=0
+  for name in "${@:2}"; do
+    printf '\n== %s\n' "$name"
+    start=$SECONDS result=passed
+    # Not `(...) || status=$?`, which would switch off `set -e` inside the function.
+    set +e
+    (set -e; "$1_$name")
+    status=$?
+    set -e
+    [ $status = 0 ] || result=FAILED failures=$((failures + 1))
+    times+=("$(printf '%-12s %5d s  %s' "$name" $((SECONDS - start)) $result)")
+    echo "== ${times[-1]}"
+  done
   printf '%s\n' "" "${times[@]}"
   printf '%-12s %5d s\n' total $SECONDS
+  [ $failures = 0 ]
 }
