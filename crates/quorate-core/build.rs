@@ -30,17 +30,24 @@ fn toml_files(root: &Path, folder: &str, paths: &mut Vec<String>) {
 fn scenario_files() -> String {
     let root = locate("scenarios", quorate_scenario_files::FOLDER);
     println!("cargo::rerun-if-changed={}", root.display());
-    let mut paths = Vec::new();
+    let (mut paths, mut families) = (Vec::new(), Vec::new());
     for family in entries(&root) {
         if root.join(&family).is_dir() {
             toml_files(&root, &family, &mut paths);
+            let readme = read(&root.join(&family).join("README.md"));
+            let title = readme
+                .lines()
+                .next()
+                .unwrap_or_default()
+                .trim_start_matches("# ");
+            families.push((family, title.to_owned()));
         }
     }
     let mut code = format!("static SCENARIOS: [(&str, &str); {}] = [\n", paths.len());
     for path in paths {
         let _ = writeln!(code, "({path:?}, {:?}),", read(&root.join(&path)));
     }
-    code + "];\n"
+    format!("{code}];\nstatic FAMILIES: &[(&str, &str)] = &{families:?};\n")
 }
 
 /// `TEMPLATES` is a public constant, so the header of each template is read here and not at run time.

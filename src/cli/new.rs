@@ -14,13 +14,10 @@ use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::text::layout;
 use quorate_core::scenario::library;
 use quorate_core::scenario::template::{TEMPLATES, Template};
-use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::io::{BufRead, IsTerminal};
 use std::path::{Path, PathBuf};
 
-/// The designs that are named on the line of their family.
-const EXAMPLES: usize = 3;
 /// The default answer for a time.
 const FROM_PROFILE: &str = "from the profile";
 
@@ -141,41 +138,25 @@ fn list() -> String {
         let _ = writeln!(text, "  {:18} {}", template.name, template.about);
     }
     text += "\nShipped designs. Run: quorate run @full-copy/4-node. Copy: quorate new full-copy/4-node\n";
-    for (family, designs) in families() {
-        let (shown, others) = designs.split_at(designs.len().min(EXAMPLES));
-        let _ = write!(text, "  {family:18} {}", shown.join(", "));
-        if !others.is_empty() {
-            let _ = write!(text, " and {} more", others.len());
-        }
-        text.push('\n');
+    for (family, title) in library::families() {
+        let _ = writeln!(text, "  {family:18} {title}");
     }
     text + "All designs of a family: quorate new --list full-copy\n"
-}
-
-/// The names of the shipped designs, by folder.
-fn families() -> BTreeMap<&'static str, Vec<&'static str>> {
-    let mut families: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for (family, design) in library::shipped_names()
-        .into_iter()
-        .filter_map(|name| name.split_once('/'))
-    {
-        families.entry(family).or_default().push(design);
-    }
-    families
 }
 
 /// The designs of one family with their descriptions. Warns if there is no such family.
 fn list_family(family: &str) -> Option<String> {
     let family = family.trim_start_matches('@').trim_end_matches('/');
-    let Some(designs) = families().remove(family) else {
+    let mut designs = library::shipped_names();
+    designs.retain(|name| name.split('/').next() == Some(family));
+    if designs.is_empty() {
         say::diagnostic(&Diagnostic::warning("unknown-family").value("name", family));
         return None;
-    };
+    }
     let mut text = String::new();
-    for design in designs {
-        let name = format!("{family}/{design}");
+    for name in designs {
         let _ = writeln!(text, "{name}");
-        if let Some(description) = library::description(&name) {
+        if let Some(description) = library::description(name) {
             let _ = writeln!(text, "    {}", layout::wrapped(description, 4, 4));
         }
     }

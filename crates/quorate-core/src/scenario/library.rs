@@ -86,3 +86,8 @@ pub fn shipped_names() -> Vec<&'static str> {
     names.sort_by(Ord::cmp);
     names
 }
+
+/// The folders of shipped designs, each with the title of its README.
+pub fn families() -> &'static [(&'static str, &'static str)] {
+    FAMILIES
+}
