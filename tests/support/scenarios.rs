@@ -16,7 +16,7 @@ pub fn shipped(folder: &str) -> Vec<String> {
             let within = format!("{folder}/{name}");
             if path.is_dir() {
                 folders.push(within);
-            } else if name.ends_with(".toml") {
+            } else if name.ends_with(".toml") && name != "Cargo.toml" {
                 found.push(within);
             }
         }

@@ -1,6 +1,8 @@
 //! Lost writes as the program reports them.
 
 use crate::support::{self, catalogue, program};
+use rand::{RngExt, SeedableRng};
+use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::Value;
 
 const YEAR_S: f64 = 8766.0 * 3600.0;

@@ -103,6 +103,6 @@ fn the_reference_design_is_explained_by_its_missing_replicas() {
     ];
     let text = summary(&arguments.concat(), MAX_LINES);
     let expected =
-        "Redis Cluster has no replicas, so losing any one server stops the sessions service";
+        "Redis Cluster has no replicas, so losing any one server stops the Sessions service";
     assert!(unwrapped(&text).contains(expected), "{text}");
 }

@@ -22,14 +22,14 @@ fn a_replay_begins_with_the_outage_and_the_lost_writes() {
     let text = summary(&arguments, 30);
     let verdict: Vec<&str> = text.lines().take(2).collect();
     assert!(
-        verdict[0].starts_with("The write service was read-only for "),
+        verdict[0].starts_with("The Writes service was read-only for "),
         "{text}"
     );
     assert!(verdict[0].ends_with(" s and recovered."), "{text}");
     assert_eq!(verdict[1], "pg lost 10.0 ms of acknowledged writes.");
     for wanted in [
         "power off db1",
-        "write: read-only",
+        "Writes: read-only",
         "leader key",
         "the state changes of each node",
     ] {
@@ -133,7 +133,7 @@ fn several_runs_are_counted() {
         text.contains("pg lost acknowledged writes in 5 runs"),
         "{text}"
     );
-    assert!(text.contains("write 5 0 "), "{text}");
+    assert!(text.contains("Writes 5 0 "), "{text}");
     assert_no_english(&korean(&arguments, 30), &["write", "pg"]);
 }
 
@@ -142,12 +142,12 @@ fn an_outage_begins_with_its_length_and_root_cause() {
     let arguments = ["explain", PATRONI, "--outage", "1", "--at-least", "20s"];
     let text = summary(&arguments, 30);
     assert!(
-        text.starts_with("Outage 1 of the write service lasted "),
+        text.starts_with("Outage 1 of the Writes service lasted "),
         "{text}"
     );
     for wanted in [
         "\nRoot cause: ",
-        "write: up",
+        "Writes: up",
         "Longest step of the recovery",
     ] {
         assert!(text.contains(wanted), "{wanted} in {text}");

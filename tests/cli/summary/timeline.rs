@@ -18,13 +18,13 @@ fn a_fence_loop_is_counted_and_each_service_ends_as_the_verdict_says() {
     let outages = details.matches("=> web: down").count();
     for wanted in [
         &format!("Nodes were fenced {fencings} times: node1 ("),
-        &format!("Recovered: web (5.66 min in {outages} outages)"),
+        &format!("Recovered: Web site (5.66 min in {outages} outages)"),
         "operators and repairs act only when the script says so",
         "restore the network",
     ] {
         assert!(unwrapped(&text).contains(wanted), "{wanted} in {text}");
     }
-    for (service, state) in [("web: ", "up"), ("no_lost_writes: ", "down")] {
+    for (service, state) in [("Web site: ", "up"), ("Write durability: ", "down")] {
         let (_, last) = text.rsplit_once(service).expect("a change");
         assert!(last.starts_with(state), "{text}");
     }
