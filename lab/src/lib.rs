@@ -1,6 +1,8 @@
 //! The function of the lab for a browser. A page writes a question into the memory that [`question`]
 //! names, calls [`answer`], and reads as many bytes as [`length`] says.
 
+#![expect(unsafe_code, reason = "the page calls these functions by name")]
+
 use quorate::lab::request;
 use std::cell::RefCell;
 

@@ -18,5 +18,4 @@ pub mod time;
 
 pub use outage::History;
 pub(crate) use outage::{Outage, Record, Unobserved};
-pub use read_options::ColumnNames;
-pub use read_options::ReadOptions;
+pub use read_options::{ColumnNames, ReadOptions};

@@ -71,7 +71,6 @@ pub(super) fn simulated(
 
 /// The failed requests of a service that its downtime does not explain.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub struct ExcessFailures {
     /// Their share of all its failed requests.
     pub share: f64,

@@ -15,7 +15,7 @@ pub(crate) const COMMON: &str = "common";
 
 /// One built-in file.
 pub struct File {
-    /// The kind of a protocol, the name of a system without a model, or [`COMMON`].
+    /// The kind of a protocol, the name of a system without a model, or `common`.
     pub folder: &'static str,
     pub name: &'static str,
     /// The path from the root of the package, for messages.

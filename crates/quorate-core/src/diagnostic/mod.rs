@@ -20,8 +20,7 @@ mod template;
 #[cfg(test)]
 mod tests;
 
-pub use lists::Diagnosed;
-pub use lists::diagnosed;
+pub use lists::{Diagnosed, diagnosed};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -448,7 +448,6 @@ pub fn human(plan: &CapacityPlan, wording: Wording) -> String {
     document(plan, wording, |all| folded(&safe(all).join("\n")), table)
 }
 
-#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub fn markdown(plan: &CapacityPlan) -> String {
     let list = |all: Vec<String>| {
         let items = all.iter().map(|one| format!("- {}\n", markdown_cell(one)));
@@ -466,7 +465,6 @@ pub fn markdown(plan: &CapacityPlan) -> String {
 }
 
 /// One row for each purchase.
-#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub fn csv(plan: &CapacityPlan) -> String {
     const COLUMNS: [(&str, &str); 17] = [
         ("group", "/group"),

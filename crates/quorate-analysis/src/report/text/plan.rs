@@ -5,8 +5,7 @@ mod forecasts;
 mod table;
 
 pub use super::target::Meaning;
-pub use table::human_worded;
-pub use table::markdown_worded;
+pub use table::{human_worded, markdown_worded};
 
 use super::target::{self, LatencyGoal};
 use crate::diagnostic::{Diagnosed, Diagnostic, Wording};

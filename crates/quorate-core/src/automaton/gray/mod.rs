@@ -9,10 +9,7 @@
 mod transport;
 
 use super::{Blueprint, Nanos, Node, NodeSet, Owner, SetId, Sets, Step, Timers};
-pub use transport::Detector;
-pub use transport::Path;
-pub use transport::Quality;
-pub use transport::Transport;
+pub use transport::{Detector, Path, Quality, Transport};
 
 /// Loss and delay on the paths between some nodes and their peers. A cut loses every packet.
 #[derive(Clone, Copy, Debug)]

@@ -10,12 +10,9 @@ mod tuning;
 mod variant;
 
 pub use cost::{Costs, Price};
-pub use overload::OverloadedDemand;
-pub use overload::TierFacts;
-pub use tuning::Timer;
-pub use tuning::Tuning;
-pub use variant::Overrides;
-pub use variant::Variant;
+pub use overload::{OverloadedDemand, TierFacts};
+pub use tuning::{Timer, Tuning};
+pub use variant::{Overrides, Variant};
 
 use super::document::{self, Item, Value};
 use super::error::{Origin, Result, ScenarioError};

@@ -1,8 +1,8 @@
 //! Changes the number of nodes in a group and keeps the meaning of the design.
 //!
-//! Each node of the resized group is a copy of one that the scenario describes ([`spread`]), and
-//! every value that names single nodes ([`mention`]) is rewritten to match. Protocol parameters
-//! that depend on the number of members follow ([`parameters`]). What cannot be decided is
+//! Each node of the resized group is a copy of one that the scenario describes (`spread`), and
+//! every value that names single nodes (`mention`) is rewritten to match. Protocol parameters
+//! that depend on the number of members follow (`parameters`). What cannot be decided is
 //! refused, with the value to write.
 
 mod mention;

@@ -8,8 +8,7 @@ mod shape;
 
 pub use cautions::cautions;
 pub use hyperexponential::Phase;
-pub use shape::Ladder;
-pub use shape::Shape;
+pub use shape::{Ladder, Shape};
 use std::sync::Arc;
 
 /// The service time of a tier.

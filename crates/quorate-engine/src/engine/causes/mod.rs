@@ -10,12 +10,9 @@
 mod sources;
 mod tracer;
 
-pub use sources::Kind;
-pub use sources::Manner;
 pub(crate) use sources::Origin;
-pub use sources::Root;
-pub use sources::Source;
-pub use sources::Sources;
+pub use sources::{Kind, Manner};
+pub use sources::{Root, Source, Sources};
 pub(crate) use tracer::Tracer;
 
 use crate::automaton::Timer;

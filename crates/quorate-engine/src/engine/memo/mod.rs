@@ -16,7 +16,6 @@ mod steps;
 mod table;
 
 pub(super) use calls::{CallCache, Scheduler};
-pub use digest::Fingerprint;
-pub use digest::digest;
+pub use digest::{Fingerprint, digest};
 pub use steps::{Outcome, StepCache, StepRecorder};
 pub(super) use table::FingerprintTable;

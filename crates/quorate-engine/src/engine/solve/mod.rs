@@ -30,5 +30,4 @@ pub use chain::Chain;
 pub use diagnosis::ChainError;
 pub use generate::{GenerateError, Limits, generate};
 pub use measures::{ServiceAnswer, TallyAnswer};
-pub use precheck::check_exact;
-pub use precheck::exceeds_limits;
+pub use precheck::{check_exact, exceeds_limits};

@@ -12,9 +12,8 @@ mod call;
 mod request;
 mod wait;
 
-pub use request::Response;
-pub use request::exceeded_by;
 pub(crate) use request::{Pool, Retried};
+pub use request::{Response, exceeded_by};
 
 use super::queueing::{Station, Waiting, erlang_c};
 use crate::scenario::load::Discipline;

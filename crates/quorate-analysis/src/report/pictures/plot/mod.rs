@@ -75,9 +75,7 @@ pub use scale::{Scale, Unit};
 #[cfg(feature = "terminal")]
 pub(crate) use series::{Series, SeriesChart, Shape};
 #[cfg(feature = "terminal")]
-pub use size::Length;
-#[cfg(feature = "terminal")]
-pub use size::Size;
+pub use size::{Length, Size};
 #[cfg(feature = "terminal")]
 pub(crate) use stacked::Stacked;
 pub use swept::Swept;

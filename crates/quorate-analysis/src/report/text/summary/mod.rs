@@ -31,6 +31,4 @@ pub mod timeline;
 pub mod verify;
 
 pub use super::digits;
-pub use screen::Summary;
-pub use screen::SummaryTable;
-pub use screen::Tone;
+pub use screen::{Summary, SummaryTable, Tone};
