@@ -5,7 +5,8 @@ import { gzipSync } from "node:zlib";
 import { expect, test } from "@playwright/test";
 import { answer } from "./program";
 
-const ENGINE = "../target/wasm32-unknown-unknown/release/quorate_lab.wasm";
+const TARGET = process.env.CARGO_TARGET_DIR ?? "../../target";
+const ENGINE = `${TARGET}/wasm32-unknown-unknown/browser/quorate_lab.wasm`;
 
 /** Every distribution, every engine that `run` may take, and the small clusters. */
 const SUBJECTS = [
