@@ -57,8 +57,10 @@ fn answers(profile: &str, count: usize, question: &Question) {
         );
         assert!(down.high > 0.0, "{case}: {down:?}");
         let text = table::run(&outcome);
+        // No availability is rounded to 100%, but 50 servers of 99% do have 100.0 nines.
+        let is_rounded = |word: &str| word.contains("100.0") && word.contains('%');
         assert!(
-            text.contains("\nweb ") && !text.contains("100.0"),
+            text.contains("\nweb ") && !text.split_whitespace().any(is_rounded),
             "{case}: {text}"
         );
         let found = explored(&scenario, question, 1.0);
