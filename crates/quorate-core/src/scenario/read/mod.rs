@@ -139,7 +139,7 @@ fn merged_at(
 
 /// Reads and checks a scenario.
 pub fn scenario(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Scenario> {
-    Ok(with_inputs(name, text, around, &|_| 0.0)?.0)
+    read_at(name, text, around, &|_| 0.0, None)
 }
 
 /// A scenario read again with its ranges at `scores`. Changes that were made to it after it was
@@ -157,7 +157,7 @@ pub fn drawn(scenario: &Scenario, files: &dyn Files, scores: Scores<'_>) -> Resu
         profile: source.profile.as_deref(),
         overrides: &source.overrides,
     };
-    Ok(with_inputs(&source.name, &source.text, &around, scores)?.0)
+    read_at(&source.name, &source.text, &around, scores, None)
 }
 
 /// Reads a scenario, and returns the bytes of all its inputs with their separators. Earlier releases
@@ -167,15 +167,18 @@ pub fn scenario_and_inputs(
     text: &str,
     around: &Surroundings<'_>,
 ) -> Result<(Scenario, Vec<Vec<u8>>)> {
-    with_inputs(name, text, around, &|_| 0.0)
+    let mut inputs = Vec::new();
+    let scenario = read_at(name, text, around, &|_| 0.0, Some(&mut inputs))?;
+    Ok((scenario, inputs))
 }
 
-fn with_inputs(
+fn read_at(
     name: &str,
     text: &str,
     around: &Surroundings<'_>,
     scores: Scores<'_>,
-) -> Result<(Scenario, Vec<Vec<u8>>)> {
+    inputs: Option<&mut Vec<Vec<u8>>>,
+) -> Result<Scenario> {
     let witness = Witness::new(around.files);
     let around = &Surroundings {
         files: &witness,
@@ -280,7 +283,9 @@ fn with_inputs(
         groups,
         nodes,
     };
-    let inputs = witness.inputs(text, around, &profile, &scenario.protocols, &applied);
+    if let Some(inputs) = inputs {
+        *inputs = witness.inputs(text, around, &profile, &scenario.protocols, &applied);
+    }
     environment::expand(&r, &mut scenario, &mut layout, &mut names, files)?;
     let mut of_zones = Vec::from_iter(pending.unused_zone_count(&layout));
     of_zones.extend(layout.finish(&mut scenario)?);
@@ -303,7 +308,7 @@ fn with_inputs(
     let resized: Vec<Diagnostic> = resizes.filter_map(|one| one.summary(&scenario)).collect();
     scenario.diagnostics = [super::refused::diagnostics(&scenario), warnings, resized].concat();
     scenario.fingerprint = fingerprint(&scenario, &item, &profile, around)?;
-    Ok((scenario, inputs))
+    Ok(scenario)
 }
 
 /// Adds the tables `[gray_failure.NAME]`, and returns the warnings about them.
