@@ -392,6 +392,12 @@ impl Job<'_> {
                 self.diagnostics.extend(names.map(warning));
                 continue;
             };
+            if let Some(reason) = samples.failures.first() {
+                let warning = Diagnostic::warning("forecast-splitting-failed");
+                let warning = warning.value("reason", reason.to_string());
+                (self.diagnostics).extend(names.map(|name| warning.clone().service(name)));
+                continue;
+            }
             for name in names {
                 if guide.has_single_causes {
                     let overlaps = samples.downtime(name, false, |root| root.overlaps);

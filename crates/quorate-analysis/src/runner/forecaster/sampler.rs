@@ -250,8 +250,8 @@ impl Sampler<'_> {
     /// Simulates the first `count` points by importance splitting, each for about `events` events.
     ///
     /// A point takes at least one whole replication, whose clones can cost far more than that.
-    /// Returns none if a point fails or all together exceed `limit`. Neither depends on the order
-    /// in which threads finish.
+    /// Returns none if all points together exceed `limit`, which does not depend on the order in
+    /// which threads finish.
     pub fn split(
         &self,
         count: usize,
@@ -262,15 +262,16 @@ impl Sampler<'_> {
         let spent = AtomicU64::new(0);
         let is_over = || spent.load(Ordering::Relaxed) > limit;
         let samples = self.sample(count, &|point, drawn| {
+            let over_budget = || RunError::Rare("over budget".to_owned());
             if is_over() {
-                return Err(RunError::Rare("over budget".to_owned()));
+                return Err(over_budget());
             }
-            let result = self.split_point((point, drawn), target, events, limit);
-            let work = result.as_ref().map_or(limit + 1, |done| done.work);
+            let done = self.split_point((point, drawn), target, events, limit)?;
+            let work = done.as_ref().map_or(limit + 1, |done| done.work);
             spent.fetch_add(work, Ordering::Relaxed);
-            result
+            done.ok_or_else(over_budget)
         })?;
-        Ok((!is_over() && samples.failures.is_empty()).then_some(samples))
+        Ok((!is_over()).then_some(samples))
     }
 
     fn split_point(
@@ -279,15 +280,17 @@ impl Sampler<'_> {
         (services, guide): (&[String], &Guide),
         events: u64,
         limit: u64,
-    ) -> Result<Evaluation, RunError> {
+    ) -> Result<Option<Evaluation>, RunError> {
         let part = self.part(scenario, services);
         let config = RunConfig {
             max_events: self.config.max_events.min(limit),
             ..self.config
         };
         let run = (&config, self.observer);
-        let (all, tuning_events) =
-            rare::guided(&part, self.files, guide, replications(point), events, run)?;
+        let guided = rare::guided(&part, self.files, guide, replications(point), events, run)?;
+        let Some((all, tuning_events)) = guided else {
+            return Ok(None);
+        };
         let mut samples = vec![Sample::default(); part.services.len()];
         for totals in &all {
             for (sample, service) in samples.iter_mut().zip(&totals.services) {
@@ -295,7 +298,12 @@ impl Sampler<'_> {
             }
         }
         let events = tuning_events + all.iter().map(|totals| totals.events).sum::<u64>();
-        Ok(self.averaged(&part, samples, all.len() as u64, events))
+        Ok(Some(self.averaged(
+            &part,
+            samples,
+            all.len() as u64,
+            events,
+        )))
     }
 
     fn averaged(&self, part: &Scenario, sums: Vec<Sample>, rounds: u64, work: u64) -> Evaluation {

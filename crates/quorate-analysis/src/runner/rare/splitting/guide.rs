@@ -2,8 +2,9 @@
 //! and only the splitting factors are tuned for each.
 
 use super::{Runner, failed, splitter};
+use crate::engine::SimulationError;
 use crate::engine::branch::{CutLimits, Cuts};
-use crate::engine::rare::{Levels, Totals};
+use crate::engine::rare::{Levels, Totals, TreeError};
 use crate::model::{Model, with_width};
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::{Files, Scenario};
@@ -39,7 +40,7 @@ pub(in crate::runner) fn guides(
 }
 
 /// Simulates replications with these indices until about `events` events are spent. Also returns
-/// the events of the pilot run.
+/// the events of the pilot run. Returns none if one replication exceeds `config.max_events`.
 pub(in crate::runner) fn guided(
     scenario: &Scenario,
     files: &dyn Files,
@@ -47,7 +48,7 @@ pub(in crate::runner) fn guided(
     replications: impl Iterator<Item = u64>,
     events: u64,
     (config, observer): (&RunConfig, &dyn ProgressObserver),
-) -> Result<(Vec<Totals>, u64), RunError> {
+) -> Result<Option<(Vec<Totals>, u64)>, RunError> {
     with_width!(scenario, W => {
         Runner::<W>::new(scenario, files, config, observer)?.guided(guide, replications, events)
     })
@@ -90,7 +91,7 @@ impl<const W: usize> Runner<'_, W> {
         guide: &Guide,
         replications: impl Iterator<Item = u64>,
         events: u64,
-    ) -> Result<(Vec<Totals>, u64), RunError> {
+    ) -> Result<Option<(Vec<Totals>, u64)>, RunError> {
         let (model, stop) = (self.model(guide.needed)?, self.observer.stop());
         if structure(&model) != guide.structure {
             let message = "the structure of the model depends on its inputs";
@@ -98,14 +99,18 @@ impl<const W: usize> Runner<'_, W> {
         }
         let pilot_events = (PILOT_SHARE * events as f64) as u64;
         let pilot = splitter(&model, guide.levels.clone(), self.config).heeding(stop);
-        let (levels, tuning_events) = (pilot.tune_within(pilot_events.max(1)))
-            .map_err(|error| failed("the pilot run", error))?;
+        let tuned = pilot.tune_within(pilot_events.max(1));
+        let Some((levels, tuning_events)) = within_limit("the pilot run", tuned)? else {
+            return Ok(None);
+        };
         let splitter = splitter(&model, levels, self.config).heeding(stop);
         let mut splitter = splitter.tracing(self.sources.clone());
         let (mut all, mut spent) = (Vec::new(), pilot_events);
         for replication in replications {
-            let totals = (splitter.replicate(replication))
-                .map_err(|error| failed(&format!("replication {replication}"), error))?;
+            let result = splitter.replicate(replication);
+            let Some(totals) = within_limit(&format!("replication {replication}"), result)? else {
+                return Ok(None);
+            };
             // A replication without events still takes time.
             spent += totals.events + 30;
             all.push(totals);
@@ -113,6 +118,17 @@ impl<const W: usize> Runner<'_, W> {
                 break;
             }
         }
-        Ok((all, tuning_events))
+        Ok(Some((all, tuning_events)))
+    }
+}
+
+/// Turns the errors that mean too many events into none.
+fn within_limit<T>(what: &str, result: Result<T, TreeError>) -> Result<Option<T>, RunError> {
+    match result {
+        Ok(value) => Ok(Some(value)),
+        Err(
+            TreeError::TooLarge { .. } | TreeError::Play(SimulationError::TooManyEvents { .. }),
+        ) => Ok(None),
+        Err(error) => Err(failed(what, error)),
     }
 }
