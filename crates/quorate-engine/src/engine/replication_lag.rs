@@ -3,7 +3,9 @@
 //!
 //! Writes arrive at a constant rate wherever a node that clients reach acknowledges them. They are
 //! *lost* when writing continues and none of the copies being written has them, even if another
-//! disk still does. So a cluster that waits for its last copy loses time but no data.
+//! disk still does. So a cluster that waits for its last copy loses time but no data. A loss is
+//! withdrawn if a copy that still has the writes later becomes the only one being written: of two
+//! histories, only the one that loses counts.
 //!
 //! The split of writes among several primaries is unknown, so a second counts once and in full if
 //! any of its writes is lost. See `docs/explanation/replication.md` and `docs/explanation/methods.md`.
@@ -50,6 +52,8 @@ struct Entry<const W: usize> {
     /// Holders of the writes that other primaries acknowledged in the same interval.
     rivals: Vec<NodeSet<W>>,
     length: Nanos,
+    /// The index of the loss that counts these writes, if they are lost.
+    loss: Option<usize>,
 }
 
 impl<const W: usize> Entry<W> {
@@ -71,7 +75,18 @@ impl<const W: usize> Entry<W> {
             holders,
             rivals,
             length,
+            loss: None,
         }
+    }
+
+    /// The same writes after `change` is applied to each set of holders; `None` if nothing changes.
+    fn with_holders(&self, change: impl Fn(NodeSet<W>) -> NodeSet<W>) -> Option<Self> {
+        self.parts()
+            .any(|part| change(part) != part)
+            .then(|| Entry {
+                loss: self.loss,
+                ..Entry::of(self.shard, self.parts().map(change), self.length)
+            })
     }
 }
 
@@ -103,6 +118,7 @@ pub struct LagTracker<'m, const W: usize> {
     interrupted_since: Option<Nanos>,
     /// By shard.
     moves: Vec<PrimaryMoves<W>>,
+    /// Until the replication ends, its losses are sums over the shards, and zero if withdrawn.
     record: LagRecord,
 }
 
@@ -189,12 +205,23 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     pub fn finish(&mut self, state: &State<W>, end: Nanos) -> LagRecord {
         self.record_writes(state, end);
         self.end_interruption(end);
+        self.record.losses = self.losses().collect();
         std::mem::take(&mut self.record)
+    }
+
+    /// The losses that still count.
+    fn losses(&self) -> impl Iterator<Item = DataLoss> {
+        let shards = self.system.shards() as u64;
+        let counted = (self.record.losses.iter()).filter(|loss| loss.lost > Nanos::ZERO);
+        counted.map(move |loss| DataLoss {
+            at: loss.at,
+            lost: Nanos(loss.lost.0.div_ceil(shards)),
+        })
     }
 
     /// The losses so far, including the writes that a replaced primary is acknowledging.
     pub(crate) fn running_loss(&self) -> RunningLoss {
-        let (shards, losses) = (self.system.shards(), &self.record.losses);
+        let shards = self.system.shards();
         let is_stale = |shard: &usize| {
             (self.flows.iter())
                 .any(|flow| flow.shard == *shard && flow.is_stale && !flow.writers.is_empty())
@@ -202,8 +229,8 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         let stale = (0..shards).filter(is_stale).count();
         let is_new = stale > 0 && self.losing_until.is_none_or(|last| last < self.since);
         RunningLoss {
-            count: losses.len() + usize::from(is_new),
-            lost: Nanos(losses.iter().map(|loss| loss.lost.0).sum()),
+            count: self.losses().count() + usize::from(is_new),
+            lost: Nanos(self.losses().map(|loss| loss.lost.0).sum()),
             rate: stale as f64 / shards as f64,
             since: if stale > 0 { self.since } else { Nanos::ZERO },
         }
@@ -222,7 +249,15 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         };
         for shard in 0..self.system.shards() {
             if written(shard).any(|flow| flow.is_stale) {
-                self.lose(now.since(began), began, now);
+                let loss = Some(self.lose(now.since(began), began, now));
+                // Of several primaries one loses, whichever prevails.
+                if written(shard).count() == 1 {
+                    let holders = written(shard).map(|flow| flow.to);
+                    self.enter(Entry {
+                        loss,
+                        ..Entry::of(shard, holders, now.since(began))
+                    });
+                }
             } else if written(shard).next().is_some() {
                 self.record_shard_writes(shard, written(shard), state, now.since(began));
             }
@@ -264,7 +299,8 @@ impl<'m, const W: usize> LagTracker<'m, W> {
 
     fn enter(&mut self, new: Entry<W>) {
         let same = self.entries.iter_mut().find(|entry| {
-            entry.shard == new.shard && entry.holders == new.holders && entry.rivals == new.rivals
+            (entry.shard, entry.holders, entry.loss) == (new.shard, new.holders, new.loss)
+                && entry.rivals == new.rivals
         });
         match same {
             Some(entry) => entry.length = entry.length + new.length,
@@ -272,31 +308,37 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         }
     }
 
-    /// Propagates writes from each copy to its followers.
+    /// Propagates writes from each copy to its followers. A copy that follows another history
+    /// discards the lost writes that it holds.
     fn propagate(&mut self) {
         let mut index = 0;
         while let Some(entry) = self.entries.get(index) {
             let with_followers = |mut holders: NodeSet<W>| {
-                for flow in &self.flows {
-                    if flow.shard == entry.shard && flow.from.intersects(holders) {
+                let flows = self.flows.iter().filter(|flow| flow.shard == entry.shard);
+                let mut overwritten = NodeSet::EMPTY;
+                for flow in flows {
+                    if entry.loss.is_some() && !flow.from.is_subset(holders) {
+                        overwritten |= flow.to;
+                    } else if flow.from.intersects(holders) {
                         holders |= flow.to;
                     }
                 }
-                holders
+                holders - overwritten
             };
-            if entry.parts().all(|part| with_followers(part) == part) {
-                index += 1;
-            } else {
-                let new = Entry::of(entry.shard, entry.parts().map(with_followers), entry.length);
-                self.entries.swap_remove(index);
-                self.enter(new);
+            match entry.with_holders(with_followers) {
+                None => index += 1,
+                Some(new) => {
+                    self.entries.swap_remove(index);
+                    self.enter(new);
+                }
             }
         }
     }
 
-    /// Declares lost the writes that no copy being written holds.
+    /// Declares lost the writes that no copy being written holds, and withdraws the loss of those
+    /// that all of them hold.
     fn detect_losses(&mut self, merging: NodeSet<W>, now: Nanos) {
-        let (mut lost, mut is_whole) = (Nanos::ZERO, true);
+        let mut is_whole = true;
         for shard in 0..self.system.shards() {
             let mut written = NodeSet::EMPTY;
             for flow in self.flows.iter().filter(|flow| flow.shard == shard) {
@@ -308,18 +350,18 @@ impl<'m, const W: usize> LagTracker<'m, W> {
                 is_whole = false;
                 continue;
             }
-            self.entries.retain(|entry| {
-                let is_lost = entry.shard == shard
-                    && entry
-                        .parts()
-                        .any(|part| !part.intersects(written | merging));
-                if is_lost {
-                    lost = lost + entry.length;
+            self.withdraw_losses(shard, written);
+            for index in 0..self.entries.len() {
+                let entry = &self.entries[index];
+                let is_missing = |part: NodeSet<W>| !part.intersects(written | merging);
+                if entry.shard == shard && entry.loss.is_none() && entry.parts().any(is_missing) {
+                    self.entries[index].loss = Some(self.lose(entry.length, now, now));
                 }
-                !is_lost
-            });
+            }
         }
-        self.lose(lost, now, now);
+        self.entries.retain(|entry| {
+            entry.loss.is_none() || !entry.holders.is_empty() && entry.rivals.is_empty()
+        });
         if is_whole {
             self.end_interruption(now);
         } else {
@@ -327,11 +369,20 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         }
     }
 
-    fn lose(&mut self, length: Nanos, at: Nanos, until: Nanos) {
-        if length == Nanos::ZERO {
-            return;
+    fn withdraw_losses(&mut self, shard: usize, written: NodeSet<W>) {
+        for entry in &mut self.entries {
+            let prevails = entry.shard == shard && written.is_subset(entry.holders);
+            if let Some(index) = entry.loss.take_if(|_| prevails) {
+                let loss = &mut self.record.losses[index];
+                loss.lost = loss.lost.since(entry.length);
+                // What the other history loses now is a new event, with another cause.
+                self.losing_until = None;
+            }
         }
-        let lost = Nanos(length.0.div_ceil(self.system.shards() as u64));
+    }
+
+    /// Counts lost writes, and returns the index of their loss.
+    fn lose(&mut self, lost: Nanos, at: Nanos, until: Nanos) -> usize {
         let goes_on = self
             .losing_until
             .replace(until)
@@ -340,6 +391,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             Some(last) if goes_on => last.lost = last.lost + lost,
             _ => self.record.losses.push(DataLoss { at, lost }),
         }
+        self.record.losses.len() - 1
     }
 
     fn end_interruption(&mut self, now: Nanos) {
