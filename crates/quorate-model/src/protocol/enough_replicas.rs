@@ -2,7 +2,7 @@
 //! takes no writes. So a master that is cut off stops by itself what would be lost.
 
 use super::Site;
-use crate::automaton::{Delay, Nanos, Node, SetId, Step, Timer};
+use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
 use crate::scenario::error::Result;
 
 /// How many replicas a master needs, and how long a silent one counts.
@@ -56,5 +56,69 @@ impl EnoughReplicas {
         } else if !step.has(refusing, master) && !step.is_armed(timer) {
             step.arm(timer, self.lag);
         }
+    }
+}
+
+/// The replicas that each master counts (`refreshGoodSlavesCount` in replication.c): only those
+/// that are connected to its process and have answered lately. Masters and replicas are nodes or
+/// instances.
+pub(super) struct GoodReplicas {
+    enough: EnoughReplicas,
+    /// For each master: its replicas when it last had enough. Empty if it needs none.
+    last: Vec<SetId>,
+}
+
+impl GoodReplicas {
+    /// `copies` exceeds the number of every master.
+    pub fn new<const W: usize>(
+        site: &Site<'_>,
+        copies: usize,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let enough = EnoughReplicas::read(site)?;
+        let name = format!("{}.good_replicas", site.name);
+        let count = if enough.matter() { copies } else { 0 };
+        let last = (0..count).map(|_| blueprint.private_set(&name)).collect();
+        Ok(GoodReplicas { enough, last })
+    }
+
+    pub fn matter(&self) -> bool {
+        self.enough.matter()
+    }
+
+    /// A master begins anew: with the replicas that attach at its promotion, or with none after its
+    /// process has ended.
+    pub fn reset<const W: usize>(
+        &self,
+        master: Node,
+        replicas: NodeSet<W>,
+        (refusing, timer): (SetId, Timer),
+        step: &mut Step<'_, W>,
+    ) {
+        if let Some(last) = self.last.get(master.index()) {
+            step.put_private(*last, replicas);
+            step.cancel(timer);
+            step.remove(refusing, master);
+        }
+    }
+
+    /// Decides whether a master refuses writes. `linked` replicas answer, and `closed` ones have
+    /// closed their connection. Call it for a frozen master too, because its last answers age.
+    pub fn tend<const W: usize>(
+        &self,
+        master: Node,
+        [linked, closed]: [NodeSet<W>; 2],
+        refusing: (SetId, Timer),
+        step: &mut Step<'_, W>,
+    ) {
+        let last = self.last[master.index()];
+        let waits = linked.len() < self.enough.wanted && !step.has(refusing.0, master);
+        let silent = (step.get(last) - linked - closed).when(waits);
+        step.put_private(last, linked | silent);
+        let replicas = Connected {
+            linked: linked.len(),
+            silent: silent.len(),
+        };
+        self.enough.tend(master, replicas, refusing, step);
     }
 }

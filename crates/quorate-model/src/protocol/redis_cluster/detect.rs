@@ -139,6 +139,7 @@ impl<const W: usize> RedisCluster<W> {
             step.cancel(timers.at(i));
         }
         step.cancel(self.timers.age.at(i));
+        self.reset_replicas(i, NodeSet::EMPTY, step);
         // Its data are as old as time until it has synchronised again.
         step.insert(k.expired, i);
     }

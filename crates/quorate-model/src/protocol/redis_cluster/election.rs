@@ -150,6 +150,8 @@ impl<const W: usize> RedisCluster<W> {
         for timers in [t.sync, t.age, t.election, t.vote, t.migration] {
             step.cancel(timers.at(i));
         }
+        let attaching = self.siblings(i, step) & step.get(self.opinions.contact.at(i));
+        self.reset_replicas(i, attaching, step);
     }
 
     /// Keeps a replica's synchronisation, data age and election in line with what it sees.

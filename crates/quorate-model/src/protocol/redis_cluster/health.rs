@@ -2,7 +2,6 @@
 
 use super::{Instance, RedisCluster};
 use crate::automaton::{Node, NodeSet, Step};
-use crate::protocol::enough_replicas::Connected;
 
 impl<const W: usize> RedisCluster<W> {
     /// `clusterUpdateState`.
@@ -27,26 +26,34 @@ impl<const W: usize> RedisCluster<W> {
         let waits = || step.is_armed(t.rejoin.at(i)) || step.is_armed(t.writable.at(i));
         let refuses = minority || uncovered || (is_master && waits());
         step.assign(k.ok, i, !refuses);
-        if is_master && self.settings.enough.matter() {
+        if is_master && self.good_replicas.matter() {
             self.count_replicas(i, step);
         }
     }
 
-    fn count_replicas(&self, i: Instance, step: &mut Step<'_, W>) {
-        let k = &self.known;
+    /// The other instances of its shard.
+    pub(super) fn siblings(&self, i: Instance, step: &Step<'_, W>) -> NodeSet<W> {
         let shard = step.count(self.shard.at(i));
-        let follows = |x: &Instance| step.count(self.shard.at(*x)) == shard;
-        let all: NodeSet<W> = self.all.without(i).iter().filter(follows).collect();
+        (self.all.without(i)).filter(|x| step.count(self.shard.at(x)) == shard)
+    }
+
+    pub(super) fn reset_replicas(&self, i: Instance, to: NodeSet<W>, step: &mut Step<'_, W>) {
+        let refusing = (self.known.refusing, self.timers.lag.at(i));
+        self.good_replicas.reset(i, to, refusing, step);
+    }
+
+    pub(super) fn count_replicas(&self, i: Instance, step: &mut Step<'_, W>) {
+        let k = &self.known;
+        let all = self.siblings(i, step);
         let linked = all & step.get(k.synced) & step.get(self.opinions.linked.at(i));
-        // A process that has ended has closed its connection.
+        // A replica closes its connection when it ends, is promoted or follows another master.
         let reach = step.get(self.reach.at(self.node(i))) & step.get(self.up);
-        let closed = |x: &Instance| reach.contains(self.node(*x)) && !step.has(k.present, *x);
-        let replicas = Connected {
-            linked: linked.len(),
-            silent: (all - linked).iter().filter(|x| !closed(x)).count(),
-        };
+        let gone = self
+            .all
+            .filter(|x| !step.has(k.present, x) || self.master(x, step) != i);
+        let replicas = [linked - gone, gone & self.on(reach)];
         let refusing = (k.refusing, self.timers.lag.at(i));
-        self.settings.enough.tend(i, replicas, refusing, step);
+        self.good_replicas.tend(i, replicas, refusing, step);
     }
 
     /// The instances that reject writes, for lack of replicas or of disk space.

@@ -45,7 +45,9 @@
 //! configuration epoch; who hears of a newer one adopts it, and an owner that has lost
 //! all its slots becomes a replica of the new one (M: no write accepted by a restarted
 //! old master). An *isolated* old master takes writes until it stops as a minority;
-//! they are lost (`accepting_stale`). All of that is kept over a restart (nodes.conf).
+//! they are lost (`accepting_stale`). All of that is kept over a restart (nodes.conf). With
+//! `min_replicas_to_write`, a master that has restarted, or resumes after a hang longer than
+//! `min_replicas_max_lag`, takes no writes until a replica is in sync with it.
 //!
 //! **Replica migration** (`migration`): a master that has lost all its replicas gets one, after
 //! 5 s, from the master that has most, and that keeps `cluster_migration_barrier` (S
@@ -83,6 +85,7 @@ mod operator;
 mod reasons;
 mod settings;
 
+use super::enough_replicas::GoodReplicas;
 use super::full_disks::FullDisks;
 use super::{About, Protocol, Site, names};
 use crate::automaton::voting::Voting;
@@ -108,6 +111,7 @@ pub struct RedisCluster<const W: usize> {
     /// The paths on which pings are answered.
     bus: Sets,
     full_disks: FullDisks,
+    good_replicas: GoodReplicas,
     up: SetId,
     frozen: SetId,
     all: NodeSet<W>,
@@ -340,6 +344,7 @@ impl<const W: usize> RedisCluster<W> {
                 .channel("bus", settings.pings, layout.nodes(), blueprint)
                 .reach,
             full_disks: FullDisks::new(site.name, blueprint),
+            good_replicas: GoodReplicas::new(site, count, blueprint)?,
             settings,
             reach: site.signals.reach,
             up: site.signals.up,
@@ -392,6 +397,12 @@ impl<const W: usize> RedisCluster<W> {
         for i in alive {
             self.judge_state(i, step);
         }
+        if self.good_replicas.matter() {
+            let frozen = step.get(self.known.present) - alive;
+            for i in frozen.filter(|i| self.is_owner(i, step)) {
+                self.count_replicas(i, step);
+            }
+        }
         for i in alive {
             self.tend_replica(i, step);
             self.tend_migration(i, step);
@@ -405,7 +416,7 @@ impl<const W: usize> RedisCluster<W> {
     /// are of that kind, and their number grows with the square of the instances.
     fn follow_opinion(&self, i: Instance, step: &mut Step<'_, W>) {
         let k = &self.known;
-        if self.settings.enough.matter() {
+        if self.good_replicas.matter() {
             return self.follow_up(step);
         }
         let was_ok = step.has(k.ok, i);
@@ -518,7 +529,7 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
             };
             let before = failed(step);
             self.exchange(i, x, step);
-            if failed(step) == before && !self.settings.enough.matter() {
+            if failed(step) == before && !self.good_replicas.matter() {
                 return self.tend_gossip(step);
             }
         } else if let Some(i) = t.election.node(timer) {

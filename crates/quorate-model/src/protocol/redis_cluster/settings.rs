@@ -5,7 +5,6 @@ use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::special::pow;
 use crate::automaton::{Blueprint, Delay, Distribution, DistributionId, Nanos};
 use crate::protocol::Site;
-use crate::protocol::enough_replicas::EnoughReplicas;
 use crate::scenario::error::Result;
 
 /// Everything that the automaton does not change.
@@ -26,7 +25,6 @@ pub struct Settings {
     pub migration_barrier: usize,
     pub migration_delay: Delay,
     pub replica_reads: bool,
-    pub enough: EnoughReplicas,
     pub(super) pings: Detector,
     /// From the silence of a peer to PFAIL.
     pub detect: Delay,
@@ -118,7 +116,6 @@ impl Settings {
             migration_barrier: p.integer("cluster_migration_barrier", 0, 1024)? as usize,
             migration_delay: up_to_cron(p.duration("migration_delay")?),
             replica_reads: p.flag("replica_reads")?,
-            enough: EnoughReplicas::read(site)?,
             data_age: (factor > 0).then(|| Delay::Fixed(timeout.times(factor) + timeout + period)),
             detect: Delay::FixedThenDrawn(timeout, detect),
             detect_fresh: Delay::FixedThenDrawn(timeout, fresh),

@@ -151,6 +151,7 @@ impl<const W: usize> RedisSentinel<W> {
         step.insert(k.masters, node);
         let told = within.without(node) - step.get(k.masters);
         step.put(k.following, told);
+        self.reset_replicas(node, told, step);
         step.put(k.synced, NodeSet::EMPTY);
         step.remove(k.full, node);
         for node in self.data {

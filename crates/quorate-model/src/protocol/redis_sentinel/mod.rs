@@ -31,7 +31,9 @@
 //! the current master is down, no node is reconfigured (S sentinelMasterLooksSane). An
 //! isolated master takes writes as long as the partition lasts, or, with
 //! `min_replicas_to_write`, until its replicas have been silent for
-//! `min_replicas_max_lag`. A process that is back before SDOWN stays master.
+//! `min_replicas_max_lag`. With that setting, a master that has restarted, or resumes after a
+//! longer hang, takes none until a replica is in sync with it (M: no write lost in five trials). A
+//! process that is back before SDOWN stays master.
 //!
 //! **Gray failures.** Pings use an open TCP connection, which is replaced after half the timeout (S
 //! sentinelCheckSubjectivelyDown): a one-way cut is a cut, packet loss stalls them, and a master
@@ -54,6 +56,7 @@ mod flows;
 mod replicas;
 mod settings;
 
+use super::enough_replicas::GoodReplicas;
 use super::full_disks::FullDisks;
 use super::{About, Protocol, Site, names};
 use crate::automaton::voting::Voting;
@@ -76,6 +79,7 @@ pub struct RedisSentinel<const W: usize> {
     /// The paths on which pings are answered.
     pings: Sets,
     full_disks: FullDisks,
+    good_replicas: GoodReplicas,
     data: NodeSet<W>,
     sentinels: NodeSet<W>,
     first: Node,
@@ -209,6 +213,7 @@ impl<const W: usize> RedisSentinel<W> {
             reach: site.signals.reach,
             pings: site.channel("pings", settings.pings, data, blueprint).reach,
             full_disks: FullDisks::new(name, blueprint),
+            good_replicas: GoodReplicas::new(site, blueprint.nodes(), blueprint)?,
             data,
             sentinels,
             first,
@@ -253,6 +258,8 @@ impl<const W: usize> RedisSentinel<W> {
         let (redis, sentinel) = (self.live_redis(step), self.live_sentinels(step));
         let (was_redis, was_sentinel) = (step.get(k.redis), step.get(k.sentinel));
         let mut changed = redis != was_redis || sentinel != was_sentinel;
+        // A frozen master may end, and lose its connections.
+        changed |= self.good_replicas.matter();
         step.put(k.redis, redis);
         step.put(k.sentinel, sentinel);
         let ended = (was_redis - redis) - step.get(self.redis.present);

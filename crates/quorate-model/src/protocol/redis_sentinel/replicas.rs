@@ -2,7 +2,6 @@
 
 use super::{RedisSentinel, claimed};
 use crate::automaton::{Node, NodeSet, Step};
-use crate::protocol::enough_replicas::Connected;
 
 impl<const W: usize> RedisSentinel<W> {
     /// Keeps the configuration and the synchronisation of a data node going.
@@ -75,11 +74,21 @@ impl<const W: usize> RedisSentinel<W> {
                 step.arm(timer, self.settings.oldest_link);
             }
         }
-        if self.settings.enough.matter() {
-            for master in running & step.get(k.masters) {
-                self.count_replicas(master, step);
+        if self.good_replicas.matter() {
+            let masters = step.get(k.masters) & step.get(self.redis.present);
+            for node in self.data {
+                if masters.contains(node) {
+                    self.count_replicas(node, step);
+                } else {
+                    self.reset_replicas(node, NodeSet::EMPTY, step);
+                }
             }
         }
+    }
+
+    pub(super) fn reset_replicas(&self, master: Node, to: NodeSet<W>, step: &mut Step<'_, W>) {
+        let refusing = (self.known.refusing, self.timers.lag.at(master));
+        self.good_replicas.reset(master, to, refusing, step);
     }
 
     fn count_replicas(&self, master: Node, step: &mut Step<'_, W>) {
@@ -87,18 +96,17 @@ impl<const W: usize> RedisSentinel<W> {
         let reached = step.get(self.reach.at(master));
         let others = self.data - step.get(k.masters);
         // Replicas that have not heard of the failover still acknowledge their old master.
-        let attached = match claimed(self.newest(step)) == master {
+        let is_newest = claimed(self.newest(step)) == master;
+        let attached = match is_newest {
             true => step.get(k.synced),
             false => (others & step.get(k.redis)) - step.get(k.following),
         };
-        let linked = attached & reached;
-        // A process that has ended has closed its connection.
-        let closed = (reached & step.get(self.up)) - step.get(self.redis.present);
-        let replicas = Connected {
-            linked: linked.len(),
-            silent: (others - linked - closed).len(),
-        };
+        let linked = (attached & reached).when(step.has(k.redis, master));
+        // A replica closes its connection when it ends, is promoted or follows another master.
+        let ended = step.get(self.up) - step.get(self.redis.present);
+        let gone = step.get(k.masters) | step.get(k.following).when(!is_newest);
+        let replicas = [linked, reached & (ended | gone)];
         let refusing = (k.refusing, self.timers.lag.at(master));
-        self.settings.enough.tend(master, replicas, refusing, step);
+        self.good_replicas.tend(master, replicas, refusing, step);
     }
 }

@@ -3,7 +3,6 @@
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::{Blueprint, Delay, Nanos};
 use crate::protocol::Site;
-use crate::protocol::enough_replicas::EnoughReplicas;
 use crate::scenario::error::Result;
 
 /// How often a Sentinel asks each node for its role (`SENTINEL_INFO_PERIOD`).
@@ -25,7 +24,6 @@ pub struct Settings {
     pub vote: Delay,
     /// Replicas that had lost their master so long before it was taken for down are not promoted.
     pub oldest_link: Delay,
-    pub enough: EnoughReplicas,
     pub retry: Delay,
     pub retry_phase: Delay,
     pub promote: Delay,
@@ -85,7 +83,6 @@ impl Settings {
             ask: Delay::phase(p.positive_duration("ask_period")?),
             vote: delay("vote.time")?,
             oldest_link: Delay::Fixed(after.times(10)),
-            enough: EnoughReplicas::read(site)?,
             retry: Delay::Uniform {
                 low: retry,
                 high: retry + p.duration("desync")?,
