@@ -44,6 +44,8 @@ pub use distribution::Distribution;
 pub use nanos::Nanos;
 pub use node_set::{MAX_NODES, Node, NodeSet};
 pub use reason::{Reason, Saying};
+#[doc(hidden)]
+pub use replication::Volatile;
 pub use replication::{Flow, Replication};
 pub use state::{Counter, Counters, Level, SetId, Sets, State};
 pub use step::{Disturbance, Driver, Interest, Mark, Rights, Step};

@@ -72,4 +72,25 @@ pub trait Replication<const W: usize>: Sync {
     fn merging(&self, _state: &State<W>) -> NodeSet<W> {
         NodeSet::EMPTY
     }
+
+    /// How its copies are saved, if they acknowledge writes that are only in memory.
+    #[doc(hidden)]
+    fn volatile(&self) -> Option<&dyn Volatile<W>> {
+        None
+    }
+}
+
+/// Copies that are saved periodically from the start of their process, and lose the rest when it ends.
+#[doc(hidden)]
+pub trait Volatile<const W: usize> {
+    /// The copies without a process. This must follow from [watched](Replication::watched) sets of
+    /// other automata.
+    fn ended(&self, state: &State<W>) -> NodeSet<W>;
+
+    /// The interval between the saves that survive the way in which this copy has just ended: zero
+    /// if it loses nothing, and `None` if it loses everything.
+    fn save_interval(&self, copy: Node, state: &State<W>) -> Option<Nanos>;
+
+    /// An upper bound on these intervals.
+    fn longest_save_interval(&self) -> Nanos;
 }

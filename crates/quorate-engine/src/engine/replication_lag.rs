@@ -5,14 +5,15 @@
 //! *lost* when writing continues and none of the copies being written has them, even if another
 //! disk still does. So a cluster that waits for its last copy loses time but no data. A loss is
 //! withdrawn if a copy that still has the writes later becomes the only one being written: of two
-//! histories, only the one that loses counts.
+//! histories, only the one that loses counts. A [`Volatile`] copy forgets its unsaved writes when its
+//! process ends.
 //!
 //! The split of writes among several primaries is unknown, so a second counts once and in full if
 //! any of its writes is lost. See `docs/explanation/replication.md` and `docs/explanation/methods.md`.
 
 pub use super::flapping::Flapping;
 use super::flapping::PrimaryMoves;
-use crate::automaton::{Flow, Nanos, NodeSet, Replication, SetId, State};
+use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Volatile};
 use crate::model::Model;
 use crate::model::measure::Replicated;
 
@@ -46,12 +47,15 @@ pub struct RunningLoss {
 }
 
 /// An interval of writes held by the same copies.
+#[derive(Clone)]
 struct Entry<const W: usize> {
     shard: usize,
     holders: NodeSet<W>,
     /// Holders of the writes that other primaries acknowledged in the same interval.
     rivals: Vec<NodeSet<W>>,
     length: Nanos,
+    /// The end of the interval, while some copy may not have saved it; zero afterwards.
+    until: Nanos,
     /// The index of the loss that counts these writes, if they are lost.
     loss: Option<usize>,
 }
@@ -75,6 +79,7 @@ impl<const W: usize> Entry<W> {
             holders,
             rivals,
             length,
+            until: Nanos::ZERO,
             loss: None,
         }
     }
@@ -84,6 +89,7 @@ impl<const W: usize> Entry<W> {
         self.parts()
             .any(|part| change(part) != part)
             .then(|| Entry {
+                until: self.until,
                 loss: self.loss,
                 ..Entry::of(self.shard, self.parts().map(change), self.length)
             })
@@ -113,6 +119,13 @@ pub struct LagTracker<'m, const W: usize> {
     /// Scratch buffer for the next flows.
     next: Vec<Flow<W>>,
     entries: Vec<Entry<W>>,
+    volatile: Option<&'m dyn Volatile<W>>,
+    /// Writes of this age are saved by every copy that saves at all.
+    saved_after: Nanos,
+    /// See [`Volatile::ended`].
+    ended: NodeSet<W>,
+    /// By copy: the last start of its process. Missing ones have run from the beginning.
+    started: Vec<Nanos>,
     /// End of the last loss. A loss that follows without a gap is merged with it.
     losing_until: Option<Nanos>,
     interrupted_since: Option<Nanos>,
@@ -154,6 +167,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     }
 
     fn new(system: &'m dyn Replication<W>, bit: u64, clients: SetId, from: Nanos) -> Self {
+        let volatile = system.volatile();
         LagTracker {
             system,
             bit,
@@ -164,6 +178,10 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             since: Nanos::ZERO,
             next: Vec::new(),
             entries: Vec::new(),
+            volatile,
+            saved_after: volatile.map_or(Nanos::ZERO, Volatile::longest_save_interval),
+            ended: NodeSet::EMPTY,
+            started: Vec::new(),
             losing_until: None,
             interrupted_since: None,
             moves: vec![PrimaryMoves::NONE; system.shards()],
@@ -181,16 +199,87 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     pub fn follow(&mut self, state: &State<W>, now: Nanos) {
         read_flows(self.system, state, self.clients, &mut self.next);
         let merging = self.system.merging(state);
+        let ended = (self.volatile).map_or(NodeSet::EMPTY, |copies| copies.ended(state));
         if self.next != self.flows {
             self.record_writes(state, now);
             std::mem::swap(&mut self.flows, &mut self.next);
             self.follow_primaries(now);
-        } else if self.merging == Some(merging) {
+        } else if self.merging == Some(merging) && self.ended == ended {
             return;
         }
         self.merging = Some(merging);
         self.propagate();
+        self.follow_processes(ended, state, now);
         self.detect_losses(merging, now);
+    }
+
+    /// Notes the starts of volatile copies, and takes the unsaved writes from those that have ended.
+    fn follow_processes(&mut self, ended: NodeSet<W>, state: &State<W>, now: Nanos) {
+        let Some(volatile) = self.volatile else {
+            return;
+        };
+        let before = std::mem::replace(&mut self.ended, ended);
+        for copy in before - ended {
+            let count = self.started.len().max(copy.index() + 1);
+            self.started.resize(count, Nanos::ZERO);
+            self.started[copy.index()] = now;
+        }
+        for copy in ended - before {
+            let started = self.started.get(copy.index()).copied();
+            let running = now.since(started.unwrap_or(Nanos::ZERO));
+            // A save that is due at this instant is not complete.
+            let unsaved = |interval: Nanos| match (running.0, interval.0) {
+                (0, _) | (_, 0) => Nanos::ZERO,
+                (running, interval) => Nanos((running - 1) % interval + 1),
+            };
+            let interval = volatile.save_interval(copy, state);
+            self.forget(copy, interval.map(|interval| now.since(unsaved(interval))));
+        }
+    }
+
+    /// A copy loses the writes after its last save, or all if there was none.
+    fn forget(&mut self, copy: Node, saved: Option<Nanos>) {
+        for entry in std::mem::take(&mut self.entries) {
+            let unsaved = saved.map_or(entry.length, |at| entry.until.since(at).min(entry.length));
+            let forgotten = entry.with_holders(|holders| holders.without(copy));
+            let Some(forgotten) = forgotten.filter(|_| unsaved > Nanos::ZERO) else {
+                self.enter(entry);
+                continue;
+            };
+            self.enter(Entry {
+                length: unsaved,
+                ..forgotten
+            });
+            if unsaved < entry.length {
+                self.enter(Entry {
+                    length: entry.length.since(unsaved),
+                    until: entry.until.since(unsaved),
+                    ..entry
+                });
+            }
+        }
+    }
+
+    /// Merges the entries that are too old to be unsaved.
+    fn merge_saved(&mut self, now: Nanos) {
+        let saved = now.since(self.saved_after);
+        let is_saved = |entry: &Entry<W>| entry.until > Nanos::ZERO && entry.until <= saved;
+        while let Some(index) = self.entries.iter().position(is_saved) {
+            let entry = self.entries.swap_remove(index);
+            self.enter(Entry {
+                until: Nanos::ZERO,
+                ..entry
+            });
+        }
+    }
+
+    /// [`Entry::until`] for new writes that end at this time.
+    fn unsaved_until(&self, end: Nanos) -> Nanos {
+        if self.saved_after == Nanos::ZERO {
+            Nanos::ZERO
+        } else {
+            end
+        }
     }
 
     fn follow_primaries(&mut self, now: Nanos) {
@@ -255,6 +344,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
                     let holders = written(shard).map(|flow| flow.to);
                     self.enter(Entry {
                         loss,
+                        until: self.unsaved_until(now),
                         ..Entry::of(shard, holders, now.since(began))
                     });
                 }
@@ -263,6 +353,9 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             }
         }
         self.flows = flows;
+        if self.saved_after > Nanos::ZERO {
+            self.merge_saved(now);
+        }
     }
 
     /// Records the writes of the last `length`, oldest first, since a lagging copy lacks the
@@ -292,7 +385,10 @@ impl<'m, const W: usize> LagTracker<'m, W> {
                 true => flow.to,
                 false => flow.to - (late(flow) & behind),
             });
-            self.enter(Entry::of(shard, holders, age.since(younger)));
+            self.enter(Entry {
+                until: self.unsaved_until(self.since.since(younger)),
+                ..Entry::of(shard, holders, age.since(younger))
+            });
             age = younger;
         }
     }
@@ -300,6 +396,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     fn enter(&mut self, new: Entry<W>) {
         let same = self.entries.iter_mut().find(|entry| {
             (entry.shard, entry.holders, entry.loss) == (new.shard, new.holders, new.loss)
+                && entry.until == new.until
                 && entry.rivals == new.rivals
         });
         match same {

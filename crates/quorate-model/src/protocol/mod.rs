@@ -46,6 +46,7 @@ pub(crate) mod proxmox;
 pub mod rabbitmq;
 pub mod raft;
 pub mod redis_cluster;
+mod redis_persistence;
 pub mod redis_sentinel;
 mod refusals;
 pub mod resync;

@@ -109,6 +109,12 @@ impl<'m, const W: usize> WriteHistory<'m, W> {
             return Remark::new("writes-lost", NodeSet::EMPTY);
         };
         let [new, old] = [last.new, last.old].map(|nodes| nodes.when(last.at == loss.at));
+        let earlier = self.handovers[..until_then - 1].last();
+        let resumed = earlier.map_or(NodeSet::EMPTY, |earlier| last.current - earlier.current);
+        let is_same_writer = last.at == loss.at && (new | old | last.stale).is_empty();
+        if is_same_writer && !resumed.is_empty() && self.system.volatile().is_some() {
+            return Remark::new("writes-lost-in-restart", resumed).by(resumed);
+        }
         match (!new.is_empty(), !old.is_empty(), !last.stale.is_empty()) {
             (true, _, true) => Remark::new("writes-lost-to-both-primaries", new).by(last.stale),
             (false, _, true) => {

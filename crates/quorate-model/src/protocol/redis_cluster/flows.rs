@@ -2,7 +2,7 @@
 
 use super::RedisCluster;
 use super::election::View;
-use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State};
+use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Volatile};
 
 impl<const W: usize> Replication<W> for RedisCluster<W> {
     fn watched(&self) -> Vec<SetId> {
@@ -16,6 +16,8 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
             self.signals.masters,
         ];
         watched.extend(self.full_disks.seen);
+        let instances = self.layout.instances.iter();
+        watched.extend(instances.map(|instance| instance.process.present));
         watched
     }
 
@@ -47,6 +49,10 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
         self.layout.shards
     }
 
+    fn volatile(&self) -> Option<&dyn Volatile<W>> {
+        Some(self)
+    }
+
     fn lag(&self, _: Node) -> Nanos {
         self.settings.lag
     }
@@ -55,5 +61,23 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
         let instance = &self.layout.instances[from.index()];
         self.on(state.set(self.reach.at(instance.node)))
             .when(instance.process.has_time(instance.node, state))
+    }
+}
+
+impl<const W: usize> Volatile<W> for RedisCluster<W> {
+    fn ended(&self, state: &State<W>) -> NodeSet<W> {
+        self.all.filter(|i| {
+            let instance = &self.layout.instances[i.index()];
+            !state.has(instance.process.present, instance.node)
+        })
+    }
+
+    fn save_interval(&self, copy: Node, state: &State<W>) -> Option<Nanos> {
+        let instance = &self.layout.instances[copy.index()];
+        (self.persistence).save_interval(instance.node, &instance.process, self.up, state)
+    }
+
+    fn longest_save_interval(&self) -> Nanos {
+        self.persistence.longest_save_interval()
     }
 }

@@ -49,6 +49,10 @@
 //! `min_replicas_to_write`, a master that has restarted, or resumes after a hang longer than
 //! `min_replicas_max_lag`, takes no writes until a replica is in sync with it.
 //!
+//! **Persistence** (`redis_persistence`). A master that restarts before a failover serves what it
+//! has saved, and its replicas copy that. Without replicas, lost writes are counted only if the
+//! scenario sets `save` or `appendonly`.
+//!
 //! **Replica migration** (`migration`): a master that has lost all its replicas gets one, after
 //! 5 s, from the master that has most, and that keeps `cluster_migration_barrier` (S
 //! clusterHandleSlaveMigration).
@@ -66,13 +70,12 @@
 //!
 //! # Not modelled
 //!
-//! Persistence settings: a full disk acts at once, not at the next snapshot, and slow or stalled
+//! A full disk acts at once and whatever the persistence, not at the next snapshot; slow or stalled
 //! disks have no rule; the exit of an instance that cannot save nodes.conf or its master's writes.
 //! Ranks by replication offset (replicas in sync rank equal); votes that arrive after the vote
 //! round; PFAIL phases that gossip correlates; reports of a dead master for the rest of their 2 NT
 //! (dropped with its PFAIL); TCP detail of a reconnect; slots that are spread one by one (`fix`
-//! moves a shard as a whole); AOF loss (0-1 s of acknowledged writes at a power loss, M). With NT
-//! 15 s the rules are 1.4 s (7 %) quicker than the measurement.
+//! moves a shard as a whole). With NT 15 s the rules are 1.4 s (7 %) quicker than the measurement.
 
 mod ballot;
 mod detect;
@@ -87,6 +90,7 @@ mod settings;
 
 use super::enough_replicas::GoodReplicas;
 use super::full_disks::FullDisks;
+use super::redis_persistence::Persistence;
 use super::{About, Protocol, Site, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
@@ -112,6 +116,9 @@ pub struct RedisCluster<const W: usize> {
     bus: Sets,
     full_disks: FullDisks,
     good_replicas: GoodReplicas,
+    persistence: Persistence,
+    /// Without replicas or a stated persistence it is taken for a cache, whose losses are not counted.
+    keeps_data: bool,
     up: SetId,
     frozen: SetId,
     all: NodeSet<W>,
@@ -165,8 +172,8 @@ pub const ABOUT: About = About {
     system: "Redis Cluster",
     version: "7.0.15",
     models: "failure reports, elections, replica migration, slot coverage, stale reads, lost \
-             writes, packet loss, full disks",
-    leaves_out: "manual resharding, persistence",
+             writes, persistence (RDB, AOF), packet loss, full disks",
+    leaves_out: "manual resharding, the time to load the data",
     evidence: "lab",
     faults: "`kill`, `stop` and `freeze` of each `process`; `cut`, `partition` and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
@@ -344,6 +351,8 @@ impl<const W: usize> RedisCluster<W> {
                 .channel("bus", settings.pings, layout.nodes(), blueprint)
                 .reach,
             full_disks: FullDisks::new(site.name, blueprint),
+            persistence: Persistence::read(site)?,
+            keeps_data: count > layout.shards || Persistence::is_stated(site),
             good_replicas: GoodReplicas::new(site, count, blueprint)?,
             settings,
             reach: site.signals.reach,
@@ -446,8 +455,7 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
     }
 
     fn replication(&self) -> Option<&dyn Replication<W>> {
-        let has_replicas = self.count() > self.layout.shards;
-        has_replicas.then_some(self)
+        self.keeps_data.then_some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {

@@ -1,12 +1,18 @@
 //! Where writes go: from the newest master to its replicas, and nowhere from any other.
 
 use super::{RedisSentinel, claimed};
-use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State};
+use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Volatile};
 
 impl<const W: usize> Replication<W> for RedisSentinel<W> {
     fn watched(&self) -> Vec<SetId> {
         let s = &self.signals;
-        vec![s.master, s.writable, s.stale, s.replicas]
+        vec![
+            s.master,
+            s.writable,
+            s.stale,
+            s.replicas,
+            self.redis.present,
+        ]
     }
 
     fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
@@ -26,6 +32,10 @@ impl<const W: usize> Replication<W> for RedisSentinel<W> {
         }
     }
 
+    fn volatile(&self) -> Option<&dyn Volatile<W>> {
+        Some(self)
+    }
+
     fn lag(&self, _: Node) -> Nanos {
         self.settings.lag
     }
@@ -34,5 +44,19 @@ impl<const W: usize> Replication<W> for RedisSentinel<W> {
         state
             .set(self.reach.at(from))
             .when(self.redis.has_time(from, state))
+    }
+}
+
+impl<const W: usize> Volatile<W> for RedisSentinel<W> {
+    fn ended(&self, state: &State<W>) -> NodeSet<W> {
+        self.data - state.set(self.redis.present)
+    }
+
+    fn save_interval(&self, copy: Node, state: &State<W>) -> Option<Nanos> {
+        (self.persistence).save_interval(copy, &self.redis, self.up, state)
+    }
+
+    fn longest_save_interval(&self) -> Nanos {
+        self.persistence.longest_save_interval()
     }
 }

@@ -35,6 +35,9 @@
 //! longer hang, takes none until a replica is in sync with it (M: no write lost in five trials). A
 //! process that is back before SDOWN stays master.
 //!
+//! **Persistence** (`redis_persistence`). Such a master serves what it has saved, and its replicas
+//! copy that (M): the writes since its last save are lost although they were replicated.
+//!
 //! **Gray failures.** Pings use an open TCP connection, which is replaced after half the timeout (S
 //! sentinelCheckSubjectivelyDown): a one-way cut is a cut, packet loss stalls them, and a master
 //! that only refuses new connections is not replaced. A node with a full disk answers writes and
@@ -43,12 +46,11 @@
 //!
 //! # Not modelled
 //!
-//! Persistence settings: a full disk acts at once, not at the next snapshot, and slow or stalled
+//! A full disk acts at once and whatever the persistence, not at the next snapshot; slow or stalled
 //! disks have no rule; a replica with a full disk falls out of sync, where the real one exits.
 //! TILT; the order of replica priorities and offsets (the first in sync wins); INFO and hello
 //! phases other than in the delays; sentinels that learn the newest configuration later than the
-//! vote (they do when they reach each other); quorums that differ between sentinels; data lost by a
-//! master without persistence that restarts before SDOWN.
+//! vote (they do when they reach each other); quorums that differ between sentinels.
 
 mod ballot;
 mod failover;
@@ -58,6 +60,7 @@ mod settings;
 
 use super::enough_replicas::GoodReplicas;
 use super::full_disks::FullDisks;
+use super::redis_persistence::Persistence;
 use super::{About, Protocol, Site, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
@@ -80,6 +83,7 @@ pub struct RedisSentinel<const W: usize> {
     pings: Sets,
     full_disks: FullDisks,
     good_replicas: GoodReplicas,
+    persistence: Persistence,
     data: NodeSet<W>,
     sentinels: NodeSet<W>,
     first: Node,
@@ -98,7 +102,7 @@ signals! {
         master,
         /// The master in the newest configuration, while it is running.
         writable,
-        /// Other running masters. The writes that they accept will be lost.
+        /// Other running masters. The writes that they accept are lost, unless they are promoted again.
         stale,
         /// Replicas that are running and in sync.
         replicas,
@@ -111,9 +115,9 @@ signals! {
 pub const ABOUT: About = About {
     system: "Redis Sentinel",
     version: "7.0.15",
-    models: "subjective and objective failure (SDOWN, ODOWN), elections, failover, packet loss, \
-             full disks",
-    leaves_out: "scripts, multiple masters",
+    models: "subjective and objective failure (SDOWN, ODOWN), elections, failover, lost writes, \
+             persistence (RDB, AOF), packet loss, full disks",
+    leaves_out: "scripts, multiple masters, the time to load the data",
     evidence: "lab",
     faults: "`kill`, `stop` and `freeze` of `process` and `sentinel_process`; `cut`, `partition` \
              and node failure.",
@@ -213,6 +217,7 @@ impl<const W: usize> RedisSentinel<W> {
             reach: site.signals.reach,
             pings: site.channel("pings", settings.pings, data, blueprint).reach,
             full_disks: FullDisks::new(name, blueprint),
+            persistence: Persistence::read(site)?,
             good_replicas: GoodReplicas::new(site, blueprint.nodes(), blueprint)?,
             data,
             sentinels,

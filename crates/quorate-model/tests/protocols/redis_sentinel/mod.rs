@@ -160,6 +160,47 @@ fn a_quick_restart_is_not_noticed() {
     }
 }
 
+/// A restart loses all writes, some or none, as it did in each trial.
+#[test]
+fn a_restarted_master_keeps_what_the_real_one_does() {
+    let extent = |share: f64| [share > 0.0, share >= 1.0];
+    for (name, set) in [
+        ("default", &[][..]),
+        ("none", &[("sentinel.save", "\"\"")]),
+        ("save_5s", &[("sentinel.save", "5 1")]),
+        ("aof", &[("sentinel.appendonly", "true")]),
+        (
+            "aof_no",
+            &[
+                ("sentinel.appendonly", "true"),
+                ("sentinel.appendfsync", "no"),
+            ],
+        ),
+    ] {
+        let lab = Lab::with(
+            DESIGN,
+            &[set, &[("process.redis_server.restart", "always")]].concat(),
+        );
+        for (signal, verb) in [("SIGKILL", "kill"), ("SIGTERM", "restart")] {
+            let [written, kept] = ["written", "on_replica"].map(|column| {
+                measured(include_str!("persistence.csv"), column, |cell| {
+                    cell("settings") == name && cell("signal") == signal
+                })
+            });
+            assert_eq!(written.len(), 3);
+            let run = &play(&lab, 60, &[process("13s", verb, "n1")], 1)[0];
+            let lost = run.losses.iter().sum::<f64>() / 13.0;
+            for (written, kept) in written.iter().zip(kept) {
+                assert_eq!(
+                    extent(lost),
+                    extent(1.0 - kept / written),
+                    "{name}, {signal}"
+                );
+            }
+        }
+    }
+}
+
 /// Without a replica the attempt is lost; the next comes after twice the time-out.
 #[test]
 fn a_lost_attempt_costs_two_failover_time_outs() {
@@ -196,6 +237,9 @@ fn what_cannot_be_is_refused() {
         ("master", "\"n9\"", "n9"),
         ("process", "\"x\"", "needs a process `x`"),
         ("sentinel_process", "\"x\"", "needs a process `x`"),
+        ("save", "\"60\"", "pairs of seconds and changes"),
+        ("save", "\"1min 1\"", "pairs of seconds and changes"),
+        ("changes_per_second", "0", "greater than zero"),
         ("down_after_milliseconds", "\"0s\"", "longer than zero"),
     ] {
         let overrides = [(format!("protocol.sentinel.{path}"), value.to_owned())];
