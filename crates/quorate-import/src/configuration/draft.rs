@@ -601,7 +601,7 @@ impl Protocol {
     }
 
     /// A value that is set somewhere else, such as `$TIMEOUT`: the default stays, and is said to.
-    fn strange(&mut self, key: &str, item: &Item) -> &mut Protocol {
+    pub(crate) fn strange(&mut self, key: &str, item: &Item) -> &mut Protocol {
         let (place, value) = (&item.place, item.value.replace('\n', " "));
         self.table.defaulted.push(place.to_string());
         self.table.remark(format!(

@@ -415,6 +415,7 @@ fn settings(protocol: &mut Protocol, one: &Instance<'_>) {
     ] {
         protocol.number(key, one.get(key));
     }
+    instances::persistence(protocol, one);
     let has = |key: &str| one.get(key).is_some_and(|item| !item.value.is_empty());
     if has("requirepass") && !has("masterauth") && !has("primaryauth") {
         protocol.put("masterauth", "false", "requirepass without masterauth");

@@ -249,10 +249,11 @@ pub fn server_settings(tokens: &[Token]) -> Vec<Item> {
             continue;
         }
         let mut words = arguments(&tokens[index + 1..]);
-        words.truncate(if ["replicaof", "slaveof", "bind", "save"].contains(&key) {
-            2
-        } else {
-            1
+        let is_number = |word: &&&str| word.parse::<u64>().is_ok();
+        words.truncate(match key {
+            "save" => words.iter().take_while(is_number).count().max(2),
+            "replicaof" | "slaveof" | "bind" => 2,
+            _ => 1,
         });
         items.push(Item::at(key, &words.join(" "), &token.place));
     }

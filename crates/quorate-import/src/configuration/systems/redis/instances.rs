@@ -1,6 +1,6 @@
 //! The running instances of Redis, and which of them an address means.
 
-use crate::configuration::draft::Draft;
+use crate::configuration::draft::{Draft, Protocol, quoted};
 use crate::configuration::formats::redis::CONTAINER;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_address, is_self};
@@ -213,5 +213,35 @@ pub fn process(index: usize) -> String {
     match index {
         0 => "redis_server".to_owned(),
         _ => format!("redis_server{}", index + 1),
+    }
+}
+
+/// Writes the persistence settings of a server.
+pub fn persistence(protocol: &mut Protocol, one: &Instance<'_>) {
+    let appendonly = one.get("appendonly");
+    protocol.flag("appendonly", appendonly);
+    if appendonly.is_some_and(Item::is_on) {
+        let policies = ["always", "everysec", "no"].map(|word| (word, word));
+        protocol.word("appendfsync", one.get("appendfsync"), &policies);
+        return;
+    }
+    // Save points add up, and `save ""` removes the earlier ones.
+    let (mut points, mut last) = (Vec::new(), None);
+    for item in one.items().filter(|item| item.is("save")) {
+        let text = item.value.replace(['"', '\''], " ");
+        let words = Vec::from_iter(text.split_whitespace());
+        if words.len() % 2 == 1 || words.iter().any(|word| word.parse::<u64>().is_err()) {
+            protocol.strange("save", item);
+            return;
+        }
+        if words.is_empty() {
+            points.clear();
+        } else {
+            points.push(words.join(" "));
+        }
+        last = Some(item);
+    }
+    if let Some(item) = last {
+        protocol.from("save", quoted(&points.join(" ")), item);
     }
 }

@@ -172,6 +172,9 @@ fn monitored(
     }
     let of_servers = |key: &str| servers.iter().find_map(|one| one.get(key));
     protocol.number("min_replicas_to_write", of_servers("min-replicas-to-write"));
+    if let Some(server) = servers.iter().find(|one| !one.files.is_empty()) {
+        instances::persistence(&mut protocol, server);
+    }
     let is_barred = |one: &&&Instance<'_>| {
         let priority = one.get("replica-priority").filter(|item| item.value == "0");
         priority
