@@ -28,12 +28,17 @@
 //! running, both run the roles until they meet, and the forced one then prevails. Nodes that start
 //! later are assumed to be started with `-PreventQuorum`.
 //!
-//! **Roles** (`roles`). The roles of a lost node start on a preferred owner, or else on the node
-//! with the fewest (assumed). A virtual machine first waits `resiliency_default_period` for its
+//! **Roles** (`roles`). The roles of a lost node start on the first available preferred owner, or
+//! else on the node with the fewest (assumed). A virtual machine first waits `resiliency_default_period` for its
 //! node to return, and is paused meanwhile, as on block storage. A role that fails is restarted
 //! `restart_threshold` times in `restart_period`, then moved `failover_threshold` times in
 //! `failover_period`, and then left failed for `retry_period_on_failure`. Moves after the loss of a
 //! node do not count (assumed).
+//!
+//! **Preferred owners** are an ordered list. With `auto_failback`, a role moves to one that joins
+//! and precedes its owner (Microsoft's help, "To specify preferred owners of a group"). A role that
+//! fails moves to the next node of the list, which all other nodes follow ("Preferred Owners in a
+//! Cluster").
 //!
 //! **Quarantine.** A node that drops out `quarantine_threshold` times within an hour cannot join
 //! for `quarantine_duration`. At most a quarter of the nodes are quarantined, but at least one, and

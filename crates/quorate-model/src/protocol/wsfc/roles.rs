@@ -14,7 +14,8 @@ pub(super) struct Role<const W: usize> {
     pub hosted: Hosted<W>,
     is_vm: bool,
     possible: NodeSet<W>,
-    preferred: NodeSet<W>,
+    /// The best first.
+    preferred: Vec<Node>,
     failback: bool,
     looks_alive: Nanos,
     restarts: Limit,
@@ -59,6 +60,24 @@ impl Limit {
     }
 }
 
+/// The nodes of a set expression, in the order in which it names them or their groups.
+fn as_written<const W: usize>(
+    site: &Site<'_>,
+    path: &str,
+    blueprint: &Blueprint<W>,
+) -> Result<Vec<Node>> {
+    let mut nodes = Vec::from_iter(site.nodes_or(path, NodeSet::EMPTY, blueprint)?);
+    let text = site.parameters.text(path)?;
+    let words = text.split(|c: char| c.is_whitespace() || "{}(),|&".contains(c));
+    let means = |word: &str, node: Node| {
+        let mut groups = site.groups.iter().filter(|group| group.name == word);
+        word == blueprint.node_name(node) || groups.any(|one| one.members.contains(&node.index()))
+    };
+    let position = |node: Node| words.clone().position(|word| means(word, node));
+    nodes.sort_by_key(|node| position(*node).unwrap_or(usize::MAX));
+    Ok(nodes)
+}
+
 impl<const W: usize> Role<W> {
     pub fn new(site: &Site<'_>, name: &str, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let (p, members) = (site.parameters, site.members());
@@ -73,7 +92,7 @@ impl<const W: usize> Role<W> {
             hosted: Hosted::new(site, "role", name, blueprint)?,
             is_vm: p.flag(&path("virtual_machine"))?,
             possible: site.nodes_or(&path("possible_owners"), members, blueprint)?,
-            preferred: site.nodes_or(&path("preferred_owners"), NodeSet::EMPTY, blueprint)?,
+            preferred: as_written(site, &path("preferred_owners"), blueprint)?,
             failback: p.flag(&path("auto_failback"))?,
             looks_alive: p.positive_duration(&path("looks_alive_poll_interval"))?,
             restarts: Limit {
@@ -91,6 +110,18 @@ impl<const W: usize> Role<W> {
             retry: p.positive_duration(&path("retry_period_on_failure"))?,
             own,
         })
+    }
+
+    /// The place of a node in the list of owners: the preferred ones, followed by all others.
+    fn rank(&self, node: Node) -> usize {
+        let place = self.preferred.iter().position(|owner| *owner == node);
+        place.unwrap_or(self.preferred.len() + node.index())
+    }
+
+    /// The most preferred of these nodes that may run it.
+    fn preferred_among(&self, nodes: NodeSet<W>) -> Option<Node> {
+        let nodes = nodes & self.possible;
+        (self.preferred.iter().copied()).find(|node| nodes.contains(*node))
     }
 
     /// An operator starts it, if it has failed: it gets all its attempts again.
@@ -132,9 +163,8 @@ impl<const W: usize> Role<W> {
 impl<const W: usize> Wsfc<W> {
     /// The best owner among these nodes.
     fn owner(&self, role: &Role<W>, nodes: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
-        let nodes = nodes & role.possible;
-        let preferred = (nodes & role.preferred).first();
-        preferred.or_else(|| least_loaded(nodes, self.hosted(), step))
+        let preferred = role.preferred_among(nodes);
+        preferred.or_else(|| least_loaded(nodes & role.possible, self.hosted(), step))
     }
 
     pub(super) fn lay_out_roles(&self, step: &mut Step<'_, W>) {
@@ -177,11 +207,10 @@ impl<const W: usize> Wsfc<W> {
             // A virtual machine that did not survive on its isolated node is placed again.
             hosted.assign(joined - step.get(hosted.cells.alive), None, step);
             let from = step.get(hosted.cells.home) & step.get(self.own.cluster);
-            let to = self.owner(role, joined & role.preferred, step);
-            if let Some(to) = to
+            if let Some(to) = role.preferred_among(joined)
                 && role.failback
                 && !from.is_empty()
-                && !from.intersects(role.preferred)
+                && from.iter().all(|owner| role.rank(to) < role.rank(owner))
             {
                 role.move_to(from, to, true, step);
             }
@@ -201,10 +230,11 @@ impl<const W: usize> Wsfc<W> {
             .when(cluster.contains(node))
             - here;
         // The nodes are tried in turn, so that each gets an attempt.
-        let next = others.iter().find(|other| *other > node).or(others.first());
+        let turn = |other: &Node| (role.rank(*other) < role.rank(node), role.rank(*other));
+        let next = others.iter().min_by_key(turn);
         let first = self
             .owner(role, others, step)
-            .filter(|_| step.count(role.own.failovers) == 0);
+            .filter(|_| role.preferred.is_empty() && step.count(role.own.failovers) == 0);
         match first.or(next) {
             Some(to) if role.failovers.admits(step) => role.move_to(here, to, false, step),
             _ => step.insert(hosted.signals.failed, node),
