@@ -106,6 +106,13 @@ pub trait Automaton<const W: usize>: Send + Sync {
     /// to](Automaton::hears).
     fn obey(&self, _command: &Command<W>, _step: &mut Step<'_, W>) {}
 
+    /// Those of these nodes whose graceful shutdown ([`NodeCommand::Stop`]) it holds up. The other
+    /// automata get the command without them, and this one repeats it when they may go down.
+    #[doc(hidden)]
+    fn delays_shutdown(&self, _nodes: NodeSet<W>, _state: &State<W>) -> NodeSet<W> {
+        NodeSet::EMPTY
+    }
+
     /// The rules that currently block the system, for `replay` and `explain`. They must follow from
     /// the state alone, not from running timers. Report a rule only while it blocks, not while the
     /// system is already recovering by itself.

@@ -14,8 +14,8 @@ pub mod reasons;
 pub mod slice;
 
 use crate::automaton::{
-    Automaton, Blueprint, Command, Disturbance, Driver, Interest, Nanos, NodeSet, Rights, SetId,
-    State, Step, StreamId, Timer,
+    Automaton, Blueprint, Command, Disturbance, Driver, Interest, Nanos, NodeCommand, NodeSet,
+    Rights, SetId, State, Step, StreamId, Timer,
 };
 use crate::world::feedback::Feedback;
 use crate::world::load::Load;
@@ -190,12 +190,29 @@ impl<const W: usize> Model<W> {
         }
     }
 
+    /// The command as each automaton gets it, if any of them
+    /// [delays a shutdown](Automaton::delays_shutdown).
+    #[doc(hidden)]
+    #[inline]
+    pub fn delayed(&self, command: &Command<W>, state: &State<W>) -> Option<Vec<Command<W>>> {
+        let Command::Nodes(NodeCommand::Stop, nodes) = *command else {
+            return None;
+        };
+        let delays = || self.automata().map(|one| one.delays_shutdown(nodes, state));
+        let delayed = delays().fold(NodeSet::EMPTY, |all, own| all | own);
+        let with = |own| Command::Nodes(NodeCommand::Stop, (nodes - delayed) | own);
+        (!delayed.is_empty()).then(|| delays().map(with).collect())
+    }
+
     fn order<'a>(&'a self, command: &Command<W>, step: &mut Step<'a, W>) {
-        self.each(step, |automaton, step| {
+        let delayed = self.delayed(command, step.state());
+        for (place, (automaton, stream)) in self.automata.iter().enumerate() {
+            let command = delayed.as_ref().map_or(command, |each| &each[place]);
+            step.run(place, *stream, &self.rights);
             if automaton.hears(command) {
                 automaton.obey(command, step);
             }
-        });
+        }
     }
 
     /// Lets the automata react until none has anything more to say, always the

@@ -2,7 +2,8 @@
 
 use super::{Policy, Proxmox};
 use crate::automaton::{
-    Blueprint, Counter, Delay, Mark, Nanos, Node, NodeSet, Reason, SetId, Step, Timer,
+    Blueprint, Command, Counter, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason, SetId,
+    State, Step, Timer,
 };
 use crate::protocol::hosted::{Hosted, change, keep, least_loaded};
 use crate::protocol::{Site, by_node};
@@ -75,8 +76,12 @@ impl<const W: usize> Guest<W> {
 
     /// Its node, unless it is frozen or in the error state.
     fn managed(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.managed_in(step.state())
+    }
+
+    fn managed_in(&self, state: &State<W>) -> NodeSet<W> {
         let hosted = &self.hosted;
-        step.get(hosted.cells.home) - step.get(self.own.frozen) - step.get(hosted.signals.failed)
+        state.set(hosted.cells.home) - state.set(self.own.frozen) - state.set(hosted.signals.failed)
     }
 
     /// Its node, if the LRM there has to start it.
@@ -147,10 +152,53 @@ impl<const W: usize> Proxmox<W> {
         }
     }
 
+    /// The nodes to which a guest can migrate from `node`, while `leaving` shut down.
+    fn targets(
+        &self,
+        guest: &Guest<W>,
+        node: Node,
+        leaving: NodeSet<W>,
+        state: &State<W>,
+    ) -> NodeSet<W> {
+        let online = state.set(self.membership.views.at(node)) & state.set(self.own.reporting);
+        let unavailable = state.set(self.signals.fence) | state.set(self.signals.shutting_down);
+        guest.best(online - leaving - unavailable) & guest.hosted.needs.in_state(state)
+    }
+
+    /// Those of these nodes whose shutdown would hang, because a guest cannot migrate.
+    pub(super) fn held_up(&self, nodes: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
+        let waiting = (nodes & state.set(self.own.reporting)) - state.set(self.own.forced);
+        waiting.when(self.policy == Policy::Migrate).filter(|node| {
+            self.guests.iter().any(|guest| {
+                guest.managed_in(state).contains(node)
+                    && self.targets(guest, node, nodes, state).is_empty()
+            })
+        })
+    }
+
+    /// Completes the shutdowns that no longer hang.
+    pub(super) fn resume_shutdowns(&self, step: &mut Step<'_, W>) {
+        step.retain(self.signals.shutting_down, step.get(self.world.up));
+        let hanging = step.get(self.signals.shutting_down);
+        if hanging.is_empty() {
+            return;
+        }
+        // An LRM without quorum cannot get rid of its guests.
+        let free = (hanging & step.get(self.own.reporting)) - self.held_up(hanging, step.state());
+        let going = free | step.get(self.own.forced);
+        if !going.is_empty() {
+            step.remove_all(self.signals.shutting_down, going);
+            step.order(Command::Nodes(NodeCommand::Stop, going));
+        }
+    }
+
     /// Nodes shut down gracefully. Those without quorum cannot tell anyone.
     pub(super) fn shut_down(&self, nodes: NodeSet<W>, reboot: bool, step: &mut Step<'_, W>) {
-        let reporting = step.get(self.own.reporting);
-        let leaving = nodes & reporting;
+        let leaving = nodes & step.get(self.own.reporting);
+        // The nodes have heard the command first, so those that are still up were held up.
+        let hanging = leaving & step.get(self.world.up);
+        step.insert_all(self.signals.shutting_down, hanging);
+        change(self.own.forced, NodeSet::EMPTY, nodes, step);
         if self.policy == Policy::Freeze || self.policy == Policy::Conditional && reboot {
             self.freeze(leaving, step);
         }
@@ -160,16 +208,18 @@ impl<const W: usize> Proxmox<W> {
             .filter(|_| self.policy == Policy::Migrate)
         {
             for node in guest.managed(step) & leaving {
-                let online =
-                    (self.ring(node, step) & reporting) - nodes - step.get(self.signals.fence);
-                let targets = guest.best(online) & guest.hosted.needs.value(step);
+                let targets = self.targets(guest, node, nodes, step.state());
                 if let Some(target) = least_loaded(targets, self.hosted(), step) {
                     guest.migrate(node, target, step);
                     step.put_private(guest.own.fallback, NodeSet::single(node));
                 }
             }
         }
-        self.release(leaving, step);
+        self.release(leaving - hanging, step);
+        // No node has gone down, so nothing else leads to a reaction.
+        if hanging == nodes && !nodes.is_empty() {
+            self.tend_guests(step);
+        }
     }
 
     /// Nodes with guests that these masters do not see, and have not yet marked for fencing.
@@ -193,7 +243,7 @@ impl<const W: usize> Proxmox<W> {
         let lrm = self.writing(self.lrm, step);
         // A mark on a node of its own ring that others do not see is another partition's.
         let fenced = fence - step.get(self.own.agent_locked) - (ring - self.heard(step));
-        let online = ring - fence;
+        let online = ring - fence - step.get(self.signals.shutting_down);
         let mut busy = !fenced.is_empty();
         if acts {
             step.remove_all(self.signals.fence, fenced);
@@ -230,7 +280,7 @@ impl<const W: usize> Proxmox<W> {
             let copies =
                 ((home | step.get(hosted.cells.alive)) & ring) - here - step.get(self.own.expired);
             let thaws = step.has(own.frozen, node) && lrm.contains(node);
-            let refused = step.has(own.refused, node) && online.contains(node);
+            let refused = step.has(own.refused, node) && !fence.contains(node);
             let back = step.get(own.fallback) & online & lrm;
             let better = match (back & best).is_empty() {
                 true => best.when(guest.failback && !best.contains(node)),

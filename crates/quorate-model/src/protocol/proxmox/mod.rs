@@ -31,7 +31,11 @@
 //!
 //! **Graceful shutdown** releases the locks. Stopping the LRM alone freezes its guests: they keep
 //! running, and are not recovered until that LRM is back. For a node, `shutdown_policy` decides.
-//! Maintenance counts as a reboot, and the fault `stop` as a power-off.
+//! Maintenance counts as a reboot, and the fault `stop` as a power-off. With the policy `migrate`,
+//! a power-off hangs while a guest has no node to migrate to, and that guest keeps running
+//! (`shutdown_request` in `LRM.pm`; "Migrate" in `ha-manager.adoc`). It ends when a target appears,
+//! or with the action `force_shutdown`; the fault `start` withdraws it. In maintenance, the operator
+//! is assumed to stop such a guest at once.
 //!
 //! **Two quorate partitions**, which `two_node` and `pvecm expected` allow, each elect a master
 //! and run the guests. When they merge, one copy is assumed to be stopped.
@@ -59,7 +63,7 @@ use crate::world::process::ProcessSignals;
 use guests::Guest;
 use quorate_core::{signals, variables};
 
-const ACTIONS: [&str; 2] = names(ABOUT.actions);
+const ACTIONS: [&str; 3] = names(ABOUT.actions);
 
 /// What becomes of the guests of a node that shuts down.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -126,6 +130,8 @@ signals! {
         fence,
         /// Nodes that run Corosync while no partition has quorum.
         no_quorum,
+        /// Nodes whose shutdown hangs, because a guest cannot migrate.
+        shutting_down,
     }
 }
 
@@ -141,6 +147,8 @@ variables! {
         /// Nodes whose watchdog can no longer be stopped, and those that it has switched off.
         expired: SetId,
         resetting: SetId,
+        /// Nodes whose shutdown an operator is forcing.
+        forced: SetId,
         manager_lock: Timers,
         agent_lock: Timers,
         watchdog: Timers,
@@ -177,6 +185,10 @@ pub(crate) const ABOUT: About = About {
         (
             "enable",
             "Disables and starts the guests that are in the error state (ha-manager set).",
+        ),
+        (
+            "force_shutdown",
+            "Stops the guests that hold up the shutdown of the named nodes, or by default of any node.",
         ),
     ],
 };
@@ -255,6 +267,7 @@ impl<const W: usize> Proxmox<W> {
         self.follow_daemons(step);
         self.tend_locks(step);
         self.tend_guests(step);
+        self.resume_shutdowns(step);
         let quorate = step.get(self.membership.quorate) & step.get(self.answering);
         let waiting = step.get(self.answering) & self.members;
         step.put(self.signals.no_quorum, waiting.when(quorate.is_empty()));
@@ -317,9 +330,16 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
         self.update(step);
     }
 
+    fn delays_shutdown(&self, nodes: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
+        self.held_up(nodes, state)
+    }
+
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Command::Nodes(order @ (NodeCommand::Stop | NodeCommand::Hold), nodes) = command {
             return self.shut_down(*nodes, *order == NodeCommand::Hold, step);
+        }
+        if let Command::Nodes(NodeCommand::Start, nodes) = command {
+            step.remove_all(self.signals.shutting_down, *nodes);
         }
         self.hosted().for_each(|one| one.obey(command, step));
         match command.action_for(&self.name) {
@@ -331,6 +351,11 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
                     action: action.to_owned(),
                     nodes,
                 });
+            }
+            Some(("force_shutdown", nodes)) => {
+                let hanging = step.get(self.signals.shutting_down);
+                let named = if nodes.is_empty() { hanging } else { nodes };
+                step.put_private(self.own.forced, hanging & named);
             }
             Some(("enable", _)) => {
                 step.mark(Mark::Return);

@@ -203,7 +203,11 @@ impl<const W: usize> CallCache<W> {
     fn obey(&mut self, context: &mut StepContext<'_, W, impl Scheduler>) {
         let mut orders = std::mem::take(&mut self.orders);
         for order in orders.drain(..) {
+            let delayed = context.model.delayed(&order.command, context.state);
             for &automaton in &order.subscribers {
+                let own = (delayed.as_ref())
+                    .map(|each| SharedCommand::new(each[automaton].clone(), context.model));
+                let order = own.as_ref().unwrap_or(&order);
                 self.call(
                     context,
                     automaton,
