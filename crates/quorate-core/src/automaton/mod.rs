@@ -44,6 +44,8 @@ pub use distribution::Distribution;
 pub use nanos::Nanos;
 pub use node_set::{MAX_NODES, Node, NodeSet};
 pub use reason::{Reason, Saying};
+#[doc(hidden)]
+pub use replication::Volatile;
 pub use replication::{Flow, Replication};
 pub use state::{Counter, Counters, Level, SetId, Sets, State};
 pub use step::{Disturbance, Driver, Interest, Mark, Rights, Step};
@@ -103,6 +105,13 @@ pub trait Automaton<const W: usize>: Send + Sync {
     /// Handles a command of a fault script or an operator that it [subscribes
     /// to](Automaton::hears).
     fn obey(&self, _command: &Command<W>, _step: &mut Step<'_, W>) {}
+
+    /// Those of these nodes whose graceful shutdown ([`NodeCommand::Stop`]) it holds up. The other
+    /// automata get the command without them, and this one repeats it when they may go down.
+    #[doc(hidden)]
+    fn delays_shutdown(&self, _nodes: NodeSet<W>, _state: &State<W>) -> NodeSet<W> {
+        NodeSet::EMPTY
+    }
 
     /// The rules that currently block the system, for `replay` and `explain`. They must follow from
     /// the state alone, not from running timers. Report a rule only while it blocks, not while the

@@ -3,14 +3,17 @@
 //!
 //! Writes arrive at a constant rate wherever a node that clients reach acknowledges them. They are
 //! *lost* when writing continues and none of the copies being written has them, even if another
-//! disk still does. So a cluster that waits for its last copy loses time but no data.
+//! disk still does. So a cluster that waits for its last copy loses time but no data. A loss is
+//! withdrawn if a copy that still has the writes later becomes the only one being written: of two
+//! histories, only the one that loses counts. A [`Volatile`] copy forgets its unsaved writes when its
+//! process ends.
 //!
 //! The split of writes among several primaries is unknown, so a second counts once and in full if
 //! any of its writes is lost. See `docs/explanation/replication.md` and `docs/explanation/methods.md`.
 
 pub use super::flapping::Flapping;
 use super::flapping::PrimaryMoves;
-use crate::automaton::{Flow, Nanos, NodeSet, Replication, SetId, State};
+use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Volatile};
 use crate::model::Model;
 use crate::model::measure::Replicated;
 
@@ -44,12 +47,17 @@ pub struct RunningLoss {
 }
 
 /// An interval of writes held by the same copies.
+#[derive(Clone)]
 struct Entry<const W: usize> {
     shard: usize,
     holders: NodeSet<W>,
     /// Holders of the writes that other primaries acknowledged in the same interval.
     rivals: Vec<NodeSet<W>>,
     length: Nanos,
+    /// The end of the interval, while some copy may not have saved it; zero afterwards.
+    until: Nanos,
+    /// The index of the loss that counts these writes, if they are lost.
+    loss: Option<usize>,
 }
 
 impl<const W: usize> Entry<W> {
@@ -71,7 +79,20 @@ impl<const W: usize> Entry<W> {
             holders,
             rivals,
             length,
+            until: Nanos::ZERO,
+            loss: None,
         }
+    }
+
+    /// The same writes after `change` is applied to each set of holders; `None` if nothing changes.
+    fn with_holders(&self, change: impl Fn(NodeSet<W>) -> NodeSet<W>) -> Option<Self> {
+        self.parts()
+            .any(|part| change(part) != part)
+            .then(|| Entry {
+                until: self.until,
+                loss: self.loss,
+                ..Entry::of(self.shard, self.parts().map(change), self.length)
+            })
     }
 }
 
@@ -98,11 +119,19 @@ pub struct LagTracker<'m, const W: usize> {
     /// Scratch buffer for the next flows.
     next: Vec<Flow<W>>,
     entries: Vec<Entry<W>>,
+    volatile: Option<&'m dyn Volatile<W>>,
+    /// Writes of this age are saved by every copy that saves at all.
+    saved_after: Nanos,
+    /// See [`Volatile::ended`].
+    ended: NodeSet<W>,
+    /// By copy: the last start of its process. Missing ones have run from the beginning.
+    started: Vec<Nanos>,
     /// End of the last loss. A loss that follows without a gap is merged with it.
     losing_until: Option<Nanos>,
     interrupted_since: Option<Nanos>,
     /// By shard.
     moves: Vec<PrimaryMoves<W>>,
+    /// Until the replication ends, its losses are sums over the shards, and zero if withdrawn.
     record: LagRecord,
 }
 
@@ -138,6 +167,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     }
 
     fn new(system: &'m dyn Replication<W>, bit: u64, clients: SetId, from: Nanos) -> Self {
+        let volatile = system.volatile();
         LagTracker {
             system,
             bit,
@@ -148,6 +178,10 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             since: Nanos::ZERO,
             next: Vec::new(),
             entries: Vec::new(),
+            volatile,
+            saved_after: volatile.map_or(Nanos::ZERO, Volatile::longest_save_interval),
+            ended: NodeSet::EMPTY,
+            started: Vec::new(),
             losing_until: None,
             interrupted_since: None,
             moves: vec![PrimaryMoves::NONE; system.shards()],
@@ -165,16 +199,87 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     pub fn follow(&mut self, state: &State<W>, now: Nanos) {
         read_flows(self.system, state, self.clients, &mut self.next);
         let merging = self.system.merging(state);
+        let ended = (self.volatile).map_or(NodeSet::EMPTY, |copies| copies.ended(state));
         if self.next != self.flows {
             self.record_writes(state, now);
             std::mem::swap(&mut self.flows, &mut self.next);
             self.follow_primaries(now);
-        } else if self.merging == Some(merging) {
+        } else if self.merging == Some(merging) && self.ended == ended {
             return;
         }
         self.merging = Some(merging);
         self.propagate();
+        self.follow_processes(ended, state, now);
         self.detect_losses(merging, now);
+    }
+
+    /// Notes the starts of volatile copies, and takes the unsaved writes from those that have ended.
+    fn follow_processes(&mut self, ended: NodeSet<W>, state: &State<W>, now: Nanos) {
+        let Some(volatile) = self.volatile else {
+            return;
+        };
+        let before = std::mem::replace(&mut self.ended, ended);
+        for copy in before - ended {
+            let count = self.started.len().max(copy.index() + 1);
+            self.started.resize(count, Nanos::ZERO);
+            self.started[copy.index()] = now;
+        }
+        for copy in ended - before {
+            let started = self.started.get(copy.index()).copied();
+            let running = now.since(started.unwrap_or(Nanos::ZERO));
+            // A save that is due at this instant is not complete.
+            let unsaved = |interval: Nanos| match (running.0, interval.0) {
+                (0, _) | (_, 0) => Nanos::ZERO,
+                (running, interval) => Nanos((running - 1) % interval + 1),
+            };
+            let interval = volatile.save_interval(copy, state);
+            self.forget(copy, interval.map(|interval| now.since(unsaved(interval))));
+        }
+    }
+
+    /// A copy loses the writes after its last save, or all if there was none.
+    fn forget(&mut self, copy: Node, saved: Option<Nanos>) {
+        for entry in std::mem::take(&mut self.entries) {
+            let unsaved = saved.map_or(entry.length, |at| entry.until.since(at).min(entry.length));
+            let forgotten = entry.with_holders(|holders| holders.without(copy));
+            let Some(forgotten) = forgotten.filter(|_| unsaved > Nanos::ZERO) else {
+                self.enter(entry);
+                continue;
+            };
+            self.enter(Entry {
+                length: unsaved,
+                ..forgotten
+            });
+            if unsaved < entry.length {
+                self.enter(Entry {
+                    length: entry.length.since(unsaved),
+                    until: entry.until.since(unsaved),
+                    ..entry
+                });
+            }
+        }
+    }
+
+    /// Merges the entries that are too old to be unsaved.
+    fn merge_saved(&mut self, now: Nanos) {
+        let saved = now.since(self.saved_after);
+        let is_saved = |entry: &Entry<W>| entry.until > Nanos::ZERO && entry.until <= saved;
+        while let Some(index) = self.entries.iter().position(is_saved) {
+            let entry = self.entries.swap_remove(index);
+            self.enter(Entry {
+                until: Nanos::ZERO,
+                ..entry
+            });
+        }
+    }
+
+    /// [`Entry::until`] for new writes that end at this time.
+    fn unsaved_until(&self, end: Nanos) -> Nanos {
+        if self.saved_after == Nanos::ZERO {
+            Nanos::ZERO
+        } else {
+            end
+        }
     }
 
     fn follow_primaries(&mut self, now: Nanos) {
@@ -189,12 +294,23 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     pub fn finish(&mut self, state: &State<W>, end: Nanos) -> LagRecord {
         self.record_writes(state, end);
         self.end_interruption(end);
+        self.record.losses = self.losses().collect();
         std::mem::take(&mut self.record)
+    }
+
+    /// The losses that still count.
+    fn losses(&self) -> impl Iterator<Item = DataLoss> {
+        let shards = self.system.shards() as u64;
+        let counted = (self.record.losses.iter()).filter(|loss| loss.lost > Nanos::ZERO);
+        counted.map(move |loss| DataLoss {
+            at: loss.at,
+            lost: Nanos(loss.lost.0.div_ceil(shards)),
+        })
     }
 
     /// The losses so far, including the writes that a replaced primary is acknowledging.
     pub(crate) fn running_loss(&self) -> RunningLoss {
-        let (shards, losses) = (self.system.shards(), &self.record.losses);
+        let shards = self.system.shards();
         let is_stale = |shard: &usize| {
             (self.flows.iter())
                 .any(|flow| flow.shard == *shard && flow.is_stale && !flow.writers.is_empty())
@@ -202,8 +318,8 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         let stale = (0..shards).filter(is_stale).count();
         let is_new = stale > 0 && self.losing_until.is_none_or(|last| last < self.since);
         RunningLoss {
-            count: losses.len() + usize::from(is_new),
-            lost: Nanos(losses.iter().map(|loss| loss.lost.0).sum()),
+            count: self.losses().count() + usize::from(is_new),
+            lost: Nanos(self.losses().map(|loss| loss.lost.0).sum()),
             rate: stale as f64 / shards as f64,
             since: if stale > 0 { self.since } else { Nanos::ZERO },
         }
@@ -222,12 +338,24 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         };
         for shard in 0..self.system.shards() {
             if written(shard).any(|flow| flow.is_stale) {
-                self.lose(now.since(began), began, now);
+                let loss = Some(self.lose(now.since(began), began, now));
+                // Of several primaries one loses, whichever prevails.
+                if written(shard).count() == 1 {
+                    let holders = written(shard).map(|flow| flow.to);
+                    self.enter(Entry {
+                        loss,
+                        until: self.unsaved_until(now),
+                        ..Entry::of(shard, holders, now.since(began))
+                    });
+                }
             } else if written(shard).next().is_some() {
                 self.record_shard_writes(shard, written(shard), state, now.since(began));
             }
         }
         self.flows = flows;
+        if self.saved_after > Nanos::ZERO {
+            self.merge_saved(now);
+        }
     }
 
     /// Records the writes of the last `length`, oldest first, since a lagging copy lacks the
@@ -257,14 +385,19 @@ impl<'m, const W: usize> LagTracker<'m, W> {
                 true => flow.to,
                 false => flow.to - (late(flow) & behind),
             });
-            self.enter(Entry::of(shard, holders, age.since(younger)));
+            self.enter(Entry {
+                until: self.unsaved_until(self.since.since(younger)),
+                ..Entry::of(shard, holders, age.since(younger))
+            });
             age = younger;
         }
     }
 
     fn enter(&mut self, new: Entry<W>) {
         let same = self.entries.iter_mut().find(|entry| {
-            entry.shard == new.shard && entry.holders == new.holders && entry.rivals == new.rivals
+            (entry.shard, entry.holders, entry.loss) == (new.shard, new.holders, new.loss)
+                && entry.until == new.until
+                && entry.rivals == new.rivals
         });
         match same {
             Some(entry) => entry.length = entry.length + new.length,
@@ -272,31 +405,37 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         }
     }
 
-    /// Propagates writes from each copy to its followers.
+    /// Propagates writes from each copy to its followers. A copy that follows another history
+    /// discards the lost writes that it holds.
     fn propagate(&mut self) {
         let mut index = 0;
         while let Some(entry) = self.entries.get(index) {
             let with_followers = |mut holders: NodeSet<W>| {
-                for flow in &self.flows {
-                    if flow.shard == entry.shard && flow.from.intersects(holders) {
+                let flows = self.flows.iter().filter(|flow| flow.shard == entry.shard);
+                let mut overwritten = NodeSet::EMPTY;
+                for flow in flows {
+                    if entry.loss.is_some() && !flow.from.is_subset(holders) {
+                        overwritten |= flow.to;
+                    } else if flow.from.intersects(holders) {
                         holders |= flow.to;
                     }
                 }
-                holders
+                holders - overwritten
             };
-            if entry.parts().all(|part| with_followers(part) == part) {
-                index += 1;
-            } else {
-                let new = Entry::of(entry.shard, entry.parts().map(with_followers), entry.length);
-                self.entries.swap_remove(index);
-                self.enter(new);
+            match entry.with_holders(with_followers) {
+                None => index += 1,
+                Some(new) => {
+                    self.entries.swap_remove(index);
+                    self.enter(new);
+                }
             }
         }
     }
 
-    /// Declares lost the writes that no copy being written holds.
+    /// Declares lost the writes that no copy being written holds, and withdraws the loss of those
+    /// that all of them hold.
     fn detect_losses(&mut self, merging: NodeSet<W>, now: Nanos) {
-        let (mut lost, mut is_whole) = (Nanos::ZERO, true);
+        let mut is_whole = true;
         for shard in 0..self.system.shards() {
             let mut written = NodeSet::EMPTY;
             for flow in self.flows.iter().filter(|flow| flow.shard == shard) {
@@ -308,18 +447,18 @@ impl<'m, const W: usize> LagTracker<'m, W> {
                 is_whole = false;
                 continue;
             }
-            self.entries.retain(|entry| {
-                let is_lost = entry.shard == shard
-                    && entry
-                        .parts()
-                        .any(|part| !part.intersects(written | merging));
-                if is_lost {
-                    lost = lost + entry.length;
+            self.withdraw_losses(shard, written);
+            for index in 0..self.entries.len() {
+                let entry = &self.entries[index];
+                let is_missing = |part: NodeSet<W>| !part.intersects(written | merging);
+                if entry.shard == shard && entry.loss.is_none() && entry.parts().any(is_missing) {
+                    self.entries[index].loss = Some(self.lose(entry.length, now, now));
                 }
-                !is_lost
-            });
+            }
         }
-        self.lose(lost, now, now);
+        self.entries.retain(|entry| {
+            entry.loss.is_none() || !entry.holders.is_empty() && entry.rivals.is_empty()
+        });
         if is_whole {
             self.end_interruption(now);
         } else {
@@ -327,11 +466,20 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         }
     }
 
-    fn lose(&mut self, length: Nanos, at: Nanos, until: Nanos) {
-        if length == Nanos::ZERO {
-            return;
+    fn withdraw_losses(&mut self, shard: usize, written: NodeSet<W>) {
+        for entry in &mut self.entries {
+            let prevails = entry.shard == shard && written.is_subset(entry.holders);
+            if let Some(index) = entry.loss.take_if(|_| prevails) {
+                let loss = &mut self.record.losses[index];
+                loss.lost = loss.lost.since(entry.length);
+                // What the other history loses now is a new event, with another cause.
+                self.losing_until = None;
+            }
         }
-        let lost = Nanos(length.0.div_ceil(self.system.shards() as u64));
+    }
+
+    /// Counts lost writes, and returns the index of their loss.
+    fn lose(&mut self, lost: Nanos, at: Nanos, until: Nanos) -> usize {
         let goes_on = self
             .losing_until
             .replace(until)
@@ -340,6 +488,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             Some(last) if goes_on => last.lost = last.lost + lost,
             _ => self.record.losses.push(DataLoss { at, lost }),
         }
+        self.record.losses.len() - 1
     }
 
     fn end_interruption(&mut self, now: Nanos) {
