@@ -82,7 +82,7 @@ pub trait Replication<const W: usize>: Sync {
 
 /// Copies that are saved periodically from the start of their process, and lose the rest when it ends.
 #[doc(hidden)]
-pub trait Volatile<const W: usize> {
+pub trait Volatile<const W: usize>: Sync {
     /// The copies without a process. This must follow from [watched](Replication::watched) sets of
     /// other automata.
     fn ended(&self, state: &State<W>) -> NodeSet<W>;
