@@ -254,6 +254,11 @@ impl<const W: usize> Streaming<W> {
             self.own.diverged,
             self.ahead(node, members, step) | step.get(self.signals.primary),
         );
+        // Who had the last commits still matters if the new primary fails before it has replicas.
+        let replicas = members.without(self.newest(step));
+        for ahead in [replicas, members].map(|among| self.most_advanced(among, step)) {
+            self.positions().renew(ahead, members, step);
+        }
         self.unfollow(own, step);
         for id in [self.own.diverged, self.own.flushed, self.signals.broken] {
             step.remove(id, node);
