@@ -173,6 +173,14 @@ impl<const W: usize> Drbd<W> {
         }
     }
 
+    /// A promotion also calls the handler, for peers that are up but not connected.
+    pub(super) fn fence_at_promotion(&self, node: Node, step: &mut Step<'_, W>) {
+        let apart = self.up_to_date(step) - step.get(self.own.linked.at(node)).with(node);
+        if self.settings.fencing != Fencing::DontCare && !apart.is_empty() {
+            step.arm(self.timers.fence_peer.at(node), self.settings.fence_peer);
+        }
+    }
+
     fn unlink(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
         let linked = step.get(self.own.linked.at(node)).without(peer);
         step.put_private(self.own.linked.at(node), linked);
@@ -198,6 +206,17 @@ impl<const W: usize> Drbd<W> {
         }
         step.insert_private(self.own.unfenced, node);
         self.follow_unfenced(step);
+    }
+
+    /// The constraint of the handler keeps a peer that is down from being promoted until it has
+    /// been resynchronised (UG, resource-level fencing in Pacemaker clusters).
+    pub(super) fn ban_absent_peers(&self, primary: Node, step: &mut Step<'_, W>) {
+        if self.settings.fencing != Fencing::DontCare
+            && !step.is_armed(self.timers.fence_peer.at(primary))
+        {
+            let absent = self.data - self.up(step) - step.get(self.own.linked.at(primary));
+            step.insert_all(self.signals.outdated, absent);
+        }
     }
 
     /// Under resource-and-stonith writes wait until every lost peer is off or outdated.

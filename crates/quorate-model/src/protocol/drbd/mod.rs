@@ -34,7 +34,11 @@
 //!
 //! **Fencing policies**: with `resource-only` a primary that loses a peer has it outdated if
 //! it can be reached another way; with `resource-and-stonith` its writes wait until that
-//! has happened or the peer is off. **Quorum** (DRBD 9, `quorum.rs`): without it nobody is
+//! has happened or the peer is off. The same holds for a node that is promoted while it is not
+//! connected. With either policy, a peer that is down while the primary writes counts as Outdated,
+//! which stands for the constraint of `crm-fence-peer`.
+//!
+//! **Quorum** (DRBD 9, `quorum.rs`): without it nobody is
 //! promoted, and writes are suspended or fail (`on_no_quorum`).
 //!
 //! **Disks**: a primary whose disk fails goes on with that of a peer. A new disk is filled
@@ -423,6 +427,9 @@ impl<const W: usize> Drbd<W> {
         let now = self.promoted.value(step) & self.up(step);
         if let Some(node) = (now - before).first() {
             step.put_private(self.own.youngest, NodeSet::single(node));
+        }
+        for node in now - before {
+            self.fence_at_promotion(node, step);
         }
     }
 }

@@ -24,6 +24,7 @@ impl<const W: usize> Drbd<W> {
             if newest.is_empty() || newest.intersects(fresh) {
                 step.put_private(self.own.newest, fresh - step.get(self.own.inconsistent));
             }
+            self.ban_absent_peers(primary, step);
         }
     }
 
