@@ -49,7 +49,9 @@ pub trait Replication<const W: usize>: Sync {
     /// The sets whose change can alter the flows. They must be written with `put`.
     fn watched(&self) -> Vec<SetId>;
 
-    /// Adds the flows of a state.
+    /// Adds the flows of a state. The engine sees only the state at the end of an event, in which a
+    /// copy may catch up and maintenance may stop its source in reaction. So a flow that has ended
+    /// must remain, without writers, for the copies that are known to have all of its data.
     fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>);
 
     /// The number of shards, all of equal size.

@@ -34,6 +34,7 @@ pub(crate) mod hosted;
 pub mod kafka;
 pub mod keepalived;
 pub mod kubernetes;
+mod last_writes;
 pub mod mariadb_replication;
 pub mod membership;
 pub mod mongodb;

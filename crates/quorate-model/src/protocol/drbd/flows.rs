@@ -24,6 +24,10 @@ impl<const W: usize> Replication<W> for Drbd<W> {
             state.set(self.signals.writable),
         );
         let running = state.set(self.world.running);
+        // These disks are equal, also if one has just caught up and the other is off.
+        if self.settings.protocol != Protocol::A && writable.is_empty() {
+            found.push(Flow::among(state.set(self.own.newest), NodeSet::EMPTY));
+        }
         for node in current | writable {
             let linked = state.set(self.own.linked.at(node)) & state.set(self.world.reach.at(node));
             let copies = linked.with(node) & current & running;

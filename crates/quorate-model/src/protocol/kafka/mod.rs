@@ -43,6 +43,7 @@ mod producer;
 mod replicas;
 
 use super::daemons::Daemons;
+use super::last_writes::LastWrites;
 use super::optional_set::OptionalSet;
 use super::start_deadline::StartDeadline;
 use super::{About, Protocol, Resolver, Site, names};
@@ -78,6 +79,7 @@ pub struct Kafka<const W: usize> {
     producer: Producer,
     signals: Signals,
     own: Own,
+    last_writes: LastWrites,
 }
 
 signals! {
@@ -193,6 +195,7 @@ impl<const W: usize> Kafka<W> {
             catch_up: site.delay("catch_up", blueprint)?,
             lag: p.duration("lag")?,
             signals: Signals::register(name, site.members(), blueprint),
+            last_writes: LastWrites::new(site.name, blueprint),
             own: Own::register(name, blueprint),
             registration: StartDeadline::new(site, brokers, limit, blueprint)?,
             producer: Producer::new(site, blueprint)?,
@@ -289,6 +292,7 @@ impl<const W: usize> Automaton<W> for Kafka<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         let (w, s) = (&self.own, &self.signals);
+        self.last_writes.clear(step);
         if let Some(node) = w.session.over(timer, step) {
             step.insert(s.fenced, node);
         } else if let Some(node) = w.heartbeat.over(timer, step) {

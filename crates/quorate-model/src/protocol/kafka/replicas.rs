@@ -47,6 +47,8 @@ impl<const W: usize> Kafka<W> {
         let leader = acting - step.get(own.superseded);
         let (mut acknowledging, mut stalled) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let (mut lagging, mut joining) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        let stopped = step.get(s.readable) & self.brokers.stopped(step);
+        self.last_writes.record(stopped, step.get(own.level), step);
         let mut level = step.get(own.level) - self.brokers.ended(step);
         for node in acting {
             let (isr, fetching) = (step.get(own.known_isr.at(node)), self.fetching(node, step));
@@ -86,6 +88,8 @@ impl<const W: usize> Replication<W> for Kafka<W> {
 
     fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
         let (s, level) = (&self.signals, state.set(self.own.level));
+        let running = state.set(self.brokers.process.works);
+        found.extend(self.last_writes.flows(running, state));
         for leader in state.set(s.readable) {
             found.push(Flow {
                 synchronous: level.when(self.acks_all).with(leader),

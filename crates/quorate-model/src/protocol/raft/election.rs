@@ -149,6 +149,7 @@ impl<const W: usize> Raft<W> {
             } else {
                 self.own.logs.copy(leader, now, step);
             }
+            step.put(self.own.level, now.with(leader));
             step.cancel(t.quit.at(leader));
         } else if self.hears_quorum(leader, step) {
             step.cancel(t.quit.at(leader));

@@ -9,6 +9,7 @@
 //! term, and only for a candidate whose log is not older than its own, so a leader has every
 //! committed write (RP 5.4). Two that ask within one message of each other can split the votes.
 //! Writes arrive all the time, so a member that loses contact with a committing leader falls behind.
+//! It catches up as soon as it follows a leader with a quorum, even one that does not commit yet.
 //!
 //! **Pre-vote** (RD 9.6): a member raises its term only if it could win. Without it, a member that
 //! was partitioned returns with a higher term and deposes a healthy leader. **Check quorum**: a
@@ -183,6 +184,8 @@ variables! {
         followers: Sets,
         /// Members that receive writes but accept none.
         silent_copies: SetId,
+        /// The last leader that had a quorum, with its followers. They have the same log.
+        level: SetId,
         /// Only the order of terms and of logs matters.
         terms: Generations,
         logs: Generations,
@@ -490,11 +493,16 @@ impl<const W: usize> Replication<W> for Raft<W> {
             signals.committing,
             signals.writable,
             own.silent_copies,
+            own.level,
             own.abandoned,
         ]
     }
 
     fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+        let level = state.set(self.own.level);
+        if !level.intersects(state.set(self.signals.committing)) {
+            found.push(Flow::among(level, NodeSet::EMPTY));
+        }
         for leader in state.set(self.signals.committing) {
             let copies = state.set(self.own.followers.at(leader)).with(leader);
             found.push(Flow {

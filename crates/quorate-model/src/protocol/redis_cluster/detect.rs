@@ -44,6 +44,11 @@ impl<const W: usize> RedisCluster<W> {
         step.put(k.present, present);
         let ended = was_present - present;
         for i in ended {
+            let instance = &self.layout.instances[i.index()];
+            if step.has(instance.process.stopped, instance.node) && self.is_owner(i, step) {
+                let replicas = step.get(k.synced).filter(|x| self.master(x, step) == i);
+                self.last_writes.record(NodeSet::single(i), replicas, step);
+            }
             self.forget(i, step);
         }
         for i in (was_alive - alive) & present {

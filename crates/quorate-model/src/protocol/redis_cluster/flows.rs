@@ -28,11 +28,17 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
         for shard in 0..self.layout.shards {
             let view = |i| View(state.counter(self.view_at(i, shard)));
             let newest = self.all.iter().map(view).max().map(View::owner);
+            let master = |i| {
+                View(state.counter(self.view_at(i, state.counter(self.shard.at(i)) as usize)))
+                    .owner()
+            };
+            for last in self.last_writes.flows(alive, state) {
+                if last.from.iter().all(|i| view(i).owner() == i) {
+                    let to = last.to.filter(|i| last.from.contains(master(i))) | last.from;
+                    found.push(Flow { shard, to, ..last });
+                }
+            }
             for owner in alive.filter(|i| view(i).owner() == i) {
-                let master = |i| {
-                    View(state.counter(self.view_at(i, state.counter(self.shard.at(i)) as usize)))
-                        .owner()
-                };
                 let replicas = (alive & state.set(k.synced)).filter(|i| master(i) == owner);
                 found.push(Flow {
                     shard,

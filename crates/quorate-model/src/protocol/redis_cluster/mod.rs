@@ -90,6 +90,7 @@ mod settings;
 
 use super::enough_replicas::GoodReplicas;
 use super::full_disks::FullDisks;
+use super::last_writes::LastWrites;
 use super::redis_persistence::Persistence;
 use super::{About, Protocol, Site, names};
 use crate::automaton::voting::Voting;
@@ -116,6 +117,7 @@ pub struct RedisCluster<const W: usize> {
     bus: Sets,
     full_disks: FullDisks,
     good_replicas: GoodReplicas,
+    last_writes: LastWrites,
     persistence: Persistence,
     /// Without replicas or a stated persistence it is taken for a cache, whose losses are not counted.
     keeps_data: bool,
@@ -353,6 +355,7 @@ impl<const W: usize> RedisCluster<W> {
             full_disks: FullDisks::new(site.name, blueprint),
             persistence: Persistence::read(site)?,
             keeps_data: count > layout.shards || Persistence::is_stated(site),
+            last_writes: LastWrites::new(site.name, blueprint),
             good_replicas: GoodReplicas::new(site, count, blueprint)?,
             settings,
             reach: site.signals.reach,
@@ -463,7 +466,7 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
         for instance in &self.layout.instances {
             reads.extend([self.reach.at(instance.node), self.bus.at(instance.node)]);
             let p = &instance.process;
-            reads.extend([p.works, p.present, p.frozen]);
+            reads.extend([p.works, p.present, p.frozen, p.stopped]);
         }
         reads.extend(&self.full_disks.reads);
         reads.sort_by(Ord::cmp);
@@ -517,6 +520,7 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        self.last_writes.clear(step);
         let (t, count) = (&self.timers, self.count());
         let split = |place: usize| (Node((place / count) as u16), Node((place % count) as u16));
         if let Some((i, x)) = t.watch.position(timer).map(split) {

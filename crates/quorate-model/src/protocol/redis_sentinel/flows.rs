@@ -23,6 +23,7 @@ impl<const W: usize> Replication<W> for RedisSentinel<W> {
             .map(|node| state.counter(self.known.config.at(node)))
             .max();
         let newest = claimed(newest.unwrap_or(0));
+        found.extend(self.last_writes.flows(state.set(self.known.redis), state));
         for master in state.set(s.master) {
             let replicas = state.set(s.replicas).when(master == newest);
             found.push(Flow {

@@ -60,6 +60,7 @@ mod settings;
 
 use super::enough_replicas::GoodReplicas;
 use super::full_disks::FullDisks;
+use super::last_writes::LastWrites;
 use super::redis_persistence::Persistence;
 use super::{About, Protocol, Site, names};
 use crate::automaton::voting::Voting;
@@ -83,6 +84,7 @@ pub struct RedisSentinel<const W: usize> {
     pings: Sets,
     full_disks: FullDisks,
     good_replicas: GoodReplicas,
+    last_writes: LastWrites,
     persistence: Persistence,
     data: NodeSet<W>,
     sentinels: NodeSet<W>,
@@ -218,6 +220,7 @@ impl<const W: usize> RedisSentinel<W> {
             pings: site.channel("pings", settings.pings, data, blueprint).reach,
             full_disks: FullDisks::new(name, blueprint),
             persistence: Persistence::read(site)?,
+            last_writes: LastWrites::new(name, blueprint),
             good_replicas: GoodReplicas::new(site, blueprint.nodes(), blueprint)?,
             data,
             sentinels,
@@ -267,6 +270,11 @@ impl<const W: usize> RedisSentinel<W> {
         changed |= self.good_replicas.matter();
         step.put(k.redis, redis);
         step.put(k.sentinel, sentinel);
+        let stopped = (was_redis - redis) & step.get(self.redis.stopped);
+        if !stopped.is_empty() {
+            let master = stopped & NodeSet::single(claimed(self.newest(step)));
+            self.last_writes.record(master, step.get(k.synced), step);
+        }
         let ended = (was_redis - redis) - step.get(self.redis.present);
         step.put(k.full, step.get(k.full) | ended);
         for node in was_sentinel - sentinel {
@@ -397,6 +405,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
         for process in [self.redis, self.sentinel] {
             reads.extend([process.works, process.present]);
         }
+        reads.push(self.redis.stopped);
         reads.extend(
             (self.data | self.sentinels)
                 .iter()
@@ -432,6 +441,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        self.last_writes.clear(step);
         let k = &self.known;
         if let Some(sentinel) = self.timers.watch.node(timer) {
             self.judge_master(sentinel, step);

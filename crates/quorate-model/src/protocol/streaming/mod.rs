@@ -527,6 +527,11 @@ impl<const W: usize> Replication<W> for Streaming<W> {
                 ..Flow::of(primary, replicas, written)
             });
         }
+        // A primary that was shut down has sent everything, also to a replica that had just caught up.
+        for primary in state.set(self.own.newest) & state.set(self.own.flushed) {
+            let level = self.servers.members - state.set(self.own.behind);
+            found.push(Flow::of(primary, level, NodeSet::EMPTY));
+        }
     }
 
     fn lag(&self, copy: Node) -> Nanos {
