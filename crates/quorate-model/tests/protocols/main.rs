@@ -16,6 +16,7 @@ mod gluster;
 mod group_replication;
 mod haproxy;
 mod keepalived;
+mod lost_writes;
 mod mariadb_replication;
 mod pacemaker;
 mod patroni;
