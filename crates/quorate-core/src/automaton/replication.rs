@@ -49,7 +49,9 @@ pub trait Replication<const W: usize>: Sync {
     /// The sets whose change can alter the flows. They must be written with `put`.
     fn watched(&self) -> Vec<SetId>;
 
-    /// Adds the flows of a state.
+    /// Adds the flows of a state. The engine sees only the state at the end of an event, in which a
+    /// copy may catch up and maintenance may stop its source in reaction. So a flow that has ended
+    /// must remain, without writers, for the copies that are known to have all of its data.
     fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>);
 
     /// The number of shards, all of equal size.
@@ -82,7 +84,7 @@ pub trait Replication<const W: usize>: Sync {
 
 /// Copies that are saved periodically from the start of their process, and lose the rest when it ends.
 #[doc(hidden)]
-pub trait Volatile<const W: usize> {
+pub trait Volatile<const W: usize>: Sync {
     /// The copies without a process. This must follow from [watched](Replication::watched) sets of
     /// other automata.
     fn ended(&self, state: &State<W>) -> NodeSet<W>;

@@ -254,6 +254,11 @@ impl<const W: usize> Streaming<W> {
             self.own.diverged,
             self.ahead(node, members, step) | step.get(self.signals.primary),
         );
+        // Who had the last commits still matters if the new primary fails before it has replicas.
+        let replicas = members.without(self.newest(step));
+        for ahead in [replicas, members].map(|among| self.most_advanced(among, step)) {
+            self.positions().renew(ahead, members, step);
+        }
         self.unfollow(own, step);
         for id in [self.own.diverged, self.own.flushed, self.signals.broken] {
             step.remove(id, node);
@@ -521,6 +526,11 @@ impl<const W: usize> Replication<W> for Streaming<W> {
                 is_stale: !state.has(self.own.newest, primary),
                 ..Flow::of(primary, replicas, written)
             });
+        }
+        // A primary that was shut down has sent everything, also to a replica that had just caught up.
+        for primary in state.set(self.own.newest) & state.set(self.own.flushed) {
+            let level = self.servers.members - state.set(self.own.behind);
+            found.push(Flow::of(primary, level, NodeSet::EMPTY));
         }
     }
 
