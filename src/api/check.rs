@@ -81,7 +81,11 @@ pub fn check(
         dependencies: (scenario.dependencies.iter().map(|one| one.name.clone())).collect(),
         scenario: scenario.name.clone(),
         nodes: scenario.nodes.iter().map(|one| one.name.clone()).collect(),
-        processes: (scenario.processes.iter().map(|one| one.name.clone())).collect(),
+        processes: (scenario
+            .declared_processes()
+            .iter()
+            .map(|one| one.name.clone()))
+        .collect(),
         protocols: protocols.collect(),
         services: design.services().into_iter().map(str::to_owned).collect(),
         ranges: scenario.ranges().iter().map(checked_range).collect(),

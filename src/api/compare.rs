@@ -1,5 +1,6 @@
 //! [`compare`]: several designs on common random numbers.
 
+mod fairness;
 #[cfg(feature = "studies")]
 mod variants;
 
@@ -12,6 +13,7 @@ use quorate_analysis::runner::RunError;
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::description::Description;
 use quorate_analysis::runner::forecaster::Forecaster;
+use quorate_analysis::runner::main_service;
 use quorate_analysis::runner::share::Shares;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_core::scenario::{Scenario, name_apart};
@@ -119,6 +121,8 @@ impl fmt::Display for Compared {
 /// If any design has a range, all get forecasts from the same plausible cases, and the JSON of each
 /// difference has the probability that `a` is better.
 ///
+/// If no service is in all designs, each result repeats its main service under the name `main`.
+///
 /// Designs from `Design::variants` are named after their values, such as `nodes=3`. Designs of the
 /// same name are numbered. If `progress` stops the comparison, the result has the designs that were
 /// begun.
@@ -167,6 +171,9 @@ pub fn compare(
     let sources: Vec<&str> = designs.iter().map(|one| one.source().name()).collect();
     let assumed = |one: &Scenario| (one.name.clone(), Assumed::of(one, Basis::Forecast));
     let assumed_by_design = Vec::from_iter(scenarios.iter().take(outcomes.len()).map(assumed));
+    main_service::add(&mut outcomes, &scenarios);
+    fairness::warn_of_spared_causes(&mut outcomes, &assumed_by_design);
+    fairness::warn_of_client_paths(&mut outcomes, &scenarios);
     Ok(Compared {
         assumed: Assumed::merged(&assumed_by_design),
         assumed_by_design,

@@ -12,7 +12,7 @@ pub(super) struct Goal {
     /// The design with the latency objective that was asked for.
     pub design: Design,
     pub service: String,
-    /// Why this service, if there was a choice and it is not simply the last.
+    /// Why this service, if there was a choice and it is not simply the main or the last one.
     pub why_service: Option<Diagnostic>,
     /// The availability target, or else the availability that the latency objective implies.
     pub availability: f64,
@@ -62,7 +62,7 @@ impl Stated<'_> {
         })
     }
 
-    /// The service that is named, or else the last to which the question applies.
+    /// The service that is named, or else the main or the last one to which the question applies.
     fn service<'d>(&self, design: &'d Design) -> Result<(&'d str, Option<Diagnostic>), Error> {
         let (services, scenario) = (design.services(), design.scenario());
         if let Some(name) = self.service {
@@ -79,9 +79,11 @@ impl Stated<'_> {
             let needs_demand = self.needs_demand || self.latency.is_some();
             has_target && (!needs_demand || has_demand(scenario, name))
         };
-        let chosen = services.iter().copied().rfind(applies).unwrap_or(last);
+        let usual = scenario.main_service().map_or(last, |main| &main.name);
+        let mut candidates = services.iter().copied().chain([usual]);
+        let chosen = candidates.rfind(applies).unwrap_or(usual);
         let why = Diagnostic::note("target-service-applies").service(chosen);
-        Ok((chosen, (chosen != last).then_some(why)))
+        Ok((chosen, (chosen != usual).then_some(why)))
     }
 }
 

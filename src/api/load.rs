@@ -5,7 +5,7 @@ use quorate_analysis::runner::RunError;
 use quorate_analysis::runner::analysis::capacity::latency_limits::add_latency_limits;
 use quorate_analysis::runner::analysis::load::{self as analysis, OverRange, Question, Row};
 use quorate_analysis::runner::analysis::loss_scope::LossScope;
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::assumptions::Assumed;
 use quorate_analysis::runner::description::Description;
 use quorate_core::scenario::range::{Range, UPPER_SCORE};
 use quorate_core::scenario::read;
@@ -109,7 +109,7 @@ pub fn load(
     capacity.over_ranges = over_ranges(design, &question, &capacity, progress)?;
     capacity.loss_scope = LossScope::of(scenario, design.files());
     capacity.design = Some(Description::of(design.scenario()));
-    capacity.assumed = Assumed::of(design.scenario(), Basis::Search);
+    capacity.assumed = Assumed::of_capacity(design.scenario());
     capacity.settings = settings::of(design, options);
     Ok(capacity)
 }

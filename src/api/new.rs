@@ -139,13 +139,10 @@ impl NewOptions {
         let nodes = self.nodes.unwrap_or(template.nodes);
         let (min, max) = template.range;
         if !(min..=max).contains(&nodes) {
-            let diagnostic = match min == max {
-                true => Diagnostic::error("template-size-fixed"),
-                false => Diagnostic::error("template-size-out-of-range").value("max", max),
-            };
-            let diagnostic = diagnostic
+            let diagnostic = Diagnostic::error("template-size-out-of-range")
                 .value("template", template.name)
-                .value("min", min);
+                .value("min", min)
+                .value("max", max);
             return Err(Error::invalid(diagnostic.value("nodes", nodes)));
         }
         check_range("sites", self.sites, 1..=u16::MAX)?;
@@ -253,8 +250,8 @@ mod tests {
                 "needs 2 to 64 nodes, not 1",
             ),
             (
-                r#"{ "template": "pacemaker-drbd", "nodes": 3 }"#,
-                "needs 2 nodes, not 3",
+                r#"{ "template": "pacemaker-drbd", "nodes": 9 }"#,
+                "needs 2 to 8 nodes, not 9",
             ),
             (
                 r#"{ "template": "galera", "sites": 4 }"#,

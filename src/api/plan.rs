@@ -50,7 +50,7 @@ pub struct PlanOptions {
     /// reach them. Default: designs are judged at the central values.
     #[serde(with = "quantity::optional_share")]
     pub probability: Option<f64>,
-    /// The service that has to reach them. Default: the last to which they apply.
+    /// The service that has to reach them. Default: the main or the last one to which they apply.
     pub service: Option<String>,
     /// A limit on the 99th percentile of failover times.
     #[serde(with = "quantity::optional_duration")]

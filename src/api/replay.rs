@@ -3,7 +3,7 @@
 use super::options::check_range;
 use super::{Design, Error, Progress, Replay, Source, settings};
 use quorate_analysis::runner::analysis::replay::{self as analysis, Question};
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::runner::assumptions::Assumed;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::faults;
 use serde::{Deserialize, Serialize};
@@ -82,7 +82,7 @@ pub fn replay(
         .diagnostics
         .extend(design.diagnostics().iter().filter(holds).cloned());
     let sources = [design.source().name(), script.name()];
-    replay.assumed = Assumed::of(&scripted, Basis::Script);
+    replay.assumed = Assumed::of_script(&scripted, &faults);
     replay.settings = settings::of_sources(&sources, design.options(), options);
     Ok(replay)
 }

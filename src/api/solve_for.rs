@@ -31,7 +31,7 @@ pub struct SolveForOptions {
     /// A latency objective, such as `"99% under 300ms"`, which slow and failed requests count against.
     /// Default: that of the service's demand, if any.
     pub latency: Option<String>,
-    /// The service that has to reach them. Default: the last to which the question applies.
+    /// The service that has to reach them. Default: the main or the last one to which the question applies.
     pub service: Option<String>,
     /// How much is simulated. By default each run of the search has at most 200 replications, and
     /// the confirming run has the scenario's number. The engine must be `auto` or `simulate`.

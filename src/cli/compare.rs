@@ -6,7 +6,7 @@ use super::output::{self, Output};
 use super::progress::Progress;
 use super::run::{ending_of, load};
 use super::{Failure, Outcome, invocation, presentation, say, sweep};
-use crate::api::{self, CompareOptions, Comparison, Design, Source, SweepValues};
+use crate::api::{self, CompareOptions, Comparison, Design, RunOutcome, Source, SweepValues};
 use clap::Args;
 use quorate_analysis::report::files::{csv, markdown};
 use quorate_analysis::report::text::summary::compare::{self as summary, Ranked};
@@ -132,6 +132,7 @@ fn next(arguments: &CompareArguments, designs: &[Design], ranked: &Ranked<'_>) -
         again.keeping(&["seed", "horizon", "engine", "method"])
     } else {
         let (design, (name, service)) = ranked.focus()?;
+        let name = ranked.own_name(design, name);
         let own = ScenarioOptions {
             profile: change.profile.clone(),
             set: designs[design].options().set.clone(),
@@ -147,12 +148,15 @@ fn next(arguments: &CompareArguments, designs: &[Design], ranked: &Ranked<'_>) -
 
 /// The comparison with the services that are to be shown.
 fn shown(comparison: &Comparison, services: &ServiceOptions) -> Comparison {
+    let designs = comparison.designs.iter();
+    let is_by_main =
+        services.only.is_empty() && designs.clone().any(|one| one.repeated_service().is_some());
+    let shown = |design: &RunOutcome| match is_by_main {
+        true => design.only_main(),
+        false => services.shown(design),
+    };
     Comparison {
-        designs: comparison
-            .designs
-            .iter()
-            .map(|d| services.shown(d))
-            .collect(),
+        designs: designs.map(shown).collect(),
         ..comparison.clone()
     }
 }

@@ -32,7 +32,7 @@ pub struct PlanArguments {
     /// if none does [default: judge designs at the central values]
     #[arg(long, value_name = "SHARE", value_parser = super::options::share)]
     probability: Option<f64>,
-    /// Service that must meet the target [default: the last in the scenario]
+    /// Service that must meet the target [default: the main one, or else the last]
     #[arg(long, value_name = "NAME")]
     service: Option<String>,
     /// Limit on the 99th percentile of the failover time, e.g. 5s

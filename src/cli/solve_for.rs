@@ -33,7 +33,7 @@ pub struct SolveForArguments {
     /// [default: `latency` of the demand]
     #[arg(long, value_name = "OBJECTIVE")]
     latency: Option<String>,
-    /// Service that must meet the target [default: the last in the scenario]
+    /// Service that must meet the target [default: the main one, or else the last]
     #[arg(long, value_name = "NAME")]
     service: Option<String>,
     #[command(flatten)]

@@ -175,7 +175,7 @@ impl Bench {
             }
         }
         let scene = Scene::new(&model, scenario, language);
-        let of_scenario = scenario.processes.iter();
+        let of_scenario = scenario.declared_processes().iter();
         let of_scenario = of_scenario.map(|one| json!({ "name": one.name, "nodes": one.nodes }));
         let managed = model.automata().flat_map(|automaton| automaton.processes());
         let managed = managed.map(|(name, nodes)| json!({ "name": name, "nodes": numbers(nodes) }));

@@ -11,12 +11,14 @@ const READ: usize = 64;
 impl Batch<'_> {
     /// The assumptions of one point.
     pub(crate) fn assumed_at(&self, index: usize) -> Result<Assumed, Failure> {
-        let basis = match self.script(index) {
-            Some(_) => Basis::Script,
-            None if self.columns.can_be_forecast() => Basis::Forecast,
-            None => Basis::Central,
-        };
-        Ok(Assumed::of(&self.scenario(index)?, basis))
+        let scenario = self.scenario(index)?;
+        Ok(match self.script(index) {
+            Some(script) => {
+                Assumed::of_script(&scenario.for_script(&script.faults)?, &script.faults)
+            }
+            None if self.columns.can_be_forecast() => Assumed::of(&scenario, Basis::Forecast),
+            None => Assumed::of(&scenario, Basis::Central),
+        })
     }
 
     /// The assumptions of all points, whichever of them are computed. Points are named by their

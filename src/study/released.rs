@@ -32,7 +32,8 @@ struct Shipped {
     /// In the archive.
     path: String,
     current: &'static str,
-    has_parameters: bool,
+    /// The kind of protocol, if it holds the parameters of one.
+    kind: Option<String>,
     released: OnceLock<Option<String>>,
 }
 
@@ -47,7 +48,7 @@ impl Shipped {
         Some(Shipped {
             path: path.to_owned(),
             current,
-            has_parameters: folder == "models",
+            kind: (folder == "models").then(|| name.to_owned()),
             released: OnceLock::new(),
         })
     }
@@ -55,15 +56,26 @@ impl Shipped {
     fn released(&self) -> Option<&str> {
         let read = || {
             let text = read_to_string(ARCHIVE.clone().by_name(&self.path).ok()?).ok()?;
-            let is_same = if self.has_parameters {
-                without_sources(toml::from_str(&text).ok()?)
-                    == without_sources(toml::from_str(self.current).ok()?)
+            let is_same = if let Some(kind) = &self.kind {
+                let mut current = toml::from_str(self.current).ok()?;
+                for path in &data::parameters::of(kind).added {
+                    remove(&mut current, path);
+                }
+                without_sources(toml::from_str(&text).ok()?) == without_sources(current)
             } else {
                 meaning::of_text(&text) == meaning::of_text(self.current)
             };
             is_same.then_some(text)
         };
         self.released.get_or_init(read).as_deref()
+    }
+}
+
+/// Removes the value at a dotted path.
+fn remove(value: &mut toml::Value, path: &str) -> Option<toml::Value> {
+    match path.split_once('.') {
+        Some((first, rest)) => remove(value.get_mut(first)?, rest),
+        None => value.as_table_mut()?.remove(path),
     }
 }
 
@@ -91,7 +103,22 @@ mod tests {
     use super::*;
 
     /// Files whose meaning was changed on purpose. Stored sweeps that use them are computed again.
-    const CORRECTED: [&str; 0] = [];
+    const CORRECTED: [&str; 14] = [
+        "models/profiles/data-centre.toml",
+        "models/profiles/on-premises.toml",
+        "models/redis_sentinel.toml",
+        "scenarios/incidents/github-2012-fencing.toml",
+        "scenarios/openstack-campus/as-described.toml",
+        "scenarios/openstack-campus/with-fencing.toml",
+        "scenarios/overload/github-2012.toml",
+        "scenarios/pacemaker-drbd/as-printed.toml",
+        "scenarios/pacemaker-drbd/three-nodes.toml",
+        "scenarios/pacemaker-drbd/with-fencing-delay.toml",
+        "scenarios/pacemaker-drbd/with-fencing.toml",
+        "scenarios/pacemaker-drbd/with-qdevice.toml",
+        "scenarios/pacemaker-drbd/without-avoids.toml",
+        "scenarios/three-servers/drbd.toml",
+    ];
 
     #[test]
     fn shipped_files_have_only_been_reworded() {
@@ -123,7 +150,7 @@ mod tests {
     fn a_changed_value_is_not_a_rewording() {
         for (path, from, to) in [
             ("models/galera.toml", "\"5s\"", "\"6s\""),
-            ("models/profiles/data-centre.toml", "\"180d\"", "\"90d\""),
+            ("models/profiles/cloud-region.toml", "\"180d\"", "\"90d\""),
             (
                 "scenarios/full-copy/3-node.toml",
                 "schema = 1",

@@ -244,7 +244,7 @@ fn every_command_says_what_it_assumes() {
     }
     let with = |more: &[&str]| succeeds(&[commands[0], more].concat());
     assert_eq!(with(&[]).matches("sampling error").count(), 1);
-    assert!(with(&["--lang", "ko"]).contains("모델에 없음: 배포"));
+    assert!(with(&["--lang", "ko"]).contains("모델에 없음: 애플리케이션 배포"));
     assert!(with(&["--details"]).contains("- node db: MTBF 20.8 d (exponential)"));
 }
 

@@ -160,7 +160,6 @@ fn a_witness_decides_whether_two_machines_survive_the_loss_of_one() {
     for one in &TEMPLATES {
         let mut pair = template(one.name, 2);
         match one.name {
-            "redis-sentinel" => pair = ok(without(&pair, "redis3")),
             "three-tier" => pair = ok(without(&pair, "db3")),
             "proxmox" | "wsfc" => pair = after(&pair, "remove-witness"),
             _ => {}

@@ -1,7 +1,9 @@
 //! `quorate new`, started in an empty folder.
 
 mod environment;
+mod equal_causes;
 mod gray;
+mod properties;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -121,8 +123,8 @@ fn nothing_is_overwritten_and_limits_are_said() {
     for (arguments, says) in [
         (vec!["new", "pair"], "pair.toml already exists"),
         (
-            vec!["new", "pacemaker-drbd", "--nodes", "5"],
-            "needs 2 nodes, not 5",
+            vec!["new", "pacemaker-drbd", "--nodes", "9"],
+            "needs 2 to 8 nodes, not 9",
         ),
         (
             vec!["new", "galera", "--sites", "4"],

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The files that a data folder may have. Any other would be ignored without notice.
-const DATA_FILES: [&str; 12] = [
+const DATA_FILES: [&str; 13] = [
     "advice.toml",
     "audit.toml",
     "circumstances.toml",
@@ -16,6 +16,7 @@ const DATA_FILES: [&str; 12] = [
     "import.toml",
     "keywords.toml",
     "metadata.toml",
+    "omissions.toml",
     "operations.toml",
     "parameters.toml",
     "schema.toml",

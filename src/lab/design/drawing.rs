@@ -44,7 +44,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         let name = &node.name;
         let group = layout.group_of(name).ok().filter(|group| group.is_numbered);
         let processes = scenario
-            .processes
+            .declared_processes()
             .iter()
             .filter(|one| one.nodes.contains(&index));
         json!({

@@ -142,11 +142,7 @@ fn unavailability(found: &ServiceOutcome) -> [f64; 3] {
 /// The codes of the causes that are left out, regardless of the number and placement of machines.
 /// Otherwise a second machine or site would seem to change what is modelled.
 fn omitted(scenario: &Scenario, assumed: &Assumed) -> Vec<String> {
-    let mut codes: Vec<String> = assumed
-        .not_modelled
-        .iter()
-        .map(|entry| entry.code.clone())
-        .collect();
+    let mut codes = Vec::from_iter(assumed.not_modelled.iter().map(|one| one.code.clone()));
     // A site with two machines counts as a correlated failure.
     let mut apart = scenario.clone();
     for component in &mut apart.components {
@@ -174,6 +170,12 @@ fn omitted(scenario: &Scenario, assumed: &Assumed) -> Vec<String> {
         let absent = of_clusters.into_iter().filter(|(_, is_absent)| *is_absent);
         codes.extend(absent.map(|(code, _)| code.to_owned()));
     }
+    let of_structure = [
+        "not-modelled-system",
+        "not-modelled-client-path",
+        "not-modelled-cross-site-failures",
+    ];
+    codes.retain(|code| !of_structure.contains(&code.as_str()));
     codes
 }
 

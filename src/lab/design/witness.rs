@@ -45,7 +45,7 @@ impl Voting<'_> {
     fn has_voter(&self, scenario: &Scenario, node: usize) -> bool {
         match self.rule.role {
             Role::Host => scenario.nodes[node].name == self.named(),
-            Role::Member | Role::Process(_) => (scenario.processes.iter())
+            Role::Member | Role::Process(_) => (scenario.declared_processes().iter())
                 .any(|process| process.name == self.named() && process.nodes.contains(&node)),
         }
     }
@@ -65,7 +65,7 @@ pub(super) fn all(scenario: &Scenario) -> Vec<String> {
                 .filter(|one| one.has_voter(scenario, *node))
         };
         let mut processes = scenario
-            .processes
+            .declared_processes()
             .iter()
             .filter(|one| one.nodes.contains(node));
         let only_votes = match served().any(|one| matches!(one.rule.role, Role::Host)) {
@@ -182,7 +182,7 @@ pub(super) fn remove(layout: &Layout, machine: &str, draft: &mut Draft) -> Refus
         .unwrap_or_default();
     let is_shared = |name: &str| {
         scenario
-            .processes
+            .declared_processes()
             .iter()
             .any(|one| one.name == name && one.nodes.len() > 1)
     };
@@ -207,7 +207,11 @@ pub(super) fn remove(layout: &Layout, machine: &str, draft: &mut Draft) -> Refus
             draft.adjust(&path, "true")?;
         }
     }
-    for process in scenario.processes.iter().filter(|one| one.nodes == [node]) {
+    for process in scenario
+        .declared_processes()
+        .iter()
+        .filter(|one| one.nodes == [node])
+    {
         draft.remove(&format!("process.{}", process.name));
     }
     machines::remove_group(layout, group, draft)

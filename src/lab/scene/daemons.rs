@@ -191,7 +191,7 @@ pub(super) fn all<'a, const W: usize>(
             row.name = format!("{} ({})", row.name, spec.name);
         }
     }
-    for process in &scenario.processes {
+    for process in scenario.declared_processes() {
         for entry in &words::common().daemons {
             let mut row =
                 Scope::new(model, None, "").daemon(entry, &process.name, Some(&process.name));

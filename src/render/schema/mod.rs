@@ -75,14 +75,18 @@ const TOP: Fields = &[
     ("regions", Any),
 ];
 
-/// The fields of a zone, a region and a dependency.
-const OUTAGES: Fields = &[
+/// The fields of a zone.
+const ZONE: Fields = &[
     ("availability", Share),
     ("mtbf", Time),
     ("mttr", Time),
     ("failure", Distribution),
     ("repair", Distribution),
+    ("replaces", Flag),
 ];
+
+/// The fields of a region and a dependency: those of a zone without `replaces`.
+const OUTAGES: Fields = ZONE.split_at(ZONE.len() - 1).0;
 
 /// Every table: its name, a part of its heading in the reference, and its fields.
 const TABLES: &[(&str, Form, &str, Fields)] = &[
@@ -161,9 +165,10 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("ages", AGES),
             ("battery", Any),
             ("redundancy", Text),
+            ("replaces", Flag),
         ],
     ),
-    ("zone", Form::Named, "`[zone.NAME]`", OUTAGES),
+    ("zone", Form::Named, "`[zone.NAME]`", ZONE),
     ("region", Form::Named, "`[region.NAME]`", OUTAGES),
     ("dependency", Form::Named, "`[dependency.NAME]`", OUTAGES),
     (
@@ -177,6 +182,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("nodes", Names),
             ("hits", Share),
             ("sizes", Any),
+            ("replaces", Flag),
         ],
     ),
     (
@@ -189,6 +195,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("lasts", Distribution),
             ("split", Any),
             ("groups", Any),
+            ("replaces", Flag),
         ],
     ),
     (
@@ -233,6 +240,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("latency", Time),
             ("process", Text),
             ("stagger", Time),
+            ("replaces", Flag),
         ],
     ),
     (
@@ -263,6 +271,10 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("failure_pace", Any),
             ("ready", Text),
             ("heeds_stop", Text),
+            (
+                "role",
+                Word(&["auto", "application", "database", "cluster", "none"]),
+            ),
         ],
     ),
     (
@@ -286,6 +298,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("postponed_for", Distribution),
             ("bad", Any),
             ("wrong_node", Share),
+            ("replaces", Flag),
         ],
     ),
     (
@@ -344,6 +357,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("nodes", Names),
             ("after", Distribution),
             ("lasts", Distribution),
+            ("replaces", Flag),
         ],
     ),
     (
@@ -358,6 +372,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("demand", Table("demand")),
             ("claimed", Share),
             ("target", Share),
+            ("main", Flag),
         ],
     ),
     (

@@ -10,7 +10,7 @@ use quorate::scenario::template::TEMPLATES;
 use quorate::scenario::{Files, NoFiles, Scenario, read};
 use serde_json::{Value, json};
 
-const PROFILES: [&str; 3] = ["on-premises", "data-centre", "cloud-region"];
+pub const PROFILES: [&str; 3] = ["on-premises", "data-centre", "cloud-region"];
 const MINUTES_PER_YEAR: f64 = 525_960.0;
 
 pub fn read(text: &str, profile: Option<&str>, set: &[(&str, &str)]) -> Scenario {
@@ -28,12 +28,12 @@ pub fn nodes(count: usize, rest: &str) -> String {
     format!("schema = 1\nname = 'test'\n[[node]]\nname = 'n'\ncount = {count}\n{rest}\n")
 }
 
-fn template(name: &str, options: &[&str]) -> String {
+pub fn template(name: &str, options: &[&str]) -> String {
     succeeds(&[&["new", name, "-o", "-"], options].concat())
 }
 
 /// The results of all services over simulation runs of ten years each.
-fn simulate(scenario: &Scenario, files: &dyn Files, replications: u64) -> Vec<Value> {
+pub fn simulate(scenario: &Scenario, files: &dyn Files, replications: u64) -> Vec<Value> {
     let mut config = effort(scenario);
     (config.replications, config.limit) = (replications, replications);
     (config.horizon, config.warm_up) = (Nanos::from_seconds(10.0 * 31_557_600.0), Nanos::ZERO);
@@ -45,7 +45,7 @@ fn simulate(scenario: &Scenario, files: &dyn Files, replications: u64) -> Vec<Va
     services.values().cloned().collect()
 }
 
-fn minutes(service: &Value) -> f64 {
+pub fn minutes(service: &Value) -> f64 {
     service["unavailability"]["estimate"].as_f64().unwrap() * MINUTES_PER_YEAR
 }
 
@@ -121,7 +121,8 @@ fn zones_follow_the_size_and_yield_to_the_scenarios_sites() {
         assert_eq!(zones(&scenario), expected);
         build::model::<16>(&scenario, &NoFiles).unwrap();
     }
-    let own = "[[component]]\nname = 'region'\nkind = 'site'\nmtbf = '9y'\nmttr = '1h'";
+    let own =
+        "[[component]]\nname = 'region'\nkind = 'site'\nmtbf = '9y'\nmttr = '1h'\nreplaces = true";
     let scenario = read(&nodes(3, own), Some("cloud-region"), &[]);
     let names: Vec<&str> = scenario.components.iter().map(|c| &*c.name).collect();
     assert_eq!(names, ["region", "region_2"]);
@@ -136,6 +137,7 @@ fn each_section_can_be_changed_or_switched_off() {
     };
     let set = [
         ("environment.patching", "false"),
+        ("environment.upgrades", "false"),
         ("environment.deploys.every", "30d"),
     ];
     assert_eq!(tasks(&set), [("deploys".to_owned(), 30.0)]);

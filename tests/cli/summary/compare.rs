@@ -99,17 +99,17 @@ fn equal_designs_have_no_winner() {
 }
 
 #[test]
-fn designs_without_a_common_service_are_not_ranked() {
+fn designs_without_a_common_service_are_ranked_by_their_main_services() {
     let text = compared(
         &[servers("only-web", 2, ANY), servers("only-cache", 2, ALL)],
         &[],
     );
     assert!(
-        text.starts_with("The designs have different services"),
+        text.starts_with("only-web is the best design for the main service"),
         "{text}"
     );
     assert!(
-        row(&text, "web").ends_with('-') && !text.contains('*'),
+        text.contains("The main service is web in only-web, cache in only-cache."),
         "{text}"
     );
 }

@@ -3,6 +3,7 @@
 //! It works on plain numbers, so that live and saved results get the same verdict.
 
 use crate::estimate::Estimate;
+use crate::runner::main_service::MAIN;
 use crate::runner::outcome::ServiceOutcome;
 
 /// Relative difference below which two exact results are equal.
@@ -104,7 +105,13 @@ impl Ranking {
         if self.competing.len() < 2 {
             return Verdict::Alone;
         }
-        let shared = || self.services.iter().filter(|ranked| ranked.is_shared());
+        let is_common =
+            |one: &&ServiceRanking| one.best.len() + one.worse.len() == self.competing.len();
+        // Designs whose services have different names have only their main service in common.
+        let common = Vec::from_iter(self.services.iter().filter(is_common));
+        let is_by_main = matches!(common[..], [only] if only.service == MAIN);
+        let counts = |one: &&ServiceRanking| one.is_shared() && (!is_by_main || is_common(one));
+        let shared = || self.services.iter().filter(counts);
         if shared().next().is_none() {
             return Verdict::Incomparable;
         }

@@ -28,7 +28,10 @@ const NAMED: [&str; 19] = [
 ];
 
 /// The texts of the names that the built-in and fitted profiles give their ranges.
-const RANGE_NAMES: [&str; 33] = [
+const RANGE_NAMES: [&str; 36] = [
+    "range-arp-cache-timeout",
+    "range-share-of-bad-upgrades",
+    "range-upgrade-interval",
     "range-correlated-failures",
     "range-fleet-wide-outage-length",
     "range-planned-work-interval",
@@ -65,7 +68,11 @@ const RANGE_NAMES: [&str; 33] = [
 ];
 
 /// The settings of `[environment]`, which are called like the ranges that profiles give them.
-const OF_ENVIRONMENT: [(&str, &str); 39] = [
+const OF_ENVIRONMENT: [(&str, &str); 43] = [
+    ("arp_cache.timeout", "range-arp-cache-timeout"),
+    ("upgrades.bad.probability", "range-share-of-bad-upgrades"),
+    ("upgrades.bad.rollback", "range-rollback-time"),
+    ("upgrades.every", "range-upgrade-interval"),
     (
         "correlated_failures.share",
         "range-share-of-correlated-failures",

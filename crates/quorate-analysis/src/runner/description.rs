@@ -139,7 +139,7 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
     let mut all: Vec<Nodes> = Vec::new();
     for (index, node) in scenario.nodes.iter().enumerate() {
         let group = (scenario.groups.get(node.group)).map_or(&node.name, |group| &group.name);
-        let processes = scenario.processes.iter();
+        let processes = scenario.declared_processes().iter();
         let processes = processes.filter(|process| process.nodes.contains(&index));
         let processes: Vec<&str> = processes.map(|process| process.name.as_str()).collect();
         let is_this = |name: &&str| name == group || *name == node.name || processes.contains(name);

@@ -24,6 +24,7 @@ pub mod forecaster;
 pub mod latency;
 mod load_sum;
 pub(crate) mod main_cause;
+pub mod main_service;
 mod months;
 pub mod outcome;
 pub mod paired;

@@ -4,6 +4,7 @@
 //! files explains the keys of the files with the same name.
 
 pub mod design;
+pub mod omissions;
 pub mod operations;
 pub mod parameters;
 pub mod words;

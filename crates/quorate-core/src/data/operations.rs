@@ -14,6 +14,21 @@ pub struct Operations {
     pub healthy: Option<String>,
     pub drains: bool,
     pub recovery: Vec<Recovery>,
+    pub daemons: Vec<String>,
+    pub backends: Vec<String>,
+    pub signal: Option<String>,
+    pub routes: bool,
+    pub hosts: Option<Hosts>,
+}
+
+/// The parts with software of their own that a system runs.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Hosts {
+    pub table: String,
+    #[serde(default)]
+    pub monitors: bool,
+    pub in_place: Option<toml::Table>,
 }
 
 /// An operator action, and the state that needs it.

@@ -17,6 +17,8 @@ pub struct Description {
     pub types: toml::Table,
     /// The revision of the models in which the model file last changed.
     pub revision: u32,
+    /// Parameters that stored results were computed without.
+    pub added: Vec<String>,
     /// By kind and preset.
     pub basis: BTreeMap<String, Basis>,
     pub option: Vec<ReleaseOption>,
@@ -24,6 +26,15 @@ pub struct Description {
     pub unused: Vec<Unused>,
     pub quorum: Vec<Quorum>,
     pub pool: Option<Pool>,
+    pub resized: Vec<Resized>,
+}
+
+/// A warning about a design that was resized into a shape that is not built in practice.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Resized {
+    pub when: String,
+    pub text: Text,
 }
 
 /// What the model of a kind or preset rests on.

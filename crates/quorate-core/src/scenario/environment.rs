@@ -1,5 +1,6 @@
 //! What `[environment]` adds to a scenario besides ordinary parts.
 
+use super::Scenario;
 use super::expression::{Comparison, Condition, CountExpression, SetExpression};
 use crate::automaton::Distribution;
 
@@ -13,10 +14,29 @@ pub const FAILED_FAILOVER: &str = "failed_failover";
 pub struct Environment {
     /// The sections that have an effect, such as `deploys`.
     pub applied: Vec<&'static str>,
+    /// The sections that have nothing to apply to, or that other tables replace.
+    pub skipped: Vec<&'static str>,
+    /// The processes that get deploys or upgrades if there are any.
+    pub roles: Vec<(String, Role)>,
+    /// The processes that no service depends on. Nobody waits for them.
+    pub unused: Vec<String>,
+    /// The name of the maintenance task of `upgrades`.
+    pub upgrades: Option<String>,
     pub hangs: Option<Hangs>,
     pub failover: Option<Failover>,
     /// The revision of the models in which the failure profile, or its base, last changed.
     pub profile_revision: u32,
+}
+
+/// Which changes software gets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Role {
+    /// Deploys.
+    Application,
+    /// Upgrades: a database or cluster software.
+    Platform,
+    /// None, and no crashes or hangs either: an address or a mount, for example.
+    None,
 }
 
 /// Processes that stop responding, and stay so until they are killed or restarted.
@@ -36,8 +56,23 @@ pub struct Failover {
     pub intervenes: Distribution,
 }
 
+impl Scenario {
+    /// The sets of a condition whose failovers the environment decides: those without a coverage.
+    #[doc(hidden)]
+    pub fn failover_sets<'a>(&'a self, up: &'a Condition) -> Vec<&'a SetExpression> {
+        let mut sets = redundant_sets(up);
+        sets.retain(|set| {
+            let mut names = Vec::new();
+            set.names(&mut names);
+            let signals = self.signals_behind(names);
+            (self.coverages.iter()).all(|one| !signals.contains(one.name.as_str()))
+        });
+        sets
+    }
+}
+
 /// The sets of which a condition needs only some nodes, so that one can replace another.
-pub fn redundant_sets(up: &Condition) -> Vec<&SetExpression> {
+fn redundant_sets(up: &Condition) -> Vec<&SetExpression> {
     match up {
         Condition::Any(set)
         | Condition::Majority(set)

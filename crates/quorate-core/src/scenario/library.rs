@@ -30,7 +30,7 @@ pub fn profile(name: &str) -> Option<&'static str> {
 
 /// The revision of the models in which a built-in profile last changed; see
 /// `models/common/metadata.toml`.
-const REVISIONS: [(&str, u32); 1] = [("data-centre", 2)];
+const REVISIONS: [(&str, u32); 1] = [("data-centre", 3)];
 
 /// The revision of a profile, from its text followed by those of the profiles that it extends.
 pub(super) fn revision(texts: &str) -> u32 {

@@ -18,6 +18,7 @@ pub mod environment;
 pub mod error;
 pub mod expression;
 pub mod extend;
+pub mod facts;
 pub mod fault_words;
 pub mod faults;
 mod few_samples;
@@ -49,6 +50,7 @@ pub mod series;
 pub mod service_time;
 pub mod shorthand;
 pub mod snapshot;
+mod software;
 pub mod standby_names;
 pub mod study;
 mod synonyms;
@@ -192,6 +194,9 @@ pub struct Scenario {
     /// The availability targets of the services that have one, strictly between 0 and 1.
     #[doc(hidden)]
     pub targets: BTreeMap<String, f64>,
+    /// The service with `main = true`.
+    #[doc(hidden)]
+    pub marked_service: Option<String>,
     /// The inputs that are ranges, if any. All other fields hold their central values.
     #[doc(hidden)]
     pub uncertainty: Option<Arc<Uncertainty>>,

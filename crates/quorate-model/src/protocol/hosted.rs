@@ -2,6 +2,7 @@
 
 use super::Site;
 use super::optional_set::OptionalSet;
+use super::software::Software;
 use crate::automaton::narration::Remark;
 use crate::automaton::{
     Blueprint, Command, Delay, Distribution, Life, Mark, Nanos, Node, NodeSet, ProcessCommand,
@@ -18,6 +19,7 @@ pub(crate) struct Hosted<const W: usize> {
     /// Nodes on which it has its storage and whatever else it depends on.
     pub needs: OptionalSet<W>,
     life: Option<(Timer, Life)>,
+    pub software: Option<Software<W>>,
     pub signals: Signals,
     pub cells: Cells,
 }
@@ -120,9 +122,15 @@ impl<const W: usize> Hosted<W> {
             start_failure: p.share(&path("start_failure"))?,
             needs: OptionalSet::read(site, &path("needs"), members)?,
             life,
+            software: Software::of(site, name),
             signals: Signals::register(&full, members, blueprint),
             cells: Cells::register(&full, blueprint),
         })
+    }
+
+    pub fn reads(&self, found: &mut Vec<SetId>) {
+        self.needs.signals(found);
+        found.extend(self.software.iter().flat_map(Software::reads));
     }
 
     /// It has been running on these nodes for a long time.
@@ -137,6 +145,9 @@ impl<const W: usize> Hosted<W> {
     /// Starts it; it works after `delay`.
     pub fn launch(&self, node: Node, delay: Delay, step: &mut Step<'_, W>) {
         step.insert_private(self.cells.alive, node);
+        if let Some(software) = &self.software {
+            software.reset(NodeSet::single(node), step);
+        }
         if delay != Delay::Fixed(Nanos::ZERO) {
             step.insert_private(self.cells.starting, node);
             step.arm(self.cells.start.at(node), delay);
@@ -171,7 +182,11 @@ impl<const W: usize> Hosted<W> {
     }
 
     /// Writes its signal; it can only work on the nodes of `able`.
-    pub fn publish(&self, able: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub fn publish(&self, mut able: NodeSet<W>, step: &mut Step<'_, W>) {
+        if let Some(software) = &self.software {
+            software.reset_except(step.get(self.cells.alive), step);
+            able -= software.broken(step);
+        }
         step.put(self.signals.works, self.healthy(step) & able);
         if let Some((timer, life)) = self.life {
             keep(

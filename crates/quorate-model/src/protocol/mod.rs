@@ -53,6 +53,7 @@ mod refusals;
 pub mod resync;
 pub mod router;
 pub mod slurm;
+mod software;
 pub mod standby;
 mod start_deadline;
 pub mod streaming;

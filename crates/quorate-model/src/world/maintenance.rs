@@ -19,7 +19,7 @@
 //! scripts, in which no round begins by itself.
 
 use super::planned::{FaultSigns, MaintenanceSignals};
-use crate::automaton::evaluate::Test;
+use crate::automaton::evaluate::{Set, Test};
 use crate::automaton::narration::Narrator;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counter, Delay, Nanos, Node, NodeCommand, NodeSet,
@@ -83,9 +83,8 @@ struct Bad {
 /// A protocol that moves its work out of the way.
 struct Drain<const W: usize> {
     protocol: String,
-    /// Its nodes, and those that it has emptied.
-    nodes: NodeSet<W>,
-    drained: SetId,
+    /// Its nodes and those that it has emptied; then the same for each protocol that follows it.
+    drained: Vec<(NodeSet<W>, SetId)>,
     /// Those whose turn it is, and all that it has been asked to keep empty.
     next: SetId,
     cordoned: SetId,
@@ -116,6 +115,8 @@ pub struct Maintenance<const W: usize> {
     begins_if: Option<Test<W>>,
     bad: Option<Bad>,
     drain: Option<Drain<W>>,
+    /// The nodes on which there is something to restart, if not all.
+    occupied: Option<Set<W>>,
     wrong_node: f64,
     every: Delay,
     first: Delay,
@@ -194,6 +195,7 @@ impl<const W: usize> Maintenance<W> {
             check,
             begins_if,
             drain: None,
+            occupied: None,
             bad,
             wrong_node: spec.wrong_node,
             every: blueprint.delay(&spec.every),
@@ -224,11 +226,22 @@ impl<const W: usize> Maintenance<W> {
     pub fn drain_by(&mut self, protocol: &str, drained: SetId, blueprint: &mut Blueprint<W>) {
         self.drain = Some(Drain {
             protocol: protocol.to_owned(),
-            nodes: blueprint.set_info(drained).domain,
-            drained,
+            drained: vec![(blueprint.set_info(drained).domain, drained)],
             next: blueprint.private_set(&format!("{}.next", self.name)),
             cordoned: blueprint.private_set(&format!("{}.cordoned", self.name)),
         });
+    }
+
+    /// A drain also waits for this signal of a protocol that reacts to it.
+    pub(crate) fn also_drained(&mut self, nodes: NodeSet<W>, drained: SetId) {
+        if let Some(drain) = &mut self.drain {
+            drain.drained.push((nodes, drained));
+        }
+    }
+
+    /// Other nodes get the new version without a stop, since they run none of the software.
+    pub(crate) fn skip_all_but(&mut self, occupied: Option<Set<W>>) {
+        self.occupied = occupied;
     }
 
     /// Begins the work on nodes that are empty, and gives back those that are done.
@@ -239,7 +252,9 @@ impl<const W: usize> Maintenance<W> {
         let done = step.get(drain.cordoned) - next - step.get(self.own.at_work);
         step.remove_all(drain.cordoned, done);
         drain.ask("uncordon", done, step);
-        if !next.is_empty() && (next & drain.nodes).is_subset(step.get(drain.drained)) {
+        let is_empty =
+            |(nodes, drained): &(_, SetId)| (next & *nodes).is_subset(step.get(*drained));
+        if !next.is_empty() && drain.drained.iter().all(is_empty) {
             step.cancel(self.limit);
             step.put_private(drain.next, NodeSet::EMPTY);
             self.work_on(next, step);
@@ -298,6 +313,12 @@ impl<const W: usize> Maintenance<W> {
                 .collect::<NodeSet<W>>()
                 & up;
             place = end;
+            let idle =
+                (self.occupied.as_ref()).map_or(NodeSet::EMPTY, |set| nodes - step.value(set));
+            if !idle.is_empty() {
+                self.install(idle, step);
+                nodes -= idle;
+            }
         }
         step.set_count(self.place, place as u64);
         if nodes.is_empty() {
@@ -515,7 +536,9 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
     fn reads(&self) -> Vec<SetId> {
         let mut reads = self.trouble.reads();
         reads.extend(self.affected.iter().map(|(_, _, active)| *active));
-        reads.extend(self.drain.iter().map(|drain| drain.drained));
+        let drained = self.drain.iter().flat_map(|drain| &drain.drained);
+        reads.extend(drained.map(|(_, signal)| *signal));
+        self.occupied.iter().for_each(|set| set.signals(&mut reads));
         for test in self.check.iter().chain(&self.begins_if) {
             test.signals(&mut reads);
         }

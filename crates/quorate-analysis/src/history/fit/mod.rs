@@ -120,6 +120,7 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
     let named = history.nodes.iter().map(String::as_str).zip(by_node);
     let found = checks::diagnostics(&fit, &all, named.max_by_key(|(_, count)| *count));
     fit.diagnose(history.diagnostics.iter().cloned().chain(found));
+    fit.diagnose(profile::base_note(&fit, (&model, planned.as_ref())));
     fit.profile = profile::profile(&fit, &model, planned.as_ref());
     fit
 }

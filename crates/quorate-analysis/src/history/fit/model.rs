@@ -46,7 +46,7 @@ pub(super) struct Recurring {
 }
 
 impl Recurring {
-    fn unavailability(&self) -> f64 {
+    pub fn unavailability(&self) -> f64 {
         self.rate.centre * self.mean_s.centre
     }
 }

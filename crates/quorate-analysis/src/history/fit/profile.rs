@@ -5,7 +5,8 @@ use super::model::{self, Model, Planned, Recurring, Shock};
 use super::result::{Bounds, Fit, Ranged, RepairPart};
 use super::{HOUR_S, YEAR_S};
 use crate::automaton::special::log;
-use crate::diagnostic::Severity;
+use crate::diagnostic::{Diagnostic, Severity};
+use crate::scenario::library::DEFAULT_PROFILE;
 use crate::scenario::range::UPPER_SCORE;
 
 /// The names of ranges. Those of one name move together.
@@ -22,6 +23,11 @@ const REMNANT: f64 = 0.001;
 const MAX_HITS: f64 = 0.95;
 const LASTING: f64 = 0.9;
 const MAY_END: &str = "The record has only a few such episodes, and their cause may be gone.";
+/// The built-in profiles with an operating environment.
+const BASES: [&str; 3] = ["on-premises", "data-centre", "cloud-region"];
+/// The downtime from which recorded outages of the fleet replace those of the base profile. It is about
+/// the least that the ranges of `data-centre` give.
+const MIN_SHARED_S_PER_YEAR: f64 = 600.0;
 const COMMENT_WIDTH: usize = 98;
 
 #[derive(Default)]
@@ -61,6 +67,9 @@ impl Text {
 pub(super) fn profile(fit: &Fit, model: &Model, planned: Option<&Planned>) -> String {
     let mut text = Text::default();
     introduction(&mut text, fit);
+    if !fit.is_service {
+        base(&mut text, fit, (model, planned));
+    }
     node(&mut text, fit, model);
     for one in &model.shocks {
         shock(&mut text, one, model);
@@ -93,7 +102,7 @@ fn introduction(text: &mut Text, fit: &Fit) {
     );
     text.comment(match fit.is_service {
         true => "It describes the service as one node. Use it as the profile of a design with one node, or copy the keys of [node] into the [[node]] that stands for this dependency. An outage counts with its length times its severity.",
-        false => "It suits a cluster of any size whose nodes are like those of the record. It contains only what the record shows: process crashes, failed failovers and bad deploys that took no node down are missing.",
+        false => "It suits a cluster of any size whose nodes are like those of the record.",
     });
     for warning in (fit.diagnostics.iter()).filter(|one| one.severity == Severity::Warning) {
         text.comment(&format!("Caution: {warning}."));
@@ -102,13 +111,60 @@ fn introduction(text: &mut Text, fit: &Fit) {
     let (failures, from, to) = (fit.failures, &fit.from, &fit.to);
     let description = format!("\"Fitted to {subject} from {from} to {to}. Failures: {failures}.\"");
     text.value("description", &description);
-    if !fit.is_service {
-        text.comment(
-            "To add the software faults, deploys and failed failovers of a built-in profile, but not \
-             its power and switch failures, which the record has already counted:",
-        );
-        text.line("# extends = \"data-centre\"");
-        text.line("# environment = { power = false, switch = false }");
+}
+
+/// The built-in profile whose other causes a fitted one keeps.
+fn base_name(fit: &Fit) -> &'static str {
+    let prior = BASES.into_iter().find(|name| *name == fit.prior);
+    prior.unwrap_or(DEFAULT_PROFILE)
+}
+
+/// The sections of the base profile for which the record has its own figures.
+fn covered(fit: &Fit, (model, planned): (&Model, Option<&Planned>)) -> Vec<&'static str> {
+    let has_shared = model.fleet_wide.as_ref().is_some_and(covers_shared_causes);
+    let is_cloud = base_name(fit) == "cloud-region";
+    let sections = [
+        ("operator_error", true),
+        ("correlated_failures", !model.shocks.is_empty()),
+        ("patching", planned.is_some_and(covers_patching)),
+        ("power", has_shared && !is_cloud),
+        ("switch", has_shared && !is_cloud),
+        ("zones", has_shared && is_cloud),
+        ("region", has_shared && is_cloud),
+    ];
+    let covered = sections.into_iter().filter(|(_, is_covered)| *is_covered);
+    covered.map(|(section, _)| section).collect()
+}
+
+/// A few brief outages in a few years say little about the risk of a long power failure.
+fn covers_shared_causes(outages: &Recurring) -> bool {
+    outages.unavailability() * YEAR_S >= MIN_SHARED_S_PER_YEAR
+}
+
+/// A record with less than one planned outage a year leaves out routine reboots.
+fn covers_patching(planned: &Planned) -> bool {
+    planned.work.rate.centre * YEAR_S >= 1.0
+}
+
+/// Says which causes the profile takes from its base.
+pub(super) fn base_note(fit: &Fit, fitted: (&Model, Option<&Planned>)) -> Option<Diagnostic> {
+    let note = Diagnostic::note("fit-base-profile").value("profile", base_name(fit));
+    (!fit.is_service).then(|| note.value("sections", covered(fit, fitted)))
+}
+
+fn base(text: &mut Text, fit: &Fit, fitted: (&Model, Option<&Planned>)) {
+    text.comment(
+        "A record of node outages does not show process crashes, bad releases or failed failovers. \
+         A design with software gets these and the other causes of the base profile, except those \
+         that are switched off below. If your tickets include one of them, such as crashes, switch \
+         it off too. For the record alone, remove `extends` and [environment].",
+    );
+    text.value("extends", &format!("\"{}\"", base_name(fit)));
+    text.line("");
+    text.line("[environment]");
+    text.value("needs_software", "true");
+    for section in covered(fit, fitted) {
+        text.value(section, "false");
     }
 }
 
@@ -229,12 +285,16 @@ fn recurrence(text: &mut Text, key: &str, rate: Belief, node_rate: Belief) {
 fn fleet_wide(text: &mut Text, outages: &Recurring, model: &Model) {
     let comment = format!(
         "Outages of the whole fleet, such as those of power or of a shared system. Recorded: {}. \
-         They take all nodes of a design; if it spans several sites, model each site instead.",
+         They take all nodes of a design, or separately those of each of its `zones`.",
         outages.recorded
     );
     text.section(&comment, "[[component]]");
     text.value("name", "\"fleet_wide_outage\"");
     text.value("kind", "\"power\"");
+    if !covers_shared_causes(outages) {
+        text.comment("Too little to stand for the power failures of the base profile.");
+        text.value("replaces", "false");
+    }
     let share = outages.rate.centre * outages.mean_s.centre / model.all_down()[0];
     let rate = Belief {
         sigma: model::limited(outages.rate.sigma, share),
@@ -267,7 +327,8 @@ fn share_range(centre: f64, low: f64) -> (String, f64) {
     (between(percent(low), text, CORRELATION), high)
 }
 
-fn planned_work(text: &mut Text, Planned { work, together }: &Planned) {
+fn planned_work(text: &mut Text, planned: &Planned) {
+    let Planned { work, together } = planned;
     let modes = [
         ("rolling", 1.0 - together, "one node at a time"),
         ("parallel", *together, "all nodes at once"),
@@ -279,6 +340,9 @@ fn planned_work(text: &mut Text, Planned { work, together }: &Planned) {
         let every = work.rate.times(share).inverse();
         text.value("every", &exponential(every, "planned work interval"));
         text.value("do", "\"reboot\"");
+        if !covers_patching(planned) {
+            text.value("replaces", "false");
+        }
         text.value("mode", &format!("\"{mode}\""));
         let takes = lognormal(work.mean_s, work.spread, "planned work length");
         text.value("takes", &takes);

@@ -3,7 +3,7 @@
 use super::sheet::{Cell, List, Sheet, Table, Words};
 use super::uncertain::{input_name, input_value};
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::text::assumptions::grouped;
+use crate::report::text::assumptions::{effects, grouped};
 use crate::runner::assumptions::{Assumed, DESIGNS, readable};
 use serde_json::{Value, json};
 
@@ -126,6 +126,7 @@ pub fn add_details(sheet: &mut Sheet, assumed: &Assumed, words: Words) {
             remark: words.sentence(message("report-omitted-remark")),
             ..list(message("report-term-excluded"), &assumed.not_modelled)
         },
+        list(message("report-model-limits"), &effects(assumed)),
     ];
     sheet.all_assumptions.retain(|one| !one.items.is_empty());
     if !ranges.is_empty() {

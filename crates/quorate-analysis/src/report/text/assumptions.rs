@@ -3,7 +3,7 @@
 use super::layout::folded;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::escape;
-use crate::runner::assumptions::{Assumed, abridged, readable};
+use crate::runner::assumptions::{Assumed, DESIGNS, abridged, readable};
 use serde_json::Value;
 use std::fmt;
 
@@ -27,8 +27,24 @@ pub fn details(assumed: &Assumed, wording: Wording) -> String {
         let causes = Vec::from_iter(assumed.not_modelled.iter().map(readable));
         let sentence = message("assumptions-all-omitted").value("causes", causes);
         lines.extend([String::new(), text(&sentence) + "."]);
+        lines.extend(effects(assumed).iter().map(|one| text(one) + "."));
     }
     folded(&lines.join("\n"))
+}
+
+/// What each omission that can change the answer does to it.
+pub(crate) fn effects(assumed: &Assumed) -> Vec<Diagnostic> {
+    let mut effects: Vec<Diagnostic> = Vec::new();
+    for omission in assumed.decisive_omissions() {
+        let mut effect = message("assumptions-effect").value("effect", &omission.values["effect"]);
+        let designs = omission.values.get_key_value(DESIGNS);
+        (effect.values).extend(designs.map(|(key, names)| (key.clone(), names.clone())));
+        let effect = readable(&effect);
+        if !effects.contains(&effect) {
+            effects.push(effect);
+        }
+    }
+    effects
 }
 
 /// The entries, with those that differ only in their name as one.
@@ -57,8 +73,7 @@ pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
     use super::layout::{WIDTH, display_width};
     let line = |text: &Diagnostic| format!("{}.", escape::terminal(&text.text(wording)));
     // Causes that only some designs lack come last.
-    let is_partial =
-        |one: &&Diagnostic| one.values.contains_key(crate::runner::assumptions::DESIGNS);
+    let is_partial = |one: &&Diagnostic| one.values.contains_key(DESIGNS);
     let (partial, common): (Vec<_>, Vec<_>) = assumed.not_modelled.iter().partition(is_partial);
     let causes = Vec::from_iter(common.into_iter().chain(partial).map(readable));
     let first = |count: usize| {
@@ -80,8 +95,7 @@ pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
 #[cfg(feature = "terminal")]
 fn date_of_demand(assumed: &Assumed) -> Option<Diagnostic> {
     let entries = assumed.assumptions.iter();
-    let mut common =
-        entries.filter(|one| !one.values.contains_key(crate::runner::assumptions::DESIGNS));
+    let mut common = entries.filter(|one| !one.values.contains_key(DESIGNS));
     common.find_map(|one| match one.code.as_str() {
         "assumed-demand-today" => Some(message("assumptions-demand-today").value("text", one)),
         "assumed-demand-series" => Some(message("assumptions-demand-series").value("text", one)),

@@ -5,6 +5,7 @@ pub mod assumptions;
 #[cfg(feature = "history")]
 #[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub mod backtest;
+mod by_cause;
 pub mod capacity;
 pub mod claims;
 pub mod comparison;

@@ -1,10 +1,10 @@
 //! Tables for people, at most 100 columns wide.
 
-use super::data_loss;
 use super::forecast::{self, Spread};
 use super::forecast_table::{self, AT_CENTRAL_VALUES};
 use super::layout::{self, WIDTH, all_services, folded, plain_table};
 use super::load::requests;
+use super::{by_cause, data_loss};
 use crate::diagnostic::{Diagnostic, Language, Wording};
 use crate::estimate::Estimate;
 use crate::report::failovers::Failovers;
@@ -87,6 +87,7 @@ pub fn comparison_worded(comparison: &Comparison, wording: Wording) -> String {
     }
     layout::fit(&mut table, WIDTH);
     let _ = writeln!(text, "{table}");
+    text.push_str(&by_cause::tables(&comparison.designs));
     text.push_str(&planned::tables(&comparison.designs));
     text.push_str(&data_loss::table(&comparison.designs));
     text.push_str(&differences(comparison));

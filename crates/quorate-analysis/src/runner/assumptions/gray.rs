@@ -17,8 +17,17 @@ const CLASSES: [(&str, &str); 8] = [
     ("process_faults", "not-modelled-gray-process-faults"),
 ];
 
+pub(super) fn classes() -> impl Iterator<Item = &'static str> {
+    CLASSES.into_iter().map(|(class, _)| class)
+}
+
+/// Whether a code says that one class of gray failure is left out, or all.
+pub(super) fn is_absence(code: &str) -> bool {
+    code == "not-modelled-gray-failures" || CLASSES.iter().any(|(_, class)| *class == code)
+}
+
 /// The gray failures that a result includes.
-fn included(scenario: &Scenario, basis: Basis) -> Vec<&GrayFault> {
+pub(super) fn included(scenario: &Scenario, basis: Basis) -> Vec<&GrayFault> {
     let all = scenario.gray.faults.iter();
     match basis.is_random() {
         true => scenario.gray.occurring().map(|(one, _)| one).collect(),

@@ -19,7 +19,10 @@ pub(super) fn lists(
     let mut places = HashMap::new();
     for (design, assumed) in designs {
         for entry in list(assumed) {
-            let subject = (&entry.code, entry.values.get("name"));
+            let subject = (
+                &entry.code,
+                ["name", "system"].map(|key| entry.values.get(key)),
+            );
             let place = *places.entry(subject).or_insert(subjects.len());
             if place == subjects.len() {
                 subjects.push(Vec::new());

@@ -6,6 +6,7 @@ mod gray;
 mod merge;
 mod omitted;
 mod stated;
+mod systems;
 
 pub use gray::is_omitted;
 
@@ -13,6 +14,7 @@ use crate::automaton::Nanos;
 use crate::diagnostic::numbers::significant;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::scenario::Scenario;
+use crate::scenario::faults::FaultScript;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
@@ -57,10 +59,50 @@ impl Basis {
 impl Assumed {
     #[doc(hidden)]
     pub fn of(scenario: &Scenario, basis: Basis) -> Assumed {
+        Assumed::with_faults(scenario, basis, None)
+    }
+
+    /// For the replay of a script.
+    #[doc(hidden)]
+    pub fn of_script(scenario: &Scenario, script: &FaultScript) -> Assumed {
+        Assumed::with_faults(scenario, Basis::Script, Some(script))
+    }
+
+    fn with_faults(scenario: &Scenario, basis: Basis, script: Option<&FaultScript>) -> Assumed {
+        let of_systems = systems::all(scenario, basis, script);
         Assumed {
             assumptions: stated::all(scenario, basis),
-            not_modelled: omitted::all(scenario, basis),
+            not_modelled: [omitted::all(scenario, basis), of_systems].concat(),
         }
+    }
+
+    /// For a result about the capacity that is left after a failure, however a system gets there.
+    #[doc(hidden)]
+    pub fn of_capacity(scenario: &Scenario) -> Assumed {
+        Assumed {
+            assumptions: stated::all(scenario, Basis::Search),
+            not_modelled: omitted::all(scenario, Basis::Search),
+        }
+    }
+
+    /// The causes of downtime that it leaves out and that a failure profile could add.
+    #[doc(hidden)]
+    pub fn missing_causes(&self) -> impl Iterator<Item = &Diagnostic> {
+        let is_cause = |code: &str| omitted::CAUSES.contains(&code) || gray::is_absence(code);
+        (self.not_modelled.iter()).filter(move |one| is_cause(&one.code))
+    }
+
+    /// Whether it includes one of the [missing causes](Assumed::missing_causes) of another result.
+    #[doc(hidden)]
+    pub fn faces(&self, cause: &Diagnostic) -> bool {
+        let omitted = Vec::from_iter(self.not_modelled.iter().map(|one| one.code.clone()));
+        !is_omitted(&cause.code, &omitted)
+    }
+
+    /// The simplifications of models that can change the answer, each with its `effect`.
+    pub(crate) fn decisive_omissions(&self) -> impl Iterator<Item = &Diagnostic> {
+        let of_systems = self.not_modelled.iter().filter(|one| one.is(systems::CODE));
+        of_systems.filter(|one| one.values.contains_key("effect"))
     }
 
     /// For a result that covers the demand of every date.

@@ -3,13 +3,35 @@
 use super::{Basis, gray};
 use crate::automaton::Distribution;
 use crate::diagnostic::Diagnostic;
+use crate::scenario::environment::Role;
 use crate::scenario::maintenance::{MaintenanceSpec, Work};
 use crate::scenario::parameters::Parameters;
-use crate::scenario::{Component, ComponentKind, Hits, NoFiles, Scenario, Shock};
+use crate::scenario::{Component, ComponentKind, Group, Hits, NoFiles, Scenario, Shock};
+
+/// The entries for the causes that a failure profile can add, besides gray failures.
+pub(super) const CAUSES: [&str; 14] = [
+    "not-modelled-node-failures",
+    "not-modelled-deploys",
+    "not-modelled-bad-releases",
+    "not-modelled-upgrades",
+    "not-modelled-software-crashes",
+    "not-modelled-hangs",
+    "not-modelled-failed-failovers",
+    "not-modelled-operator-error",
+    "not-modelled-patching",
+    "not-modelled-correlated-failures",
+    "not-modelled-power-failures",
+    "not-modelled-network-failures",
+    "not-modelled-site-failures",
+    "not-modelled-partitions",
+];
 
 pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     let rounds = || (scenario.maintenances.iter()).filter(|one| occurs(&one.every, &one.first));
     let is_bad = |one: &MaintenanceSpec| one.bad.as_ref().is_some_and(|bad| bad.probability > 0.0);
+    let is_release = |one: &MaintenanceSpec| one.work == Work::Restart || is_bad(one);
+    let changes =
+        |role| rounds().filter(move |one| is_release(one) && changes(scenario, one, role));
     let fails = |kind| failing(scenario).any(|one| one.kind == kind && !is_common_cause(one));
     let is_cluster = scenario.nodes.len() > 1;
     // A script, a search or a record has faults of its own, whatever the scenario's rates.
@@ -34,9 +56,12 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         ),
         (
             "not-modelled-deploys",
-            lacks(rounds().any(|one| one.work == Work::Restart || is_bad(one))),
+            lacks(changes(Role::Application).next().is_some()),
         ),
-        ("not-modelled-bad-releases", lacks(rounds().any(is_bad))),
+        (
+            "not-modelled-bad-releases",
+            lacks(changes(Role::Application).any(is_bad)),
+        ),
         ("not-modelled-software-crashes", lacks(crashes(scenario))),
         ("not-modelled-hangs", lacks(hangs(scenario))),
         (
@@ -68,6 +93,22 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
             "not-modelled-partitions",
             is_cluster && lacks(has_partitions),
         ),
+        (
+            "not-modelled-upgrades",
+            lacks(changes(Role::Platform).next().is_some()),
+        ),
+        (
+            "not-modelled-cross-site-failures",
+            basis.is_random() && has_only_local_bursts(scenario),
+        ),
+        (
+            "not-modelled-client-path",
+            is_cluster
+                && !scenario
+                    .services
+                    .iter()
+                    .any(|s| scenario.has_client_path(s)),
+        ),
         ("not-modelled-overload", !has_demand),
         ("not-modelled-retry-storms", has_demand && !has_retries),
         ("not-modelled-cold-caches", has_demand && !has_cold_caches),
@@ -91,6 +132,34 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     reactions.chain(codes.map(Diagnostic::note)).collect()
 }
 
+/// Whether a task releases software with a role. Without an environment, only the daemons of
+/// protocols are known, and the task may also stand for an application.
+fn changes(scenario: &Scenario, task: &MaintenanceSpec, role: Role) -> bool {
+    let environment = &scenario.environment;
+    if environment.upgrades.as_ref() == Some(&task.name) {
+        return role == Role::Platform;
+    }
+    let is_released = |name: &str| task.processes.iter().any(|one| one == name);
+    let mut daemons = scenario.protocols.iter().flat_map(|one| one.daemons());
+    let mut roles = environment.roles.iter();
+    match environment.roles.is_empty() {
+        true => role == Role::Application || daemons.any(is_released),
+        false => roles.any(|(name, own)| *own == role && is_released(name)),
+    }
+}
+
+/// Whether the nodes are in several sites or zones, and no burst of failures spans them.
+fn has_only_local_bursts(scenario: &Scenario) -> bool {
+    let mut zones = scenario.zones();
+    zones.retain(|zone| zone.members.len() < scenario.nodes.len());
+    let crosses = |shock: &Shock, zone: &Group| {
+        let inside = shock.nodes.iter().filter(|one| zone.members.contains(one));
+        (1..shock.nodes.len()).contains(&inside.count())
+    };
+    let mut shocks = scenario.shocks.iter();
+    !zones.is_empty() && !shocks.any(|shock| zones.iter().any(|zone| crosses(shock, zone)))
+}
+
 pub(super) fn is_finite(time: &Distribution) -> bool {
     time.mean().is_finite()
 }
@@ -99,7 +168,7 @@ pub(super) fn occurs(every: &Distribution, first: &Distribution) -> bool {
     is_finite(every) || is_finite(first)
 }
 
-fn failing(scenario: &Scenario) -> impl Iterator<Item = &Component> {
+pub(super) fn failing(scenario: &Scenario) -> impl Iterator<Item = &Component> {
     (scenario.components.iter()).filter(|one| is_finite(&one.failure) && !one.nodes.is_empty())
 }
 
@@ -126,7 +195,8 @@ pub(super) fn is_correlated(scenario: &Scenario) -> bool {
 }
 
 fn crashes(scenario: &Scenario) -> bool {
-    (scenario.processes.iter()).any(|one| is_finite(&one.failure))
+    let unused = &scenario.environment.unused;
+    (scenario.processes.iter()).any(|one| is_finite(&one.failure) && !unused.contains(&one.name))
         || failing_resources(scenario).next().is_some()
 }
 
@@ -151,12 +221,15 @@ fn failure_parameters(scenario: &Scenario) -> impl Iterator<Item = (String, &Par
     })
 }
 
-/// The resources of cluster managers that crash, each with its time between failures. That of a
+/// The resources, guests and roles that crash, each with its time between failures. That of a
 /// recorded distribution is not known without its file.
 pub(super) fn failing_resources(
     scenario: &Scenario,
 ) -> impl Iterator<Item = (String, Option<Distribution>)> {
-    let is_resource = |path: &str| path.starts_with("resource.") && path.ends_with(".failure");
+    let is_resource = |path: &str| {
+        let mut tables = ["resource.", "guest.", "role."].iter();
+        tables.any(|table| path.starts_with(table)) && path.ends_with(".failure")
+    };
     failure_parameters(scenario)
         .filter(move |(_, _, path)| is_resource(path))
         .map(|(name, all, path)| (name, all.distribution(path, &NoFiles).ok()))

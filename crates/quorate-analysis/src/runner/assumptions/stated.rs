@@ -4,6 +4,7 @@ use super::{Basis, gray, omitted};
 use crate::automaton::Distribution;
 use crate::data::parameters::Evidence;
 use crate::diagnostic::{Diagnostic, message};
+use crate::scenario::environment::Role;
 use crate::scenario::gray::{Disk, Effect};
 use crate::scenario::maintenance::Work;
 use crate::scenario::range::UPPER_SCORE;
@@ -24,7 +25,12 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         all.extend(shared_faults(scenario));
         all.extend(software(scenario));
         all.extend(gray_failures(scenario));
+        all.extend(roles(scenario));
         all.extend(changes(scenario));
+        let skipped = &scenario.environment.skipped;
+        if !skipped.is_empty() {
+            all.push(Diagnostic::note("assumed-not-applying").value("sections", skipped));
+        }
         if scenario.nodes.len() > 1 {
             all.push(match omitted::is_correlated(scenario) {
                 true => Diagnostic::note("assumed-otherwise-independent"),
@@ -38,6 +44,7 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         all.extend(transitions);
     }
     all.extend(scenario.protocols.iter().filter_map(evidence));
+    all.extend(scenario.protocols.iter().filter_map(arp_cache));
     all.extend(gray::simplifications(scenario, basis));
     all.extend(failovers(scenario, basis));
     all.extend(scenario.operators.iter().map(|one| {
@@ -67,6 +74,16 @@ fn evidence(protocol: &ProtocolSpec) -> Option<Diagnostic> {
     of.values
         .extend(caveat.map(|text| ("caveat".to_owned(), json!(text))));
     Some(named(code, &protocol.name).value("basis", of))
+}
+
+/// A property of the network that can decide the downtime of a virtual IP.
+fn arp_cache(protocol: &ProtocolSpec) -> Option<Diagnostic> {
+    let parameters = &protocol.parameters;
+    parameters
+        .get("arp_cache")
+        .filter(|_| protocol.nodes.len() > 1)?;
+    let timeout = parameters.duration("arp_cache").ok()?;
+    Some(named("assumed-arp-cache", &protocol.name).value("timeout_s", rounded(timeout.seconds())))
 }
 
 fn source_of_rates(profile: &str, sources: RateSources) -> Diagnostic {
@@ -185,10 +202,14 @@ fn shared_faults(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
 
 fn software(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
     let processes = scenario.processes.iter().map(|one| {
+        if scenario.environment.unused.contains(&one.name) {
+            return named("assumed-process-unused", &one.name);
+        }
         if !omitted::is_finite(&one.failure) {
             return named("assumed-process-never-crashes", &one.name);
         }
         let entry = match one.restart {
+            RestartRule::No if one.is_hosted() => named("assumed-process-monitored", &one.name),
             RestartRule::No => named("assumed-process-without-restart", &one.name)
                 .value("start_s", mean(&one.start)),
             _ => named("assumed-process", &one.name).value(
@@ -207,6 +228,15 @@ fn software(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
         names.map(|name| named("assumed-hangs", name).value("every_s", mean(&hangs.every)))
     });
     processes.chain(hangs).chain(resources)
+}
+
+/// Which software gets deploys, and which upgrades.
+fn roles(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
+    let roles = scenario.environment.roles.iter();
+    roles.map(|(name, role)| match role {
+        Role::Application => named("assumed-application", name),
+        _ => named("assumed-database-or-cluster", name),
+    })
 }
 
 fn gray_failures(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {

@@ -339,6 +339,7 @@ pub(crate) fn random(
         lasts: time(&r, ("mttr", key), &|item| delay::distribution(item, files))?,
         ..place.fault(effect, scenario, at)?
     };
+    r.flag_if_any("replaces")?;
     r.finish()?;
     Ok(fault)
 }

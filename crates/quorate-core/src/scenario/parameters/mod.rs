@@ -140,6 +140,12 @@ impl Parameters {
         paths
     }
 
+    /// Replaces a default. Returns false if there is no such parameter, or the scenario sets it.
+    pub(super) fn set_default(&mut self, path: &str, item: &Item) -> bool {
+        let parameter = self.values.get_mut(path).filter(|one| !one.overridden);
+        parameter.map(|one| one.item = item.clone()).is_some()
+    }
+
     /// The names that the scenario has given under a path, e.g. under `resource`, in its
     /// order. The parameters of each are found under `resource.NAME.`.
     pub fn names(&self, path: &str) -> &[String] {

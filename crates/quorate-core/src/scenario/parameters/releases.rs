@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 pub(super) struct Releases {
     basis: Option<&'static Basis>,
     options: Vec<&'static ReleaseOption>,
+    added: &'static [String],
     /// Is the parameter `release` missing from the model file?
     is_added: bool,
     /// The setting for which a later release than the default was taken.
@@ -40,6 +41,7 @@ impl Releases {
         Releases {
             basis: description.and_then(|all| all.basis.get(preset)),
             options: options.filter(|one| one.concerns(preset)).collect(),
+            added: description.map_or(&[], |all| &all.added),
             ..Releases::default()
         }
     }
@@ -216,10 +218,11 @@ impl Parameters {
         self.releases.basis
     }
 
-    /// Is this the default `release` of a kind whose model file has none? Stored results were
-    /// hashed without it.
+    /// Is this a default that stored results were hashed without: one that was added later, or the
+    /// `release` of a kind whose model file has none?
     pub(crate) fn is_added(&self, path: &str) -> bool {
-        path == RELEASE && self.releases.is_added && !self.is_own(path)
+        let is_later = self.releases.added.iter().any(|one| is_named(one, path));
+        (is_later || path == RELEASE && self.releases.is_added) && !self.is_own(path)
     }
 
     /// A remark on a release that was inferred, or whose behaviour is not modelled.

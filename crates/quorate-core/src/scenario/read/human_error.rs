@@ -2,6 +2,7 @@
 
 use super::Surroundings;
 use super::names::{NodeNames, named_tables};
+use super::overlap::REPLACES;
 use crate::automaton::Distribution;
 use crate::scenario::delay;
 use crate::scenario::error::{Result, ScenarioError};
@@ -44,6 +45,7 @@ pub fn human_errors(
                 None => None,
             },
         });
+        t.flag_if_any(REPLACES)?;
         t.finish()?;
     }
     Ok(found)

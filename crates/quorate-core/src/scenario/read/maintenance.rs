@@ -2,6 +2,7 @@
 
 use super::Surroundings;
 use super::names::{NodeNames, named_tables};
+use super::overlap::REPLACES;
 use super::services::changing_condition;
 use crate::automaton::Distribution;
 use crate::scenario::document::Item;
@@ -86,6 +87,7 @@ fn maintenance(
         wrong_node: t.share_if_any("wrong_node")?.unwrap_or(0.0),
         processes: names,
     };
+    t.flag_if_any(REPLACES)?;
     t.finish()?;
     Ok(spec)
 }

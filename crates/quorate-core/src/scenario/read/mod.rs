@@ -12,6 +12,7 @@ mod load;
 mod maintenance;
 pub(super) mod names;
 mod nodes;
+mod overlap;
 mod overload;
 mod pace;
 mod people;
@@ -39,6 +40,7 @@ use crate::diagnostic::Diagnostic;
 use fingerprint::{Witness, fingerprint};
 pub use names::WORLD;
 use names::{Names, NodeNames};
+use overlap::Overlaps;
 use profile::Profile;
 use std::sync::Arc;
 
@@ -218,6 +220,7 @@ fn read_at(
     if let Some(p) = profile.reader()? {
         trouble.read(&p, &places, &mut names, around)?;
     }
+    let profile_shocks = trouble.shocks.len();
     let local = layout.localise(trouble.components, nodes.len(), &mut names, r.origin())?;
     trouble.components = [common_causes, local].concat();
     trouble.read(&r, &places, &mut names, around)?;
@@ -267,6 +270,7 @@ fn read_at(
         services,
         labels: services::labels(&r)?,
         targets: services::targets(&r)?,
+        marked_service: services::marked(&r)?,
         uncertainty: None,
         environment: Environment {
             profile_revision: library::revision(&profile.texts.concat()),
@@ -286,18 +290,25 @@ fn read_at(
     if let Some(inputs) = inputs {
         *inputs = witness.inputs(text, around, &profile, &scenario.protocols, &applied);
     }
-    environment::expand(&r, &mut scenario, &mut layout, &mut names, files)?;
+    let mut overlaps = Overlaps::new(&item, of_profile);
+    let own_shocks = profile_shocks..scenario.shocks.len();
+    let parts = (&mut layout, &mut names, &mut overlaps);
+    let of_software = environment::expand((&r, &item), &mut scenario, parts, files)?;
     let mut of_zones = Vec::from_iter(pending.unused_zone_count(&layout));
     of_zones.extend(layout.finish(&mut scenario)?);
     of_zones.extend(zones::one_zone_warning(&scenario, &item, of_profile));
-    let of_gray_failures = gray_failures(&r, &mut scenario, &mut names, files)?;
+    let is_of_profile = |index| !own_shocks.contains(&index);
+    zones::bursts::localise(&mut scenario, is_of_profile, &mut names, r.origin())?;
+    let of_gray_failures = gray_failures(&r, &mut scenario, (&mut names, &mut overlaps), files)?;
     people::check_number_of_parts(&r, number_of_parts(&scenario))?;
-    let unused_sections = pending.settle(&scenario.environment.applied, &mut ranges);
+    let unused_sections = pending.settle(&mut scenario, &mut ranges);
     scenario.uncertainty = uncertainty(ranges, name, text, around);
     scenario.settle_ages();
     let mut warnings = [super::guess::warnings(&r)?, warnings].concat();
     r.finish()?;
+    warnings.extend(overlaps.warnings());
     warnings.extend(unused_sections);
+    warnings.extend(of_software);
     warnings.extend(of_zones);
     warnings.extend(of_gray_failures);
     warnings.extend(applied.superseded);
@@ -305,6 +316,7 @@ fn read_at(
     warnings.extend(super::unplaced::warnings(&scenario));
     warnings.extend(super::few_samples::warnings(&scenario));
     let resizes = applied.resizes.iter();
+    warnings.extend(resizes.clone().flat_map(|one| one.warnings(&scenario)));
     let resized: Vec<Diagnostic> = resizes.filter_map(|one| one.summary(&scenario)).collect();
     scenario.diagnostics = [super::refused::diagnostics(&scenario), warnings, resized].concat();
     scenario.fingerprint = fingerprint(&scenario, &item, &profile, around)?;
@@ -315,7 +327,7 @@ fn read_at(
 fn gray_failures(
     r: &Reader<'_>,
     scenario: &mut Scenario,
-    names: &mut Names,
+    (names, overlaps): (&mut Names, &mut Overlaps),
     files: &dyn Files,
 ) -> Result<Vec<Diagnostic>> {
     let mut own = Vec::new();
@@ -324,7 +336,7 @@ fn gray_failures(
         own.push(gray::read::random(name, item, scenario, files)?);
     }
     let warnings = gray::warnings::all(&Vec::from_iter(&own), scenario);
-    environment::gray::settle(&own, scenario, names, r.origin())?;
+    environment::gray::settle(&own, scenario, (names, overlaps), r.origin())?;
     scenario.gray.faults.extend(own);
     Ok(warnings)
 }

@@ -198,3 +198,14 @@ impl NodeNames<'_> {
         .maybe_help(suggestion(name, known)))
     }
 }
+
+/// `wanted`, with a number if the scenario already uses that name.
+pub(super) fn free_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
+    let mut name = wanted.to_owned();
+    let mut number = 1;
+    while is_taken(&name) {
+        number += 1;
+        name = format!("{wanted}_{number}");
+    }
+    name
+}

@@ -38,6 +38,8 @@ pub fn processes(
     for (name, _, item) in &tables {
         let t = Reader::new(item, "a process")?;
         processes.push(process(&t, name, places, around)?);
+        // The environment reads it.
+        let _ = t.item("role");
         t.finish()?;
     }
     check_dependencies(&processes, &tables)?;

@@ -103,6 +103,24 @@ pub(super) fn labels(r: &Reader<'_>) -> Result<BTreeMap<String, Text>> {
     Ok(labels)
 }
 
+/// Reads which service is the main one.
+pub(super) fn marked(r: &Reader<'_>) -> Result<Option<String>> {
+    let mut main: Option<String> = None;
+    for (name, _, item) in named_tables(r, "service")? {
+        let Some(item) = item.child("main") else {
+            continue;
+        };
+        if reader::flag(item)?
+            && let Some(first) = main.replace(name.to_owned())
+        {
+            let message = format!("both `{first}` and `{name}` are marked as the main service");
+            return Err(ScenarioError::at(&item.origin, message, "the second")
+                .help("write main = false in one of them"));
+        }
+    }
+    Ok(main)
+}
+
 /// Reads the availability targets of services.
 pub(super) fn targets(r: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
     let mut targets = BTreeMap::new();
@@ -166,8 +184,8 @@ fn service(
 ) -> Result<ServiceSpec> {
     let t = Reader::new(item, "a service")?;
     let up = t.required("up")?;
-    // `labels` and `targets` read these.
-    let _ = (t.item(label::KEY), t.item("target"));
+    // `labels`, `targets` and `marked` read these.
+    let _ = (t.item(label::KEY), t.item("target"), t.item("main"));
     let read_only = match t.item("read_only") {
         Some(item) => Some((changing_condition(item, places)?, item.origin.clone())),
         None => None,

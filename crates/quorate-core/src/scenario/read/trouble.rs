@@ -2,6 +2,7 @@
 //! Scenarios and failure profiles write it in the same words.
 
 use super::names::{Names, NodeNames};
+use super::overlap::REPLACES;
 use super::{MAX_ENTRIES, Surroundings, ages};
 use crate::automaton::{Distribution, MAX_NODES};
 use crate::scenario::document::{Item, Value};
@@ -37,12 +38,14 @@ impl SharedFaults {
             let t = Reader::new(item, "a component")?;
             let name = names.claim_field(&t, "a component")?;
             self.components.push(component(&t, name, places, around)?);
+            t.flag_if_any(REPLACES)?;
             t.finish()?;
         }
         for item in tables(r, "shock")? {
             let t = Reader::new(item, "a correlated failure")?;
             let name = names.claim_field(&t, "a correlated failure")?;
             self.shocks.push(shock(&t, name, places, around)?);
+            t.flag_if_any(REPLACES)?;
             t.finish()?;
         }
         for item in tables(r, "partition")? {
@@ -54,6 +57,7 @@ impl SharedFaults {
                 lasts: delay::distribution(t.required("lasts")?, around.files)?,
                 split: split(&t, places)?,
             });
+            t.flag_if_any(REPLACES)?;
             t.finish()?;
         }
         Ok(())

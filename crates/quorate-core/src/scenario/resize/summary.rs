@@ -1,14 +1,33 @@
 //! Says where the nodes of a resized group stand.
 
 use super::Resize;
+use crate::data::parameters;
 use crate::diagnostic::Diagnostic;
 use crate::scenario::expression::{Comparison, Condition, CountExpression};
-use crate::scenario::{Component, Group, Scenario, Split};
+use crate::scenario::{Component, Group, Scenario, Split, facts};
 
 /// Longer lists of nodes are given as a count.
 const MOST_NAMED: usize = 6;
 
 impl Resize {
+    /// What a design that was written for this size would have besides, such as a tie-breaker.
+    pub(crate) fn warnings(&self, scenario: &Scenario) -> Vec<Diagnostic> {
+        let group = scenario.groups.iter().find(|g| g.name == self.group);
+        let members = group.map_or(&[][..], |group| &group.members);
+        let mut warnings = Vec::new();
+        for protocol in scenario.protocols.iter().filter(|_| self.from != self.to) {
+            for rule in &parameters::of(&protocol.kind).resized {
+                let holds = || facts::holds(&rule.when, &facts::of(scenario, protocol));
+                if protocol.nodes.iter().any(|n| members.contains(n)) && holds().unwrap_or(false) {
+                    let warning = Diagnostic::warning("design-resized-differs");
+                    let warning = warning.value("name", &protocol.name);
+                    warnings.push(warning.value("text", &rule.text));
+                }
+            }
+        }
+        warnings
+    }
+
     /// None if the design does not depend on which nodes there are.
     pub(crate) fn summary(&self, scenario: &Scenario) -> Option<Diagnostic> {
         let group = scenario.groups.iter().find(|g| g.name == self.group)?;

@@ -125,7 +125,7 @@ fn late_retries(protocol: &ProtocolSpec, pool: &Pool, service: &ServiceSpec) -> 
 }
 
 /// The words of all texts that may be expressions.
-fn collect_words<'a>(item: &'a Item, found: &mut BTreeSet<&'a str>) {
+pub(super) fn collect_words<'a>(item: &'a Item, found: &mut BTreeSet<&'a str>) {
     const NO_EXPRESSION: [&str; 4] = ["name", "description", "claim", "kind"];
     match &item.value {
         Value::Text(text) => found.extend(words(text).map(|span| &text[span])),

@@ -103,6 +103,11 @@ impl Origin {
         root: Root::START,
         roles: 0,
     };
+
+    /// Its root cause, if it is a bad release.
+    pub fn bad_release(&self) -> Option<Root> {
+        Some(self.root).filter(|root| root.manner == Manner::BadRelease)
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -365,6 +370,10 @@ impl<const W: usize> Sources<W> {
             root: Root::plain(entry.source),
             roles: 0,
         };
+        // A rollback is part of the bad release.
+        if self.has_bad_release(entry.source, before) {
+            origin.root.manner = Manner::BadRelease;
+        }
         if let Some(node) = entry.node {
             origin.root.overlaps = !self.peers[node.index()].is_subset(before.set(self.up));
             for (bit, role) in self.roles.iter().enumerate() {
@@ -375,13 +384,18 @@ impl<const W: usize> Sources<W> {
         origin
     }
 
+    /// Whether a source is a maintenance whose bad version is installed.
+    fn has_bad_release(&self, source: u32, state: &State<W>) -> bool {
+        let mut releases = self.releases.iter();
+        releases.any(|(of, bad)| *of == source && !state.set(*bad).is_empty())
+    }
+
     /// Completes the description of an event from the state after it.
     pub fn complete(&self, origin: Origin, is_fault: bool, after: &State<W>) -> Origin {
         let source = origin.root.source;
-        let is_bad = |(of, bad): &(u32, SetId)| *of == source && !after.set(*bad).is_empty();
         let manner = match self.list[source as usize].kind {
             Kind::Node if !is_fault => Manner::Return,
-            Kind::Maintenance if self.releases.iter().any(is_bad) => Manner::BadRelease,
+            Kind::Maintenance if self.has_bad_release(source, after) => Manner::BadRelease,
             _ => return origin,
         };
         Origin {

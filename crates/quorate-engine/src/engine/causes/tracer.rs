@@ -224,6 +224,9 @@ impl<'m, const W: usize> Tracer<'m, W> {
         if self.down == 0 {
             return;
         }
+        if self.sources.kind(timer) == Kind::Maintenance {
+            self.blame_bad_release(self.sources.complete(origin, false, state));
+        }
         if self.log.len() == MAX_LOG {
             self.shorten_log();
         }
@@ -240,6 +243,18 @@ impl<'m, const W: usize> Tracer<'m, W> {
             readers: u128::from(woken) << 64 | u128::from(woken),
             accident: (may_stop_nodes && step.fault()).then_some(timer),
         });
+    }
+
+    /// An outage that began with the planned stop for a release belongs to that release if it is bad.
+    fn blame_bad_release(&mut self, origin: Origin) {
+        let Some(root) = origin.bad_release() else {
+            return;
+        };
+        for service in bits(self.down) {
+            if self.open[service].root.source == root.source {
+                self.open[service].root = root;
+            }
+        }
     }
 
     /// Records an external event that was simulated without [`Tracer::before`] and

@@ -67,12 +67,16 @@ pub fn mended<const W: usize>(
     // Visited states: an operator's unsuccessful retry returns to one of them.
     let mut before: Vec<QuiescentStates<W>> = Vec::new();
     let mut now = from.clone();
+    let mut last = None;
     for _ in 0..MAX_RECOVERY_STEPS {
         if enough(&now) {
             break;
         }
         let mut next = None;
-        for (timer, wait) in waits(&now) {
+        // In turns, so that an operator whose actions do not help keeps no other from acting.
+        let mut pending = waits(&now);
+        pending.sort_by_key(|(timer, _)| Some(*timer) <= last);
+        for (timer, wait) in pending {
             let (usual, is_operator) =
                 (usual.contains(&(timer, wait)), may_respond(explorer, timer));
             let failure = usual && !is_operator;
@@ -87,7 +91,7 @@ pub fn mended<const W: usize>(
                 useless.push((timer, wait));
                 continue;
             }
-            next = Some(after);
+            (next, last) = (Some(after), Some(timer));
             break;
         }
         let Some(after) = next else { break };

@@ -2,9 +2,10 @@
 
 use super::{Builder, Set, Test, node_set, place};
 use crate::automaton::SetId;
-use crate::scenario::environment::{FAILED_FAILOVER, RECOVER, redundant_sets};
+use crate::scenario::environment::{FAILED_FAILOVER, RECOVER};
 use crate::scenario::error::Result;
-use crate::scenario::{OperatorSpec, ServiceSpec, Target};
+use crate::scenario::maintenance::{MaintenanceSpec, Work};
+use crate::scenario::{OperatorSpec, ProcessSpec, ServiceSpec, Target};
 use crate::world::dependency::ExternalService;
 use crate::world::failover::Failovers;
 use crate::world::hang::Hangs;
@@ -43,7 +44,7 @@ impl<const W: usize> Builder<'_, W> {
         let groups = self.for_clients();
         for service in &scenario.services {
             let mut sets = Vec::new();
-            for set in redundant_sets(&service.up) {
+            for set in scenario.failover_sets(&service.up) {
                 let set = Set::compile(set, &self.blueprint, &groups)
                     .map_err(|error| place(error, &service.up_origin))?;
                 if set.domain(&self.blueprint).len() > 1 && !set.is_external(&self.blueprint) {
@@ -73,13 +74,30 @@ impl<const W: usize> Builder<'_, W> {
         (operator.action == RECOVER).then_some(signals.frozen)
     }
 
+    /// Whether no service depends on a process, so that its state is no fault and delays no work.
+    pub(super) fn is_unused(&self, process: &ProcessSpec) -> bool {
+        self.scenario.environment.unused.contains(&process.name)
+    }
+
+    /// The nodes that run any software of a restart task, if that changes because it is hosted.
+    pub(super) fn occupied(&self, task: &MaintenanceSpec) -> Option<Set<W>> {
+        let all = self.scenario.processes.iter();
+        let restarted = all.filter(|one| task.processes.contains(&one.name));
+        let nodes = |one: &ProcessSpec| {
+            let part = self.blueprint.signal_named(&one.name);
+            (part.filter(|_| one.is_hosted())).map_or(Set::Fixed(node_set(&one.nodes)), Set::Signal)
+        };
+        let varies = task.work == Work::Restart && restarted.clone().any(ProcessSpec::is_hosted);
+        varies.then(|| Set::Join(restarted.map(nodes).collect()))
+    }
+
     /// Running nodes that clients can reach, with all their processes working.
     fn healthy_nodes(&self) -> Set<W> {
         let signals = [self.signals.running, self.signals.clients];
         let mut parts: Vec<Set<W>> = signals.map(Set::Signal).into();
         for (process, signals) in self.scenario.processes.iter().zip(&self.process_signals) {
             let elsewhere = self.blueprint.all_nodes() - node_set(&process.nodes);
-            if process.enabled {
+            if process.enabled && !self.is_unused(process) {
                 let works = Set::Signal(signals.works);
                 parts.push(Set::Join(vec![works, Set::Fixed(elsewhere)]));
             }

@@ -5,9 +5,10 @@ use super::{Builder, Set, Test, node_set, place};
 use crate::automaton::{NodeSet, ProcessCommand, SetId};
 use crate::scenario::environment::RECOVER;
 use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::expression::words;
 use crate::scenario::hours::Hours;
-use crate::scenario::maintenance::{LocatedCondition, MaintenanceSpec};
-use crate::scenario::{OperatorSpec, Scenario, Target};
+use crate::scenario::maintenance::{LocatedCondition, MaintenanceSpec, Work};
+use crate::scenario::{OperatorSpec, ProtocolSpec, Scenario, Target};
 use crate::world::coverage::{Coverage, CoverageSignals};
 use crate::world::human_error::HumanError;
 use crate::world::maintenance::{Maintenance, RoundCounters, Surroundings};
@@ -128,6 +129,7 @@ impl<const W: usize> Builder<'_, W> {
             };
             let tests = (check, begins_if);
             let mut maintenance = Maintenance::new(&mut self.blueprint, spec, tests, around);
+            maintenance.skip_all_but(self.occupied(spec));
             if let Some((protocol, origin)) = &spec.drain {
                 let drained = self.blueprint.signal_named(&format!("{protocol}.drained"));
                 let drained = drained.ok_or_else(|| {
@@ -137,10 +139,29 @@ impl<const W: usize> Builder<'_, W> {
                     )
                 })?;
                 maintenance.drain_by(protocol, drained, &mut self.blueprint);
+                for (nodes, drained) in self.following_drains(protocol) {
+                    maintenance.also_drained(nodes, drained);
+                }
             }
             self.add(maintenance);
         }
         Ok(())
+    }
+
+    /// The replicated databases that move their primary off the nodes which a protocol cordons. The
+    /// disruption budget of CloudNativePG's primary holds up a drain until then.
+    fn following_drains(&self, protocol: &str) -> Vec<(NodeSet<W>, SetId)> {
+        let cordoned = format!("{protocol}.cordoned");
+        let drained = |one: &ProtocolSpec| {
+            let text = one.parameters.text_if_any("cordoned")?;
+            words(text).find(|span| text[span.clone()] == cordoned)?;
+            let signal = self
+                .blueprint
+                .signal_named(&format!("{}.drained", one.name))?;
+            let nodes = self.blueprint.set_info(signal).domain;
+            (nodes.len() > 1).then_some((nodes, signal))
+        };
+        self.scenario.protocols.iter().filter_map(drained).collect()
     }
 
     pub(super) fn link_human_errors(&mut self) {
@@ -200,7 +221,7 @@ impl<const W: usize> Builder<'_, W> {
             clients: self.signals.clients,
             up: self.signals.up,
             processes: specs
-                .filter(|(spec, _)| spec.enabled)
+                .filter(|(spec, _)| spec.enabled && !self.is_unused(spec))
                 .map(|(spec, signals)| (node_set(&spec.nodes), signals.active))
                 .chain(dependencies)
                 .chain(self.gray.calm.map(|calm| (all, calm)))
@@ -214,7 +235,7 @@ impl<const W: usize> Builder<'_, W> {
         let specs = self.scenario.processes.iter().zip(&self.process_signals);
         let specs = specs.zip(self.scenario.stopped_by(spec));
         specs
-            .filter(|(_, hit)| *hit)
+            .filter(|((p, _), hit)| *hit && (spec.work == Work::Restart || !self.is_unused(p)))
             .map(|((p, signals), _)| (p.name.clone(), node_set(&p.nodes), signals.active))
             .collect()
     }

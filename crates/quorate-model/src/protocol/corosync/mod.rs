@@ -118,7 +118,7 @@ pub const ABOUT: About = About {
     version: "3.1.7",
     models: "token, consensus, rings, rejoin; two_node, wait_for_all, last_man_standing, \
              auto_tie_breaker, ffsplit, lms, operator actions; one-way cuts, packet loss",
-    leaves_out: "link_mode, stalled and full disks, runtime reconfiguration",
+    leaves_out: "membership churn from one broken path, link_mode, stalled and full disks, runtime reconfiguration",
     evidence: "lab; the real votequorum.c",
     faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and node \
              failure.",

@@ -71,9 +71,8 @@
 //! Certification conflicts, automatic eviction, failed IST under load, overflow pages of
 //! the write-set cache, restarts that fail with the port in use, evs.max_install_timeouts
 //! (never reached in the experiments), that inactivity checks run in step with the last
-//! view, the few writes that slip through between two extra rounds, a mariadbd that ignores SIGTERM
-//! while it waits for a primary component, and positions finer than the sequence of primary views.
-//! garbd keeps its view on disk as mariadbd does.
+//! view, the few writes that slip through between two extra rounds, and positions finer than the
+//! sequence of primary views. garbd keeps its view on disk as mariadbd does.
 
 mod ballot;
 mod flows;

@@ -58,7 +58,7 @@
 //!
 //! # Not modelled
 //!
-//! Thin arbiters, peers without bricks, NFS and Samba gateways, snapshots, full disks; files: how
+//! Thin arbiters, peers without bricks, NFS and Samba gateways, snapshots, disk faults; files: how
 //! much there is to heal, a client that sees no good copy of some file (EIO), locks
 //! that a dead client holds; cluster.quorum-type changed while the volume runs (M: back
 //! to auto after a split brain, the entries in split brain fell from 22 to 2: the

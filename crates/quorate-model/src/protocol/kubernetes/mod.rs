@@ -408,6 +408,10 @@ impl<const W: usize> Automaton<W> for Kubernetes<W> {
         reads
     }
 
+    fn commands(&self) -> Vec<&str> {
+        Vec::from_iter((self.workloads.iter().any(Workload::has_software)).then_some("proc"))
+    }
+
     fn begin(&self, step: &mut Step<'_, W>) {
         step.put(self.signals.ready, self.kubelets.members);
         if let Some(first) = self.controllers.live(step).first() {

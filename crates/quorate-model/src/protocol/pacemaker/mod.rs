@@ -40,7 +40,8 @@
 //! (M 6 of 6, both copies stay). **Pacemaker killed** alone: nothing moves (M; its other
 //! daemons go on). **Pacemaker stopped**: everything is moved away first (M 0.3 to 0.7 s).
 //!
-//! Orders to a process of a resource's name reach the resource: `kill`, `stop`.
+//! Orders to a process of a resource's name reach the resource: `kill`, `stop`. The monitors also find
+//! the crashes and hangs that the environment gives its software, but not a bad release.
 //!
 //! **One-way cuts and packet loss** act through the rings of Corosync alone. A disk fault fails only
 //! the resources whose `needs` name it, such as `node.disk_ok`; operations do not hang on it.
@@ -269,6 +270,7 @@ impl<const W: usize> Pacemaker<W> {
 
     /// Writes the signals that follow from what the nodes know.
     fn publish(&self, step: &mut Step<'_, W>) {
+        self.follow_software(step);
         let online = step.get(self.own.members) & self.stacks(step);
         step.put(self.signals.online, online);
         step.put(self.signals.controller, self.controllers(step));
@@ -341,6 +343,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
         );
         self.fencing.signals(&mut reads);
         for resource in &self.resources {
+            reads.extend(resource.software.iter().flat_map(|one| one.reads()));
             resource.needs.signals(&mut reads);
             resource.promotable.signals(&mut reads);
             resource.preferred.signals(&mut reads);
@@ -349,7 +352,10 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
     }
 
     fn commands(&self) -> Vec<&str> {
-        vec!["node"]
+        let mut commands = vec!["node"];
+        commands
+            .extend((self.resources.iter().any(|one| one.software.is_some())).then_some("proc"));
+        commands
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
@@ -365,7 +371,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
     fn begun(&self, step: &mut Step<'_, W>) {
         for resource in &self.resources {
             if let Some((timers, life)) = &resource.life {
-                for node in step.get(resource.signals.works) {
+                for node in step.get(resource.cells.running) {
                     step.arm(timers.at(node), life.first);
                 }
             }
@@ -421,7 +427,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
                     order,
                     ProcessCommand::Kill(_) | ProcessCommand::Exit | ProcessCommand::Stop
                 );
-                let works = step.get(self.resources[index].signals.works);
+                let works = step.get(self.resources[index].cells.running);
                 if ends && works.intersects(*nodes) {
                     step.mark(Mark::Fault);
                     for node in works & *nodes {

@@ -379,9 +379,9 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     fn started(&self, index: usize, node: Node, well: bool, step: &mut Step<'_, W>) {
-        let signals = &self.resources[index].signals;
+        let (signals, cells) = (&self.resources[index].signals, &self.resources[index].cells);
         if well {
-            step.insert(signals.works, node);
+            step.insert(cells.running, node);
             return self.lives(index, node, step);
         }
         step.insert(signals.failed, node);
@@ -421,7 +421,7 @@ impl<const W: usize> Pacemaker<W> {
         let resource = &self.resources[index];
         let (signals, cells) = (&resource.signals, &resource.cells);
         for cell in [
-            signals.works,
+            cells.running,
             signals.promoted,
             signals.failed,
             signals.blocked,
@@ -446,7 +446,7 @@ impl<const W: usize> Pacemaker<W> {
     /// A resource works no more; nobody knows until its monitor has looked.
     pub(super) fn dies(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        step.remove(resource.signals.works, node);
+        step.remove(resource.cells.running, node);
         if let Some((life, _)) = &resource.life {
             step.cancel(life.at(node));
         }
@@ -459,7 +459,7 @@ impl<const W: usize> Pacemaker<W> {
         let managed = !step.has(self.own.maintenance, node);
         let watched = managed && !self.ring(node, step).is_empty();
         let promoted = step.has(resource.signals.promoted, node);
-        let noticed = resource.noticed(promoted, step.has(resource.cells.hung, node));
+        let noticed = resource.noticed(promoted, resource.is_hung(node, step));
         if let Some(delay) = noticed
             && watched
             && step.has(resource.cells.located, node)
@@ -468,10 +468,27 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
+    /// Lets the monitors find crashed and hung software, and writes where it works.
+    pub(super) fn follow_software(&self, step: &mut Step<'_, W>) {
+        for (index, resource) in self.resources.iter().enumerate() {
+            let Some(software) = &resource.software else {
+                continue;
+            };
+            let running = step.get(resource.cells.running);
+            let ailing = software.failed(step) & running;
+            for node in ailing - step.get(resource.cells.ailing) {
+                self.watch(index, node, step);
+            }
+            step.put_private(resource.cells.ailing, ailing);
+            software.reset_except(running, step);
+            step.put(resource.signals.works, running - software.broken(step));
+        }
+    }
+
     /// After maintenance the monitors begin again.
     pub(super) fn look_again(&self, index: usize, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let dead = step.get(resource.cells.located) - step.get(resource.signals.works);
+        let dead = step.get(resource.cells.located) - resource.healthy(step);
         for node in dead & nodes {
             self.watch(index, node, step);
         }
@@ -481,20 +498,20 @@ impl<const W: usize> Pacemaker<W> {
     pub(super) fn hangs(&self, index: usize, node: Node, still: bool, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         let hung = resource.cells.hung;
-        if still && step.has(resource.signals.works, node) {
+        if still && step.has(resource.cells.running, node) {
             step.insert_private(hung, node);
             self.dies(index, node, step);
         } else if !still && step.has(hung, node) {
             step.remove_private(hung, node);
             step.cancel(resource.timers.detect.at(node));
-            step.insert(resource.signals.works, node);
+            step.insert(resource.cells.running, node);
             self.lives(index, node, step);
         }
     }
 
     fn detected(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let (signals, cells) = (&self.resources[index].signals, &self.resources[index].cells);
-        if !step.has(cells.located, node) || step.has(signals.works, node) {
+        if !step.has(cells.located, node) || self.resources[index].healthy(step).contains(node) {
             return;
         }
         match self.resources[index].on_fail {
@@ -574,8 +591,8 @@ impl<const W: usize> Pacemaker<W> {
 
     /// What a controller learns of a node that joins.
     pub(super) fn probe(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        let (signals, cells) = (&self.resources[index].signals, &self.resources[index].cells);
-        if step.has(signals.works, node) {
+        let cells = &self.resources[index].cells;
+        if step.has(cells.running, node) {
             step.insert_private(cells.located, node);
         } else {
             self.is_not_there(index, node, step);
@@ -586,9 +603,8 @@ impl<const W: usize> Pacemaker<W> {
     /// A node has gone down; its peers do not know yet, so `located` stays.
     pub(super) fn ends_with_node(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let signals = &resource.signals;
-        step.remove(signals.works, node);
-        step.remove(signals.promoted, node);
+        step.remove(resource.cells.running, node);
+        step.remove(resource.signals.promoted, node);
         if let Some((life, _)) = &resource.life {
             step.cancel(life.at(node));
         }
@@ -624,7 +640,7 @@ impl<const W: usize> Pacemaker<W> {
     pub(super) fn follow_needs(&self, step: &mut Step<'_, W>) {
         for (index, resource) in self.resources.iter().enumerate() {
             let needs = resource.needs.value(step);
-            for node in step.get(resource.signals.works) - needs {
+            for node in step.get(resource.cells.running) - needs {
                 self.dies(index, node, step);
             }
         }

@@ -18,7 +18,7 @@ impl<const W: usize> Pacemaker<W> {
             step.put_private(self.own.ring.at(node), self.ring(node, step));
         }
         for resource in &self.resources {
-            for cell in [resource.signals.works, resource.signals.promoted] {
+            for cell in [resource.cells.running, resource.signals.promoted] {
                 step.put(cell, NodeSet::EMPTY);
             }
             step.put_private(resource.cells.located, NodeSet::EMPTY);
@@ -28,7 +28,7 @@ impl<const W: usize> Pacemaker<W> {
             for (resource, place) in self.resources.iter().zip(places) {
                 let (signals, cells) = (&resource.signals, &resource.cells);
                 step.put_private(cells.located, step.get(cells.located) | place.nodes);
-                step.put(signals.works, step.get(signals.works) | place.nodes);
+                step.put(cells.running, step.get(cells.running) | place.nodes);
                 step.put(
                     signals.promoted,
                     step.get(signals.promoted) | place.promoted,
@@ -84,7 +84,7 @@ impl<const W: usize> Pacemaker<W> {
         let down = self.members - step.get(self.world.up);
         for index in 0..self.resources.len() {
             let (signals, cells) = (&self.resources[index].signals, &self.resources[index].cells);
-            let active = step.get(signals.works)
+            let active = step.get(cells.running)
                 | step.get(cells.starting)
                 | step.get(cells.stopping)
                 | step.get(signals.promoted);

@@ -57,7 +57,7 @@ impl<const W: usize> Pacemaker<W> {
                 found.push(reason.until_somebody_acts());
             }
             let banned = step.get(signals.banned);
-            let runs = step.get(signals.works) | step.get(cells.starting);
+            let runs = step.get(cells.running) | step.get(cells.starting);
             if !banned.is_empty() && runs.is_empty() {
                 let reason =
                     Reason::keyed("pacemaker.resource_banned", banned).about(&resource.name);

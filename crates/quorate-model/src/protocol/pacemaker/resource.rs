@@ -3,9 +3,10 @@
 use super::constraint::{self, Score};
 use super::schedule::Primitive;
 use crate::automaton::{
-    Blueprint, Counters, Delay, Life, Nanos, NodeSet, SetId, TimerClass, Timers,
+    Blueprint, Counters, Delay, Life, Nanos, Node, NodeSet, SetId, Step, TimerClass, Timers,
 };
 use crate::protocol::optional_set::OptionalSet;
+use crate::protocol::software::Software;
 use crate::protocol::{Resolver, Site};
 use crate::scenario::document::Value;
 use crate::scenario::error::{Result, ScenarioError};
@@ -84,6 +85,7 @@ pub struct Resource<const W: usize> {
     pub needs: OptionalSet<W>,
     pub promotable: OptionalSet<W>,
     pub preferred: OptionalSet<W>,
+    pub software: Option<Software<W>>,
     pub signals: Signals,
     pub cells: Cells,
     pub timers: ResourceTimers,
@@ -109,6 +111,10 @@ signals! {
 variables! {
     /// What else is known of a resource.
     pub struct Cells {
+        /// Nodes on which it has started and not ended. Without software, this is its signal.
+        pub running: SetId,
+        /// Those of them on which its software is known to have crashed or to hang.
+        pub ailing: SetId,
         /// Nodes on which the cluster believes it active, working or not.
         pub located: SetId,
         pub starting: SetId,
@@ -174,6 +180,12 @@ impl<const W: usize> Resource<W> {
                 .help("add clone = true"));
         }
         let timers = ResourceTimers::register(&full, blueprint);
+        let software = Software::of(site, name);
+        let signals = Signals::register(&full, members, blueprint);
+        let mut cells = Cells::register(&full, blueprint);
+        if software.is_none() {
+            cells.running = signals.works;
+        }
         Ok(Resource {
             name: name.to_owned(),
             start: operation(start, "start")?,
@@ -201,8 +213,9 @@ impl<const W: usize> Resource<W> {
             needs: OptionalSet::read(site, &path("needs"), members)?,
             promotable: OptionalSet::read(site, &path("promotable"), members)?,
             preferred: OptionalSet::read(site, &path("preferred"), NodeSet::EMPTY)?,
-            signals: Signals::register(&full, members, blueprint),
-            cells: Cells::register(&full, blueprint),
+            software,
+            signals,
+            cells,
             timers,
         })
     }
@@ -211,6 +224,16 @@ impl<const W: usize> Resource<W> {
         self.needs.link(resolve)?;
         self.promotable.link(resolve)?;
         self.preferred.link(resolve)
+    }
+
+    /// The nodes on which a monitor would succeed.
+    pub fn healthy(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.cells.running) - step.get(self.cells.ailing)
+    }
+
+    pub fn is_hung(&self, node: Node, step: &Step<'_, W>) -> bool {
+        let mut software = self.software.iter();
+        step.has(self.cells.hung, node) || software.any(|one| one.hung(step).contains(node))
     }
 
     /// Until somebody finds that it does not work on a node; None: nobody looks.

@@ -297,12 +297,14 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
             reads.extend([daemon.works, daemon.present, daemon.stopped]);
         }
         reads.extend(self.members.iter().map(|n| self.membership.views.at(n)));
-        self.hosted().for_each(|one| one.needs.signals(&mut reads));
+        self.hosted().for_each(|one| one.reads(&mut reads));
         reads
     }
 
     fn commands(&self) -> Vec<&str> {
-        vec!["node", &self.cluster]
+        let mut commands = vec!["node", &self.cluster];
+        commands.extend((self.hosted().any(|one| one.software.is_some())).then_some("proc"));
+        commands
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {

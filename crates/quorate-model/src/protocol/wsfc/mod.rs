@@ -288,7 +288,7 @@ impl<const W: usize> Automaton<W> for Wsfc<W> {
         let nodes = self.members.iter().chain(self.witness_host);
         reads.extend(nodes.map(|node| world.reach.at(node)));
         self.witness_reach.signals(&mut reads);
-        self.hosted().for_each(|one| one.needs.signals(&mut reads));
+        self.hosted().for_each(|one| one.reads(&mut reads));
         reads
     }
 

@@ -248,7 +248,10 @@ impl<const W: usize> Wsfc<W> {
         let online = step.get(hosted.cells.home)
             - step.get(hosted.cells.starting)
             - step.get(hosted.signals.failed);
-        (online & watched) - hosted.healthy(step)
+        // The cluster does not look into a virtual machine.
+        let software = hosted.software.as_ref().filter(|_| !role.is_vm);
+        let failed = software.map_or(NodeSet::EMPTY, |one| one.failed(step));
+        (online & watched) - (hosted.healthy(step) - failed)
     }
 
     pub(super) fn tend_roles(&self, step: &mut Step<'_, W>) {

@@ -12,9 +12,16 @@ use crate::report::text::comparison::{Comparison, contested, excess, is_by_reque
 use crate::report::text::forecast::{DECISIVE, Spread};
 use crate::report::text::layout::all_services;
 use crate::runner::RunOutcome;
+use crate::runner::main_service::MAIN;
 use crate::runner::outcome::{DemandOutcome, ServiceOutcome};
 
 const MAX_LINES: usize = 40;
+const UNEQUAL: [&str; 4] = [
+    "compare-spared-causes",
+    "compare-without-client-path",
+    "compare-main-service-guessed",
+    "design-resized-differs",
+];
 
 /// A comparison with its ranking.
 pub struct Ranked<'a> {
@@ -106,6 +113,12 @@ impl<'a> Ranked<'a> {
             Some((index, to_explain(design, &worst_first(design))?))
         };
         self.by_merit().into_iter().find_map(worst)
+    }
+
+    /// The name that a service has in the scenario of a design.
+    pub fn own_name(&self, design: usize, service: &'a str) -> &'a str {
+        let repeated = self.designs[design].repeated_service();
+        repeated.filter(|_| service == MAIN).unwrap_or(service)
     }
 
     /// Whether more simulation is needed to tell the designs apart.
@@ -228,6 +241,10 @@ pub fn of(ranked: &Ranked<'_>, wording: Wording) -> Summary {
     for duel in &duels {
         let label = (services.len() > 1).then(|| ranked.label(duel.service, language));
         summary.verdict(tone, &duel.outcome(label));
+    }
+    let mut remarks = designs.iter().flat_map(RunOutcome::remarks);
+    if remarks.any(|one| one.is("compare-spared-causes")) {
+        summary.verdict(tone, &message("compare-unequal-causes"));
     }
     for finding in duels
         .iter()
@@ -496,6 +513,14 @@ fn legend(summary: &Summary, ranked: &Ranked<'_>, services: &[&str]) -> Vec<Stri
     {
         lines.push(message("compare-legend-missing"));
     }
+    let repeated = designs.iter().filter_map(|design| {
+        let main = message("compare-main-of").value("design", &design.scenario);
+        Some(main.value("service", design.repeated_service()?))
+    });
+    let repeated = Vec::from_iter(repeated);
+    if services.contains(&MAIN) && !repeated.is_empty() {
+        lines.push(message("compare-legend-main").value("list", repeated));
+    }
     if services.iter().any(|service| has_latency(designs, service)) {
         lines.push(message("compare-legend-latency"));
     }
@@ -573,10 +598,13 @@ fn cautions(summary: &mut Summary, ranked: &Ranked<'_>, language: Language) {
         let line = message("compare-caution").value("designs", ranked.names(concerned));
         line.value("text", caution)
     };
-    let (unplaced, others): (Vec<_>, Vec<_>) = cautions
-        .into_iter()
-        .partition(|(one, _)| design::is_unplaced_demand(one));
-    unplaced.iter().for_each(|one| summary.caution(&line(one)));
+    // These say that the designs do not answer the same question.
+    let (unequal, others): (Vec<_>, Vec<_>) = cautions.into_iter().partition(|(one, _)| {
+        design::is_unplaced_demand(one) || UNEQUAL.iter().any(|code| one.is(code))
+    });
+    unequal
+        .iter()
+        .for_each(|one| summary.grave_caution(&line(one)));
     let is_delayed = |index: &usize| design::delayed_without_limit(&designs[*index]).is_some();
     let delayed = Vec::from_iter((0..designs.len()).filter(is_delayed));
     if !delayed.is_empty() {

@@ -38,9 +38,16 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
         .chain(causes(fit))
         .chain([text::goodness(fit)]);
     findings.for_each(|finding| summary.finding(&finding));
+    let base = fit
+        .diagnostics
+        .iter()
+        .filter(|one| one.is("fit-base-profile"));
+    base.for_each(|note| summary.finding(&message("fit-base").value("text", note)));
     let is_warning = |one: &&Diagnostic| one.severity == Severity::Warning;
     (fit.diagnostics.iter().filter(is_warning)).for_each(|warning| summary.caution(warning));
-    let is_from_reading = |one: &&Diagnostic| !is_warning(one) && !one.is("fit-rate-varies");
+    let is_from_reading = |one: &&Diagnostic| {
+        !is_warning(one) && !one.is("fit-rate-varies") && !one.is("fit-base-profile")
+    };
     let notes = fit.diagnostics.iter().filter(is_from_reading).count();
     if notes > 0 {
         summary.finding(&message("fit-notes").value("count", notes));

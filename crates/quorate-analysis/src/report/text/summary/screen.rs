@@ -10,6 +10,7 @@ use comfy_table::{CellAlignment, Table, TableStyle};
 
 /// Lines for cautions, including the one that counts those left out.
 const CAUTION_LINES: usize = 3;
+const GRAVE_CAUTIONS: usize = 3;
 
 /// What a verdict means for the user. It chooses the colour, so the words must say the same.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -83,6 +84,7 @@ pub struct Summary {
     verdict: Vec<String>,
     table: Option<SummaryTable>,
     findings: Vec<String>,
+    grave_cautions: Vec<String>,
     cautions: Vec<String>,
     assumptions: Vec<String>,
 }
@@ -96,6 +98,7 @@ impl Summary {
             verdict: Vec::new(),
             table: None,
             findings: Vec::new(),
+            grave_cautions: Vec::new(),
             cautions: Vec::new(),
             assumptions: Vec::new(),
         }
@@ -131,8 +134,19 @@ impl Summary {
         }
     }
 
+    /// Adds a caution that is shown however many others there are, up to a few of these.
+    pub fn grave_caution(&mut self, caution: &Diagnostic) {
+        if self.grave_cautions.len() == GRAVE_CAUTIONS {
+            return self.caution(caution);
+        }
+        let caution = self.sentence(&message("summary-caution").value("text", caution));
+        self.grave_cautions.push(caution);
+    }
+
     /// Adds what the result assumes and leaves out, in brief.
     pub fn assuming(mut self, assumed: &Assumed) -> Summary {
+        let effects = assumptions::effects(assumed);
+        effects.iter().for_each(|effect| self.finding(effect));
         self.assumptions = assumptions::brief(assumed, self.wording);
         self
     }
@@ -146,6 +160,7 @@ impl Summary {
     pub fn render(&self, next: Option<&str>, has_colour: bool) -> String {
         let verdict = styled(self.tone.style(), &self.verdict);
         let mut foot = styled(Style::new(), &self.findings);
+        foot.extend(styled(AnsiColor::Yellow.on_default(), &self.grave_cautions));
         foot.extend(self.caution_lines());
         foot.extend(styled(Style::new().dimmed(), &self.assumptions));
         if let Some(command) = next {

@@ -15,7 +15,7 @@ use super::error::AnalysisError;
 use crate::diagnostic::Diagnostic;
 use crate::engine::loss::Loss;
 use crate::runner::RunError;
-use crate::runner::assumptions::{Assumed, Basis};
+use crate::runner::assumptions::Assumed;
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Costs, Variant};
 use cluster::{Cluster, Limit, limited, peak_per_s};
@@ -102,7 +102,7 @@ fn check(scenario: &Scenario, lost: Lost) -> Result<(), Diagnostic> {
 
 /// No operator acts, and only the ranges that change the load count.
 fn assumed(scenario: &Scenario, spread: Option<&Spread>) -> Assumed {
-    let mut assumed = Assumed::of(scenario, Basis::Search);
+    let mut assumed = Assumed::of_capacity(scenario);
     let inputs = || spread.iter().flat_map(|spread| &spread.inputs);
     let is_used = |name: &serde_json::Value| inputs().any(|one| *name == *one.input);
     assumed.assumptions.retain(|one| match one.code.as_str() {

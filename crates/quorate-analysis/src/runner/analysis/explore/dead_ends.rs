@@ -400,7 +400,7 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<'_, W>> {
             });
         }
     }
-    for process in &scenario.processes {
+    for process in scenario.declared_processes() {
         if process.failure.mean().is_finite() {
             let (name, nodes) = (&process.name, &process.nodes[..]);
             let kill = ProcessCommand::Kill(KillTarget::All);

@@ -308,7 +308,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
                 id.is_some_and(|id| asked.contains(&id) || model.readers(id.0 as usize) != 0)
             })
         };
-        let processes = self.search.scenario.processes.iter();
+        let processes = self.search.scenario.declared_processes().iter();
         let mut unrated: Vec<(usize, &str, Node)> = processes
             .filter(|process| !process.failure.mean().is_finite() && is_read(&process.name))
             .flat_map(|process| {

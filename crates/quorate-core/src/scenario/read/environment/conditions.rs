@@ -1,6 +1,7 @@
 //! The conditions that the environment adds. They are built as trees, because the text of one for a
 //! thousand nodes would be too long for the parser.
 
+use super::roles::Usage;
 use crate::data::operations;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::expression::{
@@ -60,7 +61,12 @@ pub(super) fn of_instance(text: &str, protocol: &ProtocolSpec, each: &str) -> Re
 }
 
 /// What a team checks before the rolling round `round` takes its next node from `nodes`.
-pub(super) fn healthy(scenario: &Scenario, nodes: &[usize], round: &str) -> Result<Condition> {
+pub(super) fn healthy(
+    scenario: &Scenario,
+    usage: &Usage,
+    nodes: &[usize],
+    round: &str,
+) -> Result<Condition> {
     let nearly_all = |set, size: usize| {
         let needed = CountExpression::Number((size - size / TOLERATED) as u64, 0..0);
         Condition::Compare(CountExpression::Count(set), Comparison::AtLeast, needed)
@@ -72,13 +78,15 @@ pub(super) fn healthy(scenario: &Scenario, nodes: &[usize], round: &str) -> Resu
     }
     let is_touched = |members: &[usize]| members.iter().any(|one| nodes.binary_search(one).is_ok());
     for process in &scenario.processes {
-        if process.enabled && is_touched(&process.nodes) {
+        let is_used = usage.software.contains_key(&process.name);
+        if process.enabled && is_used && is_touched(&process.nodes) {
             let works = format!("proc.{}", process.name);
             let set = both(signal(&works), signal(&format!("{works}.active")));
             parts.push(nearly_all(set, process.nodes.len()));
         }
     }
-    for protocol in scenario.protocols.iter().filter(|p| is_touched(&p.nodes)) {
+    let used = (scenario.protocols.iter()).filter(|one| usage.protocols.contains(&one.name));
+    for protocol in used.filter(|one| is_touched(&one.nodes)) {
         if let Some(text) = &operations::of(&protocol.kind).healthy {
             parts.push(of_instance(text, protocol, "")?);
         }

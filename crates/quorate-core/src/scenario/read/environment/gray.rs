@@ -1,6 +1,6 @@
 //! The sections for gray failures. Each node has faults of its own, at the given rate.
 
-use super::{Expansion, free_name};
+use super::{Expansion, Overlaps, free_name};
 use crate::scenario::Scenario;
 use crate::scenario::error::{Origin, Result};
 use crate::scenario::gray::read::{Kind, Place, seconds};
@@ -82,22 +82,25 @@ impl Expansion<'_> {
     }
 }
 
-/// Lets the faults of the sections yield to the scenario's `own`. Those are read later, because
+/// Removes from the faults of the sections what the scenario's `own` replace. Those are read later, because
 /// they may name zones.
 pub(in crate::scenario::read) fn settle(
     own: &[GrayFault],
     scenario: &mut Scenario,
-    names: &mut Names,
+    (names, overlaps): (&mut Names, &mut Overlaps),
     at: &Origin,
 ) -> Result<()> {
     for mut fault in std::mem::take(&mut scenario.gray.faults) {
         let section = fault.effect.class();
         // A fault of one link or one process is no substitute for that of a whole node.
-        let replaces = |one: &&GrayFault| {
+        let is_alike = |one: &&GrayFault| {
             one.effect.class() == section && one.peer == Peer::All && one.effect.process().is_none()
         };
-        for other in own.iter().filter(replaces) {
-            fault.nodes.retain(|node| !other.nodes.contains(node));
+        for other in own.iter().filter(is_alike) {
+            let is_shared = other.nodes.iter().any(|node| fault.nodes.contains(node));
+            if is_shared && overlaps.replaces(("gray_failure", &other.name), section, true) {
+                fault.nodes.retain(|node| !other.nodes.contains(node));
+            }
         }
         if fault.nodes.is_empty() {
             scenario.environment.applied.retain(|one| *one != section);

@@ -1,4 +1,4 @@
-//! `power`, `switch`, `zones`, `region`, `partitions` and `correlated_failures`.
+//! `power`, `switch`, `zones`, `region`, `partitions`, `correlated_failures` and `arp_cache`.
 
 use super::{Expansion, free_name};
 use crate::automaton::{Distribution, MAX_NODES};
@@ -23,10 +23,11 @@ pub(super) fn switch(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
 /// consecutive, so dealing them out spreads every group evenly.
 pub(super) fn zones(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
     let count = t.integer_if_any("count", 1, MAX_NODES as i64)?;
-    let all = x.component(t, ComponentKind::Site)?;
+    let mut all = x.component(t, ComponentKind::Site)?;
     if x.layout.is_declared() {
         return Ok(x.layout.fail_zones(&all));
     }
+    x.remove_replaced(&mut all, "zones");
     let Some(count) = count.map(|count| count as usize) else {
         let message = "[environment.zones] needs zones to apply to";
         return Err(ScenarioError::at(t.origin(), message, "no zones")
@@ -47,10 +48,7 @@ pub(super) fn zones(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
 /// An outage of all declared zones of a region. Where none are declared, it is a network outage of
 /// all nodes, including those in the scenario's own sites.
 pub(super) fn region(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    let region = Component {
-        nodes: x.nodes.clone(),
-        ..x.component(t, ComponentKind::Switch)?
-    };
+    let region = x.component(t, ComponentKind::Switch)?;
     if x.layout.is_declared() {
         let name = || {
             let name = free_name("region", |name| x.names.is_taken(name));
@@ -65,7 +63,8 @@ pub(super) fn region(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
 
 pub(super) fn partitions(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
     let (every, lasts) = (x.interval(t, "mtbf")?, x.duration(t, "mttr")?);
-    if !x.scenario.partitions.is_empty() {
+    let own = x.scenario.partitions.iter().map(|one| &one.name);
+    if x.overlaps.any_replaces("partition", own, "partitions") {
         return Ok(false);
     }
     let name = x.claim("isolated_node", t)?;
@@ -83,9 +82,11 @@ pub(super) fn correlated_failures(x: &mut Expansion<'_>, t: &Reader<'_>) -> Resu
     let nodes = x.failing_nodes();
     let share = reader::share(t.required("share")?)?;
     let sizes = trouble::sizes(t.required("sizes")?, nodes.len())?;
-    let has_own =
-        !x.scenario.shocks.is_empty() || x.scenario.components.iter().any(is_common_cause);
-    if has_own || nodes.len() < 2 {
+    let own = x.scenario.shocks.iter().map(|one| &one.name);
+    if nodes.len() < 2
+        || x.scenario.components.iter().any(is_common_cause)
+        || (x.overlaps).any_replaces("shock", own, "correlated_failures")
+    {
         return Ok(false);
     }
     let rate_of = |node: &usize| 1.0 / x.scenario.nodes[*node].failure.mean();
@@ -103,30 +104,30 @@ pub(super) fn correlated_failures(x: &mut Expansion<'_>, t: &Reader<'_>) -> Resu
     Ok(true)
 }
 
+/// How long the network keeps sending packets for a virtual IP to its former holder.
+pub(super) fn arp_cache(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
+    let timeout = t.required("timeout")?;
+    reader::duration(timeout)?;
+    let mut is_applied = false;
+    for protocol in x.scenario.protocols.iter_mut() {
+        if protocol.nodes.len() > 1 {
+            is_applied |= protocol.parameters.set_default("arp_cache", timeout);
+        }
+    }
+    Ok(is_applied)
+}
+
 fn is_common_cause(component: &Component) -> bool {
     component.name.ends_with(COMMON_CAUSE)
 }
 
 impl Expansion<'_> {
-    /// A component for the nodes that are in no site and in no component of this kind.
+    /// A component for all nodes.
     fn component(&self, t: &Reader<'_>, kind: ComponentKind) -> Result<Component> {
-        // A power component of nodes that never fail by themselves stands for their host.
-        let is_host = |one: &Component| {
-            let never_fails = |node: &usize| self.scenario.nodes[*node].failure.is_never();
-            one.kind == ComponentKind::Power && one.nodes.iter().all(never_fails)
-        };
-        let mut is_supplied = vec![false; self.scenario.nodes.len()];
-        for own in &self.scenario.components[..self.own_components] {
-            let replaces = own.kind == kind || own.kind == ComponentKind::Site;
-            if replaces && !is_common_cause(own) && !is_host(own) {
-                own.nodes.iter().for_each(|node| is_supplied[*node] = true);
-            }
-        }
-        let nodes = self.nodes.iter().copied();
         Ok(Component {
             name: String::new(),
             kind,
-            nodes: nodes.filter(|node| !is_supplied[*node]).collect(),
+            nodes: self.nodes.clone(),
             failure: self.interval(t, "mtbf")?,
             ages: None,
             repair: self.duration(t, "mttr")?,
@@ -135,11 +136,46 @@ impl Expansion<'_> {
         })
     }
 
-    /// Adds a power feed or a switch. Declared zones share none, and a zone's own failure rate
-    /// includes them, like that of a site.
-    fn add_to_each_zone(&mut self, name: &str, mut all: Component, t: &Reader<'_>) -> Result<bool> {
-        name.clone_into(&mut all.name);
-        all.nodes.retain(|node| !self.layout.has_own_zone(*node));
+    /// Takes the nodes from the component of a section for which the scenario has its own.
+    fn remove_replaced(&mut self, component: &mut Component, section: &'static str) {
+        let scenario = &*self.scenario;
+        // A power component of nodes that never fail by themselves stands for their host.
+        let is_host = |one: &Component| {
+            let never_fails = |node: &usize| scenario.nodes[*node].failure.is_never();
+            one.kind == ComponentKind::Power && one.nodes.iter().all(never_fails)
+        };
+        for own in &scenario.components[..self.own_components] {
+            let by_default = match (own.kind, component.kind) {
+                // Sites that divide the nodes are zones. One for all nodes is a further risk.
+                (ComponentKind::Site, ComponentKind::Site) => {
+                    own.nodes.len() < scenario.nodes.len()
+                }
+                (ComponentKind::Site, _) => false,
+                (kind, wanted) if kind == wanted && !is_common_cause(own) => !is_host(own),
+                _ => continue,
+            };
+            let is_covered = own.nodes.iter().any(|node| self.covers(*node));
+            if is_covered && (self.overlaps).replaces(("component", &own.name), section, by_default)
+            {
+                component.nodes.retain(|node| !own.nodes.contains(node));
+            }
+        }
+    }
+
+    /// Adds a power feed or a switch. Zones and sites share none.
+    fn add_to_each_zone(
+        &mut self,
+        section: &'static str,
+        mut all: Component,
+        t: &Reader<'_>,
+    ) -> Result<bool> {
+        section.clone_into(&mut all.name);
+        self.remove_replaced(&mut all, section);
+        for zone in self.layout.rated_zones() {
+            if self.overlaps.replaces(("zone", &zone.name), section, false) {
+                all.nodes.retain(|node| !zone.members.contains(node));
+            }
+        }
         let is_applied = !all.nodes.is_empty();
         for part in self.layout.divide(all) {
             self.add(&part.name.clone(), part, t)?;

@@ -1,16 +1,19 @@
 //! `[environment]`: causes of downtime that fit any design, expanded into the parts of a scenario.
 //!
-//! A profile and a scenario write it in the same words. Each section yields to the scenario's own
-//! parts of the same kind. See docs/reference/scenario/profiles.md#operating-environment-environment.
+//! A profile and a scenario write it in the same words. The scenario's own tables add to a section
+//! or replace it. See docs/reference/scenario/profiles.md#operating-environment-environment.
 
 mod conditions;
 pub(super) mod gray;
+mod hosted;
 mod infrastructure;
 mod planned;
 mod response;
+mod roles;
 mod software;
 
-use super::names::{Names, NodeNames, named_tables};
+use super::names::{Names, NodeNames, free_name, named_tables};
+use super::overlap::Overlaps;
 use super::zones::Layout;
 use crate::automaton::Distribution;
 use crate::diagnostic::Diagnostic;
@@ -19,6 +22,7 @@ use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::range::{self, Range, Scores};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{Files, Scenario, delay, extend};
+use roles::Usage;
 
 pub(super) const KEY: &str = "environment";
 
@@ -30,11 +34,12 @@ const SIGMA: f64 = 1.0;
 type Section = fn(&mut Expansion<'_>, &Reader<'_>) -> Result<bool>;
 
 /// `on_call` follows the planned work, because operators leave nodes under maintenance alone.
-const SECTIONS: [(&str, Section); 20] = [
+const SECTIONS: [(&str, Section); 22] = [
     ("crashes", software::crashes),
     ("hangs", software::hangs),
     ("patching", planned::patching),
     ("deploys", planned::deploys),
+    ("upgrades", planned::upgrades),
     ("on_call", response::on_call),
     ("failover", response::failover),
     ("operator_error", response::operator_error),
@@ -44,6 +49,7 @@ const SECTIONS: [(&str, Section); 20] = [
     ("switch", infrastructure::switch),
     ("zones", infrastructure::zones),
     ("region", infrastructure::region),
+    ("arp_cache", infrastructure::arp_cache),
     ("pauses", gray::pauses),
     ("packet_loss", gray::packet_loss),
     ("one_way_cuts", gray::one_way_cuts),
@@ -52,6 +58,9 @@ const SECTIONS: [(&str, Section); 20] = [
     ("stalled_disks", gray::stalled_disks),
     ("full_disks", gray::full_disks),
 ];
+
+/// The sections that apply to software.
+const OF_SOFTWARE: [&str; 4] = ["crashes", "hangs", "deploys", "upgrades"];
 
 /// What merging leaves to be settled once it is known which sections apply.
 #[derive(Default)]
@@ -113,8 +122,16 @@ impl Pending {
     }
 
     /// Adds the ranges of the sections that apply, and warns about those set in vain.
-    pub fn settle(self, applied: &[&str], ranges: &mut Vec<Range>) -> Vec<Diagnostic> {
-        let is_applied = |section: &str| applied.contains(&section);
+    pub fn settle(self, scenario: &mut Scenario, ranges: &mut Vec<Range>) -> Vec<Diagnostic> {
+        let environment = &mut scenario.environment;
+        // In a design with one node to each zone, no burst is left.
+        if scenario.shocks.is_empty() {
+            (environment.applied).retain(|one| *one != "correlated_failures");
+        }
+        let is_applied = |section: &str| environment.applied.contains(&section);
+        let is_given = |section: &str| self.ranges.iter().any(|(key, _)| key == section);
+        let sections = SECTIONS.into_iter().map(|(key, _)| key);
+        environment.skipped = (sections.filter(|key| is_given(key) && !is_applied(key))).collect();
         let used = self.ranges.into_iter().filter(|(key, _)| is_applied(key));
         for range in used.flat_map(|(_, found)| found) {
             match ranges.iter_mut().find(|known| known.name == range.name) {
@@ -156,28 +173,31 @@ struct Expansion<'a> {
     scenario: &'a mut Scenario,
     layout: &'a mut Layout,
     names: &'a mut Names,
+    overlaps: &'a mut Overlaps,
     files: &'a dyn Files,
+    usage: Usage,
     /// The nodes that the environment applies to, in ascending order.
     nodes: Vec<usize>,
     /// How many components and maintenance tasks the scenario has of its own.
     own_components: usize,
     own_maintenances: usize,
     /// The processes for which the scenario says how often they crash, even if that is never.
-    with_own_crashes: Vec<&'a str>,
+    with_own_crashes: Vec<String>,
     /// Whether a `[coverage.NAME]` takes its `works` from `failover`.
     gives_coverage: bool,
 }
 
-/// Adds the environment of the document to the scenario that was read from it.
+/// Adds the environment of `document`, which `r` reads, to the scenario that was read from it.
+/// Returns the warnings about software that it leaves alone.
 pub(super) fn expand(
-    r: &Reader<'_>,
+    (r, document): (&Reader<'_>, &Item),
     scenario: &mut Scenario,
-    layout: &mut Layout,
-    names: &mut Names,
+    (layout, names, overlaps): (&mut Layout, &mut Names, &mut Overlaps),
     files: &dyn Files,
-) -> Result<()> {
+) -> Result<Vec<Diagnostic>> {
+    let usage = Usage::of(scenario, document)?;
     let Some(item) = r.item(KEY) else {
-        return Ok(());
+        return Ok(Vec::new());
     };
     let t = table(item, "[environment]")?;
     let node_sets = Vec::from_iter(scenario.groups.iter().cloned().chain(layout.node_sets()));
@@ -187,21 +207,32 @@ pub(super) fn expand(
     };
     let mut nodes = places.resolve(t.item("nodes"))?;
     nodes.sort_unstable();
+    if t.flag_if_any("needs_software")?.unwrap_or(false) && usage.is_bare() {
+        return Ok(Vec::new());
+    }
     let has = |item: &Item, key| item.child(key).is_some();
     let processes = named_tables(r, "process")?.into_iter();
     let crashing = processes.filter(|(.., item)| has(item, "failure"));
     let coverages = named_tables(r, "coverage")?;
     let mut expansion = Expansion {
-        with_own_crashes: crashing.map(|(name, ..)| name).collect(),
+        with_own_crashes: crashing.map(|(name, ..)| name.to_owned()).collect(),
         gives_coverage: coverages.iter().any(|(.., item)| !has(item, "works")),
         own_components: scenario.components.len(),
         own_maintenances: scenario.maintenances.len(),
         scenario,
         layout,
         names,
+        overlaps,
         files,
+        usage,
         nodes,
     };
+    let mut warnings = Vec::new();
+    if OF_SOFTWARE.iter().any(|key| has(item, key)) {
+        warnings.extend(expansion.add_hosted()?);
+        warnings.extend(expansion.unused_warning());
+    }
+    expansion.record_roles();
     for (key, section) in SECTIONS {
         let Some(item) = t.item(key) else { continue };
         let s = table(item, &format!("[environment.{key}]"))?;
@@ -210,7 +241,8 @@ pub(super) fn expand(
         }
         s.finish()?;
     }
-    t.finish()
+    t.finish()?;
+    Ok(warnings)
 }
 
 fn table<'i>(item: &'i Item, what: &str) -> Result<Reader<'i>> {
@@ -270,15 +302,4 @@ fn plain_mean(item: &Item) -> Result<Option<f64>> {
         }
         _ => Ok(None),
     }
-}
-
-/// `wanted`, with a number if the scenario already uses that name.
-fn free_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
-    let mut name = wanted.to_owned();
-    let mut number = 1;
-    while is_taken(&name) {
-        number += 1;
-        name = format!("{wanted}_{number}");
-    }
-    name
 }

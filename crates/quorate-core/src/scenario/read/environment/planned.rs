@@ -1,10 +1,11 @@
-//! `patching` and `deploys`: rolling maintenance tasks that wait for the cluster's health.
+//! `patching`, `deploys` and `upgrades`: rolling maintenance tasks that wait for the cluster's health.
 
 use super::conditions::{healthy, signal};
 use super::{Expansion, free_name};
 use crate::automaton::{Distribution, MAX_NODES};
 use crate::data::operations;
 use crate::scenario::document::Item;
+use crate::scenario::environment::Role;
 use crate::scenario::error::Result;
 use crate::scenario::expression::Condition;
 use crate::scenario::maintenance::{BadVersion, LocatedCondition, MaintenanceSpec, Shows, Work};
@@ -20,8 +21,11 @@ pub(super) fn patching(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
     let takes = x.duration(t, "takes")?;
     let wrong_node = t.share_if_any("wrong_node")?.unwrap_or(0.0);
     let mut nodes = x.managed_nodes();
-    for own in x.own_tasks(Work::Reboot) {
-        nodes.retain(|node| !own.nodes.contains(node));
+    for own in &x.scenario.maintenances[..x.own_maintenances] {
+        let overlaps = own.work == Work::Reboot && own.nodes.iter().any(|n| nodes.contains(n));
+        if overlaps && (x.overlaps).replaces(("maintenance", &own.name), "patching", true) {
+            nodes.retain(|node| !own.nodes.contains(node));
+        }
     }
     let Some(mut task) = x.rolling("patching", t, every, nodes)? else {
         return Ok(false);
@@ -35,40 +39,62 @@ pub(super) fn patching(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
     task.drain = drained.map(|one| (one.name.clone(), t.origin().clone()));
     let enabled = x.scenario.processes.iter().filter(|one| one.enabled);
     task.processes = enabled.map(|one| one.name.clone()).collect();
-    (task.takes, task.wrong_node) = (takes, wrong_node);
+    task.takes = takes;
+    if task.nodes.len() > 1 {
+        task.wrong_node = wrong_node;
+    }
     x.scenario.maintenances.push(task);
     Ok(true)
 }
 
 pub(super) fn deploys(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
+    Ok(releases(x, t, "deploys", Role::Application)?.is_some())
+}
+
+pub(super) fn upgrades(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
+    x.scenario.environment.upgrades = releases(x, t, "upgrades", Role::Platform)?;
+    Ok(x.scenario.environment.upgrades.is_some())
+}
+
+/// Adds one task for all software with a role, so that its rate does not depend on how many
+/// processes a technology has. Returns the name of the task.
+fn releases(
+    x: &mut Expansion<'_>,
+    t: &Reader<'_>,
+    section: &'static str,
+    role: Role,
+) -> Result<Option<String>> {
     let every = x.interval(t, "every")?;
-    let processes = x.named_processes(t)?.unwrap_or_else(|| x.deployed());
+    let named = x.named_processes(t)?;
+    let mut processes = named.unwrap_or_else(|| x.processes(|one| one == role));
+    let mut is_of_nodes = x.role_of_nodes() == Some(role);
+    for own in &x.scenario.maintenances[..x.own_maintenances] {
+        let is_release = own.work == Work::Restart || own.bad.is_some();
+        let overlaps = is_of_nodes || processes.iter().any(|one| own.processes.contains(one));
+        let table = ("maintenance", own.name.as_str());
+        if is_release && overlaps && x.overlaps.replaces(table, section, own.bad.is_some()) {
+            processes.retain(|one| !own.processes.contains(one));
+            is_of_nodes = false;
+        }
+    }
     let bad = t.item("bad").map(|item| x.bad_release(item, &processes));
     let bad = bad.transpose()?;
     let takes = (t.item("takes")).map_or(Ok(NOW), |item| delay::distribution(item, x.files))?;
-    let has_own = |task: &MaintenanceSpec| task.work == Work::Restart || task.bad.is_some();
+    let all = x.scenario.processes.iter();
+    let released = all.filter(|one| processes.contains(&one.name));
     let mut nodes = x.managed_nodes();
-    if x.scenario.maintenances[..x.own_maintenances]
-        .iter()
-        .any(has_own)
-    {
-        nodes.clear();
-    }
-    if !processes.is_empty() {
-        let all = x.scenario.processes.iter();
-        let deployed = all.filter(|one| processes.contains(&one.name));
-        nodes.retain(|node| deployed.clone().any(|one| one.nodes.contains(node)));
-    }
-    let Some(task) = x.rolling("deploys", t, every, nodes)? else {
-        return Ok(false);
+    nodes.retain(|node| is_of_nodes || released.clone().any(|one| one.nodes.contains(node)));
+    let Some(task) = x.rolling(section, t, every, nodes)? else {
+        return Ok(None);
     };
-    let task = match (processes.is_empty(), bad) {
+    let task = match (is_of_nodes, bad) {
         (false, bad) => restarting(MaintenanceSpec { takes, ..task }, processes, bad),
         (true, Some(bad)) => only_bad_releases(task, bad),
-        (true, None) => return Ok(false),
+        (true, None) => return Ok(None),
     };
+    let name = task.name.clone();
     x.scenario.maintenances.push(task);
-    Ok(true)
+    Ok(Some(name))
 }
 
 /// A bad release is one that the health checks do not catch, so its round goes on.
@@ -112,42 +138,34 @@ fn only_bad_releases(task: MaintenanceSpec, bad: BadVersion) -> MaintenanceSpec 
 }
 
 impl Expansion<'_> {
-    fn own_tasks(&self, work: Work) -> impl Iterator<Item = &MaintenanceSpec> {
-        let own = self.scenario.maintenances[..self.own_maintenances].iter();
-        own.filter(move |task| task.work == work)
+    /// In a design without processes, the nodes stand for the software: for that of its protocols,
+    /// or else for an application.
+    fn role_of_nodes(&self) -> Option<Role> {
+        let mut protocols = self.used_protocols();
+        let role = match protocols.all(|one| !operations::of(&one.kind).backends.is_empty()) {
+            true => Role::Application,
+            false => Role::Platform,
+        };
+        self.usage.software.is_empty().then_some(role)
+    }
+
+    fn used_protocols(&self) -> impl Iterator<Item = &ProtocolSpec> {
+        let all = self.scenario.protocols.iter();
+        all.filter(|one| self.usage.protocols.contains(&one.name))
     }
 
     /// The nodes that the team maintains. In a design with software, a node without any is an
     /// external dependency.
     fn managed_nodes(&self) -> Vec<usize> {
-        let scenario = &*self.scenario;
-        let mut has_software = vec![false; scenario.nodes.len()];
-        let processes = scenario.processes.iter().map(|one| &one.nodes);
-        let protocols = scenario.protocols.iter().map(|one| &one.nodes);
-        for node in processes.chain(protocols).flatten() {
+        let mut has_software = vec![self.usage.is_bare(); self.scenario.nodes.len()];
+        let processes = self.scenario.processes.iter();
+        let used = processes.filter(|one| self.usage.software.contains_key(&one.name));
+        let protocols = self.used_protocols().map(|one| &one.nodes);
+        for node in used.map(|one| &one.nodes).chain(protocols).flatten() {
             has_software[*node] = true;
         }
-        let is_bare = !has_software.contains(&true);
         let nodes = self.nodes.iter().copied();
-        nodes.filter(|n| is_bare || has_software[*n]).collect()
-    }
-
-    /// The application: the processes that belong to no protocol. Without any, a deploy is a change
-    /// of the cluster software or its configuration.
-    fn deployed(&self) -> Vec<String> {
-        let protocols = self.scenario.protocols.iter();
-        let values = protocols.flat_map(|one| one.parameters.iter());
-        let texts = values.filter_map(|(_, value)| reader::texts(&value.item).ok());
-        let daemons: Vec<&str> = texts.flatten().map(|(text, _)| text).collect();
-        let is_daemon = |name: &str| {
-            daemons.contains(&name) || self.scenario.protocols.iter().any(|one| one.kind == name)
-        };
-        let mut applications = self.processes();
-        applications.retain(|name| !is_daemon(name));
-        match applications.is_empty() {
-            true => self.processes(),
-            false => applications,
-        }
+        nodes.filter(|node| has_software[*node]).collect()
     }
 
     fn bad_release(&self, item: &Item, processes: &[String]) -> Result<BadVersion> {
@@ -162,7 +180,7 @@ impl Expansion<'_> {
         Ok(bad)
     }
 
-    /// A rolling reboot of `nodes`, if there are any, with the keys that both sections have.
+    /// A rolling reboot of `nodes`, if there are any, with the keys that all these sections have.
     fn rolling(
         &self,
         wanted: &str,
@@ -179,7 +197,7 @@ impl Expansion<'_> {
         let tasks = &self.scenario.maintenances;
         let name = free_name(wanted, |name| tasks.iter().any(|one| one.name == name));
         let check = LocatedCondition {
-            expression: healthy(self.scenario, &nodes, &name)?,
+            expression: healthy(self.scenario, &self.usage, &nodes, &name)?,
             origin: t.origin().clone(),
         };
         Ok(Some(MaintenanceSpec {

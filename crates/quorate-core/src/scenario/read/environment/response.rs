@@ -3,7 +3,7 @@
 use super::conditions::{of_instance, reachable, running, signal, without};
 use super::{Expansion, free_name};
 use crate::data::operations;
-use crate::scenario::environment::{Failover, RECOVER, redundant_sets};
+use crate::scenario::environment::{Failover, RECOVER};
 use crate::scenario::error::Result;
 use crate::scenario::expression::Condition;
 use crate::scenario::human_error::{HumanErrorSpec, Victim};
@@ -19,12 +19,12 @@ struct Duty {
 
 pub(super) fn on_call(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
     let (notices, acts) = (x.duration(t, "notices")?, x.duration(t, "acts")?);
-    let mut duties = process_duties(x.scenario, &x.processes());
+    let mut duties = process_duties(x.scenario, &x.processes(|_| true));
     duties.extend(protocol_duties(x.scenario)?);
     let is_applied = !duties.is_empty();
     for duty in duties {
         let wanted = match &duty.target {
-            Target::Process(name) => format!("on_call_{name}"),
+            Target::Process(name) => format!("on_call_{}", name.replace('.', "_")),
             Target::Protocol(_) => format!("on_call_{}", duty.action),
         };
         let operators = &mut x.scenario.operators;
@@ -104,27 +104,28 @@ pub(super) fn failover(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
         works: reader::share(t.required("works")?)?,
         intervenes: x.duration(t, "intervenes")?,
     };
-    if !x.scenario.coverages.is_empty() {
-        return Ok(x.gives_coverage);
-    }
     let mut services = x.scenario.services.iter();
-    let is_applied = x.nodes.len() > 1 && services.any(|one| !redundant_sets(&one.up).is_empty());
+    let has_failovers = services.any(|one| !x.scenario.failover_sets(&one.up).is_empty());
+    let is_applied = x.nodes.len() > 1 && has_failovers;
     if is_applied && failover.works < 1.0 {
         x.scenario.environment.failover = Some(failover);
     }
-    Ok(is_applied)
+    Ok(is_applied || x.gives_coverage)
 }
 
 pub(super) fn operator_error(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
+    let is_taken = |name: &str| x.scenario.human_errors.iter().any(|one| one.name == name);
     let error = HumanErrorSpec {
-        name: "wrong_node".to_owned(),
+        name: free_name("wrong_node", is_taken),
         nodes: x.failing_nodes(),
         probability: reader::share(t.required("probability")?)?,
         hits: Victim::Other,
         after: x.duration(t, "after")?,
         lasts: Some(x.duration(t, "lasts")?),
     };
-    let is_applied = error.nodes.len() > 1 && x.scenario.human_errors.is_empty();
+    let own = x.scenario.human_errors.iter().map(|one| &one.name);
+    let is_applied =
+        error.nodes.len() > 1 && !(x.overlaps).any_replaces("human_error", own, "operator_error");
     x.scenario.human_errors.extend(is_applied.then_some(error));
     Ok(is_applied)
 }

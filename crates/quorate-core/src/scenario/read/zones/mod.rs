@@ -4,10 +4,12 @@
 //! A place takes its rates from its own table, else from `[environment]`, else from a site of the
 //! profile. See docs/reference/scenario/hardware.md#zones-and-regions.
 
+pub(super) mod bursts;
 mod spread;
 mod warnings;
 
 use super::names::{Names, NodeNames, named_tables};
+use super::overlap::REPLACES;
 use super::trouble;
 use crate::automaton::{Distribution, MAX_NODES};
 use crate::diagnostic::Diagnostic;
@@ -37,8 +39,10 @@ pub(super) struct Layout {
     regions: Vec<Area>,
     /// The spread of each group.
     spreads: Vec<Spread>,
-    /// The nodes in the scenario's own sites.
+    /// The nodes in those of the scenario's own sites that take the place of zones.
     in_sites: Vec<usize>,
+    /// Its own sites that hold only some of the nodes, the smallest first.
+    sites: Vec<Group>,
     /// The profile's site for all nodes, which stands for each zone.
     profile_site: Option<Component>,
     /// Tables of numbered places that the current count does not reach.
@@ -112,7 +116,10 @@ impl Layout {
         let tables = reader::list(r.required("node")?)?.iter();
         let spreads = tables.map(|table| Spread::read(document, table));
         let mut spreads = spreads.collect::<Result<Vec<_>>>()?;
-        let mut layout = Layout::default();
+        let mut layout = Layout {
+            sites: spread::partial_sites(document, places),
+            ..Layout::default()
+        };
         if spreads.iter().any(Spread::is_stated) {
             let mut sites = profile.into_iter().flat_map(spread::sites);
             let has_site = sites.any(|site| site.child("nodes").is_none());
@@ -197,6 +204,9 @@ impl Layout {
         for (name, origin, item) in named_tables(r, key).map_err(|e| e.or_help(&how))? {
             let t = Reader::new(item, &format!("a {key}")).map_err(|e| e.or_help(&how))?;
             let (failure, repair) = trouble::outage_times(&t, files)?;
+            if key == "zone" {
+                t.flag_if_any(REPLACES)?;
+            }
             t.finish()?;
             // A sweep over the count must not fail on the tables of the higher numbers.
             let stem = |name: &str| {
@@ -232,9 +242,10 @@ impl Layout {
         (self.zones.iter().chain(&self.regions)).map(|area| area.set.clone())
     }
 
-    /// Whether a node is in a zone that has a failure rate of its own.
-    pub fn has_own_zone(&self, node: usize) -> bool {
-        (self.zones.iter()).any(|zone| zone.has_own_rate && zone.set.members.contains(&node))
+    /// The zones that have a failure rate of their own.
+    pub fn rated_zones(&self) -> impl Iterator<Item = &Group> {
+        let rated = self.zones.iter().filter(|zone| zone.has_own_rate);
+        rated.map(|zone| &zone.set)
     }
 
     /// Gives each zone these outages, and returns whether any takes them.
@@ -261,12 +272,13 @@ impl Layout {
         Ok(regions.fold(false, |any, region| region.complete(outages) | any))
     }
 
-    /// One copy of a component for each zone, or region without zones, that has some of its nodes,
-    /// and one for the nodes elsewhere. The copies are named `PLACE_NAME`.
+    /// One copy of a component for each zone, site, or region without either, that has some of its
+    /// nodes, and one for the nodes elsewhere. The copies are named `PLACE_NAME`.
     pub fn divide(&self, component: Component) -> Vec<Component> {
         let mut left = component.nodes.clone();
         let mut parts = Vec::new();
-        for Area { set, .. } in self.zones.iter().chain(&self.regions) {
+        let [zones, regions] = [&self.zones, &self.regions].map(|all| all.iter().map(|a| &a.set));
+        for set in zones.chain(&self.sites).chain(regions) {
             let nodes: Vec<usize>;
             (nodes, left) = left.iter().partition(|node| set.members.contains(node));
             parts.push((format!("{}_{}", set.name, component.name), nodes));

@@ -1,9 +1,10 @@
 //! `zones` and `regions` of each node group: as written, or assumed.
 
 use super::super::names::{NodeNames, check_name};
+use super::super::overlap::stated;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
-use crate::scenario::reader;
+use crate::scenario::{Group, reader};
 
 pub(in crate::scenario) const ZONES: &str = "zones";
 pub(in crate::scenario) const REGIONS: &str = "regions";
@@ -164,11 +165,28 @@ pub(super) fn assume(
     }
 }
 
-/// The nodes that the scenario's `[[component]]` tables put into a site.
+/// The nodes in those of the scenario's sites that take the place of zones.
 pub(super) fn in_own_sites(scenario: &Item, places: &NodeNames<'_>) -> Vec<usize> {
-    sites(scenario)
-        .flat_map(|site| places.resolve(site.child("nodes")).unwrap_or_default())
-        .collect()
+    let nodes = |site: &Item| {
+        let nodes = places.resolve(site.child("nodes")).ok()?;
+        let is_partial = nodes.len() < places.nodes.len();
+        stated(site).unwrap_or(is_partial).then_some(nodes)
+    };
+    sites(scenario).filter_map(nodes).flatten().collect()
+}
+
+/// The scenario's sites that hold only some of the nodes, the smallest first.
+pub(super) fn partial_sites(scenario: &Item, places: &NodeNames<'_>) -> Vec<Group> {
+    let group = |site: &Item| {
+        Some(Group {
+            name: site.name()?.to_owned(),
+            members: places.resolve(site.child("nodes")).ok()?,
+        })
+    };
+    let mut found = Vec::from_iter(sites(scenario).filter_map(group));
+    found.retain(|site| site.members.len() < places.nodes.len());
+    found.sort_by_key(|site| site.members.len());
+    found
 }
 
 /// The components of kind `site` in a scenario or a profile.

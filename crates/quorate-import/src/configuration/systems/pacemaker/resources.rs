@@ -1,5 +1,6 @@
 //! Resources, their operations, clones and groups.
 
+use super::services::{ADDRESSES, HELPERS};
 use super::{Writer, agent, drbd, promoted_max, score};
 use crate::configuration::draft::{Draft, Part, Protocol, Table, list, quoted};
 use crate::configuration::item::Item;
@@ -12,6 +13,47 @@ fn operation<'a>(item: &'a Item, name: &str, promoted: bool) -> Option<&'a Item>
     };
     item.all("op")
         .find(|op| op.name == name && is_promoted(op) == promoted)
+}
+
+/// Agents that attach storage, and so run no software of their own.
+const STORAGE: [&str; 8] = [
+    "Filesystem",
+    "drbd",
+    "LVM",
+    "LVM-activate",
+    "Raid1",
+    "ZFS",
+    "exportfs",
+    "portblock",
+];
+
+/// The beginnings of the agents and units of databases, in lower case.
+const DATABASES: [&str; 12] = [
+    "mysql",
+    "mariadb",
+    "galera",
+    "pgsql",
+    "postgres",
+    "redis",
+    "mongo",
+    "oracle",
+    "oralsnr",
+    "db2",
+    "saphana",
+    "sapdatabase",
+];
+
+/// The role of a resource that is no application.
+fn role(item: &Item) -> Option<&'static str> {
+    let agent = agent(item);
+    if [&ADDRESSES[..], &HELPERS, &STORAGE]
+        .concat()
+        .contains(&agent)
+    {
+        return Some("none");
+    }
+    let mut databases = DATABASES.iter();
+    (databases.any(|name| agent.to_lowercase().starts_with(name))).then_some("database")
 }
 
 /// The device of a file system, if it is one of DRBD.
@@ -27,6 +69,9 @@ impl<'a> Writer<'a, '_> {
             let header = format!("protocol.{}.resource.{name}", self.name);
             let mut resource = Protocol::part(draft, "pacemaker", &header, "resource");
             item.used(header);
+            if let Some(role) = role(item) {
+                resource.put("role", quoted(role), &format!("agent {}", agent(item)));
+            }
             self.write_clone(item, &mut resource);
             self.write_operations(item, &mut resource);
             let meta = |name: &str| {

@@ -7,7 +7,7 @@ use crate::configuration::systems::storage;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Agents that move an address.
-const ADDRESSES: [&str; 9] = [
+pub(super) const ADDRESSES: [&str; 9] = [
     "IPaddr",
     "IPaddr2",
     "IPv6addr",
@@ -20,7 +20,7 @@ const ADDRESSES: [&str; 9] = [
 ];
 
 /// Agents that serve the cluster, and no user.
-const HELPERS: [&str; 14] = [
+pub(super) const HELPERS: [&str; 14] = [
     "ping",
     "pingd",
     "SAPHanaTopology",

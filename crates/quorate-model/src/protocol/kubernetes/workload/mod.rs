@@ -13,6 +13,7 @@ use crate::automaton::evaluate::Count;
 use crate::automaton::{Blueprint, Delay, Level, Node, NodeSet, SetId, Step, Timer, Waits};
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::pool::{Members, Pool};
+use crate::protocol::software::Software;
 use crate::protocol::{Meanings, Resolver, Site};
 use crate::scenario::error::Result;
 use ledger::{Ledger, Phase, Pod};
@@ -28,6 +29,7 @@ pub struct Workload<const W: usize> {
     entrances: NodeSet<W>,
     /// The nodes on which its pods work, and pass their readiness probe.
     passing: OptionalSet<W>,
+    software: Option<Software<W>>,
     ledger: Ledger,
     signals: Signals,
     available: Level,
@@ -113,6 +115,7 @@ impl<const W: usize> Workload<W> {
             settings,
             entrances: workers | nodes,
             passing: OptionalSet::read(site, &probe, nodes)?,
+            software: Software::of(site, name),
             ledger: Ledger::new(identities, blueprint),
             signals,
             available,
@@ -133,6 +136,23 @@ impl<const W: usize> Workload<W> {
 
     pub fn reads(&self, found: &mut Vec<SetId>) {
         self.passing.signals(found);
+        found.extend(self.software.iter().flat_map(Software::reads));
+    }
+
+    pub fn has_software(&self) -> bool {
+        self.software.is_some()
+    }
+
+    /// The nodes on which the software of its pods is in a state. A Deployment starts a new pod
+    /// before it stops an old one, so the stop for a release takes none away.
+    fn software_is(
+        &self,
+        state: fn(&Software<W>, &Step<'_, W>) -> NodeSet<W>,
+        step: &Step<'_, W>,
+    ) -> NodeSet<W> {
+        let surges = self.settings.kind == Kind::Deployment;
+        let nodes = |one: &Software<W>| state(one, step) - one.stopped(step).when(surges);
+        self.software.as_ref().map_or(NodeSet::EMPTY, nodes)
     }
 
     /// Requests are divided among the endpoints, whether or not their pods answer.
@@ -314,9 +334,10 @@ impl<const W: usize> Workload<W> {
     fn control(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
         let (own, hosts) = (&self.own, self.hosts(step));
         own.listed.clear(hosts - cluster.ready, step);
+        let unready = step.get(own.unready) | self.software_is(Software::inactive, step);
         for node in hosts & cluster.ready & cluster.connected {
             let running = own.running.on(node, step).min(own.bound.on(node, step));
-            let passing = running * u64::from(!step.has(own.unready, node));
+            let passing = running * u64::from(!unready.contains(node));
             own.listed.put(node, passing, step);
         }
         let failed = cluster.pressured & cluster.connected;
@@ -356,6 +377,9 @@ impl<const W: usize> Workload<W> {
         if cluster.is_controlled {
             self.detach(cluster, step);
             self.schedule(self.view(cluster, step), self.settings.is_ordered, step);
+        }
+        if let Some(software) = &self.software {
+            software.reset_except(own.running.hosts(step), step);
         }
         self.keep_timers(cluster, step);
         self.route(off, cluster, step);
@@ -402,6 +426,7 @@ impl<const W: usize> Workload<W> {
         let routed = own.routed.hosts(step);
         step.insert_all(own.outdated, off & (listed | routed));
         let working = own.running.hosts(step) & cluster.answering & self.passing.value(step);
+        let working = working - self.software_is(Software::broken, step);
         let serving = (working & routed) - step.get(own.outdated);
         let available = serving
             .iter()

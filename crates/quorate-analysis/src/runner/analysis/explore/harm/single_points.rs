@@ -82,7 +82,7 @@ impl<'a> SinglePoints<'a> {
         for node in nodes.clone() {
             self.lose(Loss::Machine(node), &[]);
         }
-        for (process, spec) in scenario.processes.iter().enumerate() {
+        for (process, spec) in scenario.declared_processes().iter().enumerate() {
             for &node in &spec.nodes {
                 self.lose(Loss::Process { process, node }, &[node]);
             }

@@ -1,0 +1,69 @@
+//! The service `main`, by which designs are compared whose services have different names.
+
+use super::RunOutcome;
+use crate::diagnostic::{Diagnosed, Diagnostic};
+use crate::scenario::Scenario;
+
+/// The name under which each design repeats its main service.
+pub const MAIN: &str = "main";
+
+/// The note that names the service which `main` repeats.
+const NOTE: &str = "compare-main-service";
+
+/// Repeats the main service of each design as `main`, unless all designs share a service.
+pub fn add(outcomes: &mut [RunOutcome], scenarios: &[Scenario]) {
+    let has_services = outcomes.iter().all(|one| !one.services.is_empty());
+    let is_shared = |name: &String| outcomes.iter().all(|one| one.service(name).is_some());
+    let mut names = outcomes.iter().take(1).flat_map(|one| &one.services);
+    if !has_services || names.any(|(name, _)| is_shared(name)) {
+        return;
+    }
+    for (outcome, scenario) in outcomes.iter_mut().zip(scenarios) {
+        if outcome.service(MAIN).is_none() {
+            outcome.repeat_as_main(scenario.main_service().map(|one| one.name.as_str()));
+        }
+    }
+}
+
+impl RunOutcome {
+    /// Without a `stated` service, the least available one is taken.
+    fn repeat_as_main(&mut self, stated: Option<&str>) {
+        let downtime = |index: &usize| self.services[*index].1.unavailability.estimate;
+        let worst = (0..self.services.len()).max_by(|a, b| downtime(a).total_cmp(&downtime(b)));
+        let mut names = self.services.iter().map(|(name, _)| name.as_str());
+        let Some(index) = names.position(|name| Some(name) == stated).or(worst) else {
+            return;
+        };
+        let (name, mut result) = self.services[index].clone();
+        result.label = None;
+        self.services.push((MAIN.to_owned(), result));
+        for row in &mut self.per_replication {
+            row.services.extend(row.services.get(index).copied());
+        }
+        let guess = Diagnostic::warning("compare-main-service-guessed").value("name", &name);
+        let note = Diagnostic::note(NOTE).value("name", name);
+        self.diagnose([note].into_iter().chain(stated.is_none().then_some(guess)));
+    }
+
+    /// The service that `main` repeats, if it was added.
+    #[doc(hidden)]
+    pub fn repeated_service(&self) -> Option<&str> {
+        let note = self.diagnostics.iter().find(|one| one.is(NOTE))?;
+        note.values.get("name")?.as_str()
+    }
+
+    /// This result with `main` alone, which takes over the remarks on the service that it repeats.
+    #[doc(hidden)]
+    pub fn only_main(&self) -> RunOutcome {
+        let mut only = self.clone();
+        only.services.retain(|(name, _)| name == MAIN);
+        let names = only
+            .diagnostics
+            .iter_mut()
+            .flat_map(|one| &mut one.services);
+        for name in names.filter(|name| Some(name.as_str()) == self.repeated_service()) {
+            MAIN.clone_into(name);
+        }
+        only
+    }
+}

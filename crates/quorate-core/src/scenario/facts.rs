@@ -1,0 +1,67 @@
+//! The facts about a protocol instance on which the conditions in the model files rest.
+
+use super::document::{Item, Value as Toml};
+use super::{ProtocolSpec, Scenario, Target, units};
+use minijinja::value::Serde;
+use minijinja::{Environment, UndefinedBehavior, Value, context};
+use serde_json::{Map, Value as Json};
+
+/// Evaluates a condition. Fails if a value has another type than it expects, such as a distribution.
+pub fn holds(condition: &str, facts: &Value) -> Result<bool, minijinja::Error> {
+    let mut environment = Environment::new();
+    environment.set_undefined_behavior(UndefinedBehavior::Chainable);
+    let value = environment.compile_expression(condition)?.eval(facts)?;
+    Ok(value.is_true())
+}
+
+/// What a condition can use.
+pub fn of(scenario: &Scenario, protocol: &ProtocolSpec) -> Value {
+    let mut values = Json::Object(Map::new());
+    for (path, parameter) in protocol.parameters.iter() {
+        let mut at = &mut values;
+        for key in path.split('.') {
+            if !at.is_object() {
+                *at = Json::Object(Map::new());
+            }
+            at = &mut at[key];
+        }
+        *at = amount(&parameter.item);
+    }
+    let target = Target::Protocol(protocol.name.clone());
+    let operators = scenario.operators.iter().filter(|one| one.target == target);
+    let release = protocol.parameters.release().cloned();
+    let release_at_least =
+        move |text: &str| release.as_ref().is_some_and(|own| own.is_at_least(text));
+    context! {
+        p => Value::from(Serde(values)),
+        kind => protocol.parameters.preset(),
+        nodes => protocol.nodes.len(),
+        actions => Vec::from_iter(operators.map(|one| one.action.clone())),
+        release_at_least => Value::from_function(release_at_least),
+    }
+}
+
+/// A value with times in seconds and sizes in bytes.
+fn amount(item: &Item) -> Json {
+    match &item.value {
+        Toml::Text(text) => {
+            let number = units::duration_s(text).or_else(|_| units::bytes(text));
+            match number.ok().filter(|number| number.is_finite()) {
+                Some(number) => number.into(),
+                None => text.as_str().into(),
+            }
+        }
+        Toml::Integer(number) => (*number).into(),
+        Toml::Float(number) => (*number).into(),
+        Toml::Boolean(flag) => (*flag).into(),
+        Toml::Array(items) => items.iter().map(amount).collect(),
+        Toml::Table(table) => {
+            let entries = table.entries.iter();
+            Json::Object(
+                entries
+                    .map(|one| (one.key.clone(), amount(&one.item)))
+                    .collect(),
+            )
+        }
+    }
+}

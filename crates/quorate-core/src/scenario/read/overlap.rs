@@ -1,0 +1,128 @@
+//! `replaces`: whether a table stands in for a section of the environment, or adds to it.
+
+use crate::diagnostic::Diagnostic;
+use crate::scenario::document::{Item, Value};
+use crate::scenario::reader;
+use std::collections::BTreeMap;
+
+pub(super) const REPLACES: &str = "replaces";
+
+const ENVIRONMENT: &str = "environment";
+
+/// The tables that have the key.
+const TABLES: [&str; 7] = [
+    "component",
+    "shock",
+    "partition",
+    "maintenance",
+    "human_error",
+    "gray_failure",
+    "zone",
+];
+
+/// The tables of a scenario and its profile, and what they have replaced.
+pub(super) struct Overlaps {
+    tables: Vec<Table>,
+    has_environment: bool,
+}
+
+struct Table {
+    /// `KIND.NAME`.
+    path: String,
+    stated: Option<bool>,
+    is_of_profile: bool,
+    /// The sections that it has replaced.
+    replaced: Vec<&'static str>,
+}
+
+impl Overlaps {
+    pub fn new(scenario: &Item, profile: Option<&Item>) -> Self {
+        let mut tables = Vec::new();
+        let documents = [(Some(scenario), false), (profile, true)];
+        for (document, is_of_profile) in documents {
+            for kind in TABLES {
+                let members = members(document.and_then(|one| one.child(kind))).into_iter();
+                tables.extend(members.map(|(name, item)| Table {
+                    path: format!("{kind}.{name}"),
+                    stated: stated(item),
+                    is_of_profile,
+                    replaced: Vec::new(),
+                }));
+            }
+        }
+        Overlaps {
+            tables,
+            has_environment: scenario.child(ENVIRONMENT).is_some(),
+        }
+    }
+
+    /// Whether a table replaces a section that may describe the same cause. `by_default` holds if
+    /// it does not say.
+    pub fn replaces(
+        &mut self,
+        (kind, name): (&str, &str),
+        section: &'static str,
+        by_default: bool,
+    ) -> bool {
+        let path = format!("{kind}.{name}");
+        let Some(table) = self.tables.iter_mut().find(|one| one.path == path) else {
+            return by_default;
+        };
+        let replaces = table.stated.unwrap_or(by_default);
+        if replaces && !table.replaced.contains(&section) {
+            table.replaced.push(section);
+        }
+        replaces
+    }
+
+    /// Whether any of these tables replaces a section; by default each does.
+    pub fn any_replaces<'n>(
+        &mut self,
+        kind: &str,
+        names: impl Iterator<Item = &'n String>,
+        section: &'static str,
+    ) -> bool {
+        let replacing = names.filter(|name| self.replaces((kind, name), section, true));
+        replacing.count() > 0
+    }
+
+    /// Warns of tables that replace something without saying so, and of those that say so in vain.
+    pub fn warnings(&self) -> Vec<Diagnostic> {
+        let own = || self.tables.iter().filter(|one| !one.is_of_profile);
+        let mut silent: BTreeMap<&[&str], Vec<&str>> = BTreeMap::new();
+        for table in own().filter(|one| one.stated.is_none() && !one.replaced.is_empty()) {
+            silent.entry(&table.replaced).or_default().push(&table.path);
+        }
+        let mut warnings = Vec::from_iter(silent.into_iter().map(|(sections, tables)| {
+            let sections = sections.iter().map(|one| format!("{ENVIRONMENT}.{one}"));
+            let warning = Diagnostic::warning("design-replaces-environment");
+            (warning.value("tables", tables)).value("sections", Vec::from_iter(sections))
+        }));
+        let in_vain = own().filter(|one| one.stated == Some(true) && one.replaced.is_empty());
+        let in_vain = Vec::from_iter(in_vain.map(|one| &one.path));
+        if !in_vain.is_empty() && self.has_environment {
+            warnings.push(Diagnostic::warning("design-replaces-nothing").value("tables", in_vain));
+        }
+        warnings
+    }
+}
+
+/// The value of `replaces` in a table, which its reader has checked.
+pub(super) fn stated(table: &Item) -> Option<bool> {
+    reader::flag(table.child(REPLACES)?).ok()
+}
+
+/// The tables `[[KIND]]` or `[KIND.NAME]` with their names.
+fn members(tables: Option<&Item>) -> Vec<(&str, &Item)> {
+    match tables.map(|item| &item.value) {
+        Some(Value::Array(items)) => {
+            let named = items.iter().filter_map(|item| Some((item.name()?, item)));
+            named.collect()
+        }
+        Some(Value::Table(tables)) => {
+            let entries = tables.entries.iter();
+            entries.map(|one| (one.key.as_str(), &one.item)).collect()
+        }
+        _ => Vec::new(),
+    }
+}

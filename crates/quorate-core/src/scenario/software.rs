@@ -1,0 +1,87 @@
+//! How the processes, protocols and signals of a scenario relate to each other.
+
+use super::expression::Name;
+use super::{ProcessSpec, ProtocolSpec, Scenario, ServiceSpec, reader};
+use crate::data::operations;
+use std::collections::BTreeSet;
+
+impl ProcessSpec {
+    /// Whether it stands for the software of a pod, guest, clustered role or Pacemaker resource.
+    /// Its name is then that of the part's signal, `PROTOCOL.PART`.
+    #[doc(hidden)]
+    pub fn is_hosted(&self) -> bool {
+        self.name.contains('.')
+    }
+}
+
+impl ProtocolSpec {
+    /// The names of the processes that it consists of.
+    #[doc(hidden)]
+    pub fn daemons(&self) -> impl Iterator<Item = &str> {
+        let further = &operations::of(&self.kind).daemons;
+        let names = |path: &str| path.ends_with("process") || further.iter().any(|key| key == path);
+        let values = self.parameters.iter().filter(move |(path, _)| names(path));
+        let texts = values.filter_map(|(_, value)| reader::texts(&value.item).ok());
+        texts.flatten().map(|(name, _)| name)
+    }
+
+    /// Its pods, guests, roles or resources: the name of the signal, and the prefix of the parameters.
+    pub(super) fn hosted_parts(&self) -> impl Iterator<Item = (String, String)> {
+        operations::of(&self.kind).hosts.iter().flat_map(|hosts| {
+            self.parameters.names(&hosts.table).iter().map(|part| {
+                let prefix = format!("{}.{part}.", hosts.table);
+                (format!("{}.{part}", self.name), prefix)
+            })
+        })
+    }
+
+    /// Whether a name in an expression is one of its signals.
+    pub(super) fn owns(&self, signal: &str) -> bool {
+        let head = signal.split('.').next();
+        let unprefixed = operations::of(&self.kind).signal.as_ref();
+        head == Some(&self.name)
+            || unprefixed.is_some_and(|path| self.parameters.text_if_any(path) == head)
+    }
+}
+
+impl Scenario {
+    /// The processes that its file declares. They precede the hosted ones.
+    #[doc(hidden)]
+    pub fn declared_processes(&self) -> &[ProcessSpec] {
+        &self.processes[..self.processes.partition_point(|one| !one.is_hosted())]
+    }
+
+    /// The service that `main = true` marks, or the only one.
+    #[doc(hidden)]
+    pub fn main_service(&self) -> Option<&ServiceSpec> {
+        let is_main = |one: &&ServiceSpec| Some(&one.name) == self.marked_service.as_ref();
+        let only = self.services.first().filter(|_| self.services.len() == 1);
+        self.services.iter().find(is_main).or(only)
+    }
+
+    /// Whether the availability of a service includes the way that clients find a working node.
+    #[doc(hidden)]
+    pub fn has_client_path(&self, service: &ServiceSpec) -> bool {
+        let mut names = Vec::new();
+        service.up.names(&mut names);
+        let signals = self.signals_behind(names);
+        let mut routing = (self.protocols.iter()).filter(|one| operations::of(&one.kind).routes);
+        routing.any(|protocol| signals.iter().any(|signal| protocol.owns(signal)))
+    }
+
+    /// These names, and those in the named signals and coverages among them, recursively.
+    pub(super) fn signals_behind<'a>(&'a self, mut names: Vec<&'a Name>) -> BTreeSet<&'a str> {
+        let mut found = BTreeSet::new();
+        while let Some(name) = names.pop() {
+            if !found.insert(name.text.as_str()) {
+                continue;
+            }
+            let signals = self.signals.iter().map(|one| (&one.name, &one.expression));
+            let coverages = (self.coverages.iter()).map(|one| (&one.name, &one.of.expression));
+            for (_, set) in signals.chain(coverages).filter(|one| *one.0 == name.text) {
+                set.names(&mut names);
+            }
+        }
+        found
+    }
+}

@@ -1,0 +1,51 @@
+//! Warns if a comparison is not between like and like.
+
+use crate::api::{Diagnostic, RunOutcome};
+use quorate_analysis::runner::assumptions::Assumed;
+use quorate_core::diagnostic::Diagnosed;
+use quorate_core::scenario::Scenario;
+
+/// Tells each design which causes it is spared that another one faces. Static models are not ranked.
+pub(super) fn warn_of_spared_causes(outcomes: &mut [RunOutcome], assumed: &[(String, Assumed)]) {
+    let peers = outcomes.iter().zip(assumed);
+    let peers = peers.filter(|(outcome, _)| !outcome.is_arithmetic());
+    let peers = Vec::from_iter(peers.map(|(outcome, (_, assumed))| (outcome.nodes, assumed)));
+    for (outcome, (_, own)) in outcomes.iter_mut().zip(assumed) {
+        let is_faced = |cause: &&Diagnostic| {
+            let mut able = peers.iter().filter(|(nodes, _)| can_face(*nodes, cause));
+            can_face(outcome.nodes, cause) && able.any(|(_, other)| other.faces(cause))
+        };
+        let spared = Vec::from_iter(own.missing_causes().filter(is_faced));
+        if !spared.is_empty() && !outcome.is_arithmetic() {
+            let warning = Diagnostic::warning("compare-spared-causes").value("causes", spared);
+            outcome.diagnose([warning]);
+        }
+    }
+}
+
+/// Some causes need a second node, so it is no omission that a single one lacks them.
+fn can_face(nodes: usize, cause: &Diagnostic) -> bool {
+    let of_clusters = [
+        "not-modelled-failed-failovers",
+        "not-modelled-correlated-failures",
+        "not-modelled-partitions",
+        "not-modelled-operator-error",
+    ];
+    nodes > 1 || !of_clusters.iter().any(|code| cause.is(code))
+}
+
+/// Warns of clusters that are measured at their servers, beside one that includes its client path.
+pub(super) fn warn_of_client_paths(outcomes: &mut [RunOutcome], scenarios: &[Scenario]) {
+    let has_path = |one: &Scenario| match one.main_service() {
+        Some(main) => one.has_client_path(main),
+        None => one.services.iter().any(|any| one.has_client_path(any)),
+    };
+    if !scenarios.iter().any(has_path) {
+        return;
+    }
+    for (outcome, scenario) in outcomes.iter_mut().zip(scenarios) {
+        if scenario.nodes.len() > 1 && !has_path(scenario) && !outcome.is_arithmetic() {
+            outcome.diagnose([Diagnostic::warning("compare-without-client-path")]);
+        }
+    }
+}
