@@ -17,6 +17,9 @@ const SWEEP_OPTIONS: &str =
     "--set galera.evs.suspect_timeout=5s,10s --replications 16 --horizon 1y --engine simulate";
 const STUDIES: [&str; 3] = ["study-shipped", "study-own", "study-faults"];
 
+/// These used the profile `on-premises`, which has been corrected since.
+const CORRECTED: [&str; 3] = ["sweep-own", "study-own", "study-faults"];
+
 /// The folder of each sweep and study, with the command that resumes it.
 fn batches() -> impl Iterator<Item = (&'static str, String)> {
     let sweeps = SWEEPS.map(|(name, scenario)| {
@@ -71,7 +74,7 @@ fn succeeds(line: &str, out: &Path) -> Ran {
 
 #[test]
 fn sweeps_and_studies_resume_without_computing() {
-    for (name, line) in batches() {
+    for (name, line) in batches().filter(|(name, _)| !CORRECTED.contains(name)) {
         let out = copy(name, "complete");
         let notes = succeeds(&line, &out).stderr;
         assert!(
@@ -88,7 +91,7 @@ fn sweeps_and_studies_resume_without_computing() {
 
 #[test]
 fn partial_sweeps_and_studies_compute_only_the_missing_point() {
-    for (name, line) in batches() {
+    for (name, line) in batches().filter(|(name, _)| !CORRECTED.contains(name)) {
         let out = copy(name, "partial");
         let complete = rows(&out);
         let lines: Vec<&str> = complete.split_inclusive('\n').collect();
@@ -110,12 +113,28 @@ fn partial_sweeps_and_studies_compute_only_the_missing_point() {
 }
 
 #[test]
+fn rows_of_a_corrected_profile_are_kept_aside_and_computed_again() {
+    for (name, line) in batches().filter(|(name, _)| CORRECTED.contains(name)) {
+        let out = copy(name, "corrected");
+        succeeds(&line, &out);
+        let kept = fs::read_to_string(out.join("sweep.previous.csv")).expect("the old rows");
+        assert_eq!(kept, rows(&stored(name)), "{name}");
+        assert_eq!(rows(&out).lines().count(), kept.lines().count(), "{name}");
+    }
+}
+
+#[test]
 fn studies_merge_and_reproduce() {
     for name in STUDIES {
         let out = folder("stored-merge");
         succeeds(&format!("quorate merge $DATA/{name} --out $OUT"), &out);
         assert_eq!(rows(&out), rows(&stored(name)), "{name}");
-        succeeds(&format!("quorate reproduce $DATA/{name} 2"), &out);
+        let reproduced = run_line(&format!("quorate reproduce $DATA/{name} 2"), &out);
+        assert_eq!(
+            reproduced.code == Some(0),
+            !CORRECTED.contains(&name),
+            "{name}"
+        );
     }
 }
 
