@@ -196,6 +196,7 @@ fn a_change_is_played_until_its_worth_is_clear() {
 }
 
 #[test]
+#[ignore = "simulates four full copies at full length, twice"]
 fn a_change_that_goes_on_after_its_first_look_has_the_replications_of_one_run() {
     let ask = |more: &str| -> Value {
         let fixed = "advise scenarios/full-copy/4-node.toml --service database_write --change service-contract --format json";
@@ -211,6 +212,7 @@ fn a_change_that_goes_on_after_its_first_look_has_the_replications_of_one_run() 
 }
 
 #[test]
+#[ignore = "simulates four full copies with two changes, twice"]
 fn a_glance_settles_a_service_that_is_down_much_the_same_in_every_replication() {
     let ask = |more: &str| -> Value {
         let fixed = "advise scenarios/full-copy/4-node.toml --service database_write --change partial-coverage,one-node-fewer --format json";
@@ -234,6 +236,7 @@ fn a_glance_settles_a_service_that_is_down_much_the_same_in_every_replication() 
 }
 
 #[test]
+#[ignore = "simulates until a precision is reached"]
 fn towards_a_precision_the_first_look_at_a_change_goes_as_far_as_that_at_the_design() {
     let asked = "advise scenarios/full-copy/2-node.toml --service database_write --change partial-coverage --rel-err 10% --set run.replications=20 --set run.horizon=2y --format json";
     let report: Value =

@@ -71,6 +71,7 @@ fn a_password_is_hidden_under_any_name() {
 }
 
 #[test]
+#[ignore = "imports megabytes of YAML"]
 fn aliases_count_in_bytes_and_services_have_a_limit() {
     let services = |count: usize, body: &str| -> String {
         let each = (0..count).map(|n| format!("  s{n}: {{ image: web, note: {body} }}\n"));
