@@ -220,6 +220,30 @@ fn the_operator_unblocks_a_pacemaker_node_that_starts_without_its_peer() {
 }
 
 #[test]
+fn the_operator_starts_a_process_that_did_not_return_from_maintenance() {
+    // The database gives up before its storage is ready, and takes the application with it.
+    for work in [
+        "do = 'restart'\nprocesses = ['storage', 'db']",
+        "do = 'reboot'",
+    ] {
+        let software = format!(
+            "mtbf = 'never'\nmttr = '1s'\n\
+             [process.storage]\nstart = '80s'\n\
+             [process.db]\nready = 'proc.storage'\nstart_timeout = '1min'\n\
+             [process.app]\nrequires = ['db']\n\
+             [service.s]\nup = 'any(proc.app & proc.db & proc.storage)'\n\
+             [maintenance.update]\nevery = '30d'\n{work}\n\
+             [environment.on_call]\n\
+             notices = {{ dist = 'deterministic', value = '10min' }}\n\
+             acts = {{ dist = 'deterministic', value = '20min' }}"
+        );
+        let service = &simulate(&read(&nodes(1, &software), None, &[]), &NoFiles, 1)[0];
+        let longest_s = service["outage_s"]["max"].as_f64().expect("outages");
+        assert!((1860.0..1862.0).contains(&longest_s), "{work}: {longest_s}");
+    }
+}
+
+#[test]
 fn templates_are_ranked_by_their_main_services_with_cautions() {
     let paths = ["galera", "kubernetes"].map(|name| write("main", name, &template(name, &[])));
     let line = [

@@ -351,7 +351,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                     processes.set_heeds_stop(index, set);
                 }
             }
-            self.automata[self.process_owner] = Box::new(processes);
+            self.processes = Some(processes);
         }
         for (owner, mut protocol) in std::mem::take(&mut self.protocols) {
             protocol.read_units(&self.scenario.processes);
@@ -362,6 +362,9 @@ impl<'a, const W: usize> Builder<'a, W> {
         self.link_coverages()?;
         self.link_transitions()?;
         self.link_maintenances()?;
+        if let Some(processes) = self.processes.take() {
+            self.automata[self.process_owner] = Box::new(processes);
+        }
         self.link_load()?;
         self.link_human_errors();
         self.link_hangs();

@@ -117,6 +117,8 @@ pub struct Maintenance<const W: usize> {
     drain: Option<Drain<W>>,
     /// The nodes on which there is something to restart, if not all.
     occupied: Option<Set<W>>,
+    /// The nodes where an affected process is gone, and does not return by itself.
+    dead: Option<SetId>,
     wrong_node: f64,
     every: Delay,
     first: Delay,
@@ -196,6 +198,7 @@ impl<const W: usize> Maintenance<W> {
             begins_if,
             drain: None,
             occupied: None,
+            dead: None,
             bad,
             wrong_node: spec.wrong_node,
             every: blueprint.delay(&spec.every),
@@ -242,6 +245,11 @@ impl<const W: usize> Maintenance<W> {
     /// Other nodes get the new version without a stop, since they run none of the software.
     pub(crate) fn skip_all_but(&mut self, occupied: Option<Set<W>>) {
         self.occupied = occupied;
+    }
+
+    /// A node in this set has failed to come back, and is left to the operator on call.
+    pub(crate) fn give_up_on(&mut self, dead: SetId) {
+        self.dead = Some(dead);
     }
 
     /// Begins the work on nodes that are empty, and gives back those that are done.
@@ -486,7 +494,10 @@ impl<const W: usize> Maintenance<W> {
             back -= *nodes - step.get(*active);
         }
         let broken = at_work - step.get(self.trouble.healthy);
-        step.put(self.own.at_work, at_work - back - broken);
+        let dead = self.dead.map_or(NodeSet::EMPTY, |dead| step.get(dead));
+        // These are started again after the work, or by the rollback.
+        let failed = dead - step.get(self.stopped) - step.get(self.own.bad);
+        step.put(self.own.at_work, at_work - back - broken - failed);
     }
 
     /// The old version is back everywhere, and the round is over.
@@ -536,6 +547,7 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
     fn reads(&self) -> Vec<SetId> {
         let mut reads = self.trouble.reads();
         reads.extend(self.affected.iter().map(|(_, _, active)| *active));
+        reads.extend(self.dead);
         let drained = self.drain.iter().flat_map(|drain| &drain.drained);
         reads.extend(drained.map(|(_, signal)| *signal));
         self.occupied.iter().for_each(|set| set.signals(&mut reads));

@@ -132,6 +132,8 @@ pub struct Processes<const W: usize> {
     running: SetId,
     seen_up: SetId,
     processes: Vec<Process<W>>,
+    /// The sets of [`Self::watch_dead`], each with its processes.
+    dead: Vec<(SetId, Vec<usize>)>,
 }
 
 impl<const W: usize> Processes<W> {
@@ -205,6 +207,43 @@ impl<const W: usize> Processes<W> {
             running: world.running,
             seen_up: blueprint.private_set("proc.seen_up"),
             processes,
+            dead: Vec::new(),
+        }
+    }
+
+    /// Keeps in `dead` the nodes that are up, and where one of these processes is gone and systemd
+    /// will not start it.
+    pub(crate) fn watch_dead(&mut self, dead: SetId, is_watched: &[bool]) {
+        let indices = (0..is_watched.len()).filter(|&index| is_watched[index]);
+        self.dead.push((dead, indices.collect()));
+    }
+
+    fn update_dead(&self, step: &mut Step<'_, W>) {
+        for (dead, indices) in &self.dead {
+            let mut nodes = NodeSet::EMPTY;
+            for p in indices.iter().map(|&index| &self.processes[index]) {
+                let coming = step.get(p.resting) | step.get(p.queued);
+                nodes = nodes | (p.nodes - step.get(p.signals.present) - coming);
+            }
+            step.put(*dead, nodes & step.get(self.seen_up));
+        }
+    }
+
+    fn ran_out(&self, timer: Timer, step: &mut Step<'_, W>) {
+        for (index, p) in self.processes.iter().enumerate() {
+            if let Some(node) = p.job.node(timer) {
+                return self.fire_job(index, node, step);
+            }
+            p.start_limit.fire(timer, step);
+            let crashed = p.crash.and_then(|(timers, _)| timers.node(timer));
+            let of =
+                |limit: Option<(Timers, Nanos)>| limit.and_then(|(timers, _)| timers.node(timer));
+            if let Some(node) = crashed.or(of(p.timeout)).or(of(p.watchdog)) {
+                return self.end(index, node, End::Abnormal, step);
+            }
+            if let Some(node) = of(p.stop_timeout) {
+                return self.stopped(index, node, step);
+            }
         }
     }
 
@@ -333,7 +372,7 @@ impl<const W: usize> Processes<W> {
         }
     }
 
-    /// The program runs; without a readiness rule it is active at once.
+    /// The program runs; it is active at once unless it has to wait for `ready`.
     fn launched(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let p = &self.processes[index];
         let crashes = |bad: Spoilt| step.has(bad.crashes, node);
@@ -348,7 +387,7 @@ impl<const W: usize> Processes<W> {
         }
         self.update_works(p, step);
         step.mark(Mark::Return);
-        if p.ready.is_none() {
+        if (p.ready.as_ref()).is_none_or(|ready| step.value(ready).contains(node)) {
             self.become_active(index, node, step);
         }
     }
@@ -590,7 +629,12 @@ impl<const W: usize> Automaton<W> for Processes<W> {
             let own = [s.works, s.present, s.active, s.frozen, s.stopped];
             own.into_iter().chain(spoilt).collect::<Vec<_>>()
         };
-        self.processes.iter().flat_map(signals).collect()
+        let dead = self.dead.iter().map(|(dead, _)| *dead);
+        self.processes
+            .iter()
+            .flat_map(signals)
+            .chain(dead)
+            .collect()
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
@@ -643,24 +687,12 @@ impl<const W: usize> Automaton<W> for Processes<W> {
                 }
             }
         }
+        self.update_dead(step);
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        for (index, p) in self.processes.iter().enumerate() {
-            if let Some(node) = p.job.node(timer) {
-                return self.fire_job(index, node, step);
-            }
-            p.start_limit.fire(timer, step);
-            let crashed = p.crash.and_then(|(timers, _)| timers.node(timer));
-            let of =
-                |limit: Option<(Timers, Nanos)>| limit.and_then(|(timers, _)| timers.node(timer));
-            if let Some(node) = crashed.or(of(p.timeout)).or(of(p.watchdog)) {
-                return self.end(index, node, End::Abnormal, step);
-            }
-            if let Some(node) = of(p.stop_timeout) {
-                return self.stopped(index, node, step);
-            }
-        }
+        self.ran_out(timer, step);
+        self.update_dead(step);
     }
 
     fn hears(&self, command: &Command<W>) -> bool {
@@ -686,5 +718,6 @@ impl<const W: usize> Automaton<W> for Processes<W> {
             }
             _ => {}
         }
+        self.update_dead(step);
     }
 }

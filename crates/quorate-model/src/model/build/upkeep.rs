@@ -130,6 +130,13 @@ impl<const W: usize> Builder<'_, W> {
             let tests = (check, begins_if);
             let mut maintenance = Maintenance::new(&mut self.blueprint, spec, tests, around);
             maintenance.skip_all_but(self.occupied(spec));
+            let is_affected = self.is_affected(spec);
+            if let Some(processes) = &mut self.processes {
+                let dead = format!("maintenance.{}.dead", spec.name);
+                let dead = self.blueprint.private_set(&dead);
+                processes.watch_dead(dead, &is_affected);
+                maintenance.give_up_on(dead);
+            }
             if let Some((protocol, origin)) = &spec.drain {
                 let drained = self.blueprint.signal_named(&format!("{protocol}.drained"));
                 let drained = drained.ok_or_else(|| {
@@ -230,12 +237,19 @@ impl<const W: usize> Builder<'_, W> {
         })
     }
 
+    /// For each process, whether a maintenance stops it and waits for its return.
+    fn is_affected(&self, spec: &MaintenanceSpec) -> Vec<bool> {
+        let processes = self.scenario.processes.iter();
+        (processes.zip(self.scenario.stopped_by(spec)))
+            .map(|(p, hit)| hit && (spec.work == Work::Restart || !self.is_unused(p)))
+            .collect()
+    }
+
     /// The processes that a maintenance stops, with their nodes and where they are active.
     fn affected(&self, spec: &MaintenanceSpec) -> Vec<(String, NodeSet<W>, SetId)> {
         let specs = self.scenario.processes.iter().zip(&self.process_signals);
-        let specs = specs.zip(self.scenario.stopped_by(spec));
-        specs
-            .filter(|((p, _), hit)| *hit && (spec.work == Work::Restart || !self.is_unused(p)))
+        (specs.zip(self.is_affected(spec)))
+            .filter(|(_, is_affected)| *is_affected)
             .map(|((p, signals), _)| (p.name.clone(), node_set(&p.nodes), signals.active))
             .collect()
     }
