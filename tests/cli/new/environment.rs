@@ -235,10 +235,11 @@ fn no_design_stays_down_under_these_profiles() {
             let scenario = read(&template(name, &[]), Some(profile), &[]);
             check(name, &scenario, &NoFiles);
         }
-        // Textbook models include systems that are never repaired.
+        // Textbook models include systems that are never repaired, and `tag-on-nobody` shows a
+        // setting with which VMs have no host to restart on.
         for path in shipped("scenarios")
             .iter()
-            .filter(|p| !p.contains("/textbook/"))
+            .filter(|p| !p.contains("/textbook/") && !p.ends_with("tag-on-nobody.toml"))
         {
             let (scenario, files) = load_with_profile(path, Some(profile), &[]);
             check(path, &scenario, &files);
