@@ -24,6 +24,9 @@
 //! answers, blind to a frozen or useless process), `proc.X.frozen`, and
 //! `proc.X.stopped` (its last end was an orderly stop).
 
+mod dead;
+mod signals;
+
 use super::WorldSignals;
 use super::pace::Pace;
 use super::start_limit::{BootWindow, StartLimit};
@@ -31,47 +34,10 @@ use super::versions::{Spoilt, install};
 use crate::automaton::evaluate::Set;
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Life, Mark, Nanos, Node, NodeCommand, NodeSet,
-    ProcessCommand, SetId, State, Step, Timer, TimerClass, Timers,
+    ProcessCommand, SetId, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::{ProcessSpec, RestartRule};
-
-/// The signals of one process, which protocols may read.
-#[derive(Clone, Copy, Debug)]
-pub struct ProcessSignals {
-    /// Nodes where it does its work.
-    pub works: SetId,
-    /// Nodes where it exists, working or not.
-    pub present: SetId,
-    /// Nodes where systemd calls it active.
-    pub active: SetId,
-    /// Nodes where it stands still.
-    pub frozen: SetId,
-    /// Nodes where its last end was an orderly stop.
-    pub stopped: SetId,
-}
-
-impl ProcessSignals {
-    /// Can it finish what it has begun: does it work, or was it stopped in good order?
-    pub fn has_time<const W: usize>(&self, node: Node, state: &State<W>) -> bool {
-        state.has(self.works, node) || state.has(self.stopped, node)
-    }
-
-    /// Registers the signals of the process `name`.
-    pub fn register<const W: usize>(
-        blueprint: &mut Blueprint<W>,
-        name: &str,
-        nodes: NodeSet<W>,
-    ) -> Self {
-        let mut signal = |suffix: &str| blueprint.signal(&format!("proc.{name}{suffix}"), nodes);
-        ProcessSignals {
-            works: signal(""),
-            present: signal(".present"),
-            active: signal(".active"),
-            frozen: signal(".frozen"),
-            stopped: signal(".stopped"),
-        }
-    }
-}
+pub use signals::ProcessSignals;
 
 /// How a process ended.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -208,24 +174,6 @@ impl<const W: usize> Processes<W> {
             seen_up: blueprint.private_set("proc.seen_up"),
             processes,
             dead: Vec::new(),
-        }
-    }
-
-    /// Keeps in `dead` the nodes that are up, and where one of these processes is gone and systemd
-    /// will not start it.
-    pub(crate) fn watch_dead(&mut self, dead: SetId, is_watched: &[bool]) {
-        let indices = (0..is_watched.len()).filter(|&index| is_watched[index]);
-        self.dead.push((dead, indices.collect()));
-    }
-
-    fn update_dead(&self, step: &mut Step<'_, W>) {
-        for (dead, indices) in &self.dead {
-            let mut nodes = NodeSet::EMPTY;
-            for p in indices.iter().map(|&index| &self.processes[index]) {
-                let coming = step.get(p.resting) | step.get(p.queued);
-                nodes = nodes | (p.nodes - step.get(p.signals.present) - coming);
-            }
-            step.put(*dead, nodes & step.get(self.seen_up));
         }
     }
 
@@ -629,12 +577,8 @@ impl<const W: usize> Automaton<W> for Processes<W> {
             let own = [s.works, s.present, s.active, s.frozen, s.stopped];
             own.into_iter().chain(spoilt).collect::<Vec<_>>()
         };
-        let dead = self.dead.iter().map(|(dead, _)| *dead);
-        self.processes
-            .iter()
-            .flat_map(signals)
-            .chain(dead)
-            .collect()
+        let all = self.processes.iter().flat_map(signals);
+        all.chain(self.dead.iter().map(|one| one.0)).collect()
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
