@@ -4,7 +4,7 @@
 //! the number of failed attempts in a row, so no packet has to be simulated.
 
 use crate::automaton::Nanos;
-use libm::{exp2, floor, pow};
+use libm::{floor, pow};
 
 /// Linux's `TCP_RTO_MIN`, which is added to the round-trip time, in seconds.
 const RTO_MIN: f64 = 0.2;
@@ -94,18 +94,26 @@ impl Path {
     }
 }
 
-/// The time of the `count`-th retransmission with exponential backoff.
-fn backoff(rto: f64, count: u32) -> f64 {
-    let waits = (0..count).map(|done| (rto * exp2(f64::from(done))).min(RTO_MAX));
-    waits.sum()
+/// The times of the first attempt and of each retransmission, with exponential backoff.
+fn attempt_times(rto: f64) -> impl Iterator<Item = f64> {
+    let waits = (0..RETRIES).map(move |done| (rto * f64::from(1 << done)).min(RTO_MAX));
+    std::iter::once(0.0).chain(waits.scan(0.0, |time, wait| {
+        *time += wait;
+        Some(*time)
+    }))
+}
+
+/// A whole power by multiplication, which is many times faster than `pow`.
+fn power(base: f64, exponent: u32) -> f64 {
+    (0..exponent).fold(1.0, |product, _| product * base)
 }
 
 /// The probability that a packet gets through within `limit`, and that `rest` succeeds in the time
 /// that is then left.
 fn attempts(loss: f64, rto: f64, limit: f64, rest: &dyn Fn(f64) -> f64) -> f64 {
-    let times = (0..=RETRIES).map(|lost| (lost, limit - backoff(rto, lost)));
+    let times = (0..).zip(attempt_times(rto).map(|time| limit - time));
     (times.take_while(|(_, left)| *left >= 0.0))
-        .map(|(lost, left)| pow(loss, f64::from(lost)) * (1.0 - loss) * rest(left))
+        .map(|(lost, left)| power(loss, lost) * (1.0 - loss) * rest(left))
         .sum()
 }
 
@@ -156,7 +164,7 @@ impl Silences {
         self.lengths.retain(|(gap, _)| *gap <= limit);
         self.lengths.extend((0..=LENGTHS).map(|count| {
             let failed = f64::from(count);
-            let reached = closed * pow(1.0 - success, failed);
+            let reached = closed * power(1.0 - success, count);
             match count {
                 LENGTHS => (limit * (failed + 1.0 / success), reached),
                 _ => (limit * (failed + 1.0) + SYN_RTO, reached * success),
@@ -250,8 +258,8 @@ impl Detector {
     /// TCP loses nothing but stalls, twice as long with each failed retransmission.
     fn stalls(&self, path: &Path) -> Silences {
         let (mut short, mut lengths) = (0.0, Vec::new());
-        for count in 0..=RETRIES {
-            let gap = self.interval.seconds() + backoff(path.rto(), count);
+        for (count, backoff) in (0..).zip(attempt_times(path.rto())) {
+            let gap = self.interval.seconds() + backoff;
             let probability = self.stall(path, count) - self.stall(path, count + 1);
             match count > 0 && gap > self.timeout.seconds() {
                 true => lengths.push((gap, probability)),
@@ -277,7 +285,7 @@ impl Detector {
         let stalls = first.stalls(path);
         let closed: f64 = stalls.lengths.iter().map(|(_, share)| share).sum();
         let failure = 1.0 - path.connects_within(every);
-        let length = |index: u32| self.timeout.seconds() * pow(GROWTH, f64::from(index));
+        let length = |index: u32| self.timeout.seconds() * power(GROWTH, index);
         let outlasts = |index: u32| {
             let spent = length(index) - first.timeout.seconds();
             let last = 1.0 - path.connects_within(spent % every);
@@ -295,7 +303,7 @@ impl Detector {
 
     /// The probability that a heartbeat waits for at least `count` retransmission timeouts.
     fn stall(&self, path: &Path, count: u32) -> f64 {
-        let all_lost = |loss| pow(loss, f64::from(count));
+        let all_lost = |loss| power(loss, count);
         match (count, self.transport) {
             (0, _) => 1.0,
             _ if count > RETRIES => 0.0,
