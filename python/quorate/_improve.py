@@ -100,7 +100,7 @@ def plan(
     """Find the cheapest design that meets the targets, varying node counts and other changes.
 
     `target` is the availability target, e.g. `"99.99%"`, for `service` (default: the scenario's
-    last service). It is request availability if the service has a demand, and time-based otherwise.
+    main or last service). It is request availability if the service has a demand, else time-based.
     `latency`, or `target` itself, is a latency objective such as `"99% under 300ms"`. Both default
     to those of the scenario. With ranges, `probability` is the share of plausible cases in which a
     design has to meet them. `failover` limits the 99th percentile of the failover time.

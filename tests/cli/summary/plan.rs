@@ -87,7 +87,7 @@ fn the_recommendation_survives_a_cut_table() {
         "{text}"
     );
     assert!(
-        text.contains("Service: site, the last in the scenario"),
+        text.contains("Service: site, the main one or else the last"),
         "{text}"
     );
 }
