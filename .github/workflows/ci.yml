@@ -52,7 +52,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [statistics, coverage, explore, scenarios, load, fuzz, install]
+        group: [statistics, coverage, incidents, explore, scenarios, load, fuzz, install]
     steps:
       - uses: actions/checkout@v4
         with:

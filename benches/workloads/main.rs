@@ -6,14 +6,16 @@
 //! machines differ and are noisy. Contestants are measured several times, one
 //! after the other, and the best of each is compared.
 //!
-//! `cargo bench -- questions` times whole commands about the largest shipped design instead, and
-//! `cargo bench -- sizes` those about large clusters.
+//! `cargo bench -- questions` times whole commands about the largest shipped design instead,
+//! `cargo bench -- templates` those about the templates, and `cargo bench -- sizes` those about large
+//! clusters.
 
 mod agendas;
 mod by_hand;
 mod questions;
 mod rare;
 mod sizes;
+mod templates;
 
 use quorate::engine::simulate::Simulator;
 use quorate::model::{Model, build};
@@ -31,6 +33,9 @@ fn main() {
     }
     if std::env::args().any(|argument| argument == "questions") {
         return questions::print();
+    }
+    if std::env::args().any(|argument| argument == "templates") {
+        return templates::print();
     }
     if std::env::args().any(|argument| argument == "sizes") {
         return sizes::print();

@@ -46,7 +46,7 @@ from ._objectives import (
 from ._options import Effort, Engine, Method, Settings
 from ._planning import Advice, BusiestHour, Candidate, Change, HighestDemand, Plan, Solution, Trial
 from ._read_configuration import audit, import_configuration
-from ._result import Diagnostic, Result
+from ._result import Diagnostic, Result, Risk
 from ._runs import Comparison, Difference, Point, Run, Service, Sweep, Year
 from ._stories import (
     Component,
@@ -143,6 +143,7 @@ __all__ = [
     "ReplayedOutage",
     "ReplayedService",
     "Result",
+    "Risk",
     "Run",
     "Scenario",
     "ScenarioError",

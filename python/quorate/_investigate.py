@@ -113,6 +113,7 @@ def outage(
     service: str | None = None,
     *,
     number: int = 1,
+    risk: int | None = None,
     at_least: Duration | None = None,
     set: Settings = None,
     profile: FilePath | None = None,
@@ -124,11 +125,13 @@ def outage(
 
     `number` selects the outage, counting from 1 across all simulation runs and skipping outages
     shorter than `at_least`, e.g. `"1min"`. The default service is the scenario's first.
+    `risk` selects instead a typical outage of that row of the risk table, counting from 1.
     `all_signals` includes every signal, not only those that the service uses.
     """
     options = given(
         service=service,
         outage=whole("number", number),
+        risk=whole("risk", risk),
         at_least=at_least,
         seed=whole("seed", seed),
         all=bool(all_signals),

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
 from . import _engine
+from ._estimate import Estimate
 
 
 @dataclass(frozen=True)
@@ -90,6 +91,24 @@ class Result:
         return self._text.rstrip()
 
 
+@dataclass(frozen=True)
+class Risk:
+    """One row of the risk table: `per_year` times `downtime_each` is `downtime`."""
+
+    cause: str
+    """What happens, in English."""
+    per_year: float
+    """Expected incidents per year."""
+    downtime_each: float
+    """Mean downtime of one incident in seconds, including those without any."""
+    downtime: Estimate
+    """Seconds of downtime per year."""
+    rate_basis: Literal["measured", "assumed", "user"]
+    """Where the rate comes from: field data, an assumption of a profile, or your input."""
+    is_common_to_all_nodes: bool
+    """Whether it strikes all nodes alike, so that more of them cannot prevent it."""
+
+
 class Causes:
     """The breakdown of the downtime of one service."""
 
@@ -99,6 +118,21 @@ class Causes:
     def main_cause(self) -> str | None:
         """The main cause in an English sentence; `None` without downtime or a known root cause."""
         return english(self.raw.get("main_cause"))
+
+    @property
+    def risks(self) -> list[Risk]:
+        """The risk table, largest downtime first; empty unless incidents were sampled."""
+        return [
+            Risk(
+                one["cause"],
+                one["per_year"],
+                one["downtime_s_each"],
+                Estimate.read(one["downtime_s_per_year"], "s/year"),
+                one["rate_basis"],
+                one["is_common_to_all_nodes"],
+            )
+            for one in self.raw.get("risks", [])
+        ]
 
     @property
     def root_causes(self) -> dict[str, float]:

@@ -171,3 +171,16 @@ def test_invalid_options_are_named_without_flags(file, ask, says):
     with pytest.raises(ValueError, match=says) as caught:
         ask(file)
     assert "--" not in str(caught.value)
+
+
+def test_risks_add_up_and_can_be_replayed(tmp_path):
+    path = tmp_path / "one.toml"
+    path.write_text(
+        'schema = 1\nname = "one"\nprofile = "data-centre"\n[run]\nreplications = 50\n'
+        '[[node]]\nname = "n"\n[service.s]\nup = "any(node.up)"\n'
+    )
+    service = quorate.run(path)["s"]
+    total = sum(risk.per_year * risk.downtime_each for risk in service.risks)
+    assert total == pytest.approx(service.downtime.estimate)
+    assert service.risks[0].rate_basis == "measured"
+    assert quorate.outage(path, risk=1).lasted_s > 3600

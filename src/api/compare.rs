@@ -150,7 +150,7 @@ pub fn compare(
     let mut outcomes: Vec<RunOutcome> = Vec::new();
     for ((design, scenario), diagnostics) in designs.iter().zip(&scenarios).zip(diagnostics) {
         let share = shares.begin(&scenario.name);
-        let outcome = choice.among_many(scenario, design.files(), &config, &WithRows(&share));
+        let outcome = choice.side_by_side(scenario, design.files(), &config, &WithRows(&share));
         let mut outcome = match outcome {
             Err(RunError::Interrupted) if !outcomes.is_empty() => break,
             outcome => outcome?,

@@ -5,6 +5,7 @@ use super::options::{check_range, check_share};
 use super::{
     Design, Diagnostic, Error, Explanation, Preset, Progress, SimulationOptions, quantity, settings,
 };
+use quorate_analysis::runner::RunConfig;
 use quorate_analysis::runner::analysis::explain::sensitivity::Source;
 use quorate_analysis::runner::analysis::explain::uncertainty::Question;
 use quorate_analysis::runner::analysis::explain::{self as analysis, Subject};
@@ -45,6 +46,17 @@ impl ExplainOptions {
         check_range("replications", self.replications, Self::REPLICATIONS)
     }
 
+    /// The run configuration. Unless `replications` is given, it leaves the engine open.
+    pub(super) fn config(&self, design: &Design) -> RunConfig {
+        let simulation = SimulationOptions {
+            seed: self.seed,
+            replications: self.replications,
+            effort: self.effort,
+            ..SimulationOptions::default()
+        };
+        (simulation.request()).effort(design.scenario(), Self::MAX_DEFAULT_REPLICATIONS)
+    }
+
     /// How much each run simulates.
     fn simulation(&self, design: &Design) -> SimulationOptions {
         let default = (design.scenario().run.replications).min(Self::MAX_DEFAULT_REPLICATIONS);
@@ -72,7 +84,7 @@ pub fn explain(
     let subject = subject(design, options.service.as_deref())?;
     let simulation = options.simulation(design);
     let about_design = design.diagnostics_checked(&simulation, progress);
-    let config = simulation.request().effort(design.scenario(), u64::MAX);
+    let config = options.config(design);
     let source = Source {
         name: design.source().name(),
         text: design.text(),

@@ -93,6 +93,7 @@ pub use quorate_analysis::runner::analysis::load_latency::LatencyAfterLoss;
 pub use quorate_analysis::runner::analysis::slo::Months;
 pub use quorate_analysis::runner::causes::{Causes, MechanismShare, RootCause};
 pub use quorate_analysis::runner::data_loss::{DataLossOutcome, LostWrites};
+pub use quorate_analysis::runner::incidents::risks::Risk;
 pub use quorate_analysis::runner::latency::{
     LatencyDistribution, LatencyIntervals, LatencyObjectiveOutcome, LatencyQuantiles,
 };
@@ -100,6 +101,7 @@ pub use quorate_analysis::runner::outcome::{
     CauseShare, DemandOutcome, NodeLoad, NodesDown, NodesOutcome, PlannedOutcome, ReplicationRow,
     RoundsOutcome, RunOutcome, ServiceOutcome, TallyLevel, TallyMean, Utilisation, YearOutcome,
 };
+pub use quorate_core::scenario::rate_sources::RateBasis;
 pub use quorate_engine::engine::load::latency::Percentiles;
 pub use quorate_engine::estimate::{QuantileIntervals, Quantiles};
 #[cfg(feature = "terminal")]

@@ -2,8 +2,9 @@
 
 use super::explain::subject;
 use super::options::{check_duration, check_range};
-use super::{Design, Error, Nanos, OutageReport, Progress, quantity, settings};
+use super::{Design, Error, ExplainOptions, Nanos, OutageReport, Progress, quantity, settings};
 use quorate_analysis::runner::analysis::explain::outage::{self as analysis, Question};
+use quorate_analysis::runner::analysis::explain::typical;
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
@@ -17,6 +18,9 @@ pub struct OutageOptions {
     pub service: Option<String>,
     /// The number of the outage, counted from 1 through the replications of the run. Default: 1.
     pub outage: u64,
+    /// A typical outage of this row of the risk table, counted from 1, in place of `outage` and
+    /// `at_least`. The table is that of [`explain`](super::explain()) at its default effort.
+    pub risk: Option<u64>,
     /// Do not count outages shorter than this.
     #[serde(with = "quantity::optional_duration")]
     pub at_least: Option<Nanos>,
@@ -31,6 +35,7 @@ impl Default for OutageOptions {
         OutageOptions {
             service: None,
             outage: 1,
+            risk: None,
             at_least: None,
             seed: None,
             all: false,
@@ -44,6 +49,7 @@ impl OutageOptions {
     /// Checks all limits.
     pub fn validate(&self) -> Result<(), Error> {
         check_range("outage", Some(self.outage), Self::OUTAGE)?;
+        check_range("risk", self.risk, Self::OUTAGE)?;
         check_duration("at_least", self.at_least)
     }
 }
@@ -58,19 +64,37 @@ pub fn outage(
     progress: &dyn Progress,
 ) -> Result<OutageReport, Error> {
     options.validate()?;
-    let scenario = design.scenario();
-    let question = Question {
+    let mut scenario = design.scenario().clone();
+    let mut question = Question {
         subject: subject(design, options.service.as_deref())?,
         number: options.outage,
         at_least: options.at_least.unwrap_or(Nanos::ZERO),
         seed: options.seed.unwrap_or(scenario.run.seed),
         all_signals: options.all,
     };
-    let mut report = analysis::run(scenario, design.files(), &question, progress)?;
+    let mut notes = Vec::new();
+    if let Some(row) = options.risk {
+        let seed = options.seed;
+        let config = ExplainOptions {
+            seed,
+            ..ExplainOptions::default()
+        }
+        .config(design);
+        let service = &scenario.services[question.subject.index].name;
+        let (found, note) =
+            typical::outage((&scenario, design.files()), service, row, &config, progress)?;
+        (question.number, question.at_least) = (found.number, Nanos::ZERO);
+        scenario.run.replications = found.replication + 1;
+        notes.push(note);
+    }
+    let mut report = analysis::run(&scenario, design.files(), &question, progress)?;
+    report.diagnostics.extend(notes);
     report.diagnostics.extend_from_slice(design.diagnostics());
     report.assumed = Assumed::of(design.scenario(), Basis::Central);
     report.settings = settings::of(design, options);
     // The default is recorded too: without it the settings would describe `explain`.
-    (report.settings).insert("outage".to_owned(), options.outage.into());
+    if options.risk.is_none() {
+        (report.settings).insert("outage".to_owned(), options.outage.into());
+    }
     Ok(report)
 }

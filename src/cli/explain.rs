@@ -28,12 +28,15 @@ pub struct ExplainArguments {
     service: Option<String>,
     /// With ranges: find the input values at which this availability, e.g. 99.99%, is just met
     /// [default: the availability that the service claims]
-    #[arg(long, value_name = "SHARE", conflicts_with = "outage", value_parser = options::share)]
+    #[arg(long, value_name = "SHARE", conflicts_with = "timeline", value_parser = options::share)]
     target: Option<f64>,
     /// Show the timeline of the Nth outage, counted across all simulation runs, instead of the
     /// causes of all downtime
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(OutageOptions::OUTAGE))]
+    #[arg(long, value_name = "N", group = "timeline", value_parser = clap::value_parser!(u64).range(OutageOptions::OUTAGE))]
     outage: Option<u64>,
+    /// Show the timeline of a typical outage of the Nth row of the risk table
+    #[arg(long, value_name = "N", group = "timeline", value_parser = clap::value_parser!(u64).range(OutageOptions::OUTAGE))]
+    risk: Option<u64>,
     /// With --outage: skip outages shorter than this, e.g. 1min
     #[arg(long, value_name = "TIME", requires = "outage", value_parser = options::duration)]
     at_least: Option<Nanos>,
@@ -41,11 +44,11 @@ pub struct ExplainArguments {
     #[arg(long)]
     seed: Option<u64>,
     /// Number of simulation runs for each variant of the design [default: the scenario's, at most 100]
-    #[arg(long, value_name = "N", conflicts_with = "outage", value_parser = clap::value_parser!(u64).range(ExplainOptions::REPLICATIONS))]
+    #[arg(long, value_name = "N", conflicts_with = "timeline", value_parser = clap::value_parser!(u64).range(ExplainOptions::REPLICATIONS))]
     replications: Option<u64>,
     #[command(flatten)]
     level: LevelOptions,
-    /// With --outage: show every signal, not only those that the service uses
+    /// With --outage or --risk: show every signal, not only those that the service uses
     #[arg(long)]
     all: bool,
     #[command(flatten)]
@@ -64,9 +67,9 @@ pub fn explain(arguments: &ExplainArguments) -> Outcome {
         .as_deref()
         .map(Output::new)
         .transpose()?;
-    match arguments.outage {
-        None => all_downtime(arguments, &design, output),
-        Some(number) => one_outage(arguments, number, &design, output),
+    match (arguments.outage, arguments.risk) {
+        (None, None) => all_downtime(arguments, &design, output),
+        (number, _) => one_outage(arguments, number.unwrap_or(1), &design, output),
     }
 }
 
@@ -122,6 +125,7 @@ fn one_outage(
     let options = OutageOptions {
         service: arguments.service.clone(),
         outage: number,
+        risk: arguments.risk,
         at_least: arguments.at_least,
         seed: arguments.seed,
         all: arguments.all,

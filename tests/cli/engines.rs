@@ -3,6 +3,7 @@
 mod data_loss;
 mod determinism;
 mod forecast;
+mod incidents;
 mod overload;
 mod storms;
 

@@ -8,9 +8,10 @@ use super::data_loss::LossSum;
 use super::load_sum::LoadSum;
 use super::months::Months;
 use super::outcome::{
-    CauseShare, EngineKind, NodesDown, PlannedOutcome, ReplicationRow, RoundsOutcome, RunOutcome,
-    ServiceOutcome, TallyLevel, TallyMean, worst_relative_error,
+    EngineKind, PlannedOutcome, ReplicationRow, RoundsOutcome, RunOutcome, ServiceOutcome,
+    TallyLevel, TallyMean, worst_relative_error,
 };
+use super::rare::{attribution, nodes_down};
 use super::trace_sampling::TraceSampling;
 use super::{requests, year};
 use crate::automaton::Nanos;
@@ -465,18 +466,6 @@ impl Accumulator {
             (None, None) => self.share_of_time(&sum.failed),
         };
         let total: f64 = sum.cause_s.iter().sum();
-        let mut attribution: Vec<CauseShare> = sum
-            .causes
-            .iter()
-            .zip(&sum.cause_s)
-            .filter(|(_, seconds)| **seconds > 0.0)
-            .map(|(cause, seconds)| CauseShare {
-                cause: cause.clone(),
-                share: seconds / total,
-                text: None,
-            })
-            .collect();
-        attribution.sort_by(|a, b| b.share.total_cmp(&a.share));
         let yearly_downtime_s = sum.months.yearly_downtime_s();
         ServiceOutcome {
             availability: unavailability.complement(),
@@ -486,6 +475,8 @@ impl Accumulator {
             claim_probability: None,
             has_ranges: false,
             forecast_basis: None,
+            risks: Vec::new(),
+            incidents: None,
             request_availability: failed.complement(),
             read_only: sum
                 .spec
@@ -512,8 +503,8 @@ impl Accumulator {
             failover_s: failovers.quantiles(confidence),
             outages_after_fault: with_lengths.then_some(sum.outages_after_fault),
             causes: sum.root_causes.causes(&self.names, total > 0.0),
-            attribution,
-            nodes_down: sum.by_nodes_down(),
+            attribution: attribution(&sum.causes, &sum.cause_s),
+            nodes_down: nodes_down(&sum.lost_s),
             load,
             claimed: sum.spec.claimed,
             label: None,
@@ -563,18 +554,6 @@ impl TallySum {
 }
 
 impl ServiceSum {
-    fn by_nodes_down(&self) -> Vec<NodesDown> {
-        let total: f64 = self.lost_s.iter().sum();
-        let levels = self.lost_s.iter().enumerate();
-        levels
-            .filter(|(_, seconds)| **seconds > 0.0)
-            .map(|(nodes, seconds)| NodesDown {
-                nodes,
-                share: seconds / total,
-            })
-            .collect()
-    }
-
     /// Did every replication see an outage?
     fn always_failed(&self) -> bool {
         self.first_outages.count() == self.outages.count()

@@ -88,6 +88,12 @@ impl Total {
     }
 }
 
+/// The replicated systems that a service depends on.
+pub(super) fn systems_of<const W: usize>(model: &Model<W>, service: usize) -> Vec<usize> {
+    let (all, read) = (model.replicated(), model.read_by(service));
+    Vec::from_iter((0..all.len()).filter(|index| read >> all[*index].automaton & 1 == 1))
+}
+
 impl LossSum {
     pub fn new<const W: usize>(model: &Model<W>) -> LossSum {
         let all = model.replicated();
@@ -100,14 +106,7 @@ impl LossSum {
         });
         let services = (0..model.services().len())
             .filter(|_| !all.is_empty())
-            .map(|service| {
-                let read = model.read_by(service);
-                Total::of(
-                    (0..all.len())
-                        .filter(|index| read >> all[*index].automaton & 1 == 1)
-                        .collect(),
-                )
-            });
+            .map(|service| Total::of(systems_of(model, service)));
         LossSum {
             systems: systems.collect(),
             services: services.collect(),

@@ -109,7 +109,7 @@ impl Forecast {
         let value = |scores: &Vec<f64>| surface.value(scores).min(1.0);
         let values: Vec<f64> = cases.scores.iter().map(value).collect();
         // A block of consecutive Sobol points covers the space, so each replicate gets one.
-        let noisy: Vec<f64> = (cases.scores.iter().enumerate())
+        let mut noisy: Vec<f64> = (cases.scores.iter().enumerate())
             .map(|(case, scores)| {
                 surface
                     .replicate(case * REPLICATES / count, scores)
@@ -130,6 +130,12 @@ impl Forecast {
         };
         let of_ends = 2.0 * error(PERCENTILES[0]).max(error(PERCENTILES[2]));
         let sampling_error = libm::expm1(libm::hypot(of_ends, bias));
+        if surface.has_known_structure {
+            // Only an error of the levels could tip all cases alike, so the cases carry no other.
+            for (case, (noisy, scores)) in noisy.iter_mut().zip(&cases.scores).enumerate() {
+                *noisy = (surface.with_level_error(case * REPLICATES / count, scores)).min(1.0);
+            }
+        }
         Forecast {
             low,
             median,

@@ -21,6 +21,7 @@ pub mod description;
 mod failure;
 pub mod forecast;
 pub mod forecaster;
+pub mod incidents;
 pub mod latency;
 mod load_sum;
 pub(crate) mod main_cause;
@@ -78,7 +79,8 @@ pub struct RunConfig {
     /// The requested precision: the relative half width of every service's unavailability interval,
     /// e.g. 0.01.
     pub relative_error: Option<f64>,
-    /// The maximum number of replications if a precision is requested.
+    /// The maximum number of replications if a precision is requested. Otherwise a limit below
+    /// [`select::PRECISION_LIMIT`] marks a fixed sample size, which rules out incident sampling.
     pub limit: u64,
     /// Simulated time of one replication.
     pub horizon: Nanos,

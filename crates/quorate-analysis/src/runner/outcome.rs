@@ -4,6 +4,8 @@ use super::RunConfig;
 use super::causes::Causes;
 use super::data_loss::{DataLossOutcome, LostWrites};
 use super::forecast::{Forecast, ForecastBasis};
+use super::incidents::risks::Risk;
+use super::incidents::sample::Sample;
 use super::latency::{LatencyDistribution, LatencyObjectiveOutcome, LatencyQuantiles};
 use super::months::Months;
 use crate::data::words::Text;
@@ -13,6 +15,7 @@ use crate::estimate::{Estimate, Quantiles};
 use crate::scenario::Scenario;
 use serde::Serialize;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// The version of the JSON format.
 pub const SCHEMA: u32 = 1;
@@ -174,6 +177,12 @@ impl RunOutcome {
         EngineKind::named(self.engine).unwrap_or(EngineKind::Simulate)
     }
 
+    /// The number of incidents from which its means come, if they do.
+    pub(crate) fn incidents(&self) -> Option<u64> {
+        let note = (self.diagnostics.iter()).find(|one| one.is("refined-by-incidents"))?;
+        note.values.get("incidents")?.as_u64()
+    }
+
     /// The diagnostics behind `warnings`, then those behind `notes`.
     pub(crate) fn remarks(&self) -> impl Iterator<Item = &Diagnostic> {
         let listed = || {
@@ -237,6 +246,17 @@ impl RunOutcome {
         let levels = self.tallies.values().flatten().map(|level| level.share);
         worst_relative_error(services, levels)
     }
+}
+
+/// Keeps only some services in each warning, and drops a warning that loses all its services.
+pub(super) fn restrict_warnings(diagnostics: &mut Vec<Diagnostic>, keep: impl Fn(&String) -> bool) {
+    diagnostics.retain_mut(|one| {
+        if one.severity != Severity::Warning || one.services.is_empty() {
+            return true;
+        }
+        one.services.retain(&keep);
+        !one.services.is_empty()
+    });
 }
 
 /// Whether a diagnostic says that its scenario is a static k-of-n model.
@@ -382,6 +402,12 @@ pub struct ServiceOutcome {
     /// Downtime by root cause and by mechanism.
     #[serde(flatten)]
     pub causes: Causes,
+    /// The risk table, largest downtime first; empty unless incidents were sampled.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub risks: Vec<Risk>,
+    /// The replications behind the means, if those come from incidents.
+    #[serde(skip)]
+    pub(crate) incidents: Option<Arc<Sample>>,
     /// Downtime by the part of the service's expression that was false, largest share first.
     pub attribution: Vec<CauseShare>,
     /// Downtime by the number of nodes that were down when its outage began.

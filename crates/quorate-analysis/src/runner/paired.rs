@@ -33,6 +33,9 @@ const EQUAL: f64 = 0.01;
 /// have the service.
 pub fn unavailability(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Estimate> {
     let (a, b) = (Side::of(a, service)?, Side::of(b, service)?);
+    if let Some(difference) = by_incidents(&a, &b) {
+        return Some(difference);
+    }
     if !(a.is_sample_mean() && b.is_sample_mean()) {
         let (a, b) = (&a.found.unavailability, &b.found.unavailability);
         return Some(independent_difference(a, b));
@@ -55,7 +58,22 @@ pub fn failed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Est
             &of_b.failed_share,
         ));
     }
-    Some(of_pairs(&a, &b, a.failed_s().zip(b.failed_s())))
+    let Some(downtime) = by_incidents(&a, &b) else {
+        return Some(of_pairs(&a, &b, a.failed_s().zip(b.failed_s())));
+    };
+    // The plain runs only have to tell what fails beyond the downtime.
+    let [of_a, of_b] = [&a, &b].map(|side| {
+        side.failed_s()
+            .zip(side.down_s())
+            .map(|(all, down)| all - down)
+    });
+    let beyond = of_b.zip(of_a).map(|(b, a)| b - a);
+    let beyond = open_difference(beyond, f64::MIN_POSITIVE, a.run.confidence);
+    let horizon_s = a.run.horizon_years * Nanos::SECONDS_PER_YEAR;
+    Some(independent_difference(
+        &downtime,
+        &beyond.scaled(1.0 / horizon_s),
+    ))
 }
 
 /// Like [`failed_share`], for the requests that miss the latency objective.
@@ -69,6 +87,11 @@ pub(crate) fn missed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Opt
     }
     let [runs_a, runs_b] = both.map(|one| one.months.replications().map(|run| run.iter().sum()));
     Some(of_pairs(&a, &b, runs_a.zip(runs_b)))
+}
+
+/// The difference of the unavailabilities, if both come from incidents.
+fn by_incidents(a: &Side<'_>, b: &Side<'_>) -> Option<Estimate> {
+    Some((a.found.incidents.as_ref()?).minus(b.found.incidents.as_ref()?))
 }
 
 fn by_rows(a: &Side<'_>, b: &Side<'_>) -> Estimate {

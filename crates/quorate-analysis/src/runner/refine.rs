@@ -3,7 +3,8 @@
 //!
 //! See docs/explanation/methods.md#engine-selection.
 
-use super::outcome::{EngineKind, ServiceOutcome};
+use super::incidents::{Estimates, Incidents, Plan};
+use super::outcome::{EngineKind, ServiceOutcome, restrict_warnings};
 use super::rare::{self, Method};
 use super::{ProgressObserver, RunConfig, RunError, RunOutcome, absorbing, solve};
 use crate::automaton::Nanos;
@@ -14,6 +15,7 @@ use crate::estimate::Estimate;
 use crate::model::measure::Condition;
 use crate::model::{Model, build, with_width};
 use crate::scenario::{Files, Scenario};
+use std::sync::Arc;
 
 /// Largest order of the cut sets that are searched, enough to see whether one event suffices.
 const CUT_ORDER: usize = 2;
@@ -77,7 +79,7 @@ impl<'a> Refiner<'a> {
         outcome: &mut RunOutcome,
         services: &[String],
         states: usize,
-    ) -> Result<(), RunError> {
+    ) -> Result<bool, RunError> {
         let limits = Limits {
             states,
             exact: true,
@@ -85,8 +87,36 @@ impl<'a> Refiner<'a> {
         };
         let part = self.restricted_to(services);
         let result = solve::run(&part, self.files, &self.config, &limits, self.observer);
-        self.merge(outcome, result, EngineKind::Solve, services)?;
-        Ok(())
+        self.merge(outcome, result, EngineKind::Solve, services)
+    }
+
+    /// Samples the incidents of these services. None if that fails, with a note in `outcome`.
+    pub fn incidents(
+        &self,
+        outcome: &mut RunOutcome,
+        services: &[String],
+        plan: Option<&Arc<Plan>>,
+    ) -> Result<Option<Estimates>, RunError> {
+        let mut part = self.restricted_to(services);
+        part.counts_data_loss = self.scenario.counts_data_loss;
+        let incidents = Incidents {
+            scenario: &part,
+            files: self.files,
+            config: &self.config,
+            observer: self.observer,
+        };
+        match incidents.estimate(plan) {
+            Ok(Ok(mut estimates)) => {
+                (estimates.services).retain(|(name, _)| services.contains(name));
+                Ok(Some(estimates))
+            }
+            Ok(Err(reason)) => {
+                outcome.diagnose([Diagnostic::note("incidents-not-used").value("reason", reason)]);
+                Ok(None)
+            }
+            Err(RunError::Interrupted) => Ok(None),
+            Err(other) => Err(other),
+        }
     }
 
     /// Searches the smallest cut sets of these services. A search that exceeds its budget leaves a
@@ -247,17 +277,6 @@ fn refinement_note(better: &RunOutcome, engine: EngineKind) -> Diagnostic {
 
 fn is_warning(diagnostic: &Diagnostic) -> bool {
     diagnostic.severity == Severity::Warning
-}
-
-/// Keeps only some services in each warning, and drops a warning that loses all its services.
-fn restrict_warnings(diagnostics: &mut Vec<Diagnostic>, keep: impl Fn(&String) -> bool) {
-    diagnostics.retain_mut(|one| {
-        if !is_warning(one) || one.services.is_empty() {
-            return true;
-        }
-        one.services.retain(&keep);
-        !one.services.is_empty()
-    });
 }
 
 /// Widens the interval by an absorbing failure, which is too rare to occur in any sample.

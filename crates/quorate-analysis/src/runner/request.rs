@@ -115,11 +115,14 @@ impl Request {
             .replications
             .or(from_years)
             .unwrap_or(self.level.of(from_file.min(most)));
+        let is_plain = self.is_counted() || self.engine != EngineName::Auto;
+        let limit = match self.rel_err {
+            None if is_plain => replications.min(PRECISION_LIMIT - 1),
+            _ => (self.max_replications).unwrap_or(PRECISION_LIMIT.max(replications)),
+        };
         RunConfig {
             relative_error: self.rel_err,
-            limit: self
-                .max_replications
-                .unwrap_or(PRECISION_LIMIT.max(replications)),
+            limit,
             horizon,
             seed: self.seed.unwrap_or(run.seed),
             ..RunConfig::counted(run, replications)
@@ -143,7 +146,11 @@ impl Request {
                 states: self.states.unwrap_or(Limits::default().states),
             },
         };
-        let counted = self.replications.is_some() || self.years.is_some();
+        let counted = self.is_counted();
         Ok(EngineChoice { engine, counted })
+    }
+
+    fn is_counted(&self) -> bool {
+        self.replications.is_some() || self.years.is_some()
     }
 }

@@ -11,21 +11,30 @@
 //! each service by the first of these that has an answer:
 //!
 //! 1. the exact solution, if the CTMC of that service is small;
-//! 2. the simulation itself, if its interval is narrow enough;
-//! 3. importance splitting, if no single event takes the service down;
-//! 4. many more replications of that service alone.
+//! 2. incident sampling, under a realistic profile;
+//! 3. the simulation itself, if its interval is narrow enough;
+//! 4. importance splitting, if no single event takes the service down;
+//! 5. many more replications of that service alone.
+//!
+//! Where incidents give the means, the simulation only supplies distributions, and
+//! [`by_incidents`] cuts it short.
 //!
 //! See docs/explanation/methods.md#engine-selection.
 
+use super::incidents::{self, Plan};
 use super::outcome::{EngineKind, ServiceOutcome};
 use super::rare::{self, Method};
 use super::refine::{Refiner, with_exact_means};
 use super::solve::{self, SolveError};
-use super::{ProgressObserver, RunConfig, RunError, RunOutcome, requests};
+use super::{
+    InterimAnalysis, ProgressObserver, RunConfig, RunError, RunOutcome, requests, run_until,
+};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::engine::solve::Limits;
+use crate::estimate::Estimate;
 use crate::model::with_width;
 use crate::scenario::{Files, Scenario};
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// Default limit on the replications of a run that aims at a precision.
@@ -41,6 +50,14 @@ const AUTO_BYTES: usize = 256 << 20;
 const PILOT_REPLICATIONS: u64 = 256;
 /// Splitting is chosen if simulation would need this many times the replications of the pilot run.
 const MAX_PILOT_MULTIPLE: f64 = 200.0;
+
+/// A service with a larger unavailability would keep incidents from ending. Plain simulation
+/// measures it well.
+const MOSTLY_UP: f64 = 0.05;
+/// The fewest replications of a simulation beside incident sampling.
+const FEW_REPLICATIONS: u64 = 8;
+/// Its replications double until it has this many events for each that was configured.
+const SHORT_EVENTS: u64 = 1_500;
 
 /// A mean needs no refinement if its interval extends at most this fraction of it to each side.
 const PRECISE_ENOUGH: f64 = 0.2;
@@ -143,6 +160,23 @@ impl EngineChoice {
         Ok(with_design_diagnostics(run, scenario))
     }
 
+    /// [`Self::among_many`] for a caller that does not need all configured replications.
+    #[doc(hidden)]
+    pub fn side_by_side(
+        self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        config: &RunConfig,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        if self.engine != Engine::Auto || self.counted || !takes_incidents(scenario, config) {
+            return self.among_many(scenario, files, config, observer);
+        }
+        let effort = Effort::new(&Budget::AMONG_MANY);
+        let run = by_incidents(scenario, files, config, &|_| true, effort, observer)?;
+        Ok(with_design_diagnostics(run, scenario))
+    }
+
     /// Runs the named engine. With `years`, solve also computes the distribution of yearly
     /// downtime, which is too slow for many designs.
     fn run(
@@ -194,6 +228,14 @@ pub fn auto_refined(
     fixed_sample_size: bool,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
+    // The chain of a design without maintenance may be small enough to solve.
+    if !fixed_sample_size
+        && takes_incidents(scenario, config)
+        && solve::omission(scenario).is_some()
+    {
+        let effort = Effort::new(&Budget::ALONE);
+        return by_incidents(scenario, files, config, &|_| true, effort, observer);
+    }
     let mut run = auto(scenario, files, config, fixed_sample_size, observer)?;
     if !fixed_sample_size && config.relative_error.is_none() {
         let (budget, all) = (&Budget::ALONE, |_: &str| true);
@@ -319,6 +361,124 @@ pub fn simulate_refined(
     Ok(run)
 }
 
+/// [`simulate_refined`] for a caller that does not need all configured replications.
+pub(super) fn estimate(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    wanted: &dyn Fn(&str) -> bool,
+    budget: &Budget,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    if !takes_incidents(scenario, config) {
+        return simulate_refined(scenario, files, config, wanted, budget, observer);
+    }
+    let mut run = by_incidents(
+        scenario,
+        files,
+        config,
+        wanted,
+        Effort::new(budget),
+        observer,
+    )?;
+    run.put_into_words(scenario);
+    Ok(run)
+}
+
+/// Whether the means of a scenario come from incidents. A fixed sample size or precision asks for
+/// plain simulation.
+pub(super) fn takes_incidents(scenario: &Scenario, config: &RunConfig) -> bool {
+    config.relative_error.is_none()
+        && config.limit >= PRECISION_LIMIT
+        && incidents::suits(scenario, config)
+}
+
+/// The work of [`by_incidents`].
+#[derive(Clone, Copy)]
+pub(super) struct Effort<'a> {
+    /// For services whose means do not come from incidents.
+    pub budget: &'a Budget,
+    /// The plan of the design that this one is compared with.
+    pub plan: Option<&'a Arc<Plan>>,
+    /// Whether distributions are read, such as that of failover times.
+    pub with_distributions: bool,
+}
+
+impl<'a> Effort<'a> {
+    pub fn new(budget: &'a Budget) -> Effort<'a> {
+        Effort {
+            budget,
+            plan: None,
+            with_distributions: true,
+        }
+    }
+}
+
+/// A short simulation with the means of the `wanted` services from incident sampling. If that does
+/// not give them all, the result is that of [`simulate_refined`].
+pub(super) fn by_incidents(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    wanted: &dyn Fn(&str) -> bool,
+    effort: Effort<'_>,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    let events = SHORT_EVENTS * config.replications * u64::from(effort.with_distributions);
+    let simulate = |partial, first, is_enough: &dyn Fn(&RunOutcome) -> bool| {
+        let looks = InterimAnalysis {
+            partial,
+            first,
+            is_enough,
+        };
+        run_until(scenario, files, config, Some(looks), observer)
+    };
+    let short = simulate(None, FEW_REPLICATIONS, &|run| run.events >= events)?;
+    let mut run = short.in_full();
+    let refiner = Refiner::new(scenario, files, config, observer);
+    let names = mostly_up(&run, wanted);
+    let estimates = match names.is_empty() || run.interrupted {
+        true => None,
+        false => refiner.incidents(&mut run, &names, effort.plan)?,
+    };
+    let is_sampled = |name: &String| {
+        let mut all = estimates.iter().flat_map(|estimates| &estimates.services);
+        all.any(|(known, means)| {
+            known == name && means.unavailability.estimate > 0.0 && is_narrow(&means.unavailability)
+        })
+    };
+    let is_complete = service_names(&run, |name, _| wanted(name))
+        .iter()
+        .all(is_sampled);
+    if !is_complete && !run.interrupted && !observer.stop().load(Ordering::Relaxed) {
+        let notes = Vec::from_iter(
+            run.diagnostics
+                .into_iter()
+                .filter(|one| one.is("incidents-not-used")),
+        );
+        run = simulate(Some(short), config.replications, &|_| false)?.finish();
+        run.diagnose(notes);
+    }
+    if let Some(estimates) = estimates {
+        estimates.refine(&mut run);
+    }
+    refine_others(
+        &mut run,
+        (&refiner, scenario),
+        wanted,
+        effort.budget,
+        observer,
+    )?;
+    Ok(run)
+}
+
+/// The `wanted` services whose incidents can be sampled.
+fn mostly_up(run: &RunOutcome, wanted: &dyn Fn(&str) -> bool) -> Vec<String> {
+    service_names(run, |name, service| {
+        wanted(name) && service.unavailability.estimate < MOSTLY_UP
+    })
+}
+
 /// Replaces the simulated means of the `wanted` services by the best estimates within the budget.
 /// Outage lengths, months, load and the rows of replications remain those of the simulation. If it
 /// is interrupted, it keeps what it has and marks the outcome.
@@ -335,16 +495,40 @@ pub fn refine(
     if !is_simulated || outcome.interrupted || outcome.replications == 0 {
         return Ok(());
     }
+    let refiner = Refiner::new(scenario, files, config, observer);
+    let is_stopped = || observer.stop().load(Ordering::Relaxed);
+    let all = service_names(outcome, |name, _| wanted(name));
+    let is_solved = !all.is_empty()
+        && !is_stopped()
+        && solve::omission(&refiner.restricted_to(&all)).is_none()
+        && refiner.solve(outcome, &all, budget.states)?;
+    let names = mostly_up(outcome, wanted);
+    if !(is_solved || names.is_empty() || is_stopped())
+        && takes_incidents(scenario, config)
+        && let Some(estimates) = refiner.incidents(outcome, &names, None)?
+    {
+        estimates.refine(outcome);
+    }
+    refine_others(outcome, (&refiner, scenario), wanted, budget, observer)
+}
+
+/// Refines the means that are still imprecise, by splitting or by more replications.
+fn refine_others(
+    outcome: &mut RunOutcome,
+    (refiner, scenario): (&Refiner<'_>, &Scenario),
+    wanted: &dyn Fn(&str) -> bool,
+    budget: &Budget,
+    observer: &dyn ProgressObserver,
+) -> Result<(), RunError> {
+    if outcome.interrupted {
+        return Ok(());
+    }
     let is_stopped = || observer.stop().load(Ordering::Relaxed);
     let is_worth_starting = |services: &[String]| !services.is_empty() && !is_stopped();
-    let is_imprecise = |name: &str, service: &ServiceOutcome| wanted(name) && !is_precise(service);
+    let is_imprecise = |name: &str, service: &ServiceOutcome| {
+        wanted(name) && !is_precise(service) && service.incidents.is_none()
+    };
     let affordable = budget.replications(outcome);
-    let refiner = Refiner::new(scenario, files, config, observer);
-
-    let all = service_names(outcome, |name, _| wanted(name));
-    if is_worth_starting(&all) && solve::omission(&refiner.restricted_to(&all)).is_none() {
-        refiner.solve(outcome, &all, budget.states)?;
-    }
 
     let mut imprecise = service_names(outcome, is_imprecise);
     let replications = budget.split.min(affordable);
@@ -378,7 +562,10 @@ fn service_names(run: &RunOutcome, keep: impl Fn(&str, &ServiceOutcome) -> bool)
 }
 
 pub(super) fn is_precise(service: &ServiceOutcome) -> bool {
-    let down = &service.unavailability;
+    is_narrow(&service.unavailability)
+}
+
+fn is_narrow(down: &Estimate) -> bool {
     let extent = (down.high - down.estimate).max(down.estimate - down.low);
     extent <= PRECISE_ENOUGH * down.estimate || down.high <= solve::SMALLEST
 }

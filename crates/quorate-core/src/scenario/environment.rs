@@ -26,6 +26,7 @@ pub struct Environment {
     pub failover: Option<Failover>,
     /// The revision of the models in which the failure profile, or its base, last changed.
     pub profile_revision: u32,
+    pub rates: super::rate_sources::EnvironmentRates,
 }
 
 /// Which changes software gets.

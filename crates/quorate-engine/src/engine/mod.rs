@@ -3,6 +3,7 @@
 //! | module | method |
 //! | --- | --- |
 //! | [`simulate`] | discrete-event Monte Carlo simulation |
+//! | [`incidents`] | stratified simulation of incidents |
 //! | [`replay`] | discrete-event simulation of a fault script |
 //! | [`solve`] | numerical solution of a CTMC or semi-Markov chain |
 //! | [`rare`] | importance splitting, and importance sampling with failure biasing |
@@ -20,6 +21,7 @@ pub mod chronicle;
 mod clock;
 pub mod components;
 pub mod critical_path;
+mod delays;
 mod dependency_faults;
 pub mod event_loop;
 pub mod event_queue;
@@ -27,9 +29,11 @@ pub mod explore;
 mod flapping;
 mod gray_faults;
 pub mod importance;
+pub mod incidents;
 pub mod load;
 pub mod loss;
 pub mod memo;
+mod observation;
 pub mod outage_timeline;
 pub mod rare;
 mod readings;

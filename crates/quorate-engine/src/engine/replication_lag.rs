@@ -105,6 +105,7 @@ pub(super) struct Sources<const W: usize> {
 }
 
 /// Tracks the writes of one replicated system through a replication.
+#[derive(Clone)]
 pub struct LagTracker<'m, const W: usize> {
     system: &'m dyn Replication<W>,
     /// Its bit among the measures of a step.
@@ -306,6 +307,11 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             at: loss.at,
             lost: Nanos(loss.lost.0.div_ceil(shards)),
         })
+    }
+
+    /// Whether a replaced primary is acknowledging writes.
+    pub(super) fn is_losing(&self) -> bool {
+        (self.flows.iter()).any(|flow| flow.is_stale && !flow.writers.is_empty())
     }
 
     /// The losses so far, including the writes that a replaced primary is acknowledging.

@@ -7,6 +7,7 @@
 //! References: Law, *Simulation Modeling and Analysis*, 5th ed. (2015), chapter 11; Blackman and
 //! Vigna, "Scrambled linear pseudorandom number generators" (2021).
 
+use super::delays::pick;
 use crate::automaton::blueprint::StreamInfo;
 use crate::automaton::fnv::fnv1a;
 
@@ -148,7 +149,7 @@ impl Stream {
 }
 
 #[inline(always)]
-fn next_uniform(generator: &mut Xoshiro256PlusPlus) -> f64 {
+pub(super) fn next_uniform(generator: &mut Xoshiro256PlusPlus) -> f64 {
     // 53 bits fit in a signed integer, whose conversion is cheaper.
     let bits = (generator.next_u64() >> 11) as i64;
     bits as f64 * (1.0 / (1u64 << 53) as f64)
@@ -233,19 +234,7 @@ impl Streams {
 
     /// The index of one of `weights`, with a probability in proportion to it.
     pub fn choose(&mut self, stream: StreamId, weights: &[f64]) -> usize {
-        let total: f64 = weights.iter().sum();
-        let mut left = self.uniform(stream) * total;
-        for (index, weight) in weights.iter().enumerate() {
-            if left < *weight {
-                return index;
-            }
-            left -= weight;
-        }
-        // Rounding may leave a remainder beyond the last weight.
-        weights
-            .iter()
-            .rposition(|weight| *weight > 0.0)
-            .unwrap_or(0)
+        pick(weights, self.uniform(stream))
     }
 }
 

@@ -66,6 +66,42 @@ pub fn open_total(per_replication: &Moments, usual: f64, confidence: f64) -> Est
     total(per_replication, usual, NO_SURPRISE * usual, confidence)
 }
 
+/// [`open_total`] for replications that each sum many weighted events, of which the `largest` is
+/// known. The upper bound counts one more of that size, and not one more replication.
+#[must_use]
+pub fn weighted_total(per_replication: &Moments, largest: f64, confidence: f64) -> Estimate {
+    let (n, y) = (per_replication.count() as f64, per_replication.sum());
+    if y <= 0.0 {
+        return Estimate {
+            high: -tail_of(confidence).ln() * largest / n,
+            ..Estimate::exact(0.0, confidence)
+        };
+    }
+    let tail = tail_of(confidence);
+    let v = variance_of_sum(per_replication, tail);
+    // The gamma distribution is then normal, and its quantiles are slow to compute.
+    let (low, high) = if y * y > MANY_EVENTS * (v + largest * largest) {
+        let z = normal_upper(tail);
+        (
+            y - z * v.sqrt(),
+            y + largest + z * (v + largest * largest).sqrt(),
+        )
+    } else if y * y > MANY_EVENTS * v {
+        (
+            y - normal_upper(tail) * v.sqrt(),
+            upper(y, v, largest, tail),
+        )
+    } else {
+        (lower(y, v, tail), upper(y, v, largest, tail))
+    };
+    Estimate {
+        estimate: y / n,
+        low: low / n,
+        high: high / n,
+        confidence,
+    }
+}
+
 /// How far [`open_total`] of so many replications reaches beyond a sum of small events.
 pub fn unseen_share(usual: f64, replications: usize, confidence: f64) -> f64 {
     -tail_of(confidence).ln() * NO_SURPRISE * usual / replications as f64

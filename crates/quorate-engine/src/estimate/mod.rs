@@ -49,11 +49,11 @@ use serde::Serialize;
 
 pub use concentration::{Concentration, Totals};
 pub use durations::{Durations, QuantileIntervals, Quantiles};
-pub use interval::unseen_share;
 pub use interval::{
     difference, independent_difference, mean, open_difference, open_total, poisson_rate,
     proportion, rare_total,
 };
+pub use interval::{unseen_share, weighted_total};
 pub use joint::Joint;
 pub use moments::Moments;
 pub use rank::sample_quantile;

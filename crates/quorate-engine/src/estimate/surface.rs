@@ -9,9 +9,11 @@
 
 mod calibration;
 mod regression;
+mod strata;
 
 use calibration::Calibration;
-use regression::{Design, Fit, Term};
+use regression::{Design, Fit, ScoreTest, Term};
+pub use strata::{Cause, Causes};
 
 /// Number of bootstrap replicates.
 pub const REPLICATES: usize = 64;
@@ -50,6 +52,8 @@ pub struct Observations {
 #[derive(Clone, Debug, Default)]
 pub struct Surface {
     parts: Vec<Part>,
+    /// Whether its shape follows from known structure, and its level from a separate sample.
+    pub has_known_structure: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -59,6 +63,8 @@ struct Part {
     coefficients: Vec<f64>,
     replicates: Vec<Vec<f64>>,
     calibration: Option<Calibration>,
+    /// In each replicate, the factor by which its level is off; empty if the fit has set the level.
+    levels: Vec<f64>,
 }
 
 impl Surface {
@@ -77,7 +83,10 @@ impl Surface {
             }
         }
         parts.extend(Part::fit(&rest, observations, sigmas));
-        Surface { parts }
+        Surface {
+            parts,
+            has_known_structure: false,
+        }
     }
 
     pub fn is_zero(&self) -> bool {
@@ -96,6 +105,15 @@ impl Surface {
         parts
             .map(|p| p.value(&p.replicates[replicate], scores))
             .sum()
+    }
+
+    /// The same with the error of the levels alone, for the parts that have a separate one.
+    pub fn with_level_error(&self, replicate: usize, scores: &[f64]) -> f64 {
+        let value = |p: &Part| match p.levels.get(replicate) {
+            Some(level) => level * p.value(&p.coefficients, scores),
+            None => p.value(&p.replicates[replicate], scores),
+        };
+        self.parts.iter().map(value).sum()
     }
 
     #[must_use]
@@ -125,27 +143,25 @@ impl Part {
             sigmas,
             has_constant_error: observations.is_exact && values.iter().all(|value| *value > 0.0),
         };
-        let mut fit = Fit::constant(&design);
-        while fit.terms.len() < max_terms(values, observations.is_exact)
-            && fit.dispersion > NEGLIGIBLE_DISPERSION
-            && let Some(term) = best_term(&fit, &design, observations.is_exact)
-        {
-            fit = fit.with(term, &design);
-        }
-        let fit = fit.converged(&design);
+        let fit = select_terms(&design, observations.is_exact, NEGLIGIBLE_DISPERSION);
+        Some(Part::of(fit, &design, scale, observations))
+    }
+
+    fn of(fit: Fit, design: &Design<'_>, scale: f64, observations: &Observations) -> Part {
         let replicates = (0..REPLICATES).map(|replicate| {
             let signs = observations.numbers.iter().map(|n| sign(replicate, *n));
-            fit.perturbed(signs, &design)
+            fit.perturbed(signs, design)
         });
         let means =
             (design.points.iter()).map(|z| regression::mean(&fit.terms, &fit.coefficients, z));
-        Some(Part {
+        Part {
             scale,
             calibration: Calibration::of(means.zip(design.values.iter().copied()).collect()),
             replicates: replicates.collect(),
+            levels: Vec::new(),
             terms: fit.terms,
             coefficients: fit.coefficients,
-        })
+        }
     }
 
     fn value(&self, coefficients: &[f64], scores: &[f64]) -> f64 {
@@ -153,6 +169,18 @@ impl Part {
         let calibration = self.calibration.as_ref();
         self.scale * calibration.map_or(mean, |link| link.apply(mean))
     }
+}
+
+/// Forward selection, until no term is significant or the residual variance is `negligible`.
+fn select_terms(design: &Design<'_>, is_exact: bool, negligible: f64) -> Fit {
+    let mut fit = Fit::constant(design);
+    while fit.terms.len() < max_terms(&design.values, is_exact)
+        && fit.dispersion > negligible
+        && let Some(term) = best_term(&fit, design, is_exact)
+    {
+        fit = fit.with(term, design);
+    }
+    fit.converged(design)
 }
 
 /// The most terms that these values can support, with the constant.
@@ -172,7 +200,7 @@ fn best_term(fit: &Fit, design: &Design<'_>, is_exact: bool) -> Option<Term> {
     let inputs = Vec::from_iter(inputs);
     let linear_threshold = 2.0 * libm::log(inputs.len() as f64);
     let tests = candidates(fit, &inputs).filter_map(|term| {
-        let (plain, robust) = fit.score_test(term, design)?;
+        let ScoreTest { plain, robust, .. } = fit.score_test(term, design)?;
         let is_significant = match term {
             _ if is_exact => plain > EXACT_THRESHOLD,
             Term::Linear(_) => plain > linear_threshold,

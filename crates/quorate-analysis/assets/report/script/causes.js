@@ -10,6 +10,23 @@ const bars = (shares) => shares.map(({ name, mechanism, share }) => make("div", 
   make("div", { class: "cause" }, name, mechanism ? make("div", { class: "soft" }, mechanism) : null),
   make("div", { class: "track" }, make("div", { class: "fill", style: `width:${Math.max(0, Math.min(100, 100 * share))}%` })),
   make("div", { class: "share" }, percent(share))));
+// The rows multiply and add up to the downtime.
+const RISKS = 8;
+const RATES = { measured: "rate_measured", assumed: "rate_assumed", user: "rate_user" };
+const riskTable = (service) => {
+  const risks = service.risks ?? [];
+  if (!risks.length) return null;
+  const sum = (list, of) => list.reduce((total, risk) => total + of(risk), 0);
+  const yearly = (risk) => risk.downtime_s_per_year.estimate;
+  const row = (name, often, down, ...rest) => [name, [digits(often), often], [time(down / often, 3), down / often], [time(down, 3), down], ...rest];
+  const rows = risks.slice(0, RISKS).map((risk) => row(capitalised(phrase(risk.cause)), risk.per_year, yearly(risk),
+    range(risk.downtime_s_per_year.low, risk.downtime_s_per_year.high), word(RATES[risk.rate_basis])));
+  const others = risks.slice(RISKS);
+  if (others.length) rows.push(row(word("other_risks", others.length), sum(others, (risk) => risk.per_year), sum(others, yearly), "", ""));
+  const common = sum(risks.filter((risk) => risk.is_common_to_all_nodes), yearly);
+  return [table(["risk", "times_a_year", "down_each", "down_yearly", "interval", "rate"].map((key) => word(key)), rows),
+    common > 0 ? make("p", { class: "soft" }, word("risk_floor", time(common, 3), percent(common / sum(risks, yearly)))) : null];
+};
 const picker = () => (services.length < 2 ? null : make("label", { class: "screen" }, word("service"), " ",
   make("select", { id: "service", on: { change: (event) => { state.service = event.target.value; draw("service"); } } },
     services.map((service) => make("option", { value: service, selected: service === state.service ? "" : null }, label(service))))));
@@ -23,6 +40,7 @@ const why = () => {
       .map((one) => word(one.nodes === 3 ? "with_many_down" : "with_down", percent(one.share), one.nodes));
     return make("div", { class: "whole" }, make("h3", {}, called(design), ": ", word("down_a_year", downtime(service.unavailability))),
       causes.length ? bars(causes) : make("p", { class: "soft" }, word("no_downtime")),
+      riskTable(service),
       lost.length ? make("p", { class: "soft" }, word("nodes_down", lost.join(", "))) : null);
   }));
 };
@@ -74,6 +92,7 @@ const reasonsOf = (found) => {
   const waited = (found.waited_for ?? []).filter(({ share }) => share.estimate >= 0.0005).slice(0, 8)
     .map((one) => ({ name: one.part ? capitalised(phrase(one.words)) : word("not_over"), share: one.share.estimate }));
   return [
+    riskTable(found),
     waited.length ? make("p", {}, word("waited_text", quoted(found.service), found.scenario)) : null,
     waited.length ? bars(waited) : null,
     make("p", {}, word("matters_text", quoted(found.service), found.scenario)),

@@ -5,6 +5,7 @@ use super::saved::{entries, list, text, texts};
 use crate::diagnostic::Language;
 use crate::report::causes::saved as causes;
 use crate::report::{changes, settings};
+use crate::runner::incidents::risks;
 use serde_json::{Map, Value};
 
 pub fn of<'a>(results: impl Iterator<Item = &'a Value>, language: Language) -> Map<String, Value> {
@@ -19,6 +20,11 @@ pub fn of<'a>(results: impl Iterator<Item = &'a Value>, language: Language) -> M
         for service in services.chain([result]) {
             for root in list(&service["root_causes"]) {
                 add(text(&root["cause"]), causes::root(root, language));
+            }
+            for risk in list(&service["risks"]) {
+                let (kind, subject) = (text(&risk["kind"]), text(&risk["subject"]));
+                let cause = risks::text(kind, subject, risk["with_second_fault"] == true);
+                add(text(&risk["cause"]), cause.get(language).to_owned());
             }
             for wait in list(&service["mechanisms"]) {
                 add(text(&wait["mechanism"]), causes::wait(wait, language));

@@ -545,14 +545,16 @@ fn remarks(report: &AdviceReport, wording: Wording) -> String {
     let counts = report.changes.iter().map(|change| change.replications);
     let fewest = counts.filter(|replications| *replications > 0).min();
     let most = numbers::grouped(report.replications);
+    let is_sampled = (report.diagnostics.iter()).any(|one| one.is("refined-by-incidents"));
+    let sample = match fewest.filter(|fewest| *fewest < report.replications) {
+        _ if is_sampled => "the same incidents".to_owned(),
+        Some(fewest) => format!("{} to {most} simulation runs", numbers::grouped(fewest)),
+        None => format!("{most} simulation runs"),
+    };
     let _ = writeln!(
         text,
-        "(each change is compared alone with the unchanged design, in {} simulation runs with common \
+        "(each change is compared alone with the unchanged design, in {sample} with common \
          random numbers; the built-in prices are assumptions, see {})",
-        match fewest.filter(|fewest| *fewest < report.replications) {
-            Some(fewest) => format!("{} to {most}", numbers::grouped(fewest)),
-            None => most,
-        },
         wording.option("cost", None)
     );
     if report.interrupted {

@@ -33,6 +33,7 @@ pub mod protocols;
 pub(crate) mod recovery;
 pub mod replay;
 pub mod replay_load;
+pub(crate) mod risks;
 pub mod sentence;
 pub mod slo;
 pub mod solve_for;

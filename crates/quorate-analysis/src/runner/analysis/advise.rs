@@ -19,6 +19,7 @@ use super::weigh::ChangeEvaluator;
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 use crate::model::{build, with_width};
+use crate::runner::incidents::{Incidents, Means, Sample};
 use crate::runner::outcome::ServiceOutcome;
 use crate::runner::select::{self, Budget};
 use crate::runner::share::Shares;
@@ -189,6 +190,18 @@ fn pilot_run(
     picks_service: bool,
     progress: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
+    if adaptive && select::takes_incidents(baseline, config) {
+        let names = baseline.services.iter().map(|one| one.name.as_str());
+        let part = Read::downtimes_of(names).with_causes().of(baseline, files);
+        return select::estimate(
+            &part,
+            files,
+            config,
+            &|_| true,
+            &Budget::AMONG_MANY,
+            progress,
+        );
+    }
     let mut all = crate::runner::run(baseline, files, &pilot_config(config, adaptive), progress)?;
     let is_down = |(_, found): &(_, ServiceOutcome)| found.unavailability.estimate > 0.0;
     if picks_service && !all.services.iter().any(is_down) {
@@ -272,6 +285,9 @@ impl<'a> VariantRunner<'a> {
             ranked: all.clone(),
             all,
         };
+        if variants.sample_of(&variants.name).is_some() {
+            return Ok(variants);
+        }
         match variants.estimate_ranked(baseline, progress) {
             Ok(ranked) => variants.ranked = ranked,
             // Fall back to the pilot run.
@@ -279,6 +295,45 @@ impl<'a> VariantRunner<'a> {
             Err(other) => return Err(other),
         }
         Ok(variants)
+    }
+
+    /// The baseline's incidents, if the downtime of a service comes from them.
+    fn sample_of(&self, service: &str) -> Option<&Sample> {
+        self.all.service(service)?.incidents.as_deref()
+    }
+
+    /// The savings of those `affected` services that the baseline's plan of incidents can tell.
+    fn by_incidents(
+        &self,
+        scenario: &Scenario,
+        affected: &[&str],
+        progress: &dyn ProgressObserver,
+    ) -> Result<Vec<Worth>, RunError> {
+        let Some(first) = affected.iter().find_map(|name| self.sample_of(name)) else {
+            return Ok(Vec::new());
+        };
+        // With all sampled services, an incident ends where it does in the baseline.
+        let names = scenario.services.iter().map(|one| one.name.as_str());
+        let names = names.filter(|name| self.sample_of(name).is_some());
+        let incidents = Incidents {
+            scenario: &Read::downtimes_of(names).of(scenario, self.files),
+            files: self.files,
+            config: self.config,
+            observer: progress,
+        };
+        let estimates = incidents.estimate(Some(&first.plan))?;
+        let worth = |(name, means): (String, Means)| {
+            let before = self
+                .sample_of(&name)
+                .filter(|_| affected.contains(&&*name))?;
+            Some(Worth {
+                downtime_minutes: means.unavailability.scaled(MINUTES),
+                saved_minutes: before.minus(&means.sample).scaled(MINUTES),
+                service: name,
+            })
+        };
+        let services = estimates.into_iter().flat_map(|all| all.services);
+        Ok(services.filter_map(worth).collect())
     }
 
     /// Estimates the downtime of the ranked service with the most suitable engine.
@@ -340,10 +395,15 @@ impl<'a> VariantRunner<'a> {
         let is_affected = |(name, part): &&(String, String)| {
             told(&Read::downtime_of(name).of(scenario, self.files)) != *part
         };
-        let affected: Vec<&str> = parts()
+        let mut affected: Vec<&str> = parts()
             .filter(is_affected)
             .map(|(name, _)| &**name)
             .collect();
+        let sampled = self.by_incidents(scenario, &affected, progress)?;
+        if !sampled.is_empty() {
+            *replications = self.all.replications;
+        }
+        affected.retain(|name| sampled.iter().all(|worth| worth.service != *name));
         let mut found = Vec::new();
         if !affected.is_empty() {
             let (screened, decided) = self.screen(scenario, &affected, progress)?;
@@ -382,7 +442,10 @@ impl<'a> VariantRunner<'a> {
             }
         }
         let of_service = |(name, _): &(String, String)| {
-            let simulated = found.iter().find(|worth| worth.service == *name);
+            let simulated = sampled
+                .iter()
+                .chain(&found)
+                .find(|worth| worth.service == *name);
             simulated.map_or_else(|| self.unaffected(name), Worth::clone)
         };
         Ok(parts().map(of_service).collect())

@@ -21,7 +21,7 @@ use super::uncertain::TargetForecast;
 use super::weigh::{ChangeEvaluator, Evaluation};
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
-use crate::runner::select::{self, Budget};
+use crate::runner::select::{self, Budget, Effort};
 use crate::runner::share::Shares;
 use crate::runner::{
     InterimAnalysis, ProgressObserver, RunConfig, RunError, RunOutcome, paired, run_until,
@@ -530,6 +530,30 @@ impl<'a> Search<'a> {
         Ok((found, simulated))
     }
 
+    /// Estimates a design from incidents, paired with those of `base`. None if that is not the way.
+    fn sample_incidents(
+        &self,
+        part: &Scenario,
+        base: Option<&RunOutcome>,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Option<RunOutcome>, RunError> {
+        let (service, config) = (&self.targets.service, self.config);
+        let sample = base.map(|run| run.service(service)?.incidents.as_ref());
+        if !self.adaptive
+            || !select::takes_incidents(part, config)
+            || sample.is_some_and(|one| one.is_none())
+        {
+            return Ok(None);
+        }
+        let effort = Effort {
+            budget: &Budget::AMONG_MANY,
+            plan: sample.flatten().map(|sample| &sample.plan),
+            with_distributions: base.is_none() || self.targets.failover_s.is_some(),
+        };
+        let asked = &|name: &str| name == service;
+        select::by_incidents(part, self.files, config, asked, effort, progress).map(Some)
+    }
+
     /// Simulates a design with the budget of a single run.
     fn simulate_extended(
         &self,
@@ -567,13 +591,18 @@ impl<'a> Search<'a> {
             budget: &Budget::AMONG_MANY,
         };
         let (files, config) = (self.files, self.config);
-        let mut run = target.simulate(part, files, config, progress)?;
+        let sampled = self.sample_incidents(part, base.map(|base| &base.run), progress)?;
+        let is_refined = sampled.is_some();
+        let mut run = match sampled {
+            Some(run) => run,
+            None => target.simulate(part, files, config, progress)?,
+        };
         let saved = base.and_then(|base| match base.is_bound_by_latency {
             true => paired::missed_share(&base.run, &run, service),
             false => paired::failed_share(&base.run, &run, service),
         });
         // Time availability decides nothing here: refining it is wasted on a change without effect.
-        if saved.is_none_or(|saved| saved.low > 0.0) {
+        if !is_refined && saved.is_none_or(|saved| saved.low > 0.0) {
             let asked = &|name: &str| name == service;
             select::refine(
                 &mut run,
@@ -597,6 +626,10 @@ impl<'a> Search<'a> {
         progress: &dyn ProgressObserver,
     ) -> Result<Evaluation, RunError> {
         let (service, files, config) = (&self.targets.service, self.files, self.config);
+        if let Some(run) = self.sample_incidents(part, base, progress)? {
+            let saved = base.and_then(|base| paired::unavailability(base, &run, service));
+            return Ok(Evaluation { run, saved });
+        }
         // The failover quantile needs all replications.
         let adaptive = self.adaptive && self.targets.failover_s.is_none();
         let pilot = config.replications / PILOT_DIVISOR;

@@ -5,7 +5,6 @@ use super::objective;
 use crate::diagnostic::Diagnostic;
 use crate::runner::forecast::Forecast;
 use crate::runner::forecaster::{Design, Forecaster, Forecasts};
-use crate::runner::outcome::EngineKind;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 use serde::Serialize;
@@ -149,24 +148,16 @@ impl<'a> ServiceForecaster<'a> {
     }
 
     /// A forecast that shares its sampling error with the others of the same `baseline`, the run
-    /// of the unchanged design. That run chooses the engine, but does not set the level.
+    /// of the unchanged design.
     pub fn paired(
         &self,
         scenario: &Scenario,
         baseline: &RunOutcome,
         progress: &dyn ProgressObserver,
     ) -> Result<Forecasted, RunError> {
-        let mut choice = baseline.clone();
-        choice.services.clear();
-        choice.replications = 0;
-        let found = self.alone(scenario, &choice, progress)?;
-        let is_unseen = (found.1.iter()).any(|one| one.is("forecast-without-outages"));
-        if !is_unseen || choice.engine_kind() != EngineKind::Simulate {
-            return Ok(found);
-        }
-        // A change can make outages too rare for the engine that suits the baseline.
-        choice.engine = EngineKind::Rare.name();
-        self.alone(scenario, &choice, progress)
+        let (design, service) = ((scenario, self.files), &self.service);
+        let mut all = (self.forecaster).forecast_variant(design, service, baseline, progress)?;
+        Ok((DesignForecast::take(&mut all, service), all.diagnostics))
     }
 }
 

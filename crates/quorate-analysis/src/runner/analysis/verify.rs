@@ -11,7 +11,8 @@ use crate::engine::solve::Limits;
 use crate::estimate::Estimate;
 use crate::model::{build, with_width};
 use crate::runner::assumptions::Assumed;
-use crate::runner::outcome::SCHEMA;
+use crate::runner::incidents::{self, Incidents};
+use crate::runner::outcome::{EngineKind, SCHEMA};
 use crate::runner::rare::{self, Method};
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, solve};
 use crate::scenario::{Files, Scenario};
@@ -65,7 +66,7 @@ pub struct Verification {
 /// The part that one engine had in a verification.
 #[derive(Clone, Debug, Serialize)]
 pub struct EngineReport {
-    /// `simulate`, `splitting`, `biasing` or `solve`.
+    /// `simulate`, `splitting`, `biasing`, `solve` or `incidents`.
     pub engine: &'static str,
     /// The method; `None` if the engine is not applicable.
     pub method: Option<String>,
@@ -144,11 +145,12 @@ pub fn answers(
         compared: true,
         ..Limits::default()
     };
-    Ok(vec![
-        (
-            "simulate",
-            Ok(crate::runner::run(scenario, files, &config, progress)?),
-        ),
+    let plain = crate::runner::run(scenario, files, &config, progress)?;
+    let sampled = incidents::suits(scenario, &config)
+        .then(|| refusal(sample_incidents(&plain, scenario, files, &config, progress)));
+    let sampled = sampled.transpose()?.map(|answer| ("incidents", answer));
+    let all = [
+        ("simulate", Ok(plain)),
         (
             "splitting",
             refusal(rare::run(
@@ -168,7 +170,36 @@ pub fn answers(
             "solve",
             refusal(solve::run(scenario, files, &config, &limits, progress))?,
         ),
-    ])
+    ];
+    Ok(all.into_iter().chain(sampled).collect())
+}
+
+/// The means of incident sampling alone, in the form of the `plain` run.
+fn sample_incidents(
+    plain: &RunOutcome,
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    let incidents = Incidents {
+        scenario,
+        files,
+        config,
+        observer,
+    };
+    let estimates = incidents.estimate(None)?;
+    let estimates = estimates.map_err(|reason| RunError::Rare(reason.to_string()))?;
+    let mut outcome = RunOutcome::empty(scenario, config, EngineKind::Simulate);
+    outcome.method = Some(format!("stratified, {} incidents", estimates.incidents));
+    for ((name, means), (_, service)) in estimates.services.into_iter().zip(&plain.services) {
+        let mut service = service.clone();
+        service.put_downtime(means.unavailability);
+        service.outages_per_year = means.outages_per_year;
+        // A sample without downtime bounds nothing.
+        (outcome.services).extend((means.unavailability.estimate > 0.0).then_some((name, service)));
+    }
+    Ok(outcome)
 }
 
 /// Widens the intervals of failure biasing by the initial transient: it estimates the steady state,

@@ -75,6 +75,9 @@ fn anchored(fitted: &Fitted, plain: Option<&Estimate>, inputs: usize) -> Option<
     if surface.is_zero() {
         return (fitted.engine == EngineKind::Solve).then_some(surface);
     }
+    if surface.has_known_structure {
+        return Some(surface);
+    }
     // Errors are half widths of 95% intervals on the log scale.
     let (own, own_error) = match fitted.solved {
         Some(solved) => (solved.unavailability, solved.error),

@@ -4,18 +4,22 @@
 //! Budgets count events and states, not seconds, so results do not depend on the machine. See
 //! docs/explanation/methods.md#forecasts.
 
+mod causes;
 mod fitted;
 mod sampler;
 mod space;
 
+use super::analysis::part::Read;
 use super::forecast::{Cases, Forecast, ForecastBasis};
+use super::incidents::{Estimates, Incidents};
 use super::outcome::{EngineKind, RunOutcome};
 use super::{ProgressObserver, RunConfig, RunError, rare, select, solve};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::engine::solve::Limits;
-use crate::estimate::surface::Surface;
+use crate::estimate::surface::{Causes, Surface};
 use crate::scenario::range::Range;
 use crate::scenario::{Files, Scenario, ServiceSpec};
+use causes::Sampled;
 pub(crate) use fitted::ServiceForecast;
 use fitted::{Fitted, Solved, error_of};
 use sampler::{MAX_POINTS, Sampler, Samples};
@@ -64,6 +68,8 @@ pub struct Forecaster<'a> {
     /// The number of forecasts that share the work which is allowed whatever a plain run costs.
     sharing: u64,
     pilot: OnceLock<Pilot>,
+    /// The causes of the first design of [`Self::forecast_variant`].
+    reference: OnceLock<Causes>,
 }
 
 /// Events of one replication.
@@ -110,6 +116,7 @@ impl<'a> Forecaster<'a> {
             },
             sharing: designs.len() as u64,
             pilot: OnceLock::new(),
+            reference: OnceLock::new(),
         })
     }
 
@@ -175,6 +182,62 @@ impl<'a> Forecaster<'a> {
         central: Option<&RunOutcome>,
         observer: &dyn ProgressObserver,
     ) -> Result<Forecasts, RunError> {
+        let sample =
+            |name: &String| Some((name.clone(), central?.service(name)?.incidents.clone()?));
+        let incidents = Sampled {
+            central: services.iter().filter_map(sample).collect(),
+            reference: None,
+        };
+        self.forecast_from(design, services, (central, &incidents), observer)
+    }
+
+    /// Forecasts a variant with the sampling error of `baseline`, the run of the unchanged design.
+    /// That run chooses the engine, but does not set the level. The unchanged design must come first.
+    pub(crate) fn forecast_variant(
+        &self,
+        design: Design<'_>,
+        service: &str,
+        baseline: &RunOutcome,
+        observer: &dyn ProgressObserver,
+    ) -> Result<Forecasts, RunError> {
+        let services = [service.to_owned()];
+        let mut incidents = Sampled {
+            reference: Some(&self.reference),
+            ..Sampled::default()
+        };
+        if let Some(sample) = baseline
+            .service(service)
+            .and_then(|one| one.incidents.as_ref())
+        {
+            let variant = Incidents {
+                scenario: &Read::downtime_of(service).of(design.0, design.1),
+                files: design.1,
+                config: &self.config,
+                observer,
+            };
+            let estimates = variant.estimate(Some(&sample.plan))?;
+            incidents.central = estimates.map(Estimates::samples).unwrap_or_default();
+        }
+        let mut choice = baseline.clone();
+        choice.services.clear();
+        choice.replications = 0;
+        let all = self.forecast_from(design, &services, (Some(&choice), &incidents), observer)?;
+        let is_unseen = (all.diagnostics.iter()).any(|one| one.is("forecast-without-outages"));
+        if !is_unseen || choice.engine_kind() != EngineKind::Simulate {
+            return Ok(all);
+        }
+        // A change can make outages too rare for the engine that suits the baseline.
+        choice.engine = EngineKind::Rare.name();
+        self.forecast(design, &services, Some(&choice), observer)
+    }
+
+    fn forecast_from(
+        &self,
+        design: Design<'_>,
+        services: &[String],
+        (central, incidents): (Option<&RunOutcome>, &Sampled<'_>),
+        observer: &dyn ProgressObserver,
+    ) -> Result<Forecasts, RunError> {
         observer.about("forecast");
         let scenario = design.0;
         let feeds_back = scenario.load_feeds_back();
@@ -195,8 +258,11 @@ impl<'a> Forecaster<'a> {
         let is_wanted = |spec: &&ServiceSpec| services.contains(&spec.name);
         let wanted: Vec<&ServiceSpec> = scenario.services.iter().filter(is_wanted).collect();
         job.solve(services, central, FREE_STATES.0 / self.sharing)?;
+        job.sample_incidents(incidents, self.sharing)?;
         let with_load = wanted.iter().any(|spec| spec.demand.is_some());
-        if with_load || job.fitted.len() < wanted.len() {
+        if with_load && job.fitted.len() == wanted.len() && !incidents.central.is_empty() {
+            job.simulate_requests(services)?;
+        } else if with_load || job.fitted.len() < wanted.len() {
             let events = self.events(central, observer)?;
             let mut rare = job.unfitted(services);
             rare.retain(|name| is_rare(scenario, name, central));

@@ -3,6 +3,7 @@
 use super::space::{self, Sequence};
 use crate::automaton::Nanos;
 use crate::engine::causes::{CauseTimes, Mechanism, Root, Sources};
+use crate::engine::incidents::StratumTotals;
 use crate::engine::record::ReplicationRecord;
 use crate::engine::simulate::Simulator;
 use crate::engine::solve::Limits;
@@ -30,6 +31,8 @@ pub(super) struct Sample {
     failed: f64,
     /// Requests that miss the latency objective, including those that fail.
     missed: f64,
+    /// Its index in [`Evaluation::strata`], and the factor from their seconds to shares.
+    pub strata: Option<(usize, f64)>,
 }
 
 impl Sample {
@@ -37,12 +40,12 @@ impl Sample {
         self.down.0.iter().map(|(_, share)| share).sum()
     }
 
-    fn add(&mut self, down: &CauseTimes, failed: f64) {
+    pub fn add(&mut self, down: &CauseTimes, failed: f64) {
         self.down.add_all(down);
         self.failed += failed;
     }
 
-    fn divide(&mut self, seconds: f64) {
+    pub fn divide(&mut self, seconds: f64) {
         (self.down.0.iter_mut()).for_each(|(_, time)| *time /= seconds);
         self.failed /= seconds;
         self.missed /= seconds;
@@ -53,6 +56,8 @@ impl Sample {
 pub(super) struct Evaluation {
     pub services: BTreeMap<String, Sample>,
     pub work: u64,
+    /// Empty unless incidents were sampled.
+    pub strata: Vec<StratumTotals>,
 }
 
 /// Evaluations at several points.
@@ -69,7 +74,7 @@ impl Samples {
         (self.evaluations.iter()).map(move |evaluation| &evaluation.services[service])
     }
 
-    fn observations(&self, parts: Vec<Vec<f64>>, is_exact: bool) -> Observations {
+    pub fn observations(&self, parts: Vec<Vec<f64>>, is_exact: bool) -> Observations {
         Observations {
             numbers: self.numbers.clone(),
             points: self.points.clone(),
@@ -191,13 +196,14 @@ impl Sampler<'_> {
             let sample = Sample {
                 down: CauseTimes(vec![(all, shares.down)]),
                 failed: shares.failed,
-                missed: 0.0,
+                ..Sample::default()
             };
             (name, sample)
         });
         Ok(Evaluation {
             services: services.collect(),
             work: states as u64,
+            strata: Vec::new(),
         })
     }
 
@@ -314,6 +320,7 @@ impl Sampler<'_> {
         Evaluation {
             services: services.collect(),
             work,
+            strata: Vec::new(),
         }
     }
 }

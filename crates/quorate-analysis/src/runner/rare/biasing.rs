@@ -259,6 +259,8 @@ impl Sum {
             claim_probability: None,
             has_ranges: false,
             forecast_basis: None,
+            risks: Vec::new(),
+            incidents: None,
             request_availability: self.share(&self.failed).complement(),
             read_only: (spec.read_only.is_some()).then(|| self.share(&self.read_only)),
             downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),

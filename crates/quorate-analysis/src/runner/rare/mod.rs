@@ -14,6 +14,7 @@ use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::model::with_width;
 use crate::scenario::{Files, Scenario};
 pub(super) use splitting::guide::{Guide, guided, guides};
+pub(super) use sums::{attribution, nodes_down};
 
 /// The variance-reduction method.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -144,6 +144,8 @@ impl ServiceSum {
             claim_probability: None,
             has_ranges: false,
             forecast_basis: None,
+            risks: Vec::new(),
+            incidents: None,
             request_availability: scale.share(&self.failed).complement(),
             read_only: (spec.read_only.is_some()).then(|| scale.share(&self.read_only)),
             downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),
@@ -160,7 +162,7 @@ impl ServiceSum {
             outages_after_fault: None,
             causes: self.root_causes.causes(names, self.down.sum() > 0.0),
             attribution: attribution(causes, &self.cause_s),
-            nodes_down: self.nodes_down(),
+            nodes_down: nodes_down(&self.lost_s),
             load: None,
             claimed: spec.claimed,
             label: None,
@@ -196,17 +198,18 @@ impl ServiceSum {
             unplanned_outages_per_year: scale.per_year(&self.unplanned_outages),
         }
     }
+}
 
-    fn nodes_down(&self) -> Vec<NodesDown> {
-        let total: f64 = self.lost_s.iter().sum();
-        (self.lost_s.iter().enumerate())
-            .filter(|(_, seconds)| **seconds > 0.0)
-            .map(|(nodes, seconds)| NodesDown {
-                nodes,
-                share: seconds / total,
-            })
-            .collect()
-    }
+/// Shares of the downtime by the number of nodes that were down when its outage began.
+pub fn nodes_down(seconds: &[f64; LOST_LEVELS]) -> Vec<NodesDown> {
+    let total: f64 = seconds.iter().sum();
+    (seconds.iter().enumerate())
+        .filter(|(_, seconds)| **seconds > 0.0)
+        .map(|(nodes, seconds)| NodesDown {
+            nodes,
+            share: seconds / total,
+        })
+        .collect()
 }
 
 /// Shares of the downtime by cause, the largest first.

@@ -103,6 +103,8 @@ impl<const W: usize> Solver<'_, W> {
             claim_probability: None,
             has_ranges: false,
             forecast_basis: None,
+            risks: Vec::new(),
+            incidents: None,
             request_availability: failed.complement(),
             read_only: spec.read_only.is_some().then(|| share(shares.read_only)),
             downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),

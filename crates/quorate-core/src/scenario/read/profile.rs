@@ -6,7 +6,7 @@ use crate::scenario::document::{self, Entry, Item, Table, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError, SourceText};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::range::{self, Range, Scores};
-use crate::scenario::rate_sources::{RateSource, RateSources};
+use crate::scenario::rate_sources::{RateBasis, RateSource, RateSources};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{Files, delay, encoding, extend, library, mean_times, shorthand};
 
@@ -222,8 +222,11 @@ impl Profile {
             }
         };
         let mut others = SHARED.iter().chain([&environment::KEY]);
+        let mtbf = ["failure", "mtbf", "availability"];
+        let default = mtbf.iter().find_map(|key| self.node_default(key));
         RateSources {
-            mtbf: source(&["failure", "mtbf", "availability"]),
+            mtbf: source(&mtbf),
+            profile_mtbf: default.map_or(RateBasis::User, |one| RateBasis::of("node", &one.origin)),
             mttr: source(&["repair", "mttr"]),
             has_other_faults: others.any(|key| self.top(key).is_some())
                 || self.node_default("beta").is_some(),

@@ -135,6 +135,7 @@ pub struct Sources<const W: usize> {
     service_roles: Vec<[u64; 2]>,
     /// Sources of maintenance, each with the signal of the nodes that have a bad version.
     releases: Vec<(u32, SetId)>,
+    coverages: Vec<String>,
 }
 
 impl<const W: usize> Sources<W> {
@@ -148,6 +149,7 @@ impl<const W: usize> Sources<W> {
             roles: Vec::new(),
             service_roles: Vec::new(),
             releases: Vec::new(),
+            coverages: Vec::from_iter(scenario.coverages.iter().map(|one| one.name.clone())),
         };
         sources.source(Kind::Unknown, "", false);
         sources.source(Kind::Start, "", false);
@@ -326,6 +328,19 @@ impl<const W: usize> Sources<W> {
     #[inline]
     pub fn kind(&self, timer: Timer) -> Kind {
         self.timers[timer.0 as usize].kind
+    }
+
+    /// Whether the automaton with this name draws mishaps: failed failovers, bad releases or human
+    /// errors.
+    pub(crate) fn draws_mishaps(&self, automaton: &str) -> bool {
+        let family = automaton.split_once('.').map(|(family, _)| family);
+        matches!(family, Some("coverage" | "maintenance" | "human_error"))
+            || self.coverages.iter().any(|name| name == automaton)
+    }
+
+    /// The index of a timer's source in [`Sources::list`].
+    pub(crate) fn source_of(&self, timer: Timer) -> u32 {
+        self.timers[timer.0 as usize].source
     }
 
     /// The timer that represents the row of this one.

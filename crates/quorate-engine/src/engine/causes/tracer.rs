@@ -32,33 +32,35 @@ struct OpenOutage {
 /// Weighted downtime of one service in nanoseconds: for each root cause a table by timer row. The
 /// last entry of a table is the unknown mechanism.
 #[derive(Clone, Default)]
-struct Sums(Vec<(Root, Vec<f64>)>);
+struct Sums {
+    tables: Vec<(Root, Vec<f64>)>,
+    /// Tables of zeros, kept for their allocations.
+    spare: Vec<Vec<f64>>,
+}
 
 impl Sums {
     #[inline]
     fn of(&mut self, root: Root, rows: usize) -> &mut [f64] {
-        let index = self.0.iter().position(|(known, _)| *known == root);
+        let index = self.tables.iter().position(|(known, _)| *known == root);
         let index = index.unwrap_or_else(|| {
-            self.0.push((root, vec![0.0; rows + 1]));
-            self.0.len() - 1
+            let table = self.spare.pop().unwrap_or_else(|| vec![0.0; rows + 1]);
+            self.tables.push((root, table));
+            self.tables.len() - 1
         });
-        &mut self.0[index].1
+        &mut self.tables[index].1
     }
 
     /// Returns the sums in seconds and resets them, keeping the allocations.
     fn take(&mut self, rows: &[Timer]) -> CauseTimes {
-        if !self.0.is_sorted_by_key(|(root, _)| *root) {
-            self.0.sort_by_key(|(root, _)| *root);
-        }
+        self.tables.sort_by_key(|(root, _)| *root);
         let mut times = CauseTimes::default();
-        for (root, table) in &mut self.0 {
+        for (root, mut table) in self.tables.drain(..) {
             for (row, sum) in table.iter_mut().enumerate().filter(|(_, sum)| **sum > 0.0) {
                 let mechanism =
                     (rows.get(row)).map_or(Mechanism::Unknown, |timer| Mechanism::Timer(*timer));
-                times
-                    .0
-                    .push(((*root, mechanism), std::mem::take(sum) * 1e-9));
+                (times.0).push(((root, mechanism), std::mem::take(sum) * 1e-9));
             }
+            self.spare.push(table);
         }
         times
     }

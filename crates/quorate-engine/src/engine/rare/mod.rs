@@ -28,13 +28,12 @@
 pub mod biasing;
 mod forced;
 mod levels;
-mod observation;
 mod pilot;
 mod timers;
 mod transient;
 mod tree;
 mod variates;
 
+pub use super::observation::{ServiceTotals, Totals};
 pub use levels::Levels;
-pub use observation::{ServiceTotals, Totals};
 pub use tree::{Splitter, TreeError};

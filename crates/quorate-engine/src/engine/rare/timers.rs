@@ -239,7 +239,7 @@ impl Scheduler for TrajectoryDriver<'_> {
             floor_window: 0,
             armed: timers.step,
             event,
-            continuable: self.variates.is_continuable(delay),
+            continuable: self.variates.delays.has_hazard(delay),
         };
         runs
     }

@@ -5,7 +5,6 @@
 
 use super::forced::{self, Window};
 use super::levels::{Levels, MAX_CLONES};
-use super::observation::{Observation, Totals, WeightedTotals};
 use super::pilot::Pilot;
 use super::timers::{Timers, TrajectoryDriver};
 use super::transient::Transient;
@@ -15,6 +14,7 @@ use crate::engine::SimulationError;
 use crate::engine::causes::{Origin, Sources, Tracer};
 use crate::engine::event_queue::FEW_TIMERS;
 use crate::engine::memo::CallCache;
+use crate::engine::observation::{Observation, Totals, WeightedTotals};
 use crate::engine::readings::ReadingCache;
 use crate::engine::watchdog::{Halt, Watchdog};
 use crate::model::{Cause, Model};

@@ -56,6 +56,17 @@ impl Term {
     }
 }
 
+/// The index of a term, which is appended if it is new.
+pub(super) fn place_of(term: Term, terms: &mut Vec<Term>) -> usize {
+    terms
+        .iter()
+        .position(|known| *known == term)
+        .unwrap_or_else(|| {
+            terms.push(term);
+            terms.len() - 1
+        })
+}
+
 pub(super) fn mean(terms: &[Term], coefficients: &[f64], scores: &[f64]) -> f64 {
     let products = terms.iter().zip(coefficients);
     let log: f64 = products.map(|(term, c)| c * term.at(scores)).sum();
@@ -109,6 +120,15 @@ impl Design<'_> {
     fn column(&self, term: Term) -> Vec<f64> {
         self.points.iter().map(|point| term.at(point)).collect()
     }
+}
+
+/// The test of one more term.
+pub(super) struct ScoreTest {
+    /// Its squared t statistic, with the model's variance and with the sandwich estimate.
+    pub plain: f64,
+    pub robust: f64,
+    /// Its coefficient after one Newton step.
+    pub slope: f64,
 }
 
 /// A fitted regression.
@@ -204,9 +224,8 @@ impl Fit {
         Fit::at(self.terms, self.coefficients, design)
     }
 
-    /// The squared t statistic of adding a term, with the model's variance and with the sandwich
-    /// estimate. None if the term adds nothing to those that are there.
-    pub fn score_test(&self, term: Term, design: &Design<'_>) -> Option<(f64, f64)> {
+    /// None if the term adds nothing to those that are there.
+    pub fn score_test(&self, term: Term, design: &Design<'_>) -> Option<ScoreTest> {
         let weights: Vec<f64> = self.contributions.iter().map(|c| c.weight).collect();
         let column = design.column(term);
         let weighted = times(&column, &weights);
@@ -220,8 +239,11 @@ impl Fit {
         let score: f64 = scores.iter().sum();
         (information > 1e-6 * dot(&column, &weighted)).then(|| {
             let square = score * score;
-            let plain = square / (self.dispersion * information);
-            (plain, square / dot(&scores, &scores))
+            ScoreTest {
+                plain: square / (self.dispersion * information),
+                robust: square / dot(&scores, &scores),
+                slope: score / information,
+            }
         })
     }
 

@@ -3,12 +3,12 @@
 pub mod outage;
 pub(crate) mod uncertainty;
 
-use crate::diagnostic::Language;
+use crate::diagnostic::{Language, Wording};
 use crate::estimate::Estimate;
 use crate::report::causes::{condition, with_mechanism};
-use crate::report::escape::markdown_cell;
+use crate::report::escape::{csv_cell, markdown_cell};
 use crate::report::text::layout::{folded, plain_table};
-use crate::report::text::{layout, numbers};
+use crate::report::text::{layout, numbers, risks};
 use crate::runner::analysis::explain::Explanation;
 use crate::runner::analysis::explain::importance::Waited;
 use std::fmt::{self, Write};
@@ -45,6 +45,17 @@ pub fn human(explanation: &Explanation) -> String {
         let _ = write!(text, " {value} per year ({interval})");
     }
     text.push('\n');
+    if !explanation.risks.is_empty() {
+        let header = risks::header(Wording::NEUTRAL);
+        let rows = risks::rows(
+            &explanation.risks,
+            explanation.risks.len(),
+            Wording::NEUTRAL,
+        );
+        let header = Vec::from_iter(header.iter().map(String::as_str));
+        text.push_str(&table(&header, rows.into_iter()));
+        text.push_str(&folded(&format!("{}.\n", risks::floor(&explanation.risks))));
+    }
     let down = explanation
         .downtime_s_per_year
         .map_or(0.0, |down| down.estimate);
@@ -198,7 +209,7 @@ fn table(header: &[&str], rows: impl Iterator<Item = Vec<String>>) -> String {
     }
 }
 
-/// One row for each importance measure, elasticity and option.
+/// One row for each importance measure, elasticity and option, and three for each risk.
 pub fn csv(explanation: &Explanation) -> String {
     let mut text = String::from("kind,name,estimate,low,high\n");
     let mut row = |kind: &str, name: &str, e: &Estimate| {
@@ -218,10 +229,22 @@ pub fn csv(explanation: &Explanation) -> String {
             &one.minutes_per_year,
         );
     }
+    for one in &explanation.risks {
+        let (cause, downtime) = (csv_cell(&one.cause), &one.downtime_s_per_year);
+        let cause = format!("\"{}\"", cause.replace('"', "\"\""));
+        let per_year = Estimate::exact(one.per_year, downtime.confidence);
+        row("risk_per_year", &cause, &per_year);
+        row(
+            "risk_downtime_s_each",
+            &cause,
+            &downtime.scaled(1.0 / one.per_year),
+        );
+        row("risk_downtime_s_per_year", &cause, downtime);
+    }
     text
 }
 
-/// The elasticities as a Markdown table.
+/// The elasticities and the risks as Markdown tables.
 pub fn markdown(explanation: &Explanation) -> String {
     let mut text = String::from(
         "| setting | current value | elasticity | low | high |\n| --- | --- | --- | --- | --- |\n",
@@ -237,6 +260,20 @@ pub fn markdown(explanation: &Explanation) -> String {
             e.low,
             e.high
         );
+    }
+    if !explanation.risks.is_empty() {
+        let header = risks::header(Wording::NEUTRAL);
+        let rule = vec!["---".to_owned(); header.len()];
+        let rows = risks::rows(
+            &explanation.risks,
+            explanation.risks.len(),
+            Wording::NEUTRAL,
+        );
+        text.push('\n');
+        for row in [header, rule].into_iter().chain(rows) {
+            let cells = Vec::from_iter(row.iter().map(|cell| markdown_cell(cell)));
+            let _ = writeln!(text, "| {} |", cells.join(" | "));
+        }
     }
     for sentence in over_ranges(explanation) {
         let _ = writeln!(text, "\n{}", markdown_cell(&sentence));

@@ -185,7 +185,15 @@ pub(super) fn method(summary: &Summary, designs: &[&RunOutcome]) -> Vec<String> 
     let how = match sampled.min_by_key(|design| design.replications) {
         None => message("method-solved"),
         Some(design) if design.engine_kind() == EngineKind::Rare => message("method-rare"),
-        Some(design) => simulated(design.replications, design.horizon_years),
+        Some(design) => {
+            let runs = simulated(design.replications, design.horizon_years);
+            match design.incidents() {
+                Some(count) => {
+                    (message("method-incidents").value("count", count)).value("runs", runs)
+                }
+                None => runs,
+            }
+        }
     };
     let ranges = has_forecast(designs.iter().copied()).then(|| message("forecast-legend"));
     let lines = ranges.into_iter().chain([how]);

@@ -6,6 +6,7 @@ use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::explain::uncertainty;
 use crate::report::text::numbers::{significant, trimmed_percent};
+use crate::report::text::risks;
 use crate::report::{causes, settings};
 use crate::runner::analysis::explain::Explanation;
 use crate::runner::analysis::explain::sensitivity::Sensitivity;
@@ -14,6 +15,8 @@ use crate::runner::main_cause::whole_percent;
 use crate::scenario::dependency::DEPENDENCY;
 
 const MAX_LINES: usize = 40;
+/// The risks that have a row of their own.
+const RISKS: usize = 7;
 /// A setting with a smaller elasticity is not worth a sentence.
 const NOTABLE_ELASTICITY: f64 = 0.05;
 
@@ -51,7 +54,12 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
             let verdict = verdict.value("downtime", digits::duration(downtime));
             summary.verdict(Tone::Neutral, &verdict);
             summary.verdict(Tone::Neutral, &why(explanation, language));
-            summary.table(root_causes(&summary, explanation, downtime, language));
+            if explanation.risks.is_empty() {
+                summary.table(root_causes(&summary, explanation, downtime, language));
+            } else {
+                summary.verdict(Tone::Neutral, &risks::floor(&explanation.risks));
+                summary.table(risk_table(explanation, downtime, wording));
+            }
             for finding in strongest(explanation, language).chain(component(explanation)) {
                 summary.finding(&finding);
             }
@@ -82,6 +90,15 @@ fn why(explanation: &Explanation, language: Language) -> Diagnostic {
             .value("condition", causes::condition(failed, language))
             .value("share", whole_percent(failed.share)),
         (None, None) => message("explain-cause-unknown"),
+    }
+}
+
+fn risk_table(explanation: &Explanation, downtime: &Estimate, wording: Wording) -> SummaryTable {
+    SummaryTable {
+        header: risks::header(wording),
+        rows: risks::rows(&explanation.risks, RISKS, wording),
+        numeric: risks::NUMERIC.into(),
+        legend: vec![risks::total(downtime, wording.language()).text(wording)],
     }
 }
 

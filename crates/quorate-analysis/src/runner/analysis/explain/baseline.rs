@@ -8,6 +8,7 @@
 //! random numbers).
 
 use crate::automaton::Nanos;
+use crate::engine::causes::Sources;
 use crate::engine::simulate::Simulator;
 use crate::estimate::{Moments, mean};
 use crate::model::{Model, build};
@@ -15,6 +16,7 @@ use crate::runner::pool::Pool;
 use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::{Files, Scenario};
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// A variant is screened on the worst 1/`WORST` of the replications.
@@ -245,7 +247,8 @@ fn worst_first(base: &[f64], is_large: bool) -> ([Vec<u64>; 2], Vec<u64>) {
 
 /// A model restricted to the automata that one service depends on.
 pub struct ServiceModel<const W: usize> {
-    model: Model<W>,
+    pub model: Model<W>,
+    pub sources: Arc<Sources<W>>,
     service: usize,
 }
 
@@ -256,7 +259,12 @@ impl<const W: usize> ServiceModel<W> {
         let service = if part.services.len() == 1 { 0 } else { service };
         let needed = model.needed_by(service);
         let model = model.restricted_to(needed).for_measures();
-        Ok(ServiceModel { model, service })
+        let sources = Arc::new(Sources::new(&model, part));
+        Ok(ServiceModel {
+            model,
+            sources,
+            service,
+        })
     }
 
     fn simulator<'m>(

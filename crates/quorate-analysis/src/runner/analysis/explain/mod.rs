@@ -10,8 +10,10 @@
 
 mod baseline;
 pub mod importance;
+mod incident_baseline;
 pub mod outage;
 pub mod sensitivity;
+pub mod typical;
 pub mod uncertainty;
 pub mod waits;
 
@@ -26,6 +28,7 @@ use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
 use crate::estimate::Estimate;
 use crate::runner::assumptions::Assumed;
 use crate::runner::causes::Causes;
+use crate::runner::incidents::risks::Risk;
 use crate::runner::outcome::{CauseShare, SCHEMA};
 use crate::runner::requests::ExcessFailures;
 use crate::runner::select::{self, Budget};
@@ -54,7 +57,7 @@ pub fn run(
     progress.about("1 of 3, downtime and root causes");
     let is_subject = |name: &str| name == service;
     let budget = &Budget::ALONE;
-    let mut run = select::simulate_refined(slice, files, config, &is_subject, budget, progress)?;
+    let mut run = select::estimate(slice, files, config, &is_subject, budget, progress)?;
     let excess_failures = run.check_failed_requests(scenario, files, service, config, progress)?;
 
     progress.about("2 of 3, component importance");
@@ -62,7 +65,10 @@ pub fn run(
     let importance = importance::run(slice, files, service, &cuts.sequences, config, progress)?;
 
     progress.about("3 of 3, sensitivity to settings");
-    let mut effects = sensitivity::run(scenario, source, service, config, progress)?;
+    let sample = run
+        .service(service)
+        .and_then(|one| one.incidents.as_deref());
+    let mut effects = sensitivity::run_from(sample, scenario, source, service, config, progress)?;
     if let Some(estimate) = run.service(service) {
         effects.tell_of(estimate.downtime_s_per_year.estimate);
     }
@@ -157,6 +163,9 @@ pub struct Explanation {
     /// Downtime by root cause and by mechanism.
     #[serde(flatten)]
     pub causes: Causes,
+    /// The risk table, largest downtime first; empty unless incidents were sampled.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub risks: Vec<Risk>,
     /// Downtime by the part of the service's rule that was false, largest share first.
     pub attribution: Vec<CauseShare>,
     /// Downtime by what the service waited for, largest share first.
@@ -217,6 +226,7 @@ impl Explanation {
             downtime_s_per_year: estimate.map(|service| service.downtime_s_per_year),
             causes: estimate.map_or_else(Causes::default, |service| service.causes.clone()),
             attribution: estimate.map_or(Vec::new(), |service| service.attribution.clone()),
+            risks: estimate.map_or(Vec::new(), |service| service.risks.clone()),
             forecast: None,
             uncertainty: None,
             excess_failures: None,

@@ -8,10 +8,12 @@
 //! chapter VII (derivative estimation).
 
 use super::baseline::{Baseline, Downtimes, ServiceModel};
+use super::incident_baseline::IncidentBaseline;
 use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
 use crate::estimate::{Estimate, Joint, open_difference};
 use crate::model::{Model, build, with_width};
 use crate::runner::analysis::part::{Read, told};
+use crate::runner::incidents::Sample;
 use crate::runner::parallel;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::Scenario;
@@ -125,6 +127,18 @@ pub fn run(
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<ServiceSensitivity, RunError> {
+    run_from(None, scenario, source, service, config, progress)
+}
+
+/// [`run`] on paired incidents, if the service's estimate has this sample of them.
+pub(super) fn run_from(
+    sample: Option<&Sample>,
+    scenario: &Scenario,
+    source: &Source<'_>,
+    service: &str,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<ServiceSensitivity, RunError> {
     let found = scenario
         .services
         .iter()
@@ -132,10 +146,42 @@ pub fn run(
     let Some(service) = found else {
         return Err(RunError::Effort(format!("there is no service `{service}`")));
     };
-    with_width!(scenario, W => perturb::<W>(scenario, source, service, config, progress))
+    with_width!(scenario, W => perturb::<W>(sample, scenario, source, service, config, progress))
+}
+
+/// The unchanged design, with which variants share their random numbers.
+enum Reference<'a> {
+    Plain(Baseline<'a>),
+    Incidents(IncidentBaseline<'a>),
+}
+
+impl Reference<'_> {
+    fn down(&self) -> &Downtimes {
+        match self {
+            Reference::Plain(base) => &base.down,
+            Reference::Incidents(base) => &base.down,
+        }
+    }
+
+    fn of_variant<const W: usize>(&self, part: &ServiceModel<W>) -> Result<Downtimes, RunError> {
+        match self {
+            Reference::Plain(base) => base.of_variant(part),
+            Reference::Incidents(base) => base.of_variant(part),
+        }
+    }
+
+    /// The code of the note on the method.
+    fn method(&self) -> &'static str {
+        match self {
+            Reference::Plain(base) if base.negligible_s > 0.0 => "sensitivity-method-sampled",
+            Reference::Plain(_) => "sensitivity-method",
+            Reference::Incidents(_) => "sensitivity-method-incidents",
+        }
+    }
 }
 
 fn perturb<const W: usize>(
+    sample: Option<&Sample>,
     scenario: &Scenario,
     source: &Source<'_>,
     service: usize,
@@ -164,14 +210,23 @@ fn perturb<const W: usize>(
     let candidates = runner.within_limit(candidates);
     let part = runner.read.of(scenario, files);
     runner.part = told(&part);
+    let sample = sample.filter(|_| part.services.len() == 1);
     let part = ServiceModel::<W>::of(&part, files, service).map_err(RunError::Scenario)?;
-    let base = match Baseline::simulate(&part, config, progress) {
+    let base = match sample {
+        Some(sample) => {
+            runner.unobserved_s = sample.unobserved_s();
+            IncidentBaseline::sample(&part, sample, config, progress).map(Reference::Incidents)
+        }
+        None => Baseline::simulate(&part, config, progress).map(Reference::Plain),
+    };
+    let base = match base {
         // Without a baseline there is nothing to compare with.
         Err(RunError::Interrupted) => return Ok(runner.found),
         simulated => simulated?,
     };
-    let seen_s: f64 = base.down.each_s.iter().sum();
-    runner.found.seen_s_per_year = seen_s / base.down.each_s.len() as f64 / config.horizon.years();
+    let seen_s: f64 = base.down().each_s.iter().sum();
+    runner.found.seen_s_per_year =
+        seen_s / base.down().each_s.len() as f64 / config.horizon.years();
     let size = BATCH * parallel::current_num_threads();
     for (number, batch) in candidates.chunks(size).enumerate() {
         progress.progress((number * size) as u64, candidates.len() as u64);
@@ -181,7 +236,7 @@ fn perturb<const W: usize>(
         let simulated = parallel::map(&trials, |trial| {
             let found = parallel::map(&trial.variants, |variant| match variant {
                 Variant::Invalid => None,
-                Variant::Same => Some(base.down.clone()),
+                Variant::Same => Some(base.down().clone()),
                 Variant::Other(part) => base.of_variant(part).ok(),
             });
             // After an interruption a missing value does not mean that the variant is invalid.
@@ -191,10 +246,10 @@ fn perturb<const W: usize>(
             match (trial.perturbation, found) {
                 (_, None) => {}
                 (Perturbation::By(factor), Some(found)) => {
-                    runner.record_elasticity(trial.setting, factor, &found, &base.down)
+                    runner.record_elasticity(trial.setting, factor, &found, base.down())
                 }
                 (Perturbation::To(to), Some(found)) => {
-                    runner.record_flip(trial.setting, to, found[0].as_ref(), &base.down)
+                    runner.record_flip(trial.setting, to, found[0].as_ref(), base.down())
                 }
             }
         }
@@ -431,7 +486,7 @@ impl VariantRunner<'_> {
         mut self,
         settings: &Settings,
         others: &[String],
-        base: &Baseline<'_>,
+        base: &Reference<'_>,
     ) -> ServiceSensitivity {
         let strength = |estimate: &Estimate| estimate.estimate.abs();
         self.found
@@ -454,11 +509,8 @@ impl VariantRunner<'_> {
             let note = Diagnostic::note("sensitivity-invalid-values");
             notes.push(note.value("settings", &self.invalid));
         }
-        let method = match base.negligible_s > 0.0 {
-            true => Diagnostic::note("sensitivity-method-sampled"),
-            false => Diagnostic::note("sensitivity-method"),
-        };
-        let method = method.value("replications", self.config.replications);
+        let method =
+            Diagnostic::note(base.method()).value("replications", self.config.replications);
         notes.push(method.value("factor", FACTORS[0]));
         self.found.diagnose(notes);
         self.found

@@ -371,7 +371,7 @@ impl Question<'_> {
             )?
         } else {
             let asked = |name: &str| name == service;
-            select::simulate_refined(&scenario, files, config, &asked, budget, progress)?
+            select::estimate(&scenario, files, config, &asked, budget, progress)?
         };
         let Some(found) = run.service(service) else {
             return Ok(Err(Rejected {

@@ -108,6 +108,7 @@ pub(in crate::scenario::read) fn settle(
         }
         fault.name = free_name(section, |name| names.is_taken(name));
         names.claim(&fault.name, at, "a part of the environment")?;
+        scenario.environment.rates.note(&fault.name, section);
         scenario.gray.faults.push(fault);
     }
     Ok(())

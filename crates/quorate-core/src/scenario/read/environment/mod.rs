@@ -20,6 +20,7 @@ use crate::diagnostic::Diagnostic;
 use crate::scenario::document::{Entry, Item, Table, Value};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::range::{self, Range, Scores};
+use crate::scenario::rate_sources::{EnvironmentRates, RateBasis};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{Files, Scenario, delay, extend};
 use roles::Usage;
@@ -58,6 +59,10 @@ const SECTIONS: [(&str, Section); 22] = [
     ("stalled_disks", gray::stalled_disks),
     ("full_disks", gray::full_disks),
 ];
+
+/// The keys that say how often the events of a section occur, and the mishaps of its maintenance.
+const RATES: [&str; 5] = ["mtbf", "every", "share", "works", "probability"];
+const MISHAPS: [&str; 2] = ["bad.probability", "wrong_node"];
 
 /// The sections that apply to software.
 const OF_SOFTWARE: [&str; 4] = ["crashes", "hangs", "deploys", "upgrades"];
@@ -233,14 +238,31 @@ pub(super) fn expand(
         warnings.extend(expansion.unused_warning());
     }
     expansion.record_roles();
+    let zones = expansion.layout.rated_zones().map(|one| one.name.clone());
+    let own_coverages = coverages.iter().filter(|(.., item)| has(item, "works"));
+    let mut rates = EnvironmentRates {
+        own: (zones.chain(own_coverages.map(|(name, ..)| (*name).to_owned())))
+            .chain(expansion.with_own_crashes.iter().cloned())
+            .collect(),
+        ..EnvironmentRates::default()
+    };
+    rates.note_added(expansion.scenario, "");
     for (key, section) in SECTIONS {
         let Some(item) = t.item(key) else { continue };
         let s = table(item, &format!("[environment.{key}]"))?;
         if section(&mut expansion, &s)? {
             expansion.scenario.environment.applied.push(key);
+            let basis = |paths: &[&str]| {
+                let rate = paths.iter().find_map(|path| item.at(path))?;
+                Some((key, RateBasis::of(key, &rate.origin)))
+            };
+            rates.sections.extend(basis(&RATES));
+            rates.mishaps.extend(basis(&MISHAPS));
+            rates.note_added(expansion.scenario, key);
         }
         s.finish()?;
     }
+    scenario.environment.rates = rates;
     t.finish()?;
     Ok(warnings)
 }

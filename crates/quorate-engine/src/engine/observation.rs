@@ -1,12 +1,12 @@
-//! Weighted accumulation of service and tally measures over the trajectories of a splitting
-//! replication. See `docs/explanation/methods.md`.
+//! Weighted accumulation of service and tally measures over the trajectories of a
+//! replication, for splitting and for incidents. See `docs/explanation/methods.md`.
 
 use crate::automaton::{Nanos, State};
 use crate::engine::causes::CauseTimes;
 use crate::engine::readings::ServiceReading;
 use crate::engine::record::LOST_LEVELS;
 use crate::model::Model;
-use crate::model::measure::{Condition, Reading};
+use crate::model::measure::{Condition, Reading, Service};
 
 /// Weighted sums for one service over the trajectories of a replication. Each has the same
 /// expectation as in plain simulation.
@@ -36,6 +36,35 @@ pub struct ServiceTotals {
     pub since_first_s: f64,
     /// Weighted indicator of being down at the end.
     pub down_at_end: f64,
+}
+
+impl ServiceTotals {
+    /// Empty sums for a service.
+    pub(super) fn of<const W: usize>(service: &Service<W>) -> ServiceTotals {
+        ServiceTotals {
+            cause_s: vec![0.0; service.blame.causes().len()],
+            ..ServiceTotals::default()
+        }
+    }
+
+    /// Adds the sums that are additive over incidents: not those of the first outage or of the end.
+    #[doc(hidden)]
+    pub fn add(&mut self, other: &ServiceTotals, weight: f64) {
+        self.down_s += weight * other.down_s;
+        self.read_only_s += weight * other.read_only_s;
+        self.planned_s += weight * other.planned_s;
+        self.failed_s += weight * other.failed_s;
+        self.outages += weight * other.outages;
+        self.planned_outages += weight * other.planned_outages;
+        self.cause_s.resize(other.cause_s.len(), 0.0);
+        let causes = self.cause_s.iter_mut().zip(&other.cause_s);
+        for (sum, part) in causes.chain(self.lost_s.iter_mut().zip(&other.lost_s)) {
+            *sum += weight * part;
+        }
+        for (key, seconds) in &other.root_causes.0 {
+            self.root_causes.add(*key, weight * seconds);
+        }
+    }
 }
 
 /// Totals of one replication.
@@ -128,12 +157,7 @@ impl WeightedTotals {
     ) -> Observation {
         self.totals = Totals {
             replication,
-            services: (model.services().iter())
-                .map(|service| ServiceTotals {
-                    cause_s: vec![0.0; service.blame.causes().len()],
-                    ..ServiceTotals::default()
-                })
-                .collect(),
+            services: model.services().iter().map(ServiceTotals::of).collect(),
             tallies: (model.tallies().iter())
                 .map(|tally| vec![0.0; tally.limit as usize + 1])
                 .collect(),
@@ -150,6 +174,29 @@ impl WeightedTotals {
             self.update_service(&mut observation, model, state, Nanos::ZERO, index, 1.0);
         }
         observation
+    }
+
+    /// Starts with all services up, and follows no tallies.
+    pub fn begin_up<const W: usize>(&mut self, model: &Model<W>) -> Observation {
+        self.totals.services = model.services().iter().map(ServiceTotals::of).collect();
+        Observation {
+            services: vec![UP; model.services().len()],
+            ..Observation::default()
+        }
+    }
+
+    /// Returns to the state after [`Self::begin_up`], keeping the allocations.
+    pub fn clear(&mut self, observation: &mut Observation) {
+        observation.services.fill(UP);
+        observation.down = 0;
+        for totals in &mut self.totals.services {
+            let mut cause_s = std::mem::take(&mut totals.cause_s);
+            cause_s.fill(0.0);
+            *totals = ServiceTotals {
+                cause_s,
+                ..ServiceTotals::default()
+            };
+        }
     }
 
     /// Reads the measures that an event has touched.

@@ -1,0 +1,96 @@
+//! Default commands about the templates on one thread, in units of 1e8 events of the quickest loop
+//! by hand; and the time that plain simulation needs for the precision of incident sampling.
+
+use super::by_hand;
+use quorate::protocol::CATALOGUE;
+use quorate::runner::{NoProgress, RunConfig, select};
+use quorate::scenario::template::TEMPLATES;
+use quorate::scenario::{NoFiles, read};
+use serde_json::Value;
+use std::process::Command;
+use std::time::Instant;
+
+/// The plain simulation whose error is extrapolated.
+const PLAIN_RUNS: u64 = 300;
+
+pub fn print() {
+    let unit_s = 1e8 / by_hand::w1_in_an_array(30_000_000);
+    println!("a unit is {unit_s:.2} s");
+    println!("{:20} {:>7} {:>7} {:>7}", "run", "units", "error", "gain");
+    let mut gains = Vec::new();
+    for name in TEMPLATES.iter().map(|one| one.name) {
+        let file = format!("{name}.toml");
+        let (_, text) = quorate(&["new", name, "-o", "-"]);
+        std::fs::write(folder().join(&file), text).expect("the folder is writable");
+        let (took_s, result) = quorate(&["run", &file, "--format", "json"]);
+        let gain = cost(&file, Some(PLAIN_RUNS)) / cost(&file, None);
+        let (units, percent) = (took_s / unit_s, 100.0 * error(&result));
+        println!("{name:20} {units:7.1} {percent:6.1}% {gain:7.0}");
+        gains.push(gain);
+    }
+    gains.sort_by(f64::total_cmp);
+    println!("median gain: {:.0}", gains[gains.len() / 2]);
+    for question in ["explain", "advise", "plan --target 99.99%"] {
+        let arguments = Vec::from_iter(question.split(' ').chain(["galera.toml"]));
+        println!("{question:20} {:7.1}", quorate(&arguments).0 / unit_s);
+    }
+}
+
+/// Seconds times the squared error of the central estimate, which does not depend on the effort.
+fn cost(file: &str, replications: Option<u64>) -> f64 {
+    let text = std::fs::read_to_string(folder().join(file)).expect("it was written");
+    let around = read::Surroundings {
+        files: &NoFiles,
+        catalogue: CATALOGUE,
+        profile: None,
+        overrides: &[],
+    };
+    let scenario = read::scenario(file, &text, &around).expect("a template is sound");
+    let runs = replications.unwrap_or(scenario.run.replications);
+    let config = RunConfig {
+        limit: select::PRECISION_LIMIT,
+        ..RunConfig::counted(&scenario.run, runs)
+    };
+    let one_thread = rayon::ThreadPoolBuilder::new().num_threads(1).build();
+    let (began, is_plain) = (Instant::now(), replications.is_some());
+    let run = || {
+        select::auto_refined(
+            &scenario,
+            &NoFiles,
+            &config,
+            is_plain,
+            &NoProgress::default(),
+        )
+    };
+    let outcome = one_thread.expect("a thread").install(run).expect("it runs");
+    let error = outcome.services[0].1.unavailability.relative_half_width();
+    began.elapsed().as_secs_f64() * error * error
+}
+
+fn folder() -> &'static std::path::Path {
+    env!("CARGO_TARGET_TMPDIR").as_ref()
+}
+
+/// The seconds that a command takes, and its output.
+fn quorate(arguments: &[&str]) -> (f64, String) {
+    let began = Instant::now();
+    let answer = Command::new(env!("CARGO_BIN_EXE_quorate"))
+        .args(arguments)
+        .current_dir(folder())
+        .env("RAYON_NUM_THREADS", "1")
+        .output()
+        .expect("the program is built with its benchmarks");
+    assert!(answer.status.code() < Some(2), "{arguments:?}: {answer:?}");
+    let text = String::from_utf8_lossy(&answer.stdout).into_owned();
+    (began.elapsed().as_secs_f64(), text)
+}
+
+/// The relative half width of the first service's downtime.
+fn error(json: &str) -> f64 {
+    let result: Value = serde_json::from_str(json).expect("JSON");
+    let services = result["services"].as_object().expect("services");
+    let down = &services.values().next().expect("a service")["unavailability"];
+    let [low, estimate, high] =
+        ["low", "estimate", "high"].map(|key| down[key].as_f64().unwrap_or(f64::NAN));
+    0.5 * (high - low) / estimate
+}

@@ -1,0 +1,99 @@
+//! The risk table as rows of text, which multiply and add up as printed.
+
+use super::digits;
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::estimate::Estimate;
+use crate::runner::incidents::risks::Risk;
+use crate::runner::main_cause::whole_percent;
+use crate::scenario::rate_sources::RateBasis;
+
+/// The columns that hold numbers.
+pub(crate) const NUMERIC: [usize; 4] = [0, 2, 3, 4];
+
+pub(crate) fn header(wording: Wording) -> Vec<String> {
+    let labels = [
+        "risk-column-cause",
+        "risk-column-frequency",
+        "risk-column-each",
+        "risk-column-downtime",
+        "risk-column-interval",
+        "risk-column-rate",
+    ];
+    let labels = labels.map(|code| message(code).text(wording));
+    ["#".to_owned()].into_iter().chain(labels).collect()
+}
+
+/// The first `count` risks that cause any downtime, and one row for all others.
+pub(crate) fn rows(risks: &[Risk], count: usize, wording: Wording) -> Vec<Vec<String>> {
+    let harmful = risks.partition_point(|risk| risk.downtime_s_per_year.estimate > 0.0);
+    let shown = harmful.min(count);
+    let language = wording.language();
+    let row = |(number, risk): (usize, &Risk)| {
+        vec![
+            number.to_string(),
+            risk.text().get(language).to_owned(),
+            frequency(risk.per_year),
+            time(risk.downtime_s_each),
+            time(risk.downtime_s_per_year.estimate),
+            digits::duration_interval(&risk.downtime_s_per_year, language),
+            message(basis(risk.rate_basis)).text(wording),
+        ]
+    };
+    let mut rows = Vec::from_iter((1..).zip(&risks[..shown]).map(row));
+    let others = &risks[shown..];
+    if !others.is_empty() {
+        let per_year: f64 = others.iter().map(|risk| risk.per_year).sum();
+        let label = message("risk-others").value("count", others.len());
+        rows.push(vec![
+            String::new(),
+            label.text(wording),
+            frequency(per_year),
+            time(downtime_s(others.iter()) / per_year),
+            time(downtime_s(others.iter())),
+        ]);
+    }
+    rows
+}
+
+/// The sum of the table.
+pub(crate) fn total(downtime: &Estimate, language: Language) -> Diagnostic {
+    (message("risk-total").value("downtime", time(downtime.estimate)))
+        .value("interval", digits::duration_interval(downtime, language))
+}
+
+/// How much of the downtime no number of nodes can remove.
+pub(crate) fn floor(risks: &[Risk]) -> Diagnostic {
+    let common_s = downtime_s(risks.iter().filter(|risk| risk.is_common_to_all_nodes));
+    match common_s > 0.0 {
+        true => (message("risk-floor").value("downtime", time(common_s)))
+            .value("share", whole_percent(common_s / downtime_s(risks.iter()))),
+        false => message("risk-no-floor"),
+    }
+}
+
+fn downtime_s<'a>(risks: impl Iterator<Item = &'a Risk>) -> f64 {
+    risks.map(|risk| risk.downtime_s_per_year.estimate).sum()
+}
+
+/// With three digits, and without an exponent.
+fn frequency(per_year: f64) -> String {
+    let decimals = (2.0 - per_year.log10().floor()).clamp(0.0, 12.0) as usize;
+    format!("{per_year:.decimals$}")
+}
+
+/// With enough digits to check the arithmetic.
+fn time(seconds: f64) -> String {
+    digits::duration(&Estimate {
+        low: 0.997 * seconds,
+        high: 1.003 * seconds,
+        ..digits::exact(seconds)
+    })
+}
+
+fn basis(basis: RateBasis) -> &'static str {
+    match basis {
+        RateBasis::Measured => "risk-rate-measured",
+        RateBasis::Assumed => "risk-rate-assumed",
+        _ => "risk-rate-user",
+    }
+}

@@ -1,0 +1,83 @@
+//! The downtime of a design and of its variants from paired incidents, for sensitivity analysis.
+
+use super::baseline::{Baseline, Downtimes, ServiceModel};
+use crate::engine::incidents::{Allocation, IncidentSampler};
+use crate::runner::incidents::{self, Sample};
+use crate::runner::{ProgressObserver, RunConfig, RunError};
+
+/// The replications of each variant, and those after which one without effect is dropped.
+const REPLICATIONS: u64 = 8;
+const SCREEN: usize = 2;
+/// The share of the central estimate's incidents that one of these replications has.
+const SHARE: f64 = 1.0 / 64.0;
+/// A shift below this fraction of the downtime counts as no effect.
+const NEGLIGIBLE: f64 = 1e-3;
+
+pub struct IncidentBaseline<'a> {
+    config: &'a RunConfig,
+    progress: &'a dyn ProgressObserver,
+    allocation: Allocation,
+    pub down: Downtimes,
+}
+
+impl<'a> IncidentBaseline<'a> {
+    /// `central` is the design's own estimate, whose plan is used.
+    pub fn sample<const W: usize>(
+        part: &ServiceModel<W>,
+        central: &Sample,
+        config: &'a RunConfig,
+        progress: &'a dyn ProgressObserver,
+    ) -> Result<Self, RunError> {
+        let mut base = IncidentBaseline {
+            config,
+            progress,
+            allocation: central.plan.for_points(SHARE),
+            down: Downtimes {
+                each_s: Vec::new(),
+                margin_s: 0.0,
+            },
+        };
+        base.down = base.of_variant(part)?;
+        Ok(base)
+    }
+
+    /// The baseline's values, if the first replications show no effect.
+    pub fn of_variant<const W: usize>(
+        &self,
+        part: &ServiceModel<W>,
+    ) -> Result<Downtimes, RunError> {
+        let mut sampler: IncidentSampler<'_, W> =
+            incidents::sampler(&part.model, &part.sources, self.config, false)
+                .heeding(self.progress.stop());
+        let mut each_s = Vec::new();
+        for replication in 0..REPLICATIONS {
+            let totals = sampler.replicate(replication, &self.allocation);
+            let totals = totals.map_err(|error| RunError::of_replication(replication, error))?;
+            let Some(totals) = totals else {
+                return self.simulate(part);
+            };
+            each_s.push(totals.sum(0, |one| one.down_s));
+            if each_s.len() == SCREEN && self.is_unchanged(&each_s) {
+                return Ok(self.down.clone());
+            }
+        }
+        Ok(Downtimes {
+            each_s,
+            margin_s: 0.0,
+        })
+    }
+
+    /// For a variant whose service is not up at the start, so that it has no incidents.
+    fn simulate<const W: usize>(&self, part: &ServiceModel<W>) -> Result<Downtimes, RunError> {
+        let config = RunConfig {
+            replications: REPLICATIONS,
+            ..*self.config
+        };
+        Ok(Baseline::simulate(part, &config, self.progress)?.down)
+    }
+
+    fn is_unchanged(&self, first_s: &[f64]) -> bool {
+        let is_same = |(is, was): (&f64, &f64)| (is - was).abs() <= NEGLIGIBLE * was;
+        !self.down.each_s.is_empty() && first_s.iter().zip(&self.down.each_s).all(is_same)
+    }
+}

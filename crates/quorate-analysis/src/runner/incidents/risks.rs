@@ -1,0 +1,194 @@
+//! The risk table: for each cause its incidents per year, the mean downtime of one, and their
+//! product. The rows add up to the service's downtime.
+
+use super::replications::Replications;
+use crate::data::words::{self, Text};
+use crate::engine::causes::{Manner, Root};
+use crate::engine::incidents::{Course, Stratum, StratumTotals};
+use crate::estimate::Estimate;
+use crate::runner::causes::{Names, RootName, root_text, with_subject};
+use crate::scenario::Scenario;
+use crate::scenario::maintenance::MaintenanceSpec;
+use crate::scenario::rate_sources::RateBasis;
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A deviation has its own row if it makes an incident this many times as costly. Otherwise the row
+/// would mostly show downtime that the incident has anyway.
+const COSTLY: f64 = 3.0;
+
+/// One row of the risk table.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Risk {
+    /// What happens, in English.
+    pub cause: String,
+    /// The same as an identifier, e.g. `component` or `failed_failover`.
+    pub kind: &'static str,
+    /// The name in the scenario of what fails or acts; may be empty.
+    pub subject: String,
+    /// Whether the row counts only incidents during which a second fault occurs.
+    pub with_second_fault: bool,
+    /// Expected incidents per year.
+    pub per_year: f64,
+    /// Mean downtime of one incident in seconds, including those without any.
+    pub downtime_s_each: f64,
+    /// The product of the two.
+    pub downtime_s_per_year: Estimate,
+    /// Where the rate comes from.
+    pub rate_basis: RateBasis,
+    /// Whether it strikes all nodes alike, so that more of them in the same place cannot prevent it.
+    pub is_common_to_all_nodes: bool,
+    /// The names of the strata that it sums.
+    #[serde(skip)]
+    pub(crate) strata: BTreeSet<String>,
+}
+
+impl Risk {
+    /// The cause in both languages.
+    #[doc(hidden)]
+    pub fn text(&self) -> Text {
+        text(self.kind, &self.subject, self.with_second_fault)
+    }
+}
+
+/// The cause of a row, in both languages.
+pub(crate) fn text(kind: &str, subject: &str, with_second_fault: bool) -> Text {
+    let own = || Some(with_subject(words::common().phrases.get(kind)?, subject));
+    let text = (root_text(kind, subject).or_else(own)).unwrap_or_else(|| Text::same(kind));
+    match with_second_fault {
+        true => words::phrase("then_second_fault", &[("cause", &text)]),
+        false => text,
+    }
+}
+
+/// A cause, and whether a second fault follows.
+type Row = (RootName, bool);
+
+#[derive(Clone, Copy, Default)]
+struct Sums {
+    incidents: f64,
+    down_s: f64,
+}
+
+/// The rows of one service, the largest first.
+pub(super) fn table(
+    runs: Replications<'_>,
+    service: usize,
+    design: (&Scenario, &Names),
+) -> Vec<Risk> {
+    let mut strata: BTreeMap<&Stratum, Sums> = BTreeMap::new();
+    for one in runs.strata() {
+        let sums = strata.entry(&one.stratum).or_default();
+        sums.incidents += one.incidents;
+        sums.down_s += one.services[service].down_s;
+    }
+    let (mut rows, mut row_of) = (BTreeMap::<Row, f64>::new(), BTreeMap::new());
+    for (stratum, sums) in &strata {
+        let usual = Stratum {
+            initiator: stratum.initiator,
+            course: Course::Usual,
+        };
+        let deviated = (strata.iter())
+            .filter(|(one, _)| one.initiator == usual.initiator && one.course != Course::Usual);
+        let deviated: f64 = deviated.map(|(_, sums)| sums.incidents).sum();
+        let (parent, of_parent) = (row(&usual, design), strata[&usual]);
+        let usual_incidents = (of_parent.incidents - deviated).max(f64::MIN_POSITIVE);
+        let own = match sums.down_s > COSTLY * of_parent.down_s * sums.incidents / usual_incidents {
+            true => row(stratum, design),
+            false => parent.clone(),
+        };
+        *rows.entry(own.clone()).or_default() += sums.incidents;
+        if stratum.course != Course::Usual {
+            *rows.entry(parent).or_default() -= sums.incidents;
+        }
+        row_of.insert(*stratum, own);
+    }
+    let years = runs.all.len() as f64 * runs.config.horizon.years();
+    let risk = |(row, incidents): (Row, f64)| {
+        let of_row = |one: &StratumTotals, value: f64| match row_of[&one.stratum] == row {
+            true => value,
+            false => 0.0,
+        };
+        let largest = runs
+            .strata()
+            .map(|one| of_row(one, one.failed[service].largest));
+        let down_s = |one: &StratumTotals| of_row(one, one.services[service].down_s);
+        let downtime = runs.per_year(&down_s, largest.fold(0.0, f64::max));
+        let strata = runs.strata().filter(|one| row_of[&one.stratum] == row);
+        let strata = strata.map(|one| one.name.clone()).collect();
+        let ((kind, subject), with_second_fault) = row;
+        let is_schedule = matches!(kind, "unknown" | "load") && downtime.estimate <= 0.0;
+        (incidents > 0.0 && !is_schedule).then(|| Risk {
+            cause: text(kind, &subject, with_second_fault).en,
+            per_year: incidents / years,
+            downtime_s_each: downtime.estimate * years / incidents,
+            downtime_s_per_year: downtime,
+            rate_basis: design.0.rate_basis(kind, &subject),
+            is_common_to_all_nodes: is_common(design.0, kind, &subject),
+            kind,
+            subject,
+            with_second_fault,
+            strata,
+        })
+    };
+    let mut risks = Vec::from_iter(rows.into_iter().filter_map(risk));
+    let downtime = |risk: &Risk| risk.downtime_s_per_year.estimate;
+    risks.sort_by(|a, b| downtime(b).total_cmp(&downtime(a)));
+    risks
+}
+
+/// An unlikely branch of the environment is a risk of its own. One inside a protocol is part of
+/// the fault that it reacts to.
+fn row(stratum: &Stratum, (scenario, names): (&Scenario, &Names)) -> Row {
+    let mut initiator = names.root(Root {
+        source: stratum.initiator.source,
+        manner: Manner::Plain,
+        overlaps: false,
+    });
+    let mut tasks = (scenario.maintenances.iter()).filter(|one| one.name == initiator.1);
+    if initiator.0 == "maintenance" && tasks.any(is_always_bad) {
+        initiator.0 = "bad_release";
+    }
+    let Course::Branch(automaton) = &stratum.course else {
+        return (initiator, stratum.course == Course::SecondFault);
+    };
+    let (family, name) = automaton.split_once('.').unwrap_or((automaton, ""));
+    let task = scenario.maintenances.iter().find(|one| one.name == name);
+    let cause = match (family, task) {
+        ("maintenance", Some(task)) => match (task.bad.is_some(), task.wrong_node > 0.0) {
+            (true, false) => ("bad_release", name.to_owned()),
+            (false, _) => ("wrong_node", name.to_owned()),
+            (true, true) => ("failed_maintenance", name.to_owned()),
+        },
+        ("human_error", _) => ("human_error", name.to_owned()),
+        ("coverage", _) => ("failed_failover", String::new()),
+        _ if scenario.coverages.iter().any(|one| one.name == *automaton) => {
+            ("failed_failover", automaton.clone())
+        }
+        _ => initiator,
+    };
+    (cause, false)
+}
+
+/// Without processes, a task stands for the bad releases alone.
+fn is_always_bad(task: &MaintenanceSpec) -> bool {
+    task.bad.as_ref().is_some_and(|bad| bad.probability >= 1.0)
+}
+
+fn is_common(scenario: &Scenario, kind: &str, subject: &str) -> bool {
+    match kind {
+        "dependency" => true,
+        "component" => (scenario.components.iter()).any(|one| {
+            one.name == subject
+                && one.redundancy.is_none()
+                && one.nodes.len() == scenario.nodes.len()
+        }),
+        // A rolling release may be rolled back before it reaches the last of many nodes.
+        "bad_release" => (scenario.maintenances.iter()).any(|one| {
+            let is_at_once = one.batch >= one.nodes.len() && (one.batch > 1 || is_always_bad(one));
+            one.name == subject && is_at_once
+        }),
+        _ => false,
+    }
+}

@@ -1,0 +1,67 @@
+//! What a result keeps of its incidents, for paired differences and forecasts.
+
+use super::plan::Plan;
+use super::replications::Replications;
+use crate::engine::incidents::StratumTotals;
+use crate::estimate::{Estimate, independent_difference, open_difference};
+use crate::runner::RunConfig;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// A difference allows for an unobserved incident of this fraction of the largest one. Most of an
+/// incident is the same in both designs.
+const UNPAIRED: f64 = 0.1;
+
+/// The replications behind a service's means, as shares of the time.
+#[derive(Debug)]
+pub(crate) struct Sample {
+    pub plan: Arc<Plan>,
+    pub mean: Estimate,
+    down: Vec<f64>,
+    /// The same by the name of the stratum.
+    pub by_stratum: BTreeMap<String, Vec<f64>>,
+    pub incidents_per_s: BTreeMap<String, f64>,
+    /// The largest contribution of one incident, in seconds.
+    largest_s: f64,
+    config: RunConfig,
+}
+
+impl Sample {
+    pub(super) fn of(
+        runs: Replications<'_>,
+        service: usize,
+        mean: Estimate,
+        plan: Arc<Plan>,
+    ) -> Sample {
+        let horizon_s = runs.config.horizon.seconds();
+        let down = |one: &StratumTotals| one.services[service].down_s / horizon_s;
+        let incidents = runs
+            .by_stratum(&|one| one.incidents / horizon_s)
+            .into_iter();
+        let average = |all: Vec<f64>| all.iter().sum::<f64>() / all.len() as f64;
+        Sample {
+            incidents_per_s: incidents.map(|(name, all)| (name, average(all))).collect(),
+            plan,
+            mean,
+            down: runs.totals(&down).collect(),
+            by_stratum: runs.by_stratum(&down),
+            largest_s: runs.largest(|one| one.failed[service].largest),
+            config: *runs.config,
+        }
+    }
+
+    /// This unavailability minus the other's, replication by replication.
+    pub fn minus(&self, other: &Sample) -> Estimate {
+        if self.down.len() != other.down.len() {
+            return independent_difference(&self.mean, &other.mean);
+        }
+        let paired = self.down.iter().zip(&other.down).map(|(a, b)| a - b);
+        let unobserved_s = self.unobserved_s().max(other.unobserved_s());
+        let unobserved = unobserved_s / self.config.horizon.seconds();
+        open_difference(paired, unobserved, self.config.confidence).clamped(-1.0, 1.0)
+    }
+
+    pub fn unobserved_s(&self) -> f64 {
+        UNPAIRED * self.largest_s
+    }
+}

@@ -1,0 +1,188 @@
+//! Neyman allocation: the number of incidents of each stratum in a replication is proportional to
+//! its standard deviation over the square root of its cost.
+
+use super::totals::{Course, IncidentTotals, StratumTotals};
+use super::variates::MAX_SAMPLES;
+use crate::estimate::Moments;
+use std::collections::BTreeMap;
+
+/// A short pilot misses rare outages. So each incident is assumed to have a long one with this
+/// probability, on its usual course and after a deviation.
+const UNSEEN: (f64, f64) = (2e-5, 3e-3);
+/// A few replications may agree by chance, so this share of the second moment counts as variance:
+/// in a large replication, and in a small one.
+const LEAST_VARIANCE: (f64, f64) = (0.03, 0.3);
+/// The share of the work that is spread evenly over the strata.
+const EVEN_SHARE: f64 = 0.15;
+/// The weight of the number of lost-write events, beside that of a service's downtime.
+const LOSS_WEIGHT: f64 = 0.1;
+/// Deviations need enough different usual courses to start from.
+const DEVIATIONS_PER_COURSE: f64 = 8.0;
+
+/// How many incidents each stratum gets in a replication.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Allocation {
+    /// By the name of the stratum.
+    counts: BTreeMap<String, f64>,
+    /// For a stratum that the pilot did not have.
+    otherwise: f64,
+}
+
+impl Allocation {
+    /// The same number for all strata.
+    pub fn even(count: u32) -> Allocation {
+        Allocation {
+            counts: BTreeMap::new(),
+            otherwise: f64::from(count),
+        }
+    }
+
+    /// Divides this many events of a replication, from the replications of a pilot.
+    pub fn neyman(pilot: &[IncidentTotals], events: f64) -> Allocation {
+        Allocation::of(pilot, events, LEAST_VARIANCE.0)
+    }
+
+    /// The same for a small replication that must show every cause. It gains less from stratified
+    /// durations.
+    pub fn small(pilot: &[IncidentTotals], events: f64) -> Allocation {
+        let mut allocation = Allocation::of(pilot, events, LEAST_VARIANCE.1);
+        let counts = allocation.counts.values_mut();
+        (counts.chain([&mut allocation.otherwise])).for_each(|count| *count = count.max(1.0));
+        allocation
+    }
+
+    fn of(pilot: &[IncidentTotals], events: f64, least_variance: f64) -> Allocation {
+        let mut strata: BTreeMap<&str, Vec<&StratumTotals>> = BTreeMap::new();
+        for one in pilot.iter().flat_map(|totals| &totals.strata) {
+            strata.entry(&one.name).or_default().push(one);
+        }
+        strata.retain(|_, samples| samples.iter().any(|one| one.samples > 0));
+        let scales = Scales::of(pilot);
+        let strata = Vec::from_iter(
+            strata
+                .values()
+                .map(|all| Pilot::of(all, &scales, least_variance)),
+        );
+        let effort = |one: &Pilot<'_>| (one.variance * one.cost).sqrt();
+        let total: f64 = strata.iter().map(effort).sum();
+        let even = 1.0 / strata.len() as f64;
+        let wanted = |one: &Pilot<'_>| {
+            let share = if total > 0.0 {
+                effort(one) / total
+            } else {
+                even
+            };
+            (EVEN_SHARE * even + (1.0 - EVEN_SHARE) * share) * events / one.cost
+        };
+        let mut deviations = BTreeMap::new();
+        for one in strata.iter().filter(|one| !one.is_usual()) {
+            *deviations.entry(one.first.stratum.initiator).or_default() += wanted(one);
+        }
+        let counts = strata.iter().map(|one| {
+            let deviations = deviations.get(&one.first.stratum.initiator);
+            let least = deviations
+                .filter(|_| one.is_usual())
+                .map_or(0.0, |count: &f64| {
+                    (count / DEVIATIONS_PER_COURSE).max(count.min(1.0))
+                });
+            (one.first.name.clone(), rounded(wanted(one).max(least)))
+        });
+        let counts = BTreeMap::from_iter(counts);
+        let mut sorted = Vec::from_iter(counts.values().copied());
+        sorted.sort_by(f64::total_cmp);
+        Allocation {
+            otherwise: sorted.get(sorted.len() / 2).copied().unwrap_or(1.0),
+            counts,
+        }
+    }
+
+    /// A power of two. Below one it is the probability of a single incident.
+    pub(super) fn count(&self, stratum: &str) -> f64 {
+        *self.counts.get(stratum).unwrap_or(&self.otherwise)
+    }
+}
+
+/// The nearest power of two. Sobol sequences are balanced at these, and similar designs then get
+/// the same counts, which keeps their incidents paired.
+fn rounded(count: f64) -> f64 {
+    libm::exp2(libm::round(libm::log2(count))).clamp(1.0 / 1024.0, f64::from(MAX_SAMPLES))
+}
+
+/// The pilot's totals in a replication, by which errors are made relative.
+struct Scales {
+    replications: usize,
+    failed_s: Vec<f64>,
+    losses: f64,
+}
+
+impl Scales {
+    fn of(pilot: &[IncidentTotals]) -> Scales {
+        let strata = || pilot.iter().flat_map(|totals| &totals.strata);
+        let mean = |value: &dyn Fn(&StratumTotals) -> f64| {
+            strata().map(value).sum::<f64>() / pilot.len() as f64
+        };
+        let services = strata().next().map_or(0, |one| one.services.len());
+        Scales {
+            replications: pilot.len(),
+            failed_s: Vec::from_iter((0..services).map(|at| mean(&|one| failed_s(one, at)))),
+            losses: mean(&losses),
+        }
+    }
+}
+
+fn failed_s(totals: &StratumTotals, service: usize) -> f64 {
+    let service = &totals.services[service];
+    service.failed_s.max(service.down_s)
+}
+
+fn losses(totals: &StratumTotals) -> f64 {
+    totals.losses.iter().map(|one| one.events).sum()
+}
+
+/// What the pilot has shown of one stratum.
+struct Pilot<'a> {
+    first: &'a StratumTotals,
+    /// The relative variance that the stratum would add with one incident per replication.
+    variance: f64,
+    /// Events per incident.
+    cost: f64,
+}
+
+impl<'a> Pilot<'a> {
+    fn of(all: &[&'a StratumTotals], scales: &Scales, least_variance: f64) -> Pilot<'a> {
+        let sum = |value: &dyn Fn(&StratumTotals) -> f64| all.iter().map(|one| value(one)).sum();
+        let samples: f64 = sum(&|one| f64::from(one.samples));
+        let (each, replications) = (samples / all.len() as f64, scales.replications as f64);
+        let variance = |value: &dyn Fn(&StratumTotals) -> f64, squares: f64| {
+            let mut totals = Moments::new();
+            all.iter().for_each(|one| totals.push(value(one)));
+            (all.len()..scales.replications).for_each(|_| totals.push(0.0));
+            each * (totals.variance() + least_variance * squares / replications)
+        };
+        let unseen = match all[0].stratum.course {
+            Course::Usual => UNSEEN.0,
+            _ => UNSEEN.1,
+        };
+        let unseen = unseen * each * sum(&|one| one.unseen.squares) / replications;
+        let mut total = 0.0;
+        for (at, scale) in (scales.failed_s.iter().enumerate()).filter(|(_, one)| **one > 0.0) {
+            let seen = variance(&|one| failed_s(one, at), sum(&|one| one.failed[at].squares));
+            total += (seen + unseen) / (scale * scale);
+        }
+        if scales.failed_s.iter().all(|scale| *scale <= 0.0) {
+            total = unseen;
+        } else if scales.losses > 0.0 {
+            let seen = variance(&losses, sum(&|one| one.lost_events.squares));
+            total += LOSS_WEIGHT * seen / (scales.losses * scales.losses);
+        }
+        Pilot {
+            first: all[0],
+            variance: total,
+            cost: sum(&|one| one.work as f64) / samples,
+        }
+    }
+
+    fn is_usual(&self) -> bool {
+        self.first.stratum.course == Course::Usual
+    }
+}

@@ -1,0 +1,119 @@
+//! Tells background timers, which run in a healthy cluster, from those of an incident.
+//!
+//! Any rule gives an unbiased estimate. A poor one only makes incidents too long or too short.
+
+use crate::automaton::{Delay, Driver, Nanos, StreamId, Timer, TimerClass};
+use crate::engine::causes::{Kind, Sources};
+use crate::engine::delays::{Delays, pick};
+use crate::model::{Cause, Model};
+
+/// A timer that alternates between a life and a repair is in a life if its mean is at least this
+/// fraction of the shortest initial one.
+const SHORTEST_LIFE: f64 = 0.1;
+/// A random timer that does not run at the start is a life from this mean on: 30 days.
+const LONG_S: f64 = 30.0 * 86_400.0;
+
+pub(super) struct Background {
+    pub delays: Delays,
+    /// For each timer, the mean delay from which it counts as background.
+    least_mean_s: Vec<f64>,
+    /// The random timers, ordered by source.
+    pub random: Vec<RandomTimer>,
+    /// For each timer, its index in `random`.
+    slots: Vec<Option<u32>>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct RandomTimer {
+    pub timer: Timer,
+    /// See [`Sources::list`].
+    pub source: u32,
+}
+
+impl Background {
+    pub fn new<const W: usize>(model: &Model<W>, sources: &Sources<W>) -> Background {
+        let blueprint = model.blueprint();
+        let delays = Delays::new(blueprint.distributions());
+        let timers = || (0..blueprint.timer_count() as u32).map(Timer);
+        let is_random = |timer| blueprint.timer_info(timer).class == TimerClass::Chance;
+
+        let mut initial = InitialTimers(vec![None; blueprint.timer_count()]);
+        model.step(&mut blueprint.blank_state(), Cause::Begin, &mut initial);
+        let mut shortest_s = vec![f64::INFINITY; sources.rows().len()];
+        for (timer, delay) in timers().zip(initial.0) {
+            let row = &mut shortest_s[sources.row_index(timer)];
+            *row = row.min(delay.map_or(f64::INFINITY, |delay| delays.mean_s(delay)));
+        }
+        let least_mean_s = timers().map(|timer| {
+            let shortest_s = shortest_s[sources.row_index(timer)];
+            match sources.kind(timer) {
+                _ if shortest_s.is_infinite() && is_random(timer) => LONG_S,
+                _ if shortest_s.is_infinite() => f64::INFINITY,
+                Kind::Maintenance | Kind::Load | Kind::Process | Kind::Unknown => 0.0,
+                _ => SHORTEST_LIFE * shortest_s,
+            }
+        });
+
+        let with_source = |timer| RandomTimer {
+            timer,
+            source: sources.source_of(timer),
+        };
+        let mut random = Vec::from_iter(timers().filter(|one| is_random(*one)).map(with_source));
+        random.sort_by_key(|one| one.source);
+        let mut slots = vec![None; blueprint.timer_count()];
+        for (slot, one) in (0..).zip(&random) {
+            slots[one.timer.0 as usize] = Some(slot);
+        }
+        Background {
+            least_mean_s: least_mean_s.collect(),
+            delays,
+            random,
+            slots,
+        }
+    }
+
+    pub fn timer_count(&self) -> usize {
+        self.slots.len()
+    }
+
+    #[inline]
+    pub fn includes(&self, timer: Timer, delay: Delay) -> bool {
+        let least_s = self.least_mean_s[timer.0 as usize];
+        least_s.is_finite() && self.delays.mean_s(delay) >= least_s
+    }
+
+    /// The index of a random timer in [`Background::random`].
+    #[inline]
+    pub fn slot(&self, timer: Timer) -> Option<usize> {
+        self.slots[timer.0 as usize].map(|slot| slot as usize)
+    }
+
+    /// The slots of one source's random timers.
+    pub fn slots_of(&self, source: u32) -> std::ops::Range<usize> {
+        let from = self.random.partition_point(|one| one.source < source);
+        from..self.random.partition_point(|one| one.source <= source)
+    }
+}
+
+/// Records the delays of the timers that run in the initial state.
+struct InitialTimers(Vec<Option<Delay>>);
+
+impl Driver for InitialTimers {
+    fn arm(&mut self, timer: Timer, delay: Delay, _: StreamId) {
+        self.0[timer.0 as usize] = (delay != Delay::Fixed(Nanos::NEVER)).then_some(delay);
+    }
+
+    fn cancel(&mut self, timer: Timer) {
+        self.0[timer.0 as usize] = None;
+    }
+
+    fn pace(&mut self, _: Timer, _: f64) {}
+
+    fn is_armed(&self, timer: Timer) -> bool {
+        self.0[timer.0 as usize].is_some()
+    }
+
+    fn choose(&mut self, _: StreamId, weights: &[f64]) -> usize {
+        pick(weights, 0.5)
+    }
+}

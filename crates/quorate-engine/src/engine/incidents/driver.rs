@@ -1,0 +1,184 @@
+//! Serves the delays and choices of a step, and keeps the likelihood ratio of the trajectory.
+
+use super::background::Background;
+use super::timers::Timers;
+use super::variates::{Point, Variates};
+use crate::automaton::blueprint::StreamInfo;
+use crate::automaton::{Blueprint, Delay, Driver, StreamId, Timer};
+use crate::engine::causes::Sources;
+use crate::engine::delays::pick;
+use crate::engine::memo::Scheduler;
+use crate::engine::streams::Streams;
+
+/// A mishap is always the unlikely branch of its choice. Any other is up to this probability: most
+/// are harmless, and a fault after one would no longer be forced.
+const UNLIKELY: f64 = 0.01;
+
+/// How a trajectory samples.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mode {
+    /// From the streams of plain simulation.
+    Plain,
+    /// The usual course of an incident, which takes no unlikely branch.
+    Usual,
+    /// An incident after its deviation, in which anything may happen.
+    Deviated,
+}
+
+/// An unlikely branch that a usual course has passed.
+#[derive(Clone, Copy)]
+pub(super) struct Branch {
+    pub stream: StreamId,
+    /// Its probability, times the likelihood ratio of the course up to it.
+    pub probability: f64,
+}
+
+/// The random part of the current trajectory.
+pub(super) struct Sampling {
+    pub streams: Streams,
+    variates: Variates,
+    /// For each stream that is not a timer's; see [`Sources::draws_mishaps`].
+    draws_mishaps: Vec<bool>,
+    pub mode: Mode,
+    /// The likelihood ratio since the start of the incident, or since its deviation.
+    pub likelihood: f64,
+    /// Whether the next recovery time is drawn with more weight on its tail.
+    pub favours_long: bool,
+    pub branches: Vec<Branch>,
+    /// The index in `branches` at which to deviate, and the random numbers from there on.
+    pub fork: Option<(usize, Point)>,
+    /// In plain mode, the first unlikely branch that was taken since this was cleared.
+    pub unlikely: Option<StreamId>,
+}
+
+impl Sampling {
+    pub fn new<const W: usize>(blueprint: &Blueprint<W>, sources: &Sources<W>) -> Sampling {
+        let draws_mishaps = |stream: &StreamInfo| sources.draws_mishaps(&stream.component);
+        Sampling {
+            streams: Streams::new(blueprint),
+            variates: Variates::new(blueprint),
+            draws_mishaps: blueprint
+                .extra_streams()
+                .iter()
+                .map(draws_mishaps)
+                .collect(),
+            mode: Mode::Plain,
+            likelihood: 1.0,
+            favours_long: false,
+            branches: Vec::new(),
+            fork: None,
+            unlikely: None,
+        }
+    }
+
+    /// Starts an incident, or its deviation.
+    pub fn begin(&mut self, mode: Mode, point: Point) {
+        self.variates.begin(point);
+        (self.mode, self.likelihood, self.favours_long) = (mode, 1.0, true);
+        self.branches.clear();
+        self.fork = None;
+    }
+
+    /// Importance sampling of a recovery time. Long repairs hold much of the downtime, and without
+    /// this the last stratum of a lognormal time would hold most of the variance.
+    fn long_uniform(&mut self, stream: StreamId) -> f64 {
+        let above = 1.0 - self.variates.uniform(stream);
+        self.likelihood *= 2.0 * above;
+        self.favours_long = false;
+        1.0 - (above * above).max(f64::EPSILON)
+    }
+
+    fn choose_plainly(&mut self, stream: StreamId, weights: &[f64]) -> usize {
+        let chosen = self.streams.choose(stream, weights);
+        if (self.unlikely_branch(stream, weights)).is_some_and(|(index, _)| index == chosen) {
+            self.unlikely.get_or_insert(stream);
+        }
+        chosen
+    }
+
+    fn choose(&mut self, stream: StreamId, weights: &[f64]) -> usize {
+        let branch = self.unlikely_branch(stream, weights);
+        let Some((unlikely, probability)) = branch.filter(|_| self.mode == Mode::Usual) else {
+            return pick(weights, self.variates.uniform(stream));
+        };
+        if let Some((_, point)) = self.fork.filter(|(at, _)| *at == self.branches.len()) {
+            self.begin(Mode::Deviated, point);
+            return unlikely;
+        }
+        self.branches.push(Branch {
+            stream,
+            probability: self.likelihood * probability,
+        });
+        self.likelihood *= 1.0 - probability;
+        1 - unlikely
+    }
+
+    /// The unlikely one of two branches, with its probability.
+    fn unlikely_branch(&self, stream: StreamId, weights: &[f64]) -> Option<(usize, f64)> {
+        let ([first, second], Err(index)) = (weights, stream.place()) else {
+            return None;
+        };
+        // Whether a mishap occurs is drawn with probabilities, and its victim with equal weights.
+        if self.draws_mishaps[index] && (first + second - 1.0).abs() < 1e-9 {
+            return Some((0, *first));
+        }
+        let probability = first.min(*second) / (first + second);
+        (probability > 0.0 && probability <= UNLIKELY)
+            .then_some((usize::from(second < first), probability))
+    }
+}
+
+/// The driver that the model sees during a step.
+pub(super) struct IncidentDriver<'a> {
+    pub timers: &'a mut Timers,
+    pub sampling: &'a mut Sampling,
+    pub background: &'a Background,
+}
+
+impl Scheduler for IncidentDriver<'_> {
+    #[inline]
+    fn start(&mut self, timer: Timer, &delay: &Delay, stream: StreamId) -> bool {
+        let (sampling, background) = (&mut *self.sampling, self.background);
+        let drawn = match delay {
+            Delay::Fixed(time) => time,
+            _ if sampling.mode == Mode::Plain => sampling.streams.delay(delay, stream),
+            _ => background.delays.draw(delay, || {
+                let is_recovery =
+                    || background.slot(timer).is_some() && !background.includes(timer, delay);
+                match sampling.favours_long && is_recovery() {
+                    true => sampling.long_uniform(stream),
+                    false => sampling.variates.uniform(stream),
+                }
+            }),
+        };
+        self.timers.start(background, timer, delay, drawn)
+    }
+}
+
+impl Driver for IncidentDriver<'_> {
+    fn arm(&mut self, timer: Timer, delay: Delay, stream: StreamId) {
+        self.start(timer, &delay, stream);
+    }
+
+    #[inline]
+    fn cancel(&mut self, timer: Timer) {
+        self.timers.queue.cancel(timer);
+        self.timers.forget(self.background, timer);
+    }
+
+    fn pace(&mut self, timer: Timer, factor: f64) {
+        self.timers.queue.pace(timer, factor);
+    }
+
+    #[inline]
+    fn is_armed(&self, timer: Timer) -> bool {
+        self.timers.queue.is_armed(timer)
+    }
+
+    fn choose(&mut self, stream: StreamId, weights: &[f64]) -> usize {
+        match self.sampling.mode {
+            Mode::Plain => self.sampling.choose_plainly(stream, weights),
+            _ => self.sampling.choose(stream, weights),
+        }
+    }
+}

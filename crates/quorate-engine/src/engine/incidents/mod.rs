@@ -1,0 +1,36 @@
+//! Stratified simulation of incidents.
+//!
+//! A cluster is *healthy* while its services are up and only background timers run: times to
+//! failure, and schedules. An *incident* lasts from the event that ends a healthy period to the
+//! next healthy state, so all downtime lies in incidents. One replication works in three steps:
+//!
+//! 1. A plain simulation of the horizon supplies healthy start states, and the expected number of
+//!    incidents that each source of events initiates in them.
+//! 2. Incidents of each source are simulated along their *usual course*: without a second fault, and
+//!    without the unlikely branch of a choice, such as a failed failover. Their weight includes the
+//!    probability of that course.
+//! 3. Some of these are replayed up to a random point, where a second fault or an unlikely branch
+//!    is forced. From there on they are plain simulations.
+//!
+//! Every incident is either usual or has exactly one first deviation, so the weighted totals have
+//! the expectation of plain simulation, for any numbers of samples. Replications are independent.
+//!
+//! See `docs/explanation/methods.md`.
+
+mod allocation;
+mod background;
+mod classify;
+mod driver;
+mod incident;
+mod sampler;
+mod starts;
+mod timers;
+mod totals;
+mod trajectory;
+mod variates;
+
+pub use allocation::Allocation;
+pub use classify::{Classified, Classifier};
+pub use sampler::IncidentSampler;
+pub use starts::Initiator;
+pub use totals::{Course, IncidentTotals, Losses, Spread, Stratum, StratumTotals};

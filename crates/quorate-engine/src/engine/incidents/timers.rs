@@ -1,0 +1,132 @@
+//! The timers of a trajectory, with the ages from which a fault can be forced.
+
+use super::background::Background;
+use crate::automaton::{Delay, Nanos, Timer};
+use crate::engine::event_queue::EventQueue;
+
+/// A running time to failure that has a hazard function.
+#[derive(Clone, Copy)]
+struct Lifetime {
+    delay: Delay,
+    /// Its sampled length at the normal rate.
+    drawn: Nanos,
+}
+
+#[derive(Clone)]
+pub(super) struct Timers {
+    pub queue: EventQueue,
+    /// For each timer, whether it runs and is not background.
+    is_pending: Vec<bool>,
+    pending: usize,
+    /// By [`Background::slot`].
+    lifetimes: Vec<Option<Lifetime>>,
+}
+
+/// A period in which no timer expires.
+#[derive(Clone, Copy)]
+pub(super) struct Period {
+    pub from: Nanos,
+    pub to: Nanos,
+}
+
+impl Period {
+    pub fn seconds(self) -> f64 {
+        self.to.since(self.from).seconds()
+    }
+}
+
+impl Timers {
+    pub fn new(background: &Background) -> Timers {
+        Timers {
+            queue: EventQueue::new(background.timer_count()),
+            is_pending: vec![false; background.timer_count()],
+            pending: 0,
+            lifetimes: vec![None; background.random.len()],
+        }
+    }
+
+    pub fn copy_from(&mut self, other: &Timers) {
+        self.queue.copy_from(&other.queue);
+        self.is_pending.clone_from(&other.is_pending);
+        self.pending = other.pending;
+        self.lifetimes.clone_from(&other.lifetimes);
+    }
+
+    /// Whether only background timers run.
+    #[inline]
+    pub fn are_at_rest(&self) -> bool {
+        self.pending == 0
+    }
+
+    /// Arms a timer to expire after `drawn`, and returns whether it runs.
+    #[inline]
+    pub fn start(&mut self, of: &Background, timer: Timer, delay: Delay, drawn: Nanos) -> bool {
+        self.forget(of, timer);
+        let is_background = of.includes(timer, delay);
+        let slot = of.slot(timer);
+        if let Some(slot) = slot.filter(|_| is_background && of.delays.has_hazard(delay)) {
+            // A life that outlasts the clock has a hazard too, so it must stay in the queue.
+            let drawn = drawn.min(Nanos(Nanos::NEVER.0 - 1).since(self.queue.now()));
+            self.lifetimes[slot] = Some(Lifetime { delay, drawn });
+            return self.queue.start(timer, drawn);
+        }
+        let runs = self.queue.start(timer, drawn);
+        if runs && !is_background {
+            self.is_pending[timer.0 as usize] = true;
+            self.pending += 1;
+        }
+        runs
+    }
+
+    /// Takes note that a timer has expired or was cancelled.
+    #[inline]
+    pub fn forget(&mut self, of: &Background, timer: Timer) {
+        self.pending -= usize::from(std::mem::take(&mut self.is_pending[timer.0 as usize]));
+        if let Some(slot) = of.slot(timer) {
+            self.lifetimes[slot] = None;
+        }
+    }
+
+    /// Whether a timer is a random fault: a running time to failure with a hazard function.
+    #[inline]
+    pub fn is_fault(&self, of: &Background, timer: Timer) -> bool {
+        (of.slot(timer)).is_some_and(|slot| self.lifetimes[slot].is_some())
+    }
+
+    /// The period from now to the next event, or to `end`.
+    pub fn quiet_period(&self, end: Nanos) -> Period {
+        Period {
+            from: self.queue.now(),
+            to: self.queue.peek_before(end).map_or(end, |(time, _)| time),
+        }
+    }
+
+    /// The cumulative hazard of a random timer over a period that begins now.
+    #[inline]
+    pub fn hazard(&self, of: &Background, slot: usize, period: Period) -> f64 {
+        self.age(of, slot).map_or(0.0, |(delay, age_s, pace)| {
+            let life = of.delays.distribution(delay);
+            (life.hazard(age_s + pace * period.seconds()) - life.hazard(age_s)).max(0.0)
+        })
+    }
+
+    /// Makes a timer with a positive hazard the next to expire, at the point of the period where
+    /// this `fraction` of its hazard has accumulated.
+    pub fn force(&mut self, of: &Background, slot: usize, period: Period, fraction: f64) {
+        let hazard = self.hazard(of, slot, period);
+        let (delay, age_s, pace) = self.age(of, slot).expect("it has a hazard");
+        let life = of.delays.distribution(delay);
+        let wait_s = (life.age_at(life.hazard(age_s) + fraction * hazard) - age_s) / pace;
+        let latest = period.to.since(period.from).since(Nanos(1));
+        let wait = Nanos::from_seconds(wait_s).min(latest);
+        self.queue.arm(of.random[slot].timer, wait);
+    }
+
+    /// The delay of a running lifetime, its age in seconds and its rate multiplier.
+    #[inline]
+    fn age(&self, of: &Background, slot: usize) -> Option<(Delay, f64, f64)> {
+        let life = self.lifetimes[slot]?;
+        let (rest, pace) = self.queue.rest(of.random[slot].timer)?;
+        Some((life.delay, life.drawn.since(rest).seconds(), pace))
+    }
+}

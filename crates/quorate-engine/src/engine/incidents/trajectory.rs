@@ -1,0 +1,186 @@
+//! An event loop whose state can be saved and restored.
+
+use super::background::Background;
+use super::driver::{IncidentDriver, Mode, Sampling};
+use super::timers::Timers;
+use crate::automaton::{Disturbance, Nanos, State, Timer};
+use crate::engine::SimulationError;
+use crate::engine::causes::Sources;
+use crate::engine::event_queue::FEW_TIMERS;
+use crate::engine::memo::CallCache;
+use crate::engine::replication_lag::LagTracker;
+use crate::engine::watchdog::Watchdog;
+use crate::model::measure::Condition;
+use crate::model::{Cause, Model};
+
+/// All that the future of a trajectory depends on, apart from random numbers.
+#[derive(Clone)]
+pub(super) struct Snapshot<'m, const W: usize> {
+    pub state: State<W>,
+    pub timers: Timers,
+    pub ledgers: Vec<LagTracker<'m, W>>,
+    /// The fingerprints of the call cache, in a saved snapshot.
+    views: Vec<u128>,
+}
+
+impl<const W: usize> Snapshot<'_, W> {
+    fn copy_from(&mut self, other: &Self) {
+        self.state.copy_from(&other.state);
+        self.timers.copy_from(&other.timers);
+        self.ledgers.clone_from(&other.ledgers);
+    }
+}
+
+pub(super) struct Trajectory<'m, const W: usize> {
+    pub model: &'m Model<W>,
+    pub background: Background,
+    pub current: Snapshot<'m, W>,
+    pub sampling: Sampling,
+    pub watchdog: Watchdog<'m>,
+    /// Events of all trajectories of the replication.
+    pub events: u64,
+    calls: Option<Box<CallCache<W>>>,
+}
+
+impl<'m, const W: usize> Trajectory<'m, W> {
+    pub fn new(model: &'m Model<W>, sources: &Sources<W>, max_events: u64) -> Self {
+        let (blueprint, background) = (model.blueprint(), Background::new(model, sources));
+        Trajectory {
+            model,
+            current: Snapshot {
+                state: blueprint.blank_state(),
+                timers: Timers::new(&background),
+                ledgers: LagTracker::all(model, Nanos::ZERO),
+                views: Vec::new(),
+            },
+            background,
+            sampling: Sampling::new(blueprint, sources),
+            watchdog: Watchdog::new(blueprint.timer_count(), max_events),
+            events: 0,
+            calls: (blueprint.timer_count() > FEW_TIMERS)
+                .then(|| CallCache::new(model))
+                .flatten(),
+        }
+    }
+
+    /// Starts a plain simulation in the initial state.
+    pub fn begin(&mut self, seed: u64, replication: u64) -> Result<(), SimulationError> {
+        self.events = 0;
+        self.watchdog.begin();
+        self.sampling.mode = Mode::Plain;
+        self.sampling.streams.seed(seed, replication);
+        let Snapshot { state, timers, .. } = &mut self.current;
+        state.clear();
+        *timers = Timers::new(&self.background);
+        let mut driver = IncidentDriver {
+            timers,
+            sampling: &mut self.sampling,
+            background: &self.background,
+        };
+        let step = self.model.step(state, Cause::Begin, &mut driver);
+        self.calls.take_if(|calls| !calls.is_worth_it());
+        if let Some(calls) = &mut self.calls {
+            calls.synchronise(self.model, state, &driver);
+        }
+        for ledger in &mut self.current.ledgers {
+            ledger.begin(&self.current.state);
+        }
+        self.checked(step).map(drop)
+    }
+
+    /// Overwrites a snapshot with the current state, reusing its allocations.
+    pub fn save(&self, snapshot: &mut Snapshot<'m, W>) {
+        snapshot.copy_from(&self.current);
+        if let Some(calls) = &self.calls {
+            calls.save(&mut snapshot.views, std::iter::empty());
+        }
+    }
+
+    pub fn restore(&mut self, snapshot: &Snapshot<'m, W>) {
+        self.current.copy_from(snapshot);
+        if let Some(calls) = &mut self.calls {
+            calls.restore(&snapshot.views);
+        }
+        self.watchdog.jump(self.now(), self.events);
+    }
+
+    #[inline]
+    pub fn now(&self) -> Nanos {
+        self.current.timers.queue.now()
+    }
+
+    /// Time and timer of the next event, if it is before `end`.
+    #[inline]
+    pub fn next_event(&self, end: Nanos) -> Option<(Nanos, Timer)> {
+        self.current.timers.queue.peek_before(end)
+    }
+
+    /// See [`Timers::is_fault`].
+    #[inline]
+    pub fn is_fault(&self, timer: Timer) -> bool {
+        self.current.timers.is_fault(&self.background, timer)
+    }
+
+    #[inline]
+    pub fn is_healthy(&self) -> bool {
+        let Snapshot {
+            state,
+            timers,
+            ledgers,
+            ..
+        } = &self.current;
+        let mut services = self.model.services().iter();
+        timers.are_at_rest()
+            && services.all(|service| service.read(state).condition == Condition::Up)
+            && !ledgers.iter().any(LagTracker::is_losing)
+    }
+
+    /// A fingerprint of the signals that services read, if calls are memoised.
+    #[inline]
+    pub fn served(&self) -> Option<u128> {
+        self.calls.as_ref().map(|calls| calls.served())
+    }
+
+    /// Simulates the event that [`Self::next_event`] has returned.
+    pub fn step(&mut self, time: Nanos, timer: Timer) -> Result<Disturbance, SimulationError> {
+        self.events += 1;
+        if self.events > self.watchdog.due()
+            && let Err(halt) = self.watchdog.check(self.events, time, timer)
+        {
+            let blueprint = self.model.blueprint();
+            let name = |timer| blueprint.timer_info(timer).name.clone();
+            let watchdog = &mut self.watchdog;
+            return Err(SimulationError::halted(halt, watchdog, time, timer, name));
+        }
+        let Snapshot { state, timers, .. } = &mut self.current;
+        timers.queue.begin_event(time, timer);
+        timers.queue.pop_firing(timer);
+        timers.forget(&self.background, timer);
+        let mut driver = IncidentDriver {
+            timers,
+            sampling: &mut self.sampling,
+            background: &self.background,
+        };
+        let calls = self.calls.as_deref_mut();
+        let step = CallCache::fire(calls, self.model, state, &mut driver, timer);
+        timers.queue.end_event();
+        self.sampling.favours_long = false;
+        for ledger in &mut self.current.ledgers {
+            if step.measures & ledger.bit != 0 {
+                ledger.follow(&self.current.state, time);
+            }
+        }
+        self.checked(step)
+    }
+
+    #[inline]
+    fn checked(&self, step: Disturbance) -> Result<Disturbance, SimulationError> {
+        match step.runaway() {
+            None => Ok(step),
+            Some(automaton) => Err(SimulationError::Runaway {
+                at: self.now(),
+                runaway: self.model.runaway(automaton),
+            }),
+        }
+    }
+}

@@ -1,0 +1,338 @@
+//! A response surface of known structure: a sum over causes of frequency times impact.
+//!
+//! Frequencies are products of rates and probabilities, which incident sampling computes almost
+//! without noise. Only the impact of an incident needs a statistical fit, and the level of each
+//! cause comes from the far larger sample at the central values.
+
+use super::regression::{self, Design, Fit, Term};
+use super::{MIN_POINTS, Observations, Part, REPLICATES, Surface, select_terms, sign};
+use std::collections::BTreeMap;
+
+/// A cause with a smaller share of the downtime, at the centre and at the points, is taken to follow
+/// the frequency of its initiating event.
+const MIN_SHARE: f64 = 0.003;
+/// A cause without downtime at the centre needs this many points with some. Fewer are rare outages
+/// that the larger central sample happens to lack.
+const MIN_OFF_CENTRE: usize = 5;
+/// A point counts up to this multiple of the fourth largest, so that one outage cannot set a slope.
+const OUTLIER: f64 = 3.0;
+/// The prior scale of an impact's elasticity, relative to that of a whole response.
+const IMPACT_PRIOR: f64 = 0.35;
+/// A variant has the cause of its reference if this share of their values differ by less than this.
+const ALIKE: (f64, f64) = (0.7, 1e-3);
+/// A fit misses the central value if it is this far off on the log scale, and this many standard errors.
+const MISS: (f64, f64) = (0.4, 3.0);
+/// A mechanism with a smaller share of its cause is pooled with the others.
+const MIN_MECHANISM: f64 = 0.03;
+/// A residual variance below this needs no further term: about 3% of error at a point.
+const NEGLIGIBLE_DISPERSION: f64 = 1e-3;
+/// A slope that is not significant counts in part: by half at this squared t statistic.
+const HALF_WEIGHT: f64 = 6.0;
+/// The typical size of such a slope, per standard deviation of its input.
+const SLIGHT_SLOPE: f64 = 0.1;
+
+/// One cause of downtime at all points of the input space.
+#[derive(Clone, Default)]
+pub struct Cause {
+    /// The name of the cause whose incidents this one's are a part of.
+    pub parent: Option<String>,
+    /// Expected incidents per second at each point, and at the central values.
+    pub incidents: Vec<f64>,
+    pub central_incidents: f64,
+    /// For each mechanism, the downtime at each point.
+    pub mechanisms: Vec<Vec<f64>>,
+    /// Independent estimates of its downtime at the central values, paired between designs.
+    pub central: Vec<f64>,
+}
+
+impl Cause {
+    fn at_centre(&self) -> f64 {
+        self.central.iter().sum::<f64>() / self.central.len().max(1) as f64
+    }
+
+    fn at_points(&self) -> f64 {
+        self.mechanisms.iter().flatten().sum()
+    }
+
+    /// Whether a change leaves it alone: it has the same downtime in most paired samples, and the
+    /// others show no significant shift.
+    fn is_like(&self, other: &Cause) -> bool {
+        let values = |cause: &Cause| [cause.central.clone(), sum(cause.mechanisms.iter())];
+        let ([own_central, own_points], [central, points]) = (values(self), values(other));
+        let is_alike = |own: &[f64], other: &[f64]| {
+            let pairs = || own.iter().zip(other).filter(|(a, b)| **a + **b > 0.0);
+            let same = pairs().filter(|(a, b)| (*a - *b).abs() <= ALIKE.1 * (*a + *b));
+            same.count() as f64 >= ALIKE.0 * pairs().count() as f64
+        };
+        let shifts = || own_central.iter().zip(&central).map(|(a, b)| a - b);
+        let (shift, squares) = (
+            shifts().sum::<f64>(),
+            shifts().map(|one| one * one).sum::<f64>(),
+        );
+        let is_shifted =
+            shift * shift > 6.0 * squares && shift.abs() > ALIKE.1 * central.iter().sum::<f64>();
+        own_central.len() == central.len()
+            && is_alike(
+                &[own_central.clone(), own_points].concat(),
+                &[central, points].concat(),
+            )
+            && !is_shifted
+    }
+}
+
+/// The causes of one service by name.
+pub type Causes = BTreeMap<String, Cause>;
+
+/// Fits functions of the inputs at fixed points.
+struct Fitter<'a> {
+    observations: &'a Observations,
+    sigmas: &'a [f64],
+}
+
+impl Surface {
+    /// Fits the sum of these causes. `observations` gives the points; its parts are ignored.
+    ///
+    /// `reference` has the causes of the design that this one is a variant of, or else its own. Those
+    /// that the change leaves alone are taken from there, so they cancel exactly in a difference.
+    pub fn of_causes(
+        observations: &Observations,
+        (own, reference): (&Causes, &Causes),
+        sigmas: &[f64],
+    ) -> Surface {
+        let fitter = Fitter {
+            observations,
+            sigmas,
+        };
+        let at_centre: f64 = reference.values().map(Cause::at_centre).sum();
+        let at_points: f64 = reference.values().map(Cause::at_points).sum();
+        let mut parts = Vec::new();
+        for (name, cause) in own {
+            let alike = reference.get(name).filter(|other| cause.is_like(other));
+            let (cause, all) = alike.map_or((cause, own), |cause| (cause, reference));
+            let is_off_centre = positives(&sum(cause.mechanisms.iter())) >= MIN_OFF_CENTRE;
+            if cause.at_centre() <= 0.0 && !is_off_centre {
+                continue;
+            }
+            let is_major = cause.at_centre() > MIN_SHARE * at_centre
+                || is_off_centre && cause.at_points() > MIN_SHARE * at_points;
+            let parent = cause.parent.as_ref().and_then(|name| all.get(name));
+            let initiator = fitter.relative_to(&parent.unwrap_or(cause).incidents, None, 1.0);
+            let deviated = (parent.is_some() && is_major)
+                .then(|| fitter.relative_to(&cause.incidents, initiator.as_ref(), 1.0));
+            let frequency = deviated.flatten().or(initiator).unwrap_or_else(Part::one);
+            let mut shape = match is_major {
+                true => fitter.mechanisms(cause, &frequency),
+                false => Vec::new(),
+            };
+            // The points have a shorter horizon, over which ageing gives other frequencies.
+            let ageing = match cause.central_incidents > 0.0 {
+                true => {
+                    cause.central_incidents / fitter.at_centre(std::slice::from_ref(&frequency))
+                }
+                false => 1.0,
+            };
+            if fitter.has_threshold(&shape, cause, ageing) {
+                let totals = sum(cause.mechanisms.iter());
+                shape = Vec::from_iter(Part::fit(&totals, observations, sigmas));
+                shape.iter_mut().for_each(|part| part.scale *= ageing);
+            } else if cause.at_centre() > 0.0 {
+                shape.extend(shape.is_empty().then_some(frequency));
+                fitter.set_level(&mut shape, cause);
+            }
+            parts.extend(shape);
+        }
+        Surface {
+            parts,
+            has_known_structure: true,
+        }
+    }
+}
+
+impl Fitter<'_> {
+    /// One part for each mechanism of a cause.
+    fn mechanisms(&self, cause: &Cause, frequency: &Part) -> Vec<Part> {
+        let totals = sum(cause.mechanisms.iter());
+        let impacts = totals.iter().zip(&self.observations.points);
+        let impacts = Vec::from_iter(
+            impacts.map(|(total, point)| total / frequency.value(&frequency.coefficients, point)),
+        );
+        let mut sorted = impacts.clone();
+        sorted.sort_by(|a, b| b.total_cmp(a));
+        let limit = sorted
+            .get(3)
+            .filter(|fourth| **fourth > 0.0)
+            .map_or(f64::INFINITY, |fourth| OUTLIER * fourth);
+        let limited = |values: &Vec<f64>| {
+            let pairs = values.iter().zip(&impacts);
+            Vec::from_iter(pairs.map(|(value, impact)| value * (limit / impact).min(1.0)))
+        };
+        let all = Vec::from_iter(cause.mechanisms.iter().map(limited));
+        let least = MIN_MECHANISM * all.iter().flatten().sum::<f64>();
+        let is_major = |values: &&Vec<f64>| {
+            positives(values) >= MIN_POINTS && values.iter().sum::<f64>() >= least
+        };
+        let (major, minor): (Vec<_>, Vec<_>) = all.iter().partition(is_major);
+        let rest = sum(minor.into_iter());
+        let fit = |values: &Vec<f64>| self.relative_to(values, Some(frequency), IMPACT_PRIOR);
+        major.into_iter().chain([&rest]).filter_map(fit).collect()
+    }
+
+    fn at_centre(&self, parts: &[Part]) -> f64 {
+        let centre = vec![0.0; self.sigmas.len()];
+        parts
+            .iter()
+            .map(|p| p.value(&p.coefficients, &centre))
+            .sum()
+    }
+
+    /// Whether the fitted impact misses the central one by far more than noise, as where a battery
+    /// runs out. Scaling to that value would shift the whole response.
+    fn has_threshold(&self, parts: &[Part], cause: &Cause, ageing: f64) -> bool {
+        let totals = sum(cause.mechanisms.iter());
+        if parts.is_empty() || positives(&totals) < 2 * MIN_POINTS {
+            return false;
+        }
+        let fitted =
+            |point: &[f64]| -> f64 { parts.iter().map(|p| p.value(&p.coefficients, point)).sum() };
+        let residuals = totals.iter().zip(&self.observations.points);
+        let residuals = residuals.map(|(total, point)| total - fitted(point));
+        let of_points = residuals.map(|one| one * one).sum::<f64>() / cause.at_points().powi(2);
+        let of_centre = (0..REPLICATES).map(|r| relative_error(&cause.central, r).powi(2));
+        let of_centre = of_centre.sum::<f64>() / REPLICATES as f64;
+        let miss = libm::log(ageing * self.at_centre(parts) / cause.at_centre()).abs();
+        cause.at_centre() <= 0.0 || miss > MISS.0.max(MISS.1 * (of_points + of_centre).sqrt())
+    }
+
+    /// Scales the parts of a cause to its downtime at the central values, with the error of that.
+    fn set_level(&self, parts: &mut [Part], cause: &Cause) {
+        let (level, centre) = (cause.at_centre(), vec![0.0; self.sigmas.len()]);
+        let fitted = self.at_centre(parts);
+        parts
+            .iter_mut()
+            .for_each(|part| part.scale *= level / fitted);
+        for replicate in 0..REPLICATES {
+            let own = parts
+                .iter()
+                .map(|p| p.value(&p.replicates[replicate], &centre));
+            let error = relative_error(&cause.central, replicate);
+            let shift = error - libm::log(own.sum::<f64>() / level);
+            for part in parts.iter_mut() {
+                part.replicates[replicate][0] += shift;
+                part.levels.push(libm::exp(error));
+            }
+        }
+    }
+
+    /// Fits `values` as a multiple of a known function, with the prior of its slopes scaled by
+    /// `prior`. None if all are zero.
+    fn relative_to(&self, values: &[f64], offset: Option<&Part>, prior: f64) -> Option<Part> {
+        let points = &self.observations.points;
+        let known = |point: &Vec<f64>| offset.map_or(1.0, |p| p.value(&p.coefficients, point));
+        let ratios = Vec::from_iter(values.iter().zip(points).map(|(v, point)| v / known(point)));
+        let scale = ratios.iter().sum::<f64>() / ratios.len() as f64;
+        if !(scale > 0.0 && scale.is_finite()) {
+            return None;
+        }
+        let design = Design {
+            points,
+            values: ratios.iter().map(|ratio| ratio / scale).collect(),
+            sigmas: &Vec::from_iter(self.sigmas.iter().map(|sigma| prior * sigma)),
+            has_constant_error: positives(values) == values.len(),
+        };
+        let is_sparse = positives(values) < MIN_OFF_CENTRE;
+        let fit = match is_sparse {
+            true => Fit::constant(&design),
+            false => select_terms(&design, false, NEGLIGIBLE_DISPERSION),
+        };
+        let slight = match positives(values) < MIN_POINTS || fit.dispersion <= NEGLIGIBLE_DISPERSION
+        {
+            true => Vec::new(),
+            false => self.slight_slopes(&fit, &design),
+        };
+        let mut part = Part::of(fit, &design, scale, self.observations);
+        part.calibration = None;
+        part.include(slight.iter().map(|(term, _)| *term), |_| {
+            slight.iter().map(|(_, slope)| *slope).collect()
+        });
+        if let Some(offset) = offset {
+            part.scale *= offset.scale;
+            part.include(offset.terms.iter().copied(), |replicate| match replicate {
+                Some(replicate) => offset.replicates[replicate].clone(),
+                None => offset.coefficients.clone(),
+            });
+        }
+        Some(part)
+    }
+
+    /// The slopes of the inputs that selection has left out, shrunk by how uncertain they are.
+    fn slight_slopes(&self, fit: &Fit, design: &Design<'_>) -> Vec<(Term, f64)> {
+        let inputs = (0..self.sigmas.len()).filter(|input| self.sigmas[*input] > 0.0);
+        let terms = inputs
+            .map(Term::Linear)
+            .filter(|term| !fit.terms.contains(term));
+        let shrunk = |term| {
+            let test = fit.score_test(term, design)?;
+            // The second factor is the prior's, which matters where the values are mostly noise.
+            let variance = test.slope * test.slope / test.plain.max(f64::MIN_POSITIVE);
+            let trust = SLIGHT_SLOPE.powi(2) / (SLIGHT_SLOPE.powi(2) + variance);
+            Some((
+                term,
+                test.slope * trust * test.plain / (test.plain + HALF_WEIGHT),
+            ))
+        };
+        terms.filter_map(shrunk).collect()
+    }
+}
+
+impl Part {
+    fn one() -> Part {
+        Part {
+            scale: 1.0,
+            terms: vec![Term::Constant],
+            coefficients: vec![0.0],
+            replicates: vec![vec![0.0]; REPLICATES],
+            calibration: None,
+            levels: Vec::new(),
+        }
+    }
+
+    /// Multiplies it by a log-linear function, given by its coefficients in the estimate and in
+    /// each replicate.
+    fn include(
+        &mut self,
+        terms: impl Iterator<Item = Term>,
+        coefficients: impl Fn(Option<usize>) -> Vec<f64>,
+    ) {
+        let places = Vec::from_iter(terms.map(|term| regression::place_of(term, &mut self.terms)));
+        let all = (self.replicates.iter_mut().enumerate()).map(|(at, own)| (Some(at), own));
+        for (replicate, own) in all.chain([(None, &mut self.coefficients)]) {
+            own.resize(self.terms.len(), 0.0);
+            for (place, coefficient) in places.iter().zip(coefficients(replicate)) {
+                own[*place] += coefficient;
+            }
+        }
+    }
+}
+
+/// The relative error of a mean in one bootstrap replicate.
+fn relative_error(values: &[f64], replicate: usize) -> f64 {
+    let total: f64 = values.iter().sum();
+    let mean = total / values.len() as f64;
+    // These multipliers must not be those of the points.
+    let signs = (1 << 16..).map(|number| sign(replicate, number));
+    let errors = values.iter().zip(signs).map(|(v, sign)| sign * (v - mean));
+    errors.sum::<f64>() / total
+}
+
+fn positives(values: &[f64]) -> usize {
+    values.iter().filter(|value| **value > 0.0).count()
+}
+
+/// The sum of vectors, of which some may be empty.
+fn sum<'a>(all: impl Iterator<Item = &'a Vec<f64>>) -> Vec<f64> {
+    all.fold(Vec::new(), |mut sum, values| {
+        sum.resize(sum.len().max(values.len()), 0.0);
+        sum.iter_mut().zip(values).for_each(|(sum, v)| *sum += v);
+        sum
+    })
+}
