@@ -178,6 +178,7 @@ impl RunOutcome {
     }
 
     /// The number of incidents from which its means come, if they do.
+    #[cfg(feature = "terminal")]
     pub(crate) fn incidents(&self) -> Option<u64> {
         let note = (self.diagnostics.iter()).find(|one| one.is("refined-by-incidents"))?;
         note.values.get("incidents")?.as_u64()

@@ -1,13 +1,14 @@
 //! The risk table as rows of text, which multiply and add up as printed.
 
 use super::digits;
-use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
 use crate::runner::incidents::risks::Risk;
 use crate::runner::main_cause::whole_percent;
 use crate::scenario::rate_sources::RateBasis;
 
 /// The columns that hold numbers.
+#[cfg(feature = "terminal")]
 pub(crate) const NUMERIC: [usize; 4] = [0, 2, 3, 4];
 
 pub(crate) fn header(wording: Wording) -> Vec<String> {
@@ -56,9 +57,12 @@ pub(crate) fn rows(risks: &[Risk], count: usize, wording: Wording) -> Vec<Vec<St
 }
 
 /// The sum of the table.
-pub(crate) fn total(downtime: &Estimate, language: Language) -> Diagnostic {
-    (message("risk-total").value("downtime", time(downtime.estimate)))
-        .value("interval", digits::duration_interval(downtime, language))
+#[cfg(feature = "terminal")]
+pub(crate) fn total(downtime: &Estimate, wording: Wording) -> Diagnostic {
+    (message("risk-total").value("downtime", time(downtime.estimate))).value(
+        "interval",
+        digits::duration_interval(downtime, wording.language()),
+    )
 }
 
 /// How much of the downtime no number of nodes can remove.

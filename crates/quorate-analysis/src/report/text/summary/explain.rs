@@ -98,7 +98,7 @@ fn risk_table(explanation: &Explanation, downtime: &Estimate, wording: Wording) 
         header: risks::header(wording),
         rows: risks::rows(&explanation.risks, RISKS, wording),
         numeric: risks::NUMERIC.into(),
-        legend: vec![risks::total(downtime, wording.language()).text(wording)],
+        legend: vec![risks::total(downtime, wording).text(wording)],
     }
 }
 
