@@ -30,7 +30,7 @@ class GateCheck:
     """`time`, `requests` or `latency`."""
     verdict: Verdict
     method: str | None
-    """`identical`, `solve`, `simulate`, `rare` or `forecast`."""
+    """`identical`, `solve`, `simulate`, `incidents`, `rare` or `forecast`."""
     target: float | None
     """The good share that the target or the latency objective requires."""
     latency_s: float | None

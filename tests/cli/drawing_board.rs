@@ -283,6 +283,25 @@ fn first_estimates_contain_the_downtime_of_a_long_simulation() {
 }
 
 #[test]
+fn a_first_estimate_under_a_profile_sees_its_rare_causes() {
+    let drawing = written(
+        "schema = 1\nname = 'db'\nprofile = 'data-centre'\n[[node]]\nname = 'db'\ncount = 3\n\
+         [process.db]\n[service.db]\nup = 'majority(proc.db)'\n",
+    );
+    let first = estimate(&drawing, "first");
+    let [first, low, high] = [0, 1, 2].map(|end| {
+        first["services"][0]["downtime_s_per_year"][end]
+            .as_f64()
+            .unwrap()
+    });
+    let design = Design::from_text("db.toml", text(&drawing)).unwrap();
+    let run = api::run(&design, &RunOptions::default(), &NoProgress::default()).unwrap();
+    let central = run.outcome.services[0].1.downtime_s_per_year.estimate;
+    assert!((low..high).contains(&central), "{low} {high} {central}");
+    assert!(high < 1.5 * first, "{first} {high}");
+}
+
+#[test]
 fn refined_estimates_equal_a_run_and_are_compared_fairly() {
     let one = written(
         "schema = 1\nname = 'web'\n[[node]]\nname = 'web'\ncount = 1\nmtbf = '1y'\nmttr = '4h'\n\

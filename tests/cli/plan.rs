@@ -212,3 +212,32 @@ fn designs_that_are_weighed_at_a_glance_have_intervals_that_cover() {
         assert!(covered >= 90, "{covered} of 100");
     }
 }
+
+#[test]
+fn a_slow_design_skips_what_cannot_win() {
+    let path = folder("plan-slow").join("slow.toml");
+    let text = "schema = 1\nname = 'slow'\n[run]\nreplications = 8\nhorizon = '1y'\n\
+                [[node]]\nname = 'web'\ncount = 3\nmtbf = { between = ['1y', '2y'] }\nmttr = '1h'\n\
+                [process.app]\nmtbf = '1h'\nrestart = 'always'\nstart = '10ms'\n\
+                [service.api]\nup = 'any(proc.app)'\n\
+                demand = { rate = '2500/s', per_server = '1000/s' }\n";
+    std::fs::write(&path, text).expect("written");
+    let plan = |more: &[&str]| -> Value {
+        let arguments = [
+            "plan",
+            path.to_str().unwrap(),
+            "--target=99%",
+            "--format=json",
+        ];
+        serde_json::from_str(&succeeds(&[&arguments, more].concat())).expect("JSON")
+    };
+    let (pruned, whole) = (plan(&[]), plan(&["--replications=8"]));
+    let designs = |found: &Value| found["designs"].as_array().expect("a list").clone();
+    let best = |found: &Value| designs(found)[found["best"].as_u64().unwrap() as usize].clone();
+    assert_eq!(best(&pruned)["nodes"], 3);
+    assert_eq!(cost(&best(&pruned)), cost(&best(&whole)));
+    assert!(best(&pruned)["forecast"].is_object());
+    assert!(designs(&pruned).len() < designs(&whole).len());
+    let says_so = |found: &Value| found.to_string().contains("plan-search-pruned");
+    assert!(says_so(&pruned) && !says_so(&whole));
+}

@@ -10,10 +10,10 @@ use crate::lab::failed::Failed;
 use crate::lab::language::Language;
 use crate::lab::rounding::{rounded, rounded_json};
 use quorate_analysis::report::causes::main_cause;
-use quorate_analysis::runner;
 use quorate_analysis::runner::assumptions::{Assumed, Basis, readable};
 use quorate_analysis::runner::causes::UNKNOWN;
 use quorate_analysis::runner::outcome::ServiceOutcome;
+use quorate_analysis::runner::{self, select};
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, message};
 use quorate_core::scenario::{ComponentKind, Scenario};
@@ -104,7 +104,8 @@ pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Resu
     }))
 }
 
-/// A plain simulation with fewer runs. Their length is kept, because downtime can depend on it.
+/// A few incidents, or a plain simulation with fewer runs. Their length is kept, because downtime
+/// can depend on it.
 fn first(design: &Design) -> Result<RunOutcome, Failed> {
     let mut scenario = design.scenario().clone();
     scenario.counts_data_loss = false;
@@ -114,17 +115,20 @@ fn first(design: &Design) -> Result<RunOutcome, Failed> {
             .iter_mut()
             .for_each(|spec| spec.demand = None);
     }
-    let simulate = |runs: u64| {
-        let config = SimulationOptions::default()
-            .request()
-            .effort(&scenario, runs);
-        runner::run(&scenario, design.files(), &config, &NoProgress::default())
+    let (files, silent) = (design.files(), &NoProgress::default());
+    let config = |runs: u64| (SimulationOptions::default().request()).effort(&scenario, runs);
+    let simulate = |runs: u64| runner::run(&scenario, files, &config(runs), silent);
+    let mut outcome = match select::at_a_glance(&scenario, files, &config(PILOT_RUNS), silent)? {
+        Some(outcome) => outcome,
+        None => {
+            let pilot = simulate(PILOT_RUNS)?;
+            let runs = PILOT_RUNS * FIRST_EVENTS.saturating_sub(pilot.events) / pilot.events.max(1);
+            match runs > PILOT_RUNS {
+                true => simulate(runs)?,
+                false => pilot,
+            }
+        }
     };
-    let mut outcome = simulate(PILOT_RUNS)?;
-    let runs = PILOT_RUNS * FIRST_EVENTS.saturating_sub(outcome.events) / outcome.events.max(1);
-    if runs > PILOT_RUNS {
-        outcome = simulate(runs)?;
-    }
     // Advice to simulate more is of no use: the refined estimate follows.
     outcome.diagnostics = design.diagnostics().to_vec();
     Ok(outcome)

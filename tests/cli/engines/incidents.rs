@@ -330,10 +330,41 @@ fn a_forecast_follows_a_threshold() {
 
 #[test]
 fn a_faster_rollback_always_helps() {
-    let result = json(&["advise", &written("rollback", &template("server", &[]))]);
-    let changes = result["changes"].as_array().unwrap().iter();
-    let mut rollbacks = changes.filter(|one| one["id"].as_str().unwrap().contains("rollback"));
-    assert_eq!(rollbacks.next().unwrap()["over_ranges"]["helps"], "always");
+    for name in ["server", "galera"] {
+        let path = written(&format!("rollback-{name}"), &template(name, &[]));
+        let result = json(&["advise", &path]);
+        let mut changes = result["changes"].as_array().unwrap().iter();
+        let rollback = changes.find(|one| one["id"] == "faster-rollback").unwrap();
+        assert_eq!(rollback["over_ranges"]["helps"], "always", "{name}");
+    }
+}
+
+#[test]
+fn a_gate_decides_by_incidents_what_plain_runs_leave_open() {
+    let design = |name: &str, rollback: &str| {
+        let rest = format!(
+            "[process.app]\n[environment]\npower = {{ mtbf = '20y', mttr = '10h' }}\n\
+             deploys = {{ every = '0.01y', bad = {{ probability = '0.1%', rollback = '{rollback}' }} }}"
+        );
+        let node = format!("mtbf = '100y'\n{HEAVY_TAIL}");
+        written(name, &nodes(2, &node, "any(proc.app)", &rest))
+    };
+    // Power costs 30 min a year, and a tenth of a rollback comes on top.
+    let baseline = design("gate-old", "60min");
+    for (rollback, added_min, verdict) in [("66min", 0.6, "pass"), ("108min", 4.8, "fail")] {
+        let path = design(&format!("gate-{rollback}"), rollback);
+        let options = ["--tolerance", "10%", "--format", "json"];
+        let ran = run(&[&["gate", &path, "--against", &baseline], &options[..]].concat());
+        let result: Value = serde_json::from_str(&ran.stdout).expect(&ran.stderr);
+        let check = &result["checks"][0];
+        assert_eq!(check["verdict"], verdict, "{check}");
+        assert_eq!(check["method"], "incidents", "{check}");
+        let minutes = |end: &str| check["change"][end].as_f64().unwrap() * YEAR_H * 60.0;
+        assert!(
+            (minutes("low")..minutes("high")).contains(&added_min),
+            "{check}"
+        );
+    }
 }
 
 /// Each of 20 default estimates against a plain simulation.

@@ -6,7 +6,7 @@
 use crate::estimate::surface::{REPLICATES, Surface};
 use crate::scenario::range::{Range, UPPER_SCORE};
 use serde::Serialize;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 /// The percentiles of a forecast.
 const PERCENTILES: [f64; 3] = [0.05, 0.5, 0.95];
@@ -20,6 +20,8 @@ const MIN_WIDTH: f64 = 0.05;
 const MAX_SCORE: f64 = 2.33;
 /// The steps of that search on each side of the central value.
 const STEPS: usize = 1000;
+/// The paired forecasts that each forecast keeps.
+const KEPT_PAIRS: usize = 4;
 
 /// The 5th, 50th and 95th percentile of an expected unavailability over the uncertain inputs.
 #[derive(Clone, Debug, Serialize)]
@@ -75,13 +77,32 @@ pub struct BreakEven {
 }
 
 /// The uncertain inputs of one design, and their values in the cases that all designs share.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Cases {
     pub ranges: Vec<Range>,
     /// For each range, its dimension in the space that the designs share.
     pub dimensions: Vec<usize>,
     /// For each case, the score of each range.
     pub scores: Vec<Vec<f64>>,
+}
+
+impl Cases {
+    /// These inputs followed by those that only `other` has, and the place of each of the other's.
+    fn joined(&self, other: &Cases) -> (Cases, Vec<usize>) {
+        let mut all = self.clone();
+        let place = |(index, dimension): (usize, &usize)| {
+            let known = all.dimensions.iter().position(|own| own == dimension);
+            known.unwrap_or_else(|| {
+                all.dimensions.push(*dimension);
+                all.ranges.push(other.ranges[index].clone());
+                let cases = all.scores.iter_mut().zip(&other.scores);
+                cases.for_each(|(own, other)| own.push(other[index]));
+                all.dimensions.len() - 1
+            })
+        };
+        let places = other.dimensions.iter().enumerate().map(place).collect();
+        (all, places)
+    }
 }
 
 struct Response {
@@ -94,6 +115,8 @@ struct Response {
     sampling_error: f64,
     /// The part of that error which comes from the fit, on the log scale.
     noise: f64,
+    /// The last results of [`Forecast::paired_with`], by reference: a report asks for each pair often.
+    paired: Mutex<Vec<(Weak<Response>, Forecast)>>,
 }
 
 impl std::fmt::Debug for Response {
@@ -106,16 +129,14 @@ impl Forecast {
     /// `bias` is the error of the evaluations themselves, as a half width on the log scale.
     pub(super) fn new(surface: Surface, bias: f64, cases: Arc<Cases>) -> Forecast {
         let count = cases.scores.len();
-        let value = |scores: &Vec<f64>| surface.value(scores).min(1.0);
-        let values: Vec<f64> = cases.scores.iter().map(value).collect();
         // A block of consecutive Sobol points covers the space, so each replicate gets one.
-        let mut noisy: Vec<f64> = (cases.scores.iter().enumerate())
-            .map(|(case, scores)| {
-                surface
-                    .replicate(case * REPLICATES / count, scores)
-                    .min(1.0)
-            })
-            .collect();
+        let replicate = |case: usize| case * REPLICATES / count;
+        // With a known structure, only an error of the levels could tip all cases alike, so the
+        // cases carry no other.
+        let (values, noisy): (Vec<f64>, Vec<f64>) = (cases.scores.iter().enumerate())
+            .map(|(case, scores)| surface.with_level_error(replicate(case), scores))
+            .map(|(value, noisy)| (value.min(1.0), noisy.min(1.0)))
+            .unzip();
         let mut order: Vec<usize> = (0..count).collect();
         order.sort_by(|a, b| values[*a].total_cmp(&values[*b]));
         let rank = |fraction: f64| (fraction * count as f64) as usize;
@@ -124,18 +145,15 @@ impl Forecast {
             let near = &order[rank(fraction - NEIGHBOURHOOD)..rank(fraction + NEIGHBOURHOOD)];
             // Errors far below the top of the range decide nothing.
             let floor = (1e-3 * high).max(f64::MIN_POSITIVE);
-            let error = |case: &usize| libm::log((noisy[*case] + floor) / (values[*case] + floor));
+            let error = |case: &usize| {
+                let noisy = surface.replicate(replicate(*case), &cases.scores[*case]);
+                libm::log((noisy.min(1.0) + floor) / (values[*case] + floor))
+            };
             let squares = near.iter().map(error).map(|error| error * error);
             (squares.sum::<f64>() / near.len() as f64).sqrt()
         };
         let of_ends = 2.0 * error(PERCENTILES[0]).max(error(PERCENTILES[2]));
         let sampling_error = libm::expm1(libm::hypot(of_ends, bias));
-        if surface.has_known_structure {
-            // Only an error of the levels could tip all cases alike, so the cases carry no other.
-            for (case, (noisy, scores)) in noisy.iter_mut().zip(&cases.scores).enumerate() {
-                *noisy = (surface.with_level_error(case * REPLICATES / count, scores)).min(1.0);
-            }
-        }
         Forecast {
             low,
             median,
@@ -147,8 +165,37 @@ impl Forecast {
                 noisy,
                 sampling_error,
                 noise: of_ends,
+                paired: Mutex::default(),
             }),
         }
+    }
+
+    /// Both forecasts, in a form whose difference is as precise as possible. Their order does not
+    /// affect it.
+    pub(crate) fn pair(&self, other: &Forecast) -> [Forecast; 2] {
+        match self.median <= other.median {
+            true => [self.clone(), other.paired_with(self)],
+            false => [self.paired_with(other), other.clone()],
+        }
+    }
+
+    fn paired_with(&self, reference: &Forecast) -> Forecast {
+        let (own, other) = (&*self.response, &*reference.response);
+        if !(own.surface.can_be_paired() && other.surface.can_be_paired()) {
+            return self.clone();
+        }
+        let mut kept = own.paired.lock().unwrap_or_else(PoisonError::into_inner);
+        let key = Arc::downgrade(&reference.response);
+        if let Some((_, paired)) = kept.iter().find(|(known, _)| known.ptr_eq(&key)) {
+            return paired.clone();
+        }
+        let (cases, places) = own.cases.joined(&other.cases);
+        let Some(surface) = own.surface.paired_with(&other.surface, &places) else {
+            return self.clone();
+        };
+        kept.truncate(KEPT_PAIRS - 1);
+        kept.insert(0, (key, Forecast::new(surface, 0.0, Arc::new(cases))));
+        kept[0].1.clone()
     }
 
     /// The relative error of its ends, at about 95% confidence.
@@ -205,7 +252,8 @@ impl Forecast {
             true => 0.5,
             false => f64::from(own < other),
         };
-        let wins: f64 = self.cases().iter().zip(other.cases()).map(win).sum();
+        let [own, other] = self.pair(other);
+        let wins: f64 = own.cases().iter().zip(other.cases()).map(win).sum();
         wins / self.cases().len() as f64
     }
 

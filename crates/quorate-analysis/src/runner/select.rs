@@ -361,6 +361,29 @@ pub fn simulate_refined(
     Ok(run)
 }
 
+/// The fewest simulation runs, with their means from incidents: a first answer, whose interval may
+/// be wide. None if incidents do not suit the scenario.
+#[doc(hidden)]
+pub fn at_a_glance(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    observer: &dyn ProgressObserver,
+) -> Result<Option<RunOutcome>, RunError> {
+    if !takes_incidents(scenario, config) {
+        return Ok(None);
+    }
+    let mut run = super::run(scenario, files, config, observer)?;
+    let names = mostly_up(&run, &|_| true);
+    let refiner = Refiner::new(scenario, files, config, observer);
+    if !names.is_empty()
+        && let Some(estimates) = refiner.incidents(&mut run, &names, None)?
+    {
+        estimates.refine(&mut run);
+    }
+    Ok(Some(run))
+}
+
 /// [`simulate_refined`] for a caller that does not need all configured replications.
 pub(super) fn estimate(
     scenario: &Scenario,

@@ -192,26 +192,29 @@ pub struct Rights {
 
 impl Rights {
     /// Panics if the automaton has not declared that it reads the set.
+    #[inline]
     pub fn check(&self, automaton: usize, set: SetId) {
-        self.check_set(automaton, set, "reads", &self.readers);
+        if self.readers[set.0 as usize] >> automaton & 1 == 0 {
+            self.undeclared(automaton, set, "reads");
+        }
     }
 
     /// Panics if the automaton has not declared that it writes the set.
+    #[inline]
     pub fn check_write(&self, automaton: usize, set: SetId) {
-        self.check_set(automaton, set, "writes", &self.authors);
+        if self.authors[set.0 as usize] >> automaton & 1 == 0 {
+            self.undeclared(automaton, set, "writes");
+        }
     }
 
-    fn check_set(&self, automaton: usize, set: SetId, does: &str, may: &[u128]) {
-        let set = set.0 as usize;
-        assert!(
-            may[set] >> automaton & 1 == 1,
-            "`{}` {does} `{}`, which its {does}() does not name",
-            self.automata[automaton],
-            self.sets[set]
-        );
+    #[cold]
+    fn undeclared(&self, automaton: usize, set: SetId, does: &str) -> ! {
+        let (automaton, set) = (&self.automata[automaton], &self.sets[set.0 as usize]);
+        panic!("`{automaton}` {does} `{set}`, which its {does}() does not name")
     }
 
     /// Panics if the counter or timer belongs to another automaton.
+    #[inline]
     pub fn check_owner(&self, automaton: usize, owners: &[u32], place: u32) {
         let owner = owners[place as usize] as usize;
         assert!(

@@ -8,11 +8,14 @@
 //! Santos, A score based approach to wild bootstrap inference, 2012.
 
 mod calibration;
+mod difference;
 mod regression;
 mod strata;
 
 use calibration::Calibration;
 use regression::{Design, Fit, ScoreTest, Term};
+use std::sync::Arc;
+use strata::Structure;
 pub use strata::{Cause, Causes};
 
 /// Number of bootstrap replicates.
@@ -36,6 +39,7 @@ const MAX_TERMS: usize = 40;
 const POSITIVE_PER_TERM: usize = 3;
 
 /// Responses at points of the input space.
+#[derive(Debug)]
 pub struct Observations {
     /// The number of each point in its sequence. Surfaces with the same numbers get the same
     /// bootstrap multipliers, so their errors are paired.
@@ -54,6 +58,8 @@ pub struct Surface {
     parts: Vec<Part>,
     /// Whether its shape follows from known structure, and its level from a separate sample.
     pub has_known_structure: bool,
+    /// What it was then fitted to, and the factor by which it has been scaled since.
+    structure: Option<(Arc<Structure>, f64)>,
 }
 
 #[derive(Clone, Debug)]
@@ -65,6 +71,7 @@ struct Part {
     calibration: Option<Calibration>,
     /// In each replicate, the factor by which its level is off; empty if the fit has set the level.
     levels: Vec<f64>,
+    cause: Option<usize>,
 }
 
 impl Surface {
@@ -85,7 +92,7 @@ impl Surface {
         parts.extend(Part::fit(&rest, observations, sigmas));
         Surface {
             parts,
-            has_known_structure: false,
+            ..Surface::default()
         }
     }
 
@@ -95,31 +102,41 @@ impl Surface {
 
     /// The expected response at these scores.
     pub fn value(&self, scores: &[f64]) -> f64 {
-        let parts = self.parts.iter();
-        parts.map(|p| p.value(&p.coefficients, scores)).sum()
+        self.sum(|p| p.value(&p.coefficients, scores))
     }
 
     /// The same in one bootstrap replicate.
     pub fn replicate(&self, replicate: usize, scores: &[f64]) -> f64 {
-        let parts = self.parts.iter();
-        parts
-            .map(|p| p.value(&p.replicates[replicate], scores))
-            .sum()
+        self.sum(|p| {
+            p.levels.get(replicate).unwrap_or(&1.0) * p.value(&p.replicates[replicate], scores)
+        })
     }
 
-    /// The same with the error of the levels alone, for the parts that have a separate one.
-    pub fn with_level_error(&self, replicate: usize, scores: &[f64]) -> f64 {
-        let value = |p: &Part| match p.levels.get(replicate) {
-            Some(level) => level * p.value(&p.coefficients, scores),
-            None => p.value(&p.replicates[replicate], scores),
-        };
-        self.parts.iter().map(value).sum()
+    /// The expected response, and the same with the error of the levels alone, for the parts that
+    /// have a separate one.
+    pub fn with_level_error(&self, replicate: usize, scores: &[f64]) -> (f64, f64) {
+        let (mut plain, mut noisy) = (0.0, 0.0);
+        for part in &self.parts {
+            let value = part.value(&part.coefficients, scores);
+            plain += value;
+            noisy += match part.levels.get(replicate) {
+                Some(level) => level * value,
+                None => part.value(&part.replicates[replicate], scores),
+            };
+        }
+        (f64::max(plain, 0.0), f64::max(noisy, 0.0))
+    }
+
+    /// The parts of a difference can be negative.
+    fn sum(&self, value: impl Fn(&Part) -> f64) -> f64 {
+        self.parts.iter().map(value).sum::<f64>().max(0.0)
     }
 
     #[must_use]
     pub fn scaled(mut self, factor: f64) -> Surface {
         self.parts.iter_mut().for_each(|part| part.scale *= factor);
         self.parts.retain(|part| part.scale > 0.0);
+        (self.structure.iter_mut()).for_each(|(_, own)| *own *= factor);
         self
     }
 
@@ -159,6 +176,7 @@ impl Part {
             calibration: Calibration::of(means.zip(design.values.iter().copied()).collect()),
             replicates: replicates.collect(),
             levels: Vec::new(),
+            cause: None,
             terms: fit.terms,
             coefficients: fit.coefficients,
         }

@@ -54,6 +54,7 @@ pub struct Odds {
 
 impl Odds {
     pub fn of(a: &Forecast, b: &Forecast) -> Odds {
+        let [a, b] = &a.pair(b);
         let probability_a_better = a.probability_better(b);
         let ratios = Vec::from_iter(a.cases().iter().zip(b.cases()).map(|(a, b)| a / b));
         let has_ratio = ratios.iter().all(|ratio| ratio.is_finite());
@@ -91,6 +92,7 @@ impl Odds {
 
 /// `a` minus `b` over the plausible cases. Rounding errors count as no difference.
 pub(crate) fn excess(a: &Forecast, b: &Forecast) -> Spread {
+    let [a, b] = a.pair(b);
     let excess = |(a, b): (&f64, &f64)| {
         if (a - b).abs() <= 1e-9 * a {
             0.0

@@ -497,5 +497,6 @@ fn method_name(method: GateMethod) -> Diagnostic {
         GateMethod::Simulate => message("gate-method-simulate"),
         GateMethod::Rare => message("gate-method-rare"),
         GateMethod::Forecast => message("gate-method-forecast"),
+        GateMethod::Incidents => message("gate-method-incidents"),
     }
 }

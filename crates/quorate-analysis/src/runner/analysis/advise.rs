@@ -19,7 +19,7 @@ use super::weigh::ChangeEvaluator;
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 use crate::model::{build, with_width};
-use crate::runner::incidents::{Incidents, Means, Sample};
+use crate::runner::incidents::{Incidents, Sample};
 use crate::runner::outcome::ServiceOutcome;
 use crate::runner::select::{self, Budget};
 use crate::runner::share::Shares;
@@ -29,6 +29,7 @@ use crate::runner::{
 };
 use crate::scenario::snapshot::Snapshot;
 use crate::scenario::{Files, Scenario};
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// The pilot run uses the requested replications divided by this.
@@ -137,12 +138,26 @@ pub fn search(
     adaptive: bool,
     progress: &dyn ProgressObserver,
 ) -> Result<Advice, RunError> {
+    let (baseline, sampling) = ((baseline, None), (config, adaptive));
+    Ok(search_from(service, baseline, candidates, files, sampling, progress)?.0)
+}
+
+/// [`search`] with the baseline's [`pilot_run`], if that exists already. Also returns the incidents
+/// of the ranked service for each tried candidate.
+fn search_from(
+    service: Option<&str>,
+    (baseline, pilot): (&Scenario, Option<RunOutcome>),
+    candidates: Vec<Candidate>,
+    files: &dyn Files,
+    (config, adaptive): (&RunConfig, bool),
+    progress: &dyn ProgressObserver,
+) -> Result<(Advice, Vec<Option<Arc<Sample>>>), RunError> {
     let files = &files_of(baseline, &candidates, files);
     let shares = Shares::new(progress, 0, 1 + candidates.len()).of_at_least(config.replications);
     let baseline_progress = shares.begin("as it is");
     let variants = VariantRunner::new(
         service,
-        baseline,
+        (baseline, pilot),
         files,
         config,
         adaptive,
@@ -162,13 +177,16 @@ pub fn search(
         // Discard a partial evaluation.
         (!is_stopped()).then_some(tried)
     });
-    Ok(Advice {
+    let interrupted = is_interrupted || tried.iter().any(Option::is_none);
+    let (tried, incidents) = tried.into_iter().flatten().unzip();
+    let advice = Advice {
         baseline: variants.baseline(),
-        interrupted: is_interrupted || tried.iter().any(Option::is_none),
-        tried: tried.into_iter().flatten().collect(),
+        interrupted,
+        tried,
         failed_share: None,
         ranks_by_requests: false,
-    })
+    };
+    Ok((advice, incidents))
 }
 
 /// The run configuration of a pilot run.
@@ -212,19 +230,21 @@ fn pilot_run(
 }
 
 /// The service by which changes are ranked where none is named: the one that is down longest.
+/// Also returns the pilot run that told it, if that can serve again.
 fn default_service(
     baseline: &Scenario,
     files: &dyn Files,
     config: &RunConfig,
     adaptive: bool,
     progress: &dyn ProgressObserver,
-) -> Result<String, RunError> {
-    match &baseline.services[..] {
-        [only] => Ok(only.name.clone()),
-        _ => Ok(worst(&pilot_run(
-            baseline, files, config, adaptive, true, progress,
-        )?)),
+) -> Result<(String, Option<RunOutcome>), RunError> {
+    if let [only] = &baseline.services[..] {
+        return Ok((only.name.clone(), None));
     }
+    let pilot = pilot_run(baseline, files, config, adaptive, true, progress)?;
+    // Any other pilot run may be refined here, and then no longer pairs with the variants.
+    let is_sampled = adaptive && select::takes_incidents(baseline, config);
+    Ok((worst(&pilot), is_sampled.then_some(pilot)))
 }
 
 /// The files that the models of these designs read.
@@ -254,23 +274,28 @@ struct VariantRunner<'a> {
     scenario: &'a Scenario,
 }
 
+/// What was simulated of a variant.
+#[derive(Default)]
+struct Work {
+    replications: u64,
+    /// Those of the ranked service.
+    incidents: Option<Arc<Sample>>,
+}
+
 impl<'a> VariantRunner<'a> {
     fn new(
         service: Option<&str>,
-        baseline: &'a Scenario,
+        (baseline, pilot): (&'a Scenario, Option<RunOutcome>),
         files: &'a Snapshot,
         config: &'a RunConfig,
         adaptive: bool,
         progress: &dyn ProgressObserver,
     ) -> Result<VariantRunner<'a>, RunError> {
-        let all = pilot_run(
-            baseline,
-            files,
-            config,
-            adaptive,
-            service.is_none(),
-            progress,
-        )?;
+        let picks_service = service.is_none();
+        let all = match pilot {
+            Some(pilot) => pilot,
+            None => pilot_run(baseline, files, config, adaptive, picks_service, progress)?,
+        };
         let fingerprint = |name: &str| told(&Read::downtime_of(name).of(baseline, files));
         let services = baseline.services.iter();
         let mut variants = VariantRunner {
@@ -302,15 +327,18 @@ impl<'a> VariantRunner<'a> {
         self.all.service(service)?.incidents.as_deref()
     }
 
-    /// The savings of those `affected` services that the baseline's plan of incidents can tell.
+    /// The savings of those `affected` services that the baseline's plan of incidents can tell, and
+    /// the incidents of the ranked one.
     fn by_incidents(
         &self,
         scenario: &Scenario,
         affected: &[&str],
         progress: &dyn ProgressObserver,
-    ) -> Result<Vec<Worth>, RunError> {
-        let Some(first) = affected.iter().find_map(|name| self.sample_of(name)) else {
-            return Ok(Vec::new());
+    ) -> Result<(Vec<Worth>, Option<Arc<Sample>>), RunError> {
+        let ranked = affected.iter().filter(|name| **name == self.name);
+        let mut names = ranked.chain(affected);
+        let Some(first) = names.find_map(|name| Some((*name, self.sample_of(name)?))) else {
+            return Ok(Default::default());
         };
         // With all sampled services, an incident ends where it does in the baseline.
         let names = scenario.services.iter().map(|one| one.name.as_str());
@@ -321,19 +349,17 @@ impl<'a> VariantRunner<'a> {
             config: self.config,
             observer: progress,
         };
-        let estimates = incidents.estimate(Some(&first.plan))?;
-        let worth = |(name, means): (String, Means)| {
-            let before = self
-                .sample_of(&name)
-                .filter(|_| affected.contains(&&*name))?;
+        let mut samples = incidents.of_variant(first)?;
+        let worth = |name: &&str| {
+            let (before, after) = (self.sample_of(name)?, samples.get(*name)?);
             Some(Worth {
-                downtime_minutes: means.unavailability.scaled(MINUTES),
-                saved_minutes: before.minus(&means.sample).scaled(MINUTES),
-                service: name,
+                service: (*name).to_owned(),
+                downtime_minutes: before.mean_of(after).scaled(MINUTES),
+                saved_minutes: before.minus(after).scaled(MINUTES),
             })
         };
-        let services = estimates.into_iter().flat_map(|all| all.services);
-        Ok(services.filter_map(worth).collect())
+        let savings = affected.iter().filter_map(worth).collect();
+        Ok((savings, samples.remove(&self.name)))
     }
 
     /// Estimates the downtime of the ranked service with the most suitable engine.
@@ -361,33 +387,38 @@ impl<'a> VariantRunner<'a> {
         }
     }
 
-    fn evaluate(&self, candidate: &Candidate, progress: &dyn ProgressObserver) -> Tried {
-        let mut replications = 0;
+    fn evaluate(
+        &self,
+        candidate: &Candidate,
+        progress: &dyn ProgressObserver,
+    ) -> (Tried, Option<Arc<Sample>>) {
+        let mut work = Work::default();
         let scenario = candidate.scenario.as_ref().map_err(String::clone);
         let found = scenario.and_then(|scenario| {
             match new_refusal(self.scenario, scenario) {
                 Some(refusal) => Err(refusal),
                 // A variant that fails to run is reported with its candidate, not as an error.
                 None => self
-                    .compare(scenario, &mut replications, progress)
+                    .compare(scenario, &mut work, progress)
                     .map_err(|error| error.to_string()),
             }
         });
-        Tried {
+        let tried = Tried {
             id: candidate.id.clone(),
             text: candidate.text.clone(),
             cost_per_year: candidate.cost_per_year,
-            replications,
+            replications: work.replications,
             found,
             requests: None,
-        }
+        };
+        (tried, work.incidents)
     }
 
     /// The saving for each service. Services whose model slice is unchanged are not simulated.
     fn compare(
         &self,
         scenario: &Scenario,
-        replications: &mut u64,
+        work: &mut Work,
         progress: &dyn ProgressObserver,
     ) -> Result<Vec<Worth>, RunError> {
         let is_there = |name: &str| scenario.services.iter().any(|one| one.name == name);
@@ -399,9 +430,13 @@ impl<'a> VariantRunner<'a> {
             .filter(is_affected)
             .map(|(name, _)| &**name)
             .collect();
-        let sampled = self.by_incidents(scenario, &affected, progress)?;
+        let (sampled, incidents) = self.by_incidents(scenario, &affected, progress)?;
+        work.incidents = match affected.contains(&&*self.name) {
+            true => incidents,
+            false => (self.all.service(&self.name)).and_then(|one| one.incidents.clone()),
+        };
         if !sampled.is_empty() {
-            *replications = self.all.replications;
+            work.replications = self.all.replications;
         }
         affected.retain(|name| sampled.iter().all(|worth| worth.service != *name));
         let mut found = Vec::new();
@@ -416,7 +451,7 @@ impl<'a> VariantRunner<'a> {
                 }
             };
             let run = partial.so_far();
-            *replications = run.replications;
+            work.replications = run.replications;
             found = savings(&self.all, &run);
             found.extend(decided);
             if let Some(ranked) = found.iter_mut().find(|worth| worth.service == self.name) {
@@ -434,7 +469,7 @@ impl<'a> VariantRunner<'a> {
                     &|_| true,
                     progress,
                 )?;
-                *replications = evaluation.run.replications;
+                work.replications = evaluation.run.replications;
                 let service = evaluation.run.service(&self.name);
                 if let (Some(service), Some(saved)) = (service, evaluation.saved) {
                     *ranked = Worth::of(&self.name, service, saved);

@@ -10,6 +10,7 @@
 
 pub mod peak;
 pub mod probability;
+mod pruning;
 pub mod sizes;
 pub mod tiers;
 mod verdict;
@@ -282,6 +283,7 @@ struct Simulated {
     shortfall: f64,
     /// How much of it the changes save.
     saved: Option<Estimate>,
+    is_overloaded: bool,
     /// The number of targets that it does not meet.
     misses: usize,
     /// The verdict on the required probability, if there is one.
@@ -316,6 +318,9 @@ struct Search<'a> {
     /// Designs that may still get more replications.
     extensions: usize,
     tried: Vec<Assessed>,
+    /// Whether the first design was slow to simulate, and whether any was left out for that reason.
+    is_slow: bool,
+    has_pruned: bool,
 }
 
 impl<'a> Search<'a> {
@@ -337,6 +342,8 @@ impl<'a> Search<'a> {
             expected,
             extensions: MAX_EXTENDED,
             tried: Vec::new(),
+            is_slow: false,
+            has_pruned: false,
         }
     }
 
@@ -360,7 +367,9 @@ impl<'a> Search<'a> {
         costs.fold(f64::INFINITY, f64::min)
     }
 
-    fn finish(self, diagnostics: Vec<Diagnostic>) -> Result<Planned, RunError> {
+    fn finish(self, mut diagnostics: Vec<Diagnostic>) -> Result<Planned, RunError> {
+        let note = Diagnostic::note("plan-search-pruned");
+        diagnostics.extend(self.has_pruned.then_some(note));
         let interrupted = self.is_stopped();
         if interrupted && self.tried.is_empty() {
             return Err(RunError::Interrupted);
@@ -428,6 +437,9 @@ impl<'a> Search<'a> {
         if self.further.required.is_some() && base.is_some() && cost_per_year > self.best_cost() {
             return None;
         }
+        if base.is_some() && self.prunes(cost_per_year) {
+            return None;
+        }
         let evaluated = (size.scenario)(chosen).and_then(|scenario| {
             let (found, simulated) = self.evaluate(&scenario, base, false, &progress)?;
             let could_win = cost_per_year < self.best_cost() && simulated.has_effect(base);
@@ -449,6 +461,9 @@ impl<'a> Search<'a> {
             Ok((found, simulated)) => (Ok(found), Some(simulated)),
             Err(reason) => (Err(reason), None),
         };
+        if let Some(Simulated { run, .. }) = simulated.as_ref().filter(|_| self.tried.is_empty()) {
+            self.is_slow = self.adaptive && pruning::is_slow(run);
+        }
         self.tried.push(Assessed {
             nodes: size.nodes,
             groups: Vec::new(),
@@ -524,6 +539,7 @@ impl<'a> Search<'a> {
             is_bound_by_latency: latency.is_some(),
             shortfall: found.shortfall(self.allowed(), peak.lost),
             saved,
+            is_overloaded: found.is_overloaded(self.allowed()),
             misses: found.misses.len(),
             judgement,
         };

@@ -5,9 +5,11 @@ use super::objective;
 use crate::diagnostic::Diagnostic;
 use crate::runner::forecast::Forecast;
 use crate::runner::forecaster::{Design, Forecaster, Forecasts};
+use crate::runner::incidents::Sample;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 use serde::Serialize;
+use std::sync::Arc;
 
 /// However many forecasts share a budget, each gets the requested replications divided by this.
 const SMALLEST_SHARE: u64 = 8;
@@ -148,15 +150,16 @@ impl<'a> ServiceForecaster<'a> {
     }
 
     /// A forecast that shares its sampling error with the others of the same `baseline`, the run
-    /// of the unchanged design.
-    pub fn paired(
+    /// of the unchanged design. `incidents` are the variant's own, if they were sampled.
+    pub(crate) fn paired(
         &self,
         scenario: &Scenario,
-        baseline: &RunOutcome,
+        (baseline, incidents): (&RunOutcome, Option<Arc<Sample>>),
         progress: &dyn ProgressObserver,
     ) -> Result<Forecasted, RunError> {
         let (design, service) = ((scenario, self.files), &self.service);
-        let mut all = (self.forecaster).forecast_variant(design, service, baseline, progress)?;
+        let mut all =
+            (self.forecaster).forecast_variant(design, service, (baseline, incidents), progress)?;
         Ok((DesignForecast::take(&mut all, service), all.diagnostics))
     }
 }

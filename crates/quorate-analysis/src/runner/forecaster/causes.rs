@@ -12,32 +12,28 @@ use crate::runner::incidents::{self, Incidents, Plan};
 use crate::runner::outcome::EngineKind;
 use crate::runner::{RunConfig, RunError};
 use std::collections::BTreeMap;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
-/// More forecasts than this that share a budget get fewer points.
+/// More forecasts than this that share a budget get fewer points, and variants fewer still: their
+/// differences from the unchanged design are paired.
 const FEW_FORECASTS: u64 = 4;
 const FEWER_POINTS: usize = 48;
+const VARIANT_POINTS: usize = 32;
 /// The plain simulation of a point is cut to about this many events, but not below this share of
 /// the horizon. The central run sets the level of each cause, so only the shape is affected.
 const START_STATES: (f64, f64) = (1_500.0, 0.1);
 /// The share of a central run's events that the incidents of one point get.
 const EVENTS_PER_POINT: f64 = 1.0 / 48.0;
 
-/// What the forecast of a design starts from, if its incidents were sampled.
-#[derive(Default)]
-pub(super) struct Sampled<'a> {
-    /// The estimate of each such service at the central values.
-    pub central: BTreeMap<String, Arc<incidents::Sample>>,
-    /// For a variant, the causes of the unchanged design.
-    pub reference: Option<&'a OnceLock<Causes>>,
-}
+/// The estimate at the central values of each service whose incidents were sampled.
+pub(super) type Sampled = BTreeMap<String, Arc<incidents::Sample>>;
 
 impl Job<'_> {
     /// Fits the services that have a `central` estimate from incidents, by the same plan.
     pub(super) fn sample_incidents(
         &mut self,
-        Sampled { central, reference }: &Sampled<'_>,
-        sharing: u64,
+        central: &Sampled,
+        (sharing, is_variant): (u64, bool),
     ) -> Result<(), RunError> {
         let open = self.unfitted(&Vec::from_iter(central.keys().cloned()));
         let Some(first) = open.first() else {
@@ -45,6 +41,7 @@ impl Job<'_> {
         };
         let points = match sharing <= FEW_FORECASTS {
             true => POINTS,
+            false if is_variant => VARIANT_POINTS,
             false => FEWER_POINTS,
         };
         let samples = (self.sampler).sample_incidents(points, &open, &central[first].plan)?;
@@ -54,10 +51,9 @@ impl Job<'_> {
         for name in open {
             let (fraction, excess) = samples.failed_requests(&name, false);
             let causes = samples.causes(&name, &central[&name]);
-            let reference = reference.map_or(&causes, |first| first.get_or_init(|| causes.clone()));
             let points = samples.observations(Vec::new(), false);
             let fitted = Fitted {
-                down: Surface::of_causes(&points, (&causes, reference), &self.downtime_sigmas),
+                down: Surface::of_causes(points, &causes, &self.downtime_sigmas),
                 requests: (fraction, Surface::fit(&excess, &self.sigmas)),
                 engine: EngineKind::Simulate,
                 solved: None,

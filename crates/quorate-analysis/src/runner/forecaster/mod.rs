@@ -9,14 +9,13 @@ mod fitted;
 mod sampler;
 mod space;
 
-use super::analysis::part::Read;
 use super::forecast::{Cases, Forecast, ForecastBasis};
-use super::incidents::{Estimates, Incidents};
+use super::incidents::Sample;
 use super::outcome::{EngineKind, RunOutcome};
 use super::{ProgressObserver, RunConfig, RunError, rare, select, solve};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::engine::solve::Limits;
-use crate::estimate::surface::{Causes, Surface};
+use crate::estimate::surface::Surface;
 use crate::scenario::range::Range;
 use crate::scenario::{Files, Scenario, ServiceSpec};
 use causes::Sampled;
@@ -68,8 +67,6 @@ pub struct Forecaster<'a> {
     /// The number of forecasts that share the work which is allowed whatever a plain run costs.
     sharing: u64,
     pilot: OnceLock<Pilot>,
-    /// The causes of the first design of [`Self::forecast_variant`].
-    reference: OnceLock<Causes>,
 }
 
 /// Events of one replication.
@@ -116,7 +113,6 @@ impl<'a> Forecaster<'a> {
             },
             sharing: designs.len() as u64,
             pilot: OnceLock::new(),
-            reference: OnceLock::new(),
         })
     }
 
@@ -184,40 +180,21 @@ impl<'a> Forecaster<'a> {
     ) -> Result<Forecasts, RunError> {
         let sample =
             |name: &String| Some((name.clone(), central?.service(name)?.incidents.clone()?));
-        let incidents = Sampled {
-            central: services.iter().filter_map(sample).collect(),
-            reference: None,
-        };
+        let incidents = services.iter().filter_map(sample).collect();
         self.forecast_from(design, services, (central, &incidents), observer)
     }
 
     /// Forecasts a variant with the sampling error of `baseline`, the run of the unchanged design.
-    /// That run chooses the engine, but does not set the level. The unchanged design must come first.
+    /// That run chooses the engine, but does not set the level; the variant's `incidents` do.
     pub(crate) fn forecast_variant(
         &self,
         design: Design<'_>,
         service: &str,
-        baseline: &RunOutcome,
+        (baseline, incidents): (&RunOutcome, Option<Arc<Sample>>),
         observer: &dyn ProgressObserver,
     ) -> Result<Forecasts, RunError> {
         let services = [service.to_owned()];
-        let mut incidents = Sampled {
-            reference: Some(&self.reference),
-            ..Sampled::default()
-        };
-        if let Some(sample) = baseline
-            .service(service)
-            .and_then(|one| one.incidents.as_ref())
-        {
-            let variant = Incidents {
-                scenario: &Read::downtime_of(service).of(design.0, design.1),
-                files: design.1,
-                config: &self.config,
-                observer,
-            };
-            let estimates = variant.estimate(Some(&sample.plan))?;
-            incidents.central = estimates.map(Estimates::samples).unwrap_or_default();
-        }
+        let incidents = Sampled::from_iter(incidents.map(|sample| (service.to_owned(), sample)));
         let mut choice = baseline.clone();
         choice.services.clear();
         choice.replications = 0;
@@ -235,7 +212,7 @@ impl<'a> Forecaster<'a> {
         &self,
         design: Design<'_>,
         services: &[String],
-        (central, incidents): (Option<&RunOutcome>, &Sampled<'_>),
+        (central, incidents): (Option<&RunOutcome>, &Sampled),
         observer: &dyn ProgressObserver,
     ) -> Result<Forecasts, RunError> {
         observer.about("forecast");
@@ -258,9 +235,10 @@ impl<'a> Forecaster<'a> {
         let is_wanted = |spec: &&ServiceSpec| services.contains(&spec.name);
         let wanted: Vec<&ServiceSpec> = scenario.services.iter().filter(is_wanted).collect();
         job.solve(services, central, FREE_STATES.0 / self.sharing)?;
-        job.sample_incidents(incidents, self.sharing)?;
+        let is_variant = central.is_some_and(|run| run.services.is_empty());
+        job.sample_incidents(incidents, (self.sharing, is_variant))?;
         let with_load = wanted.iter().any(|spec| spec.demand.is_some());
-        if with_load && job.fitted.len() == wanted.len() && !incidents.central.is_empty() {
+        if with_load && job.fitted.len() == wanted.len() && !incidents.is_empty() {
             job.simulate_requests(services)?;
         } else if with_load || job.fitted.len() < wanted.len() {
             let events = self.events(central, observer)?;

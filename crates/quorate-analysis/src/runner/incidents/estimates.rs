@@ -151,7 +151,7 @@ impl Estimates {
     }
 
     /// The replications of each service.
-    pub fn samples(self) -> BTreeMap<String, Arc<Sample>> {
+    pub(super) fn samples(self) -> BTreeMap<String, Arc<Sample>> {
         let services = self.services.into_iter();
         services.map(|(name, means)| (name, means.sample)).collect()
     }

@@ -18,14 +18,18 @@ use crate::engine::causes::Sources;
 use crate::engine::incidents::{Allocation, IncidentSampler, IncidentTotals};
 use crate::model::{Model, build, with_width};
 use crate::scenario::{Files, Scenario};
-pub(crate) use estimates::{Estimates, Means};
+pub(crate) use estimates::Estimates;
 pub(crate) use plan::Plan;
 pub(crate) use sample::Sample;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Replications of the pilot, and incidents of each stratum in one of them.
 const PILOT: (u64, u32) = (6, 8);
+/// Fewer configured replications than this ask for a rough answer, whose pilot is smaller.
+const FEW_RUNS: u64 = 16;
+const SMALL_PILOT: (u64, u32) = (3, 2);
 /// The first replication of the pilot and of a forecast, which are independent of the estimate.
 const FIRST_PILOT: u64 = 1 << 48;
 const FIRST_POINT: u64 = 2 << 48;
@@ -60,6 +64,24 @@ impl Incidents<'_> {
         with_width!(self.scenario, W => self.estimate_with_width::<W>(plan))
     }
 
+    /// Samples a variant in the incidents of another design, until their difference in `service` is
+    /// precise enough. Empty if the method does not apply to the variant.
+    pub fn of_variant(
+        &self,
+        (service, baseline): (&str, &Sample),
+    ) -> Result<BTreeMap<String, Arc<Sample>>, RunError> {
+        let sample = |plan| {
+            let estimates = self.estimate(Some(plan))?;
+            Ok(estimates.map(Estimates::samples).unwrap_or_default())
+        };
+        let plan = baseline.plan.first_look();
+        let first = sample(&plan)?;
+        match first.get(service) {
+            Some(own) if !baseline.tells_difference(own) => sample(&baseline.plan),
+            _ => Ok(first),
+        }
+    }
+
     fn estimate_with_width<const W: usize>(&self, plan: Option<&Arc<Plan>>) -> Applied<Estimates> {
         let (model, sources) = self.model::<W>()?;
         let (config, stop) = (self.config, self.observer.stop());
@@ -84,7 +106,8 @@ impl Incidents<'_> {
         let plan = match plan {
             Some(plan) => plan.clone(),
             None => {
-                let pilot = replicate(FIRST_PILOT, PILOT.0, &Allocation::even(PILOT.1))?;
+                let (count, allocation) = self.pilot_size();
+                let pilot = replicate(FIRST_PILOT, count, &allocation)?;
                 let mut plan = match pilot.and_then(|pilot| suitable(pilot, config)) {
                     Ok(pilot) => Plan::new(pilot, config),
                     Err(reason) => return Ok(Err(reason)),
@@ -105,7 +128,28 @@ impl Incidents<'_> {
         Ok(Ok(Estimates::of(design, config, plan, &all)))
     }
 
-    /// One replication with root causes, for a point of a forecast.
+    fn pilot_size(&self) -> (u64, Allocation) {
+        let (count, each) = match self.config.replications < FEW_RUNS {
+            true => SMALL_PILOT,
+            false => PILOT,
+        };
+        (count, Allocation::even(each))
+    }
+
+    /// The plan that a pilot gives, without any estimate.
+    pub fn pilot(&self) -> Applied<Plan> {
+        let (count, allocation) = self.pilot_size();
+        let mut pilot = Vec::new();
+        for number in FIRST_PILOT..FIRST_PILOT + count {
+            match self.replicate(number, &allocation)? {
+                Ok(totals) => pilot.push(totals),
+                Err(reason) => return Ok(Err(reason)),
+            }
+        }
+        Ok(suitable(pilot, self.config).map(|pilot| Plan::new(pilot, self.config)))
+    }
+
+    /// One replication with root causes, for a plausible case.
     pub fn replicate(&self, replication: u64, allocation: &Allocation) -> Applied<IncidentTotals> {
         with_width!(self.scenario, W => {
             let (model, sources) = self.model::<W>()?;

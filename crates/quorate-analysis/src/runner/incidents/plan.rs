@@ -3,6 +3,7 @@
 use super::replications::Replications;
 use crate::engine::incidents::{Allocation, IncidentTotals};
 use crate::runner::RunConfig;
+use std::sync::Arc;
 
 /// The fewest and most replications. Few large ones stratify better, but an interval needs some.
 const REPLICATIONS: (u64, u64) = (8, 128);
@@ -15,16 +16,20 @@ const MIN_EVENTS: f64 = 25_000.0;
 const ERROR: f64 = 0.43;
 /// The least and most work of a second stage, relative to the first.
 const SECOND_STAGE: (f64, f64) = (0.5, 3.0);
+/// A first look at a variant has the replications of the first stage divided by this.
+const FIRST_LOOK: u64 = 3;
 
 /// How the work of an estimate is divided. Variants of a design share one, which pairs their
 /// incidents.
 #[derive(Debug)]
 pub(crate) struct Plan {
-    pilot: Vec<IncidentTotals>,
+    pilot: Arc<[IncidentTotals]>,
     /// Events of the incidents of the first stage.
     events: f64,
     /// The allocation and the replications of each stage.
     pub(super) stages: Vec<(Allocation, u64)>,
+    /// Whether it is the beginning of another plan.
+    pub(super) is_first_look: bool,
 }
 
 impl Plan {
@@ -32,7 +37,8 @@ impl Plan {
     pub(super) fn new(pilot: Vec<IncidentTotals>, config: &RunConfig) -> Plan {
         let runs = config.replications as f64;
         let mut plan = Plan {
-            pilot,
+            pilot: pilot.into(),
+            is_first_look: false,
             events: MIN_EVENTS * runs.sqrt(),
             stages: Vec::new(),
         };
@@ -62,6 +68,17 @@ impl Plan {
         }
     }
 
+    /// The first replications, which mostly suffice for a paired difference.
+    pub fn first_look(&self) -> Arc<Plan> {
+        let (allocation, count) = &self.stages[0];
+        Arc::new(Plan {
+            pilot: self.pilot.clone(),
+            events: self.events,
+            stages: vec![(allocation.clone(), (count / FIRST_LOOK).max(REPLICATIONS.0))],
+            is_first_look: true,
+        })
+    }
+
     /// The events of a plain replication.
     pub fn plain_events(&self) -> f64 {
         let all = self.pilot.iter().map(|one| one.plain_events);
@@ -70,6 +87,11 @@ impl Plan {
 
     /// For one of many small replications, which gets this share of the plan's events.
     pub fn for_points(&self, share: f64) -> Allocation {
-        Allocation::small(&self.pilot, share * self.events)
+        self.for_events(share * self.events)
+    }
+
+    /// The same for a number of events.
+    pub fn for_events(&self, events: f64) -> Allocation {
+        Allocation::small(&self.pilot, events)
     }
 }

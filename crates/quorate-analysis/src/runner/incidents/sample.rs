@@ -11,6 +11,8 @@ use std::sync::Arc;
 /// A difference allows for an unobserved incident of this fraction of the largest one. Most of an
 /// incident is the same in both designs.
 const UNPAIRED: f64 = 0.1;
+/// A difference is precise enough within this fraction of itself, or this fraction of the downtime.
+const PRECISE: (f64, f64) = (0.2, 0.005);
 
 /// The replications behind a service's means, as shares of the time.
 #[derive(Debug)]
@@ -52,13 +54,31 @@ impl Sample {
 
     /// This unavailability minus the other's, replication by replication.
     pub fn minus(&self, other: &Sample) -> Estimate {
-        if self.down.len() != other.down.len() {
+        let is_first_look = self.plan.is_first_look || other.plan.is_first_look;
+        if self.down.len() != other.down.len() && !is_first_look {
             return independent_difference(&self.mean, &other.mean);
         }
         let paired = self.down.iter().zip(&other.down).map(|(a, b)| a - b);
         let unobserved_s = self.unobserved_s().max(other.unobserved_s());
         let unobserved = unobserved_s / self.config.horizon.seconds();
         open_difference(paired, unobserved, self.config.confidence).clamped(-1.0, 1.0)
+    }
+
+    /// Whether the difference from a `variant` needs no more replications.
+    pub fn tells_difference(&self, variant: &Sample) -> bool {
+        let difference = self.minus(variant);
+        let allowed = (PRECISE.0 * difference.estimate.abs()).max(PRECISE.1 * self.mean.estimate);
+        difference.half_width() <= allowed
+    }
+
+    /// The unavailability of a `variant`: its own, or this one plus their difference if that is more
+    /// precise.
+    pub fn mean_of(&self, variant: &Sample) -> Estimate {
+        let shifted = independent_difference(&self.mean, &self.minus(variant));
+        match shifted.low > 0.0 && shifted.half_width() < variant.mean.half_width() {
+            true => shifted,
+            false => variant.mean,
+        }
     }
 
     pub fn unobserved_s(&self) -> f64 {

@@ -45,6 +45,17 @@ impl Term {
         }
     }
 
+    /// The same function, where input `i` has the index `places[i]`.
+    pub fn renumbered(self, places: &[usize]) -> Term {
+        match self {
+            Term::Constant => self,
+            Term::Linear(input) => Term::Linear(places[input]),
+            Term::Product(first, second) => Term::Product(places[first], places[second]),
+            Term::Triple(a, b, c) => Term::Triple(places[a], places[b], places[c]),
+            Term::Hinge(input, knot) => Term::Hinge(places[input], knot),
+        }
+    }
+
     /// The weight of the prior near this coefficient.
     fn prior_precision(self, coefficient: f64, sigmas: &[f64]) -> f64 {
         let scale = match self {

@@ -7,9 +7,10 @@
 use super::regression::{self, Design, Fit, Term};
 use super::{MIN_POINTS, Observations, Part, REPLICATES, Surface, select_terms, sign};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// A cause with a smaller share of the downtime, at the centre and at the points, is taken to follow
-/// the frequency of its initiating event.
+/// its frequency.
 const MIN_SHARE: f64 = 0.003;
 /// A cause without downtime at the centre needs this many points with some. Fewer are rare outages
 /// that the larger central sample happens to lack.
@@ -18,8 +19,6 @@ const MIN_OFF_CENTRE: usize = 5;
 const OUTLIER: f64 = 3.0;
 /// The prior scale of an impact's elasticity, relative to that of a whole response.
 const IMPACT_PRIOR: f64 = 0.35;
-/// A variant has the cause of its reference if this share of their values differ by less than this.
-const ALIKE: (f64, f64) = (0.7, 1e-3);
 /// A fit misses the central value if it is this far off on the log scale, and this many standard errors.
 const MISS: (f64, f64) = (0.4, 3.0);
 /// A mechanism with a smaller share of its cause is pooled with the others.
@@ -47,84 +46,71 @@ pub struct Cause {
 
 impl Cause {
     fn at_centre(&self) -> f64 {
-        self.central.iter().sum::<f64>() / self.central.len().max(1) as f64
+        mean(&self.central)
     }
 
     fn at_points(&self) -> f64 {
         self.mechanisms.iter().flatten().sum()
-    }
-
-    /// Whether a change leaves it alone: it has the same downtime in most paired samples, and the
-    /// others show no significant shift.
-    fn is_like(&self, other: &Cause) -> bool {
-        let values = |cause: &Cause| [cause.central.clone(), sum(cause.mechanisms.iter())];
-        let ([own_central, own_points], [central, points]) = (values(self), values(other));
-        let is_alike = |own: &[f64], other: &[f64]| {
-            let pairs = || own.iter().zip(other).filter(|(a, b)| **a + **b > 0.0);
-            let same = pairs().filter(|(a, b)| (*a - *b).abs() <= ALIKE.1 * (*a + *b));
-            same.count() as f64 >= ALIKE.0 * pairs().count() as f64
-        };
-        let shifts = || own_central.iter().zip(&central).map(|(a, b)| a - b);
-        let (shift, squares) = (
-            shifts().sum::<f64>(),
-            shifts().map(|one| one * one).sum::<f64>(),
-        );
-        let is_shifted =
-            shift * shift > 6.0 * squares && shift.abs() > ALIKE.1 * central.iter().sum::<f64>();
-        own_central.len() == central.len()
-            && is_alike(
-                &[own_central.clone(), own_points].concat(),
-                &[central, points].concat(),
-            )
-            && !is_shifted
     }
 }
 
 /// The causes of one service by name.
 pub type Causes = BTreeMap<String, Cause>;
 
+/// What a surface of known structure was fitted to.
+#[derive(Debug)]
+pub(super) struct Structure {
+    pub observations: Observations,
+    pub sigmas: Vec<f64>,
+    /// [`Part::cause`] is an index into these.
+    pub causes: Vec<FittedCause>,
+}
+
+#[derive(Debug)]
+pub(super) struct FittedCause {
+    pub name: String,
+    /// The downtime at each point, and in each replication at the central values.
+    pub at_points: Vec<f64>,
+    pub central: Vec<f64>,
+    pub frequency: Part,
+    /// The frequency over the whole horizon, relative to that over the shorter one of the points.
+    pub ageing: f64,
+}
+
 /// Fits functions of the inputs at fixed points.
-struct Fitter<'a> {
-    observations: &'a Observations,
-    sigmas: &'a [f64],
+pub(super) struct Fitter<'a> {
+    pub observations: &'a Observations,
+    pub sigmas: &'a [f64],
 }
 
 impl Surface {
     /// Fits the sum of these causes. `observations` gives the points; its parts are ignored.
-    ///
-    /// `reference` has the causes of the design that this one is a variant of, or else its own. Those
-    /// that the change leaves alone are taken from there, so they cancel exactly in a difference.
-    pub fn of_causes(
-        observations: &Observations,
-        (own, reference): (&Causes, &Causes),
-        sigmas: &[f64],
-    ) -> Surface {
+    pub fn of_causes(observations: Observations, causes: &Causes, sigmas: &[f64]) -> Surface {
         let fitter = Fitter {
-            observations,
+            observations: &observations,
             sigmas,
         };
-        let at_centre: f64 = reference.values().map(Cause::at_centre).sum();
-        let at_points: f64 = reference.values().map(Cause::at_points).sum();
-        let mut parts = Vec::new();
-        for (name, cause) in own {
-            let alike = reference.get(name).filter(|other| cause.is_like(other));
-            let (cause, all) = alike.map_or((cause, own), |cause| (cause, reference));
-            let is_off_centre = positives(&sum(cause.mechanisms.iter())) >= MIN_OFF_CENTRE;
+        let at_centre: f64 = causes.values().map(Cause::at_centre).sum();
+        let at_points: f64 = causes.values().map(Cause::at_points).sum();
+        let (mut parts, mut fitted) = (Vec::new(), Vec::new());
+        for (name, cause) in causes {
+            let mut totals = sum(cause.mechanisms.iter());
+            totals.resize(observations.points.len(), 0.0);
+            let is_off_centre = positives(&totals) >= MIN_OFF_CENTRE;
             if cause.at_centre() <= 0.0 && !is_off_centre {
                 continue;
             }
             let is_major = cause.at_centre() > MIN_SHARE * at_centre
                 || is_off_centre && cause.at_points() > MIN_SHARE * at_points;
-            let parent = cause.parent.as_ref().and_then(|name| all.get(name));
+            let parent = cause.parent.as_ref().and_then(|name| causes.get(name));
             let initiator = fitter.relative_to(&parent.unwrap_or(cause).incidents, None, 1.0);
-            let deviated = (parent.is_some() && is_major)
-                .then(|| fitter.relative_to(&cause.incidents, initiator.as_ref(), 1.0));
-            let frequency = deviated.flatten().or(initiator).unwrap_or_else(Part::one);
+            let deviated =
+                parent.and_then(|_| fitter.relative_to(&cause.incidents, initiator.as_ref(), 1.0));
+            let frequency = deviated.or(initiator).unwrap_or_else(Part::one);
             let mut shape = match is_major {
                 true => fitter.mechanisms(cause, &frequency),
                 false => Vec::new(),
             };
-            // The points have a shorter horizon, over which ageing gives other frequencies.
             let ageing = match cause.central_incidents > 0.0 {
                 true => {
                     cause.central_incidents / fitter.at_centre(std::slice::from_ref(&frequency))
@@ -132,25 +118,38 @@ impl Surface {
                 false => 1.0,
             };
             if fitter.has_threshold(&shape, cause, ageing) {
-                let totals = sum(cause.mechanisms.iter());
-                shape = Vec::from_iter(Part::fit(&totals, observations, sigmas));
+                shape = Vec::from_iter(Part::fit(&totals, &observations, sigmas));
                 shape.iter_mut().for_each(|part| part.scale *= ageing);
             } else if cause.at_centre() > 0.0 {
-                shape.extend(shape.is_empty().then_some(frequency));
-                fitter.set_level(&mut shape, cause);
+                shape.extend(shape.is_empty().then(|| frequency.clone()));
+                fitter.set_level(&mut shape, &cause.central, libm::exp);
             }
+            (shape.iter_mut()).for_each(|part| part.cause = Some(fitted.len()));
             parts.extend(shape);
+            fitted.push(FittedCause {
+                name: name.clone(),
+                at_points: totals,
+                central: cause.central.clone(),
+                frequency,
+                ageing,
+            });
         }
+        let structure = Structure {
+            observations,
+            sigmas: sigmas.to_vec(),
+            causes: fitted,
+        };
         Surface {
             parts,
             has_known_structure: true,
+            structure: Some((Arc::new(structure), 1.0)),
         }
     }
 }
 
 impl Fitter<'_> {
     /// One part for each mechanism of a cause.
-    fn mechanisms(&self, cause: &Cause, frequency: &Part) -> Vec<Part> {
+    pub fn mechanisms(&self, cause: &Cause, frequency: &Part) -> Vec<Part> {
         let totals = sum(cause.mechanisms.iter());
         let impacts = totals.iter().zip(&self.observations.points);
         let impacts = Vec::from_iter(
@@ -187,7 +186,7 @@ impl Fitter<'_> {
 
     /// Whether the fitted impact misses the central one by far more than noise, as where a battery
     /// runs out. Scaling to that value would shift the whole response.
-    fn has_threshold(&self, parts: &[Part], cause: &Cause, ageing: f64) -> bool {
+    pub fn has_threshold(&self, parts: &[Part], cause: &Cause, ageing: f64) -> bool {
         let totals = sum(cause.mechanisms.iter());
         if parts.is_empty() || positives(&totals) < 2 * MIN_POINTS {
             return false;
@@ -203,23 +202,18 @@ impl Fitter<'_> {
         cause.at_centre() <= 0.0 || miss > MISS.0.max(MISS.1 * (of_points + of_centre).sqrt())
     }
 
-    /// Scales the parts of a cause to its downtime at the central values, with the error of that.
-    fn set_level(&self, parts: &mut [Part], cause: &Cause) {
-        let (level, centre) = (cause.at_centre(), vec![0.0; self.sigmas.len()]);
-        let fitted = self.at_centre(parts);
-        parts
-            .iter_mut()
-            .for_each(|part| part.scale *= level / fitted);
-        for replicate in 0..REPLICATES {
-            let own = parts
-                .iter()
-                .map(|p| p.value(&p.replicates[replicate], &centre));
-            let error = relative_error(&cause.central, replicate);
-            let shift = error - libm::log(own.sum::<f64>() / level);
-            for part in parts.iter_mut() {
-                part.replicates[replicate][0] += shift;
-                part.levels.push(libm::exp(error));
-            }
+    /// Scales parts to the mean of `central`, whose relative errors `factor` applies.
+    pub fn set_level(&self, parts: &mut [Part], central: &[f64], factor: fn(f64) -> f64) {
+        let (fitted, centre) = (self.at_centre(parts), vec![0.0; self.sigmas.len()]);
+        let shifts = Vec::from_iter((0..REPLICATES).map(|replicate| {
+            let own = (parts.iter()).map(|p| p.value(&p.replicates[replicate], &centre));
+            libm::log(fitted / own.sum::<f64>())
+        }));
+        let levels = Vec::from_iter((0..REPLICATES).map(|r| factor(relative_error(central, r))));
+        for part in parts {
+            part.scale *= mean(central) / fitted;
+            part.levels.clone_from(&levels);
+            (part.replicates.iter_mut().zip(&shifts)).for_each(|(own, shift)| own[0] += shift);
         }
     }
 
@@ -293,6 +287,7 @@ impl Part {
             replicates: vec![vec![0.0]; REPLICATES],
             calibration: None,
             levels: Vec::new(),
+            cause: None,
         }
     }
 
@@ -317,14 +312,18 @@ impl Part {
 /// The relative error of a mean in one bootstrap replicate.
 fn relative_error(values: &[f64], replicate: usize) -> f64 {
     let total: f64 = values.iter().sum();
-    let mean = total / values.len() as f64;
+    let mean = mean(values);
     // These multipliers must not be those of the points.
     let signs = (1 << 16..).map(|number| sign(replicate, number));
     let errors = values.iter().zip(signs).map(|(v, sign)| sign * (v - mean));
     errors.sum::<f64>() / total
 }
 
-fn positives(values: &[f64]) -> usize {
+pub(super) fn mean(values: &[f64]) -> f64 {
+    values.iter().sum::<f64>() / values.len().max(1) as f64
+}
+
+pub(super) fn positives(values: &[f64]) -> usize {
     values.iter().filter(|value| **value > 0.0).count()
 }
 

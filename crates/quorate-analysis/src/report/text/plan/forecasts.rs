@@ -11,13 +11,17 @@ use std::sync::Arc;
 
 impl PlanReport {
     /// The places and runs of the designs that are shown, or are `scenario` itself, and that have
-    /// ranges but no forecast.
+    /// ranges but no forecast. If any is slow to simulate, only the featured design.
     #[doc(hidden)]
     pub fn to_forecast(&self, scenario: &Scenario) -> Vec<(usize, Arc<CentralRun>)> {
         let (shown, sizes) = (table::shown(self), group_sizes(scenario));
+        let is_slow = |one: &DesignReport| one.central.as_ref().is_some_and(|run| run.is_slow());
+        let only = self.featured().filter(|_| self.designs.iter().any(is_slow));
         let is_wanted = |(_, one): &(usize, &DesignReport)| {
             let is_current = one.changes.is_empty() && one.groups == sizes;
-            one.forecast.is_none() && (is_current || shown.iter().any(|it| std::ptr::eq(*it, *one)))
+            let is_this = |other: &DesignReport| std::ptr::eq(other, *one);
+            let is_shown = is_current || shown.iter().copied().any(is_this);
+            one.forecast.is_none() && only.map_or(is_shown, is_this)
         };
         let wanted = self.designs.iter().enumerate().filter(is_wanted);
         let runs = wanted.filter_map(|(place, one)| Some((place, one.central.clone()?)));

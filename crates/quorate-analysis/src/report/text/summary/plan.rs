@@ -20,7 +20,11 @@ const SORTED_ROWS: usize = 10;
 /// A design that meets its target with a lower probability is no safe choice.
 const SAFE: f64 = 0.9;
 /// Notes that say that a cheaper design may have been overlooked.
-const SEARCH_LIMITS: [&str; 2] = ["plan-local-search", "plan-sizes-not-refined"];
+const SEARCH_LIMITS: [&str; 3] = [
+    "plan-local-search",
+    "plan-search-pruned",
+    "plan-sizes-not-refined",
+];
 
 pub fn of(report: &PlanReport, scenario: &Scenario, wording: Wording) -> Summary {
     let language = wording.language();

@@ -6,10 +6,12 @@ use crate::diagnostic::Diagnostic;
 use crate::runner::analysis::uncertain::{DesignForecast, ServiceForecaster, shared_effort};
 use crate::runner::forecast::{BreakEven, Forecast};
 use crate::runner::forecaster::Design;
+use crate::runner::incidents::Sample;
 use crate::runner::share::Shares;
 use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::scenario::Scenario;
 use serde::Serialize;
+use std::sync::Arc;
 
 /// The changes that get a forecast, at most.
 const MAX_CHANGES: usize = 12;
@@ -72,33 +74,45 @@ pub struct OverRanges {
     pub diagnostics: Vec<Diagnostic>,
 }
 
+/// A changed design, with its incidents at the central values if they were sampled.
+type Changed<'a> = (&'a Scenario, Option<Arc<Sample>>);
+
 /// Empty without ranges. `changed` follows `advice.tried`.
 pub(super) fn forecast(
     advice: &Advice,
     service: &str,
-    (baseline, changed): (Design<'_>, &[Option<&Scenario>]),
+    (baseline, changed): (Design<'_>, &[Option<Changed<'_>>]),
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<OverRanges, RunError> {
     let chosen = that_matter(advice, service, changed);
     let mut designs = vec![baseline];
-    designs.extend(chosen.iter().map(|(_, scenario)| (*scenario, baseline.1)));
+    designs.extend(
+        chosen
+            .iter()
+            .map(|(_, (scenario, _))| (*scenario, baseline.1)),
+    );
     let spent: u64 = advice.tried.iter().map(|one| one.replications).sum();
     let config = shared_effort(config, spent + advice.baseline.replications, designs.len());
     let Some(forecaster) = ServiceForecaster::new(&designs, service, &config, designs.len()) else {
         return Ok(OverRanges::default());
     };
     let shares = Shares::new(progress, 0, designs.len());
-    let paired = |scenario: &Scenario| {
+    let paired = |(scenario, incidents): &Changed<'_>| {
         let share = shares.begin("forecasts");
-        let found = forecaster.paired(scenario, &advice.baseline, &share);
+        let found = forecaster.paired(scenario, (&advice.baseline, incidents.clone()), &share);
         share.end();
         found
     };
-    let (before, diagnostics) = paired(baseline.0)?;
+    let incidents = (advice.baseline.service(service)).and_then(|one| one.incidents.as_ref());
+    // A forecast from incidents pairs as it is; any other would be scaled to its own run.
+    let (before, diagnostics) = match incidents {
+        Some(_) => forecaster.alone(baseline.0, &advice.baseline, &shares.begin("forecasts"))?,
+        None => paired(&(baseline.0, None))?,
+    };
     let mut changes = Vec::new();
     if let Some(before) = &before {
-        let all = parallel::try_map(&chosen, |(_, scenario)| paired(scenario))?;
+        let all = parallel::try_map(&chosen, |(_, changed)| paired(changed))?;
         for ((tried, _), (after, _)) in chosen.iter().zip(all) {
             let effect = |after| ChangeForecast::of(before, after, advice.ranks_by_requests);
             changes.extend(after.map(|after| (tried.id.clone(), effect(after))));
@@ -116,15 +130,15 @@ pub(super) fn forecast(
 fn that_matter<'a>(
     advice: &'a Advice,
     service: &str,
-    changed: &[Option<&'a Scenario>],
-) -> Vec<(&'a Tried, &'a Scenario)> {
-    let with_gain = |(tried, scenario): (&'a Tried, &Option<&'a Scenario>)| {
+    changed: &'a [Option<Changed<'a>>],
+) -> Vec<(&'a Tried, &'a Changed<'a>)> {
+    let with_gain = |(tried, scenario): (&'a Tried, &'a Option<Changed<'a>>)| {
         let mut services = tried.found.iter().flatten();
         let gain = match advice.ranks_by_requests {
             true => tried.requests?.saved_share,
             false => services.find(|one| one.service == service)?.saved_minutes,
         };
-        (gain.estimate != 0.0).then_some((gain, tried, (*scenario)?))
+        (gain.estimate != 0.0).then_some((gain, tried, scenario.as_ref()?))
     };
     let mut all = Vec::from_iter(advice.tried.iter().zip(changed).filter_map(with_gain));
     all.sort_by(|(a, ..), (b, ..)| {
@@ -142,7 +156,7 @@ impl ChangeForecast {
         changed: DesignForecast,
         by_requests: bool,
     ) -> ChangeForecast {
-        let (before, after) = (baseline.of(by_requests), changed.of(by_requests));
+        let [before, after] = &baseline.of(by_requests).pair(changed.of(by_requests));
         let probability = after.probability_better(before);
         let helps = match probability {
             p if p > 1.0 - EXCEPTIONS => Helps::Always,

@@ -3,7 +3,7 @@
 
 use super::over_ranges::{self, OverRanges};
 use super::requests::{self, Changed};
-use super::{Advice, Candidate, default_service, overload, search, timeouts};
+use super::{Advice, Candidate, default_service, overload, search_from, timeouts};
 use crate::diagnostic::Diagnostic;
 use crate::runner::analysis::error::AnalysisError;
 use crate::runner::analysis::modification::{self, Modification, Rejected, Rejection, TUNE};
@@ -29,7 +29,7 @@ pub struct Question<'a> {
     pub others: Vec<&'a Scenario>,
     pub costs: &'a Costs,
     pub config: RunConfig,
-    /// See [`search`].
+    /// See [`super::search`].
     pub adaptive: bool,
 }
 
@@ -63,8 +63,8 @@ impl Question<'_> {
     pub fn rank(&self, progress: &dyn ProgressObserver) -> Result<Ranking, AnalysisError> {
         let (scenario, files) = (self.scenario, self.design.files);
         let (config, adaptive) = (&self.config, self.adaptive);
-        let service = match self.service {
-            Some(service) => service.to_owned(),
+        let (service, pilot) = match self.service {
+            Some(service) => (service.to_owned(), None),
             None => default_service(scenario, files, config, adaptive, progress)?,
         };
         let mut alternatives = Vec::new();
@@ -74,13 +74,13 @@ impl Question<'_> {
         alternatives.extend(self.others.iter().copied().map(Alternative::whole));
         let candidates = Vec::from_iter(alternatives.iter().map(|one| one.candidate(scenario)));
         let ranked = Some(service.as_str());
-        let mut advice = search(
-            ranked, scenario, candidates, files, config, adaptive, progress,
-        )?;
+        let (baseline, sampling) = ((scenario, pilot), (config, adaptive));
+        let (mut advice, incidents) =
+            search_from(ranked, baseline, candidates, files, sampling, progress)?;
         let mut excess_failures = None;
         if !advice.interrupted && objective::has_demand(scenario, &service) {
             let changed: Vec<_> = alternatives.iter().map(Alternative::changed).collect();
-            let (designs, sampling) = ((scenario, &changed[..]), (config, adaptive));
+            let designs = (scenario, &changed[..]);
             match requests::add(&mut advice, &service, designs, files, sampling, progress) {
                 Err(RunError::Interrupted) => advice.interrupted = true,
                 other => excess_failures = other?,
@@ -88,7 +88,9 @@ impl Question<'_> {
         }
         let mut over_ranges = None;
         if !advice.interrupted {
-            let changed = Vec::from_iter(alternatives.iter().map(|one| one.changed().scenario));
+            let scenarios = alternatives.iter().map(|one| one.changed().scenario);
+            let changed = scenarios.zip(incidents).map(|(one, own)| Some((one?, own)));
+            let changed = Vec::from_iter(changed);
             let designs = ((scenario, self.files), &changed[..]);
             let found = over_ranges::forecast(&advice, &service, designs, config, progress);
             over_ranges = unless_interrupted(found)?;

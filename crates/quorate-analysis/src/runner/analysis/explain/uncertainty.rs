@@ -4,10 +4,12 @@
 use super::Explanation;
 use crate::diagnostic::Diagnosed;
 use crate::runner::analysis::advise::over_ranges::ChangeForecast;
+use crate::runner::analysis::part::Read;
 use crate::runner::analysis::uncertain::{DesignForecast, ServiceForecaster};
 use crate::runner::analysis::{modification, objective};
 use crate::runner::forecast::{BreakEven, Forecast, InputShare};
 use crate::runner::forecaster::Design;
+use crate::runner::incidents::Incidents;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::Scenario;
 use crate::scenario::advice::Variant;
@@ -137,8 +139,26 @@ impl Question<'_> {
         });
         explanation.forecast = Some(found);
         if given.is_none() {
-            let paired = |design: &_| Ok(forecaster.paired(design, central, progress)?.0);
-            uncertainty.alternatives = self.alternatives(&paired, by_requests)?;
+            let sample = (central.service(service)).and_then(|one| one.incidents.as_deref());
+            let paired = |design: &Scenario| {
+                let variant = Incidents {
+                    scenario: &Read::downtime_of(service).of(design, self.design.1),
+                    files: self.design.1,
+                    config,
+                    observer: progress,
+                };
+                let all = sample.map(|sample| variant.of_variant((service, sample)));
+                let incidents = all.transpose()?.and_then(|mut all| all.remove(service));
+                Ok(forecaster.paired(design, (central, incidents), progress)?.0)
+            };
+            // A forecast from incidents pairs as it is; any other has been scaled to its own run.
+            let baseline = match sample {
+                Some(_) => explanation.forecast.clone(),
+                None => paired(scenario)?,
+            };
+            if let Some(baseline) = &baseline {
+                uncertainty.alternatives = self.alternatives(baseline, &paired, by_requests)?;
+            }
         }
         Ok(())
     }
@@ -146,14 +166,12 @@ impl Question<'_> {
     /// Sizes that are impossible or ambiguous are left out.
     fn alternatives(
         &self,
+        baseline: &DesignForecast,
         paired: &dyn Fn(&Scenario) -> Result<Option<DesignForecast>, RunError>,
         by_requests: bool,
     ) -> Result<Vec<Alternative>, RunError> {
         let scenario = self.design.0;
         let Some((group, now)) = modification::group_sizes(scenario).into_iter().next() else {
-            return Ok(Vec::new());
-        };
-        let Some(baseline) = paired(scenario)? else {
             return Ok(Vec::new());
         };
         let mut all = Vec::new();
@@ -165,7 +183,7 @@ impl Question<'_> {
             all.extend(paired(&resized)?.map(|changed| Alternative {
                 group: group.clone(),
                 nodes,
-                effect: ChangeForecast::of(&baseline, changed, by_requests),
+                effect: ChangeForecast::of(baseline, changed, by_requests),
             }));
         }
         Ok(all)

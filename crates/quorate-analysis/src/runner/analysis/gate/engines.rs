@@ -154,8 +154,7 @@ impl Engines<'_> {
         let (scenario, files) = (self.designs.at(side, None)?, self.designs.files(side));
         let wanted = |name: &str| refine && name == check.service;
         let (budget, observer) = (&Budget::ALONE, self.observer);
-        let central =
-            select::simulate_refined(&scenario, files, &config, &wanted, budget, observer)?;
+        let central = select::estimate(&scenario, files, &config, &wanted, budget, observer)?;
         if central.interrupted {
             return Err(RunError::Interrupted);
         }

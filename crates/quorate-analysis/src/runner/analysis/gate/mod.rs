@@ -11,6 +11,7 @@
 mod checks;
 mod designs;
 mod engines;
+mod incidents;
 pub mod result;
 mod rule;
 mod sample;
@@ -21,9 +22,10 @@ use crate::estimate::Estimate;
 use crate::runner::assumptions::{Assumed, Basis};
 use crate::runner::forecaster::Design;
 use crate::runner::outcome::SCHEMA;
-use crate::runner::{ProgressObserver, RunConfig, RunError, target};
+use crate::runner::{ProgressObserver, RunConfig, RunError, select, target};
 use designs::Designs;
 use engines::Engines;
+use incidents::IncidentSample;
 use result::{
     GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateTolerance, GateVerdict,
 };
@@ -191,7 +193,7 @@ struct Open {
     orders: [Option<usize>; 2],
 }
 
-impl Search<'_> {
+impl<'a> Search<'a> {
     fn decide(&mut self) -> Result<(), AnalysisError> {
         let mut open = Vec::new();
         for index in 0..self.checks.len() {
@@ -209,7 +211,7 @@ impl Search<'_> {
         }
         let checks = open.iter().map(|one| self.checks[one.index].clone());
         let mut sample = Sample::new(self.engines.designs, checks.collect(), &self.engines.config)?;
-        let before = self.events;
+        let (before, mut incidents) = (self.events, None);
         for (look, size) in self.sizes.iter().enumerate() {
             self.engines.observer.about(&format!("{size} runs"));
             let spent = sample.events;
@@ -222,6 +224,7 @@ impl Search<'_> {
                     self.analyse(one, &sample.series(place), look)?;
                 }
             }
+            self.consult_incidents(&open, &mut incidents, look)?;
             let is_open = |one: &Open| self.checks[one.index].verdict == GateVerdict::Undecided;
             // The next analysis costs as much as all before it.
             if self.has_failed() || !open.iter().any(is_open) || !self.affords(self.events - before)
@@ -357,6 +360,66 @@ impl Search<'_> {
         let width = |one: &GateCheck| one.change.or(one.value).map(|found| found.half_width());
         if unpaired.verdict != GateVerdict::Undecided || width(&unpaired) < width(&check) {
             self.checks[open.index] = unpaired;
+        }
+        Ok(())
+    }
+
+    /// Whether incident sampling could decide a check that is still open.
+    fn suits_incidents(&self, check: &GateCheck) -> bool {
+        let Engines {
+            designs, config, ..
+        } = &self.engines;
+        check.verdict == GateVerdict::Undecided
+            && check.method == Some(GateMethod::Simulate)
+            && self.required_probability(check).is_none()
+            && self.question.states.is_some()
+            && !designs.needs_load(check)
+            && (designs.all.iter()).all(|(scenario, _)| select::takes_incidents(scenario, config))
+    }
+
+    /// Judges the open checks by incidents. Those can miss a rare race in routine maintenance, so
+    /// their verdict counts only if the estimate of plain simulation lies on the same side.
+    fn consult_incidents(
+        &mut self,
+        open: &[Open],
+        sample: &mut Option<IncidentSample<'a>>,
+        look: usize,
+    ) -> Result<(), RunError> {
+        let mut indices = Vec::from_iter(open.iter().map(|one| one.index));
+        indices.retain(|index| self.suits_incidents(&self.checks[*index]) && !self.has_failed());
+        let Engines {
+            designs,
+            config,
+            observer,
+        } = self.engines;
+        // The mean over plausible cases mostly varies with their inputs, which a forecast removes.
+        let is_forecast =
+            |check: &GateCheck| designs.forecaster.is_some() && check.kind == GateCheckKind::Target;
+        let mut checks = Vec::from_iter(indices.iter().map(|index| self.checks[*index].clone()));
+        checks.retain(|check| !is_forecast(check));
+        if !checks.is_empty() {
+            let sample = match sample {
+                Some(sample) => sample,
+                None => sample.insert(IncidentSample::new(designs, checks, &config, observer)?),
+            };
+            let spent = sample.events;
+            sample.extend(self.runs / RUNS_PER_CASE)?;
+            self.events += sample.events - spent;
+        }
+        for index in indices {
+            let mut check = self.checks[index].clone();
+            if let Some(sides) = sample.as_ref().and_then(|sample| sample.series(&check)) {
+                (self.rule).by_samples(&mut check, sides, GateMethod::Incidents);
+            } else if is_forecast(&check) && look == 0 && !self.has_failed() {
+                let (forecast, events) = self.engines.forecast(0, &check, (self.runs, true))?;
+                self.events += events;
+                if let Some(mean) = forecast.map(|one| self.engines.mean_of(&one)) {
+                    (self.rule).by_estimates(&mut check, &[mean], GateMethod::Forecast);
+                }
+            }
+            if check.verdict == rule::leaning(&self.checks[index]) {
+                self.checks[index] = check;
+            }
         }
         Ok(())
     }

@@ -148,6 +148,8 @@ pub enum GateMethod {
     Rare,
     /// The forecast over the ranges.
     Forecast,
+    /// Incident sampling, with common random numbers if there is a baseline.
+    Incidents,
 }
 
 /// The regression that a gate accepts: the larger of its two parts.

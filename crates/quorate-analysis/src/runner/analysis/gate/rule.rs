@@ -183,6 +183,15 @@ pub(super) fn allowed(check: &GateCheck) -> f64 {
     check.limit.unwrap_or_default() * (1.0 + LIMIT_ROUNDING)
 }
 
+/// The verdict of a check if its estimate had no error.
+pub(super) fn leaning(check: &GateCheck) -> GateVerdict {
+    match check.change.or(check.value) {
+        Some(found) if found.estimate <= allowed(check) => GateVerdict::Pass,
+        Some(_) => GateVerdict::Fail,
+        None => GateVerdict::Undecided,
+    }
+}
+
 /// Judges a target by the share of plausible cases that meet it.
 pub(super) fn by_probability(check: &mut GateCheck, found: Estimate, required: f64) {
     check.target_probability = Some(found);

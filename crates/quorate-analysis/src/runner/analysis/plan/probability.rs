@@ -29,6 +29,12 @@ pub struct CentralRun {
     pub run: RunOutcome,
 }
 
+impl CentralRun {
+    pub(crate) fn is_slow(&self) -> bool {
+        super::pruning::is_slow(&self.run)
+    }
+}
+
 impl Requirement<'_> {
     /// `change` is the same size without changes, and what the changes save of its unavailability.
     pub(super) fn judge(

@@ -6,6 +6,7 @@
 //! 1997.
 
 use super::peak::SPARES;
+use super::pruning::changes_load;
 use super::sizes::{self, NodeCounts};
 use super::{Assessed, Change, Further, Planned, Search, Simulated, Size, Targets};
 use crate::diagnostic::Diagnostic;
@@ -92,8 +93,11 @@ pub fn search(
     }
     let ambiguous = space.drop_ambiguous_sizes()?;
     let (mut starts, is_exhaustive) = space.starts();
+    // These sizes are of interest even if a cheaper one meets the targets.
+    let mut landmarks = vec![now.clone()];
     if let Some(needed) = &needed {
-        starts.extend(space.widen(needed, spares, lost as u64)?);
+        landmarks = space.widen(needed, spares, lost as u64)?;
+        starts.extend(landmarks.clone());
     }
     if further.required.is_some() {
         space.allow_growth()?;
@@ -110,6 +114,10 @@ pub fn search(
     search.further = further;
     let mut sized: Vec<EvaluatedSize> = Vec::new();
     let found = sizing::search(&space.allowed, starts, &mut |counts| {
+        let is_optional = !is_exhaustive && landmarks.iter().all(|one| one != counts);
+        if is_optional && search.prunes(space.size(counts, &[])?.cost_per_year) {
+            return Ok(None);
+        }
         let one = space.evaluate(&mut search, counts)?;
         let score = one.as_ref().map(|one| one.score);
         sized.extend(one);
@@ -424,6 +432,10 @@ impl<'a> Space<'a> {
 
     /// Tries the changes of the catalogue and of the diagnosis on one combination of sizes.
     fn refine(&self, search: &mut Search<'_>, sized: &EvaluatedSize) -> Result<(), RunError> {
+        // No change is free, so none could win.
+        if search.prunes(sized.score.cost) {
+            return Ok(());
+        }
         let design = self.resized(&sized.counts);
         let scenario = design.scenario().map_err(RunError::Scenario)?;
         let mut all =
@@ -432,7 +444,12 @@ impl<'a> Space<'a> {
         let (service, shares) = (&search.targets.service, search.shares());
         let progress = shares.begin("diagnosis");
         let (base, config) = ((&design, &scenario), search.config);
-        modification::add_tuned(&mut all, &self.catalogue, base, service, config, &progress)?;
+        if search.prunes_if(sized.simulated.is_overloaded) {
+            let changed = |one: &Modification| one.apply(&design).ok()?.scenario().ok();
+            all.retain(|one| changed(one).is_none_or(|after| changes_load(&scenario, &after)));
+        } else {
+            modification::add_tuned(&mut all, &self.catalogue, base, service, config, &progress)?;
+        }
         // Autoscaling adds servers that the price of a size does not include.
         let remedies = overload::remedies(&self.catalogue, base, service, config, &progress)?;
         all.extend(

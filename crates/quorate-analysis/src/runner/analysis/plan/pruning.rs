@@ -1,0 +1,47 @@
+//! What a search leaves out if its designs are slow to simulate.
+
+use super::{Measured, Search};
+use crate::runner::RunOutcome;
+use crate::scenario::Scenario;
+
+/// A design is slow to simulate if one run has more events.
+const SLOW_RUN: u64 = 30_000;
+/// A design is overloaded if it uses this many error budgets while its service is up.
+const OVERLOADED: f64 = 10.0;
+
+pub(super) fn is_slow(run: &RunOutcome) -> bool {
+    run.events > SLOW_RUN * run.replications
+}
+
+/// Whether two designs differ in their requests, or in how those are served.
+pub(super) fn changes_load(before: &Scenario, after: &Scenario) -> bool {
+    let load = |scenario: &Scenario| {
+        let demands = Vec::from_iter(scenario.services.iter().map(|one| &one.demand));
+        format!("{demands:?} {:?}", scenario.load)
+    };
+    load(before) != load(after)
+}
+
+impl Measured {
+    /// Whether it would miss its targets by far even without any downtime.
+    pub(super) fn is_overloaded(&self, allowed: f64) -> bool {
+        let failed = self.failed_share.map(|share| (share, allowed));
+        let late = (self.latency).map(|missed| (missed.share, missed.target.allowed()));
+        let mut shares = failed.into_iter().chain(late);
+        shares.any(|(share, allowed)| share.low - self.unavailability.high > OVERLOADED * allowed)
+    }
+}
+
+impl Search<'_> {
+    /// Whether to leave out work that is `needless` for finding the cheapest design.
+    pub(super) fn prunes_if(&mut self, needless: bool) -> bool {
+        let prunes = self.is_slow && needless;
+        self.has_pruned |= prunes;
+        prunes
+    }
+
+    /// Whether to leave out a design of this cost, because it cannot win.
+    pub(super) fn prunes(&mut self, cost_per_year: f64) -> bool {
+        self.prunes_if(cost_per_year >= self.best_cost())
+    }
+}
