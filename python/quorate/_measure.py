@@ -114,6 +114,9 @@ def solve(
 def compare(
     scenarios: Iterable[Scenario] | Scenario,
     *,
+    service: str | Iterable[str] = (),
+    downtime_cost: float | str | None = None,
+    cost: FilePath | None = None,
     set: Settings = None,
     profile: FilePath | None = None,
     replications: int | None = None,
@@ -128,7 +131,10 @@ def compare(
     states: int | None = None,
     progress: Progress = None,
 ) -> Comparison:
-    """Simulate several designs with common random numbers, so that small differences show.
+    """Simulate several designs with common random numbers, and recommend one.
+
+    `service` names the services that count, the deciding one first. `downtime_cost` is an amount
+    per hour, or a text such as `"5000/h"`; `cost` is a price list.
 
     With one scenario, a list or range in `set` gives a design for each value, as in `sweep`:
     `compare("shop.toml", set={"nodes": [2, 3, 4]})`. The first design's `[run]` settings apply to
@@ -154,7 +160,9 @@ def compare(
         method=method,
         states=states,
     )
-    options = {"simulation": how}
+    services = [service] if isinstance(service, str) else list(service)
+    prices = given(downtime_cost=downtime_cost, cost=cost)
+    options = {"simulation": how, "service": services, **prices}
     if swept and len(several) == 1:
         lists = {path: [argument(one, path) for one in swept[path]] for path in swept}
         overrides = [

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
+from ._decision import Decision
 from ._estimate import Estimate, Quantiles, optional
 from ._forecast import ForecastBasis, Forecasted, Odds, input_shares, with_forecasts
 from ._latency import Latency, of_run
@@ -313,6 +314,11 @@ class Comparison(Result, Named[Run], Table):
 
     def _named(self) -> dict[str, Run]:
         return self.runs
+
+    @property
+    def decision(self) -> Decision | None:
+        """The design to choose, with the figures behind that; `None` without any service."""
+        return None if self.raw.get("decision") is None else Decision.read(self.raw["decision"])
 
     @property
     def differences(self) -> list[Difference]:

@@ -88,3 +88,17 @@ def test_explain(program, file):
     found = quorate.explain(file, "both", replications=20)
     told = program("explain", file, "--service", "both", "--replications", "20")
     assert found.raw == bare(told)
+
+
+def test_decision(program):
+    design = "@textbook/two-of-three"
+    found = quorate.compare(design, set={"nodes": [3, 4]}, downtime_cost=900, replications=20)
+    arguments = ["--set", "nodes=3,4", "--downtime-cost", "15/min", "--replications", "20"]
+    printed = program("compare", design, *arguments)["decision"]
+    assert found.raw["decision"] == printed
+    assert found.decision.recommended == printed["recommended"]
+    four = found.decision.designs["nodes=4"]
+    assert four.cost_per_year == 14_000
+    assert four.total_cost_per_year == pytest.approx(14_000 + four.downtime.estimate / 4)
+    assert str(found.decision).startswith("Choose ")
+    assert str(found.decision) in " ".join(str(found).split())

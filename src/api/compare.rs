@@ -5,27 +5,41 @@ mod fairness;
 mod variants;
 
 use super::observer::{Silent, WithRows};
+use super::variants::price_list;
 use super::{Comparison, Design, DesignOptions, Diagnostic, Error, Progress, RunOutcome, Settings};
-use super::{SimulationOptions, ineffective, run, settings};
+use super::{SimulationOptions, design::find_service, ineffective, quantity, run, settings};
 use quorate_analysis::report::files::json;
+use quorate_analysis::report::text::decision::Document;
 use quorate_analysis::report::text::table;
 use quorate_analysis::runner::RunError;
+use quorate_analysis::runner::analysis::decision::{self, Decision, Entrant, Question};
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::description::Description;
 use quorate_analysis::runner::forecaster::Forecaster;
 use quorate_analysis::runner::main_service;
 use quorate_analysis::runner::share::Shares;
-use quorate_core::diagnostic::Diagnosed;
+use quorate_core::diagnostic::{Diagnosed, Wording};
+use quorate_core::scenario::advice::Costs;
 use quorate_core::scenario::{Scenario, name_apart};
 use serde::{Deserialize, Serialize, Serializer, ser};
 use serde_json::{Value, json};
 use std::fmt;
+use std::path::PathBuf;
 
 /// Options of [`compare`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct CompareOptions {
+    /// The services that count for the decision, the deciding one first. Default: all, and the main
+    /// or else the least available one decides.
+    pub service: Vec<String>,
+    /// The cost of an hour of downtime, in the currency of the price list. With it, the design with
+    /// the lowest expected total cost is recommended.
+    #[serde(with = "quantity::optional_per_hour")]
+    pub downtime_cost: Option<f64>,
+    /// A price list. Default: the built-in one, whose prices are assumptions.
+    pub cost: Option<PathBuf>,
     /// How much is simulated. What it leaves open comes from the first design.
     pub simulation: SimulationOptions,
 }
@@ -33,6 +47,11 @@ pub struct CompareOptions {
 impl CompareOptions {
     /// Checks all limits and conflicts.
     pub fn validate(&self) -> Result<(), Error> {
+        if (self.downtime_cost).is_some_and(|price| !(price >= 0.0 && price.is_finite())) {
+            return Err(Error::invalid(Diagnostic::error(
+                "decision-downtime-cost-invalid",
+            )));
+        }
         self.simulation.validate()
     }
 }
@@ -43,6 +62,8 @@ impl CompareOptions {
 pub struct Compared {
     /// The result of each design with its diagnostics, and the paired differences.
     pub comparison: Comparison,
+    /// The design to choose, and the figures behind that. None if the designs have no service.
+    pub decision: Option<Decision>,
     /// The sources, the overrides that all designs share, and the options that differ from their
     /// defaults. In JSON each design has them, as if it had been run alone.
     pub settings: Settings,
@@ -103,6 +124,11 @@ impl Serialize for Compared {
                 entry.extend(by_requests.map(|odds| ("requests".to_owned(), json!(odds))));
             }
         }
+        result["decision"] = json!(self.decision);
+        if let Some(decision) = &self.decision {
+            let verdict = Document::of(decision, Wording::NEUTRAL).verdict;
+            result["decision"]["verdict"] = json!(verdict);
+        }
         json::sign(&mut result, &self.settings);
         result.serialize(serializer)
     }
@@ -111,12 +137,16 @@ impl Serialize for Compared {
 /// The text that the command line prints.
 impl fmt::Display for Compared {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(decision) = &self.decision {
+            f.write_str(&Document::of(decision, Wording::NEUTRAL).plain(Wording::NEUTRAL))?;
+        }
         f.write_str(&table::comparison(&self.comparison))?;
         write!(f, "{}", self.assumed)
     }
 }
 
-/// Runs each design on the same random numbers and estimates the differences between all pairs.
+/// Runs each design on the same random numbers, estimates the differences between all pairs, and
+/// recommends one.
 ///
 /// If any design has a range, all get forecasts from the same plausible cases, and the JSON of each
 /// difference has the probability that `a` is better.
@@ -124,7 +154,7 @@ impl fmt::Display for Compared {
 /// If no service is in all designs, each result repeats its main service under the name `main`.
 ///
 /// Designs from `Design::variants` are named after their values, such as `nodes=3`. Designs of the
-/// same name are numbered. If `progress` stops the comparison, the result has the designs that were
+/// same name get their numbers of nodes, or else are numbered. If `progress` stops the comparison, the result has the designs that were
 /// begun.
 pub fn compare(
     designs: &[Design],
@@ -141,6 +171,12 @@ pub fn compare(
     let mut scenarios: Vec<Scenario> = designs.iter().map(|one| one.scenario().clone()).collect();
     name_variants(&mut scenarios, designs);
     name_apart(scenarios.iter_mut());
+    for name in &options.service {
+        find_service(name, &Vec::from_iter(&scenarios))?;
+    }
+    let costs = price_list(options.cost.as_deref())?;
+    let descriptions = Vec::from_iter(scenarios.iter().map(Description::of));
+    let entrants = entrants(designs, &scenarios, (&descriptions, &costs))?;
     let check = |design: &Design| design.diagnostics_checked(&options.simulation, progress);
     let diagnostics: Vec<_> = designs.iter().map(check).collect();
     let uncertain = scenarios.iter().zip(designs);
@@ -174,27 +210,63 @@ pub fn compare(
     main_service::add(&mut outcomes, &scenarios);
     fairness::warn_of_spared_causes(&mut outcomes, &assumed_by_design);
     fairness::warn_of_client_paths(&mut outcomes, &scenarios);
+    let question = Question {
+        services: &options.service,
+        downtime_cost_per_hour: options.downtime_cost,
+        costs: &costs,
+        has_example_prices: options.cost.is_none(),
+    };
     Ok(Compared {
+        decision: decision::decide(&entrants, &outcomes, &question, progress.stop()),
         assumed: Assumed::merged(&assumed_by_design),
         assumed_by_design,
         varied: designs.iter().map(|one| one.varied().to_vec()).collect(),
         comparison: Comparison::new(outcomes),
-        descriptions: scenarios.iter().map(Description::of).collect(),
+        descriptions,
         settings: settings::of_sources(&sources, &shared_options(first, designs), options),
     })
 }
 
+/// The designs with their prices.
+fn entrants<'a>(
+    designs: &'a [Design],
+    scenarios: &'a [Scenario],
+    (descriptions, costs): (&[Description], &Costs),
+) -> Result<Vec<Entrant<'a>>, Error> {
+    let entrant = |((design, scenario), described): ((&'a Design, &'a Scenario), &Description)| {
+        let cost_per_year = described.cost_per_year(costs).map_err(|reason| {
+            let error = Diagnostic::error("decision-price-missing").value("design", &scenario.name);
+            Error::invalid(error.value("reason", reason))
+        })?;
+        let size = match design.varied() {
+            [(path, value)] if path == "nodes" && is_one_scenario(designs) => value.parse().ok(),
+            _ => None,
+        };
+        Ok(Entrant {
+            scenario,
+            files: design.files(),
+            size,
+            cost_per_year,
+        })
+    };
+    (designs.iter().zip(scenarios).zip(descriptions))
+        .map(entrant)
+        .collect()
+}
+
+fn is_one_scenario(designs: &[Design]) -> bool {
+    (designs.iter()).all(|one| one.source().name() == designs[0].source().name())
+}
+
 /// Names variants after their values, and also after their scenario if there are several.
 fn name_variants(scenarios: &mut [Scenario], designs: &[Design]) {
-    let is_one_scenario =
-        (designs.iter()).all(|one| one.source().name() == designs[0].source().name());
     for (scenario, design) in scenarios.iter_mut().zip(designs) {
         if design.varied().is_empty() {
             continue;
         }
         let values = design.varied().iter();
         let values = values.map(|(path, value)| format!("{path}={value}"));
-        let name = (!is_one_scenario).then(|| scenario.name.clone());
+        let name = (!is_one_scenario(designs)).then(|| scenario.name.clone());
         scenario.name = Vec::from_iter(name.into_iter().chain(values)).join(" ");
     }
 }

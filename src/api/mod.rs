@@ -89,6 +89,10 @@ pub use crate::render::check::{Check, CheckedParameter, CheckedProtocol};
 pub use check::{CheckOptions, check};
 pub use compare::{CompareOptions, Compared, compare};
 pub use quorate_analysis::report::text::comparison::{Comparison, Difference};
+pub use quorate_analysis::runner::analysis::decision::{
+    Decision as CompareDecision, DecisionRule, DesignFigures, FailoverTime, OtherService,
+    Step as DecisionStep, TargetStatus,
+};
 pub use quorate_analysis::runner::analysis::load_latency::LatencyAfterLoss;
 pub use quorate_analysis::runner::analysis::slo::Months;
 pub use quorate_analysis::runner::causes::{Causes, MechanismShare, RootCause};

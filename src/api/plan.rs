@@ -1,6 +1,6 @@
 //! `plan`: the cheapest design that meets targets.
 
-use super::goal::{self, Stated};
+use super::goal::{self, Goal, Stated};
 use super::observer::WithRows;
 use super::options::{check_duration, check_share};
 use super::variants::{SEARCH_REPLICATIONS, price_list, validate_paired};
@@ -56,7 +56,7 @@ pub struct PlanOptions {
     #[serde(with = "quantity::optional_duration")]
     pub failover: Option<Nanos>,
     /// A limit, between 0 and 1, on the utilisation of any node at the daily peak after `lost` nodes
-    /// are lost.
+    /// are lost. Default: the scenario's `[load] limit`, if it states one, with all nodes up.
     #[serde(with = "quantity::optional_share")]
     pub utilisation: Option<f64>,
     /// With `utilisation`: the number of serving nodes that are lost at once. Default: 1.
@@ -170,8 +170,9 @@ pub fn plan(
         needs_demand: false,
     };
     let goal = stated.goal(&with_demand(design, options, progress)?, progress)?;
+    let utilisation = utilisation_limit(&goal, options);
     let is_lost_unused =
-        options.latency_lost.is_some() && goal.latency.is_none() && options.utilisation.is_none();
+        options.latency_lost.is_some() && goal.latency.is_none() && utilisation.is_none();
     // A program may spell out the default.
     let is_default = options.latency_lost == Some(PlanOptions::default().lost);
     if is_lost_unused && (options.is_lost_typed || !is_default) {
@@ -188,7 +189,7 @@ pub fn plan(
         service: goal.service.clone(),
         availability: goal.availability,
         failover_s: options.failover.map(Nanos::seconds),
-        utilisation: options.utilisation.map(|limit| (limit, options.lost)),
+        utilisation,
     };
     let costs = price_list(options.cost.as_deref())?;
     let space = Space::new(base.variant(), scenario, &options.node_counts()?, &costs)?;
@@ -232,7 +233,7 @@ pub fn plan(
         report.note_default_service();
     }
     report.diagnose(about_design);
-    if peak.is_shown || options.utilisation.is_some() && options.lost > 0 {
+    if peak.is_shown || utilisation.is_some_and(|(_, lost)| lost > 0) {
         report.loss_scope = LossScope::of(scenario, base.files());
     }
     report.design = Some(Description::of(design.scenario()));
@@ -243,6 +244,15 @@ pub fn plan(
         report.settings.insert("lost".to_owned(), lost);
     }
     Ok(report)
+}
+
+/// The limit with the number of lost nodes. That of the scenario holds with all nodes up, unless a
+/// loss is asked for.
+fn utilisation_limit(goal: &Goal, options: &PlanOptions) -> Option<(f64, usize)> {
+    let scenario = goal.design.scenario();
+    let is_stated = scenario.traffic.states_limit && has_demand(scenario, &goal.service);
+    let stated = is_stated.then_some((scenario.load.limit, options.latency_lost.unwrap_or(0)));
+    (options.utilisation.map(|limit| (limit, options.lost))).or(stated)
 }
 
 /// Forecasts the designs that the report shows, for the replications that the search has spent.

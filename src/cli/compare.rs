@@ -5,17 +5,20 @@ use super::options::{self, EffortOptions, Format, OutputOptions, ScenarioOptions
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::run::{ending_of, load};
-use super::{Failure, Outcome, invocation, presentation, say, sweep};
+use super::{Failure, Outcome, invocation, presentation, report, say, sweep};
+use crate::api::quantity;
 use crate::api::{self, CompareOptions, Comparison, Design, RunOutcome, Source, SweepValues};
-use clap::Args;
+use clap::{Arg, Args};
 use quorate_analysis::report::files::{csv, markdown};
-use quorate_analysis::report::text::summary::compare::{self as summary, Ranked};
+use quorate_analysis::report::pictures;
+use quorate_analysis::report::text::decision::Document;
+use quorate_analysis::report::text::summary::compare as summary;
 use quorate_analysis::report::text::table;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `quorate compare`.
 #[derive(Clone, Debug, Args)]
-#[command(args = presentation::options())]
+#[command(args = presentation::options(), args = price_options())]
 pub struct CompareArguments {
     /// Scenario files (TOML); the [run] settings of the first apply to all. A list such as
     /// --set nodes=2,3,4 compares a scenario at each value
@@ -29,6 +32,24 @@ pub struct CompareArguments {
     services: ServiceOptions,
     #[command(flatten)]
     output: OutputOptions,
+}
+
+/// `--downtime-cost` and `--cost`. They are not fields, like those of [`presentation::options`].
+fn price_options() -> [Arg; 2] {
+    let price = |text: &str| {
+        let checked = quantity::per_hour(text).map(|_| text.to_owned());
+        checked.map_err(|_| "write an amount, a slash and a unit of time, e.g. 5000/h")
+    };
+    [
+        Arg::new("downtime-cost")
+            .long("downtime-cost")
+            .value_name("AMOUNT/TIME")
+            .value_parser(price)
+            .help("What downtime costs, e.g. 5000/h: recommends the lowest expected total cost"),
+        Arg::new("cost").long("cost").value_name("FILE").help(
+            "Your price list (TOML) [default: the assumed prices of models/common/cost.toml]",
+        ),
+    ]
 }
 
 /// Runs all designs and prints them side by side, with paired differences.
@@ -45,7 +66,11 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     let progress = Progress::new("compare", arguments.output.no_progress);
+    let price = invocation::value("downtime-cost");
     let options = CompareOptions {
+        service: arguments.services.only.clone(),
+        downtime_cost: price.and_then(|text| quantity::per_hour(text).ok()),
+        cost: invocation::value("cost").map(PathBuf::from),
         simulation: arguments.effort.simulation(),
     };
     let compared = api::compare(&designs, &options, &progress);
@@ -56,26 +81,43 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
         let diagnostics = compared.diagnostics();
         (diagnostics.filter(|one| one.is("compare-interrupted"))).for_each(say::diagnostic);
     }
-    let shown = shown(&compared.comparison, &arguments.services);
+    let comparison = shown(&compared.comparison, &arguments.services);
     let rows = || csv::replications(&compared.comparison.designs);
+    let decision = compared.decision.as_ref();
+    let document = |wording| decision.map(|decision| Document::of(decision, wording));
     output::print(&match format {
         Format::Human => {
-            let ranked = Ranked::new(&shown);
+            let shown = summary::Compared {
+                designs: &comparison.designs,
+                decision,
+            };
             presentation::human_assuming(
                 &compared.assumed,
-                |wording| summary::of(&ranked, wording),
-                next(arguments, &designs, &ranked),
-                |wording| table::comparison_worded(&shown, wording),
+                |wording| summary::of(&shown, wording),
+                next(arguments, &designs, &shown),
+                |wording| {
+                    let decision = document(wording).map(|one| one.plain(wording));
+                    decision.unwrap_or_default() + &table::comparison_worded(&comparison, wording)
+                },
             )
         }
         Format::Json => output::json(&compared),
         Format::Csv => rows(),
-        Format::Md => markdown::designs_worded(&shown.designs, presentation::wording()),
+        Format::Md => {
+            let wording = presentation::wording();
+            let decision = document(wording).map(|one| one.markdown(wording));
+            decision.unwrap_or_default() + &markdown::designs_worded(&comparison.designs, wording)
+        }
     })?;
     if let Some(output) = output {
-        output.text("compare.json", &output::json(&compared))?;
+        let json = output::json(&compared);
+        output.text("compare.json", &json)?;
         output.text("replications.csv", &rows())?;
-        output.plots(&shown.designs)?;
+        let chart = decision.and_then(pictures::decision::chart);
+        output.figure(pictures::decision::NAME, chart.as_ref())?;
+        output.plots(&comparison.designs)?;
+        let report = report::of_comparison(&json, output.written_folder()?)?;
+        output.text("report.html", &report)?;
     }
     Ok(ending_of(
         compared.is_interrupted(),
@@ -117,11 +159,15 @@ fn path_of<'a>(design: usize, paths: &'a [PathBuf], designs: &[Design]) -> &'a P
 }
 
 /// A longer comparison if this one decides nothing, else advice on the design in focus.
-fn next(arguments: &CompareArguments, designs: &[Design], ranked: &Ranked<'_>) -> Option<Next> {
+fn next(
+    arguments: &CompareArguments,
+    designs: &[Design],
+    compared: &summary::Compared<'_>,
+) -> Option<Next> {
     let (paths, change) = (&arguments.scenarios, &arguments.change);
     let is_default_size = arguments.effort.level_in_force().is_some();
     let can_grow = is_default_size && invocation::value("effort") != Some("thorough");
-    let next = if ranked.is_undecided() && can_grow {
+    let next = if compared.is_undecided() && can_grow {
         let (last, others) = paths.split_last()?;
         let again = others
             .iter()
@@ -129,10 +175,17 @@ fn next(arguments: &CompareArguments, designs: &[Design], ranked: &Ranked<'_>) -
         let again = again.scenario(last, change).option("effort", "thorough");
         let services = arguments.services.only.iter();
         let again = services.fold(again, |next, name| next.option("service", name));
-        again.keeping(&["seed", "horizon", "engine", "method"])
+        again.keeping(&[
+            "seed",
+            "horizon",
+            "engine",
+            "method",
+            "downtime-cost",
+            "cost",
+        ])
     } else {
-        let (design, (name, service)) = ranked.focus()?;
-        let name = ranked.own_name(design, name);
+        let (design, (name, service)) = compared.focus()?;
+        let name = compared.own_name(design, name);
         let own = ScenarioOptions {
             profile: change.profile.clone(),
             set: designs[design].options().set.clone(),

@@ -104,7 +104,8 @@ fn next(arguments: &LoadArguments, analysis: &CapacityAnalysis, scenario: &Scena
             let claim = spec
                 .and_then(|spec| spec.claimed)
                 .filter(|claim| 0.0 < *claim && *claim < 1.0);
-            let target = trimmed_percent(claim.unwrap_or(DEFAULT_TARGET));
+            let stated = service.and_then(|name| scenario.targets.get(name).copied());
+            let target = trimmed_percent(stated.or(claim).unwrap_or(DEFAULT_TARGET));
             (service
                 .into_iter()
                 .fold(about("plan"), |next, name| next.option("service", name)))

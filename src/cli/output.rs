@@ -119,14 +119,24 @@ impl Output {
         Ok(())
     }
 
+    /// Where the files of this result went.
+    pub(super) fn written_folder(&self) -> Result<&Path, Failure> {
+        self.place("", None)
+    }
+
+    /// Draws a figure, or removes that of an earlier result.
+    pub(super) fn figure(&self, name: &str, chart: Option<&Chart>) -> Result<(), Failure> {
+        match chart {
+            Some(chart) => self.chart(name, chart),
+            None => forget_figure(self.place("", None)?, name),
+        }
+    }
+
     /// Draws figures by name, and removes those of an earlier result that this one lacks.
     pub(super) fn charts(&self, charts: &[(&str, Option<Chart>)]) -> Result<(), Failure> {
         let folder = self.place("", None)?;
         for (name, chart) in charts {
-            match chart {
-                Some(chart) => self.chart(name, chart)?,
-                None => forget_figure(folder, name)?,
-            }
+            self.figure(name, chart.as_ref())?;
         }
         say::note(&format!("results are in {}", folder.display()));
         Ok(())
@@ -215,9 +225,12 @@ impl Output {
     fn set_aside(&self, name: &str, earlier: &Path) -> std::io::Result<()> {
         fs::create_dir_all(earlier)?;
         let figures = FIGURES.iter().flat_map(|figure| files_of(figure));
+        let of_comparison = files_of(pictures::decision::NAME).into_iter();
+        let of_comparison = of_comparison.chain(["report.html".to_owned()]);
         for file in [name.to_owned(), "replications.csv".to_owned()]
             .into_iter()
             .chain(figures)
+            .chain(of_comparison.filter(|_| name == "compare.json"))
         {
             let from = self.folder.join(&file);
             if from.exists() {

@@ -4,7 +4,7 @@ pub(super) mod date;
 
 use super::options::Format;
 use super::output::print;
-use super::{Ending, Failure, Outcome, say};
+use super::{Ending, Failure, Outcome, invocation, say};
 use crate::api::variants::price_list;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
@@ -95,6 +95,22 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
         }
     }
     Ok(Ending::Ok)
+}
+
+/// The report of one comparison, from its JSON and the figure in its folder. It has no date, so that the same
+/// seed gives the same bytes.
+pub(super) fn of_comparison(json: &str, folder: &Path) -> Result<String, Failure> {
+    let mut found = Results::default();
+    found.add("compare", json)?;
+    let chosen = |code: &&str| Some(*code) == invocation::value("lang");
+    let settings = Settings {
+        title: None,
+        language: LANGUAGES.into_iter().find(chosen).unwrap_or(LANGUAGES[0]),
+        service: None,
+    };
+    let figure = std::fs::read_to_string(folder.join(FIGURE)).ok();
+    let data = page::data_with(&found, figure.as_deref(), &settings, None, say::FLAGS);
+    Ok(page::html(&data, settings.language, None))
 }
 
 fn add_folder(found: &mut Results, folder: &Path) -> Result<(), Failure> {

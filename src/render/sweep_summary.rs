@@ -3,7 +3,7 @@
 use crate::render::sweep_table::SweepTable;
 use quorate_analysis::report::files::sweep::Row;
 use quorate_analysis::report::settings;
-use quorate_analysis::report::text::numbers::{grouped, significant};
+use quorate_analysis::report::text::digits::money;
 use quorate_analysis::report::text::summary::design::{self, marked, shortened};
 use quorate_analysis::report::text::summary::scores::{Measure, Scores, Setting, key};
 use quorate_analysis::report::text::summary::timeline::{Labels, at_most};
@@ -185,14 +185,6 @@ fn setting_text(scores: &Scores<'_>, setting: &Setting) -> Diagnostic {
             message("sweep-at-setting").value("setting", text)
         }
         _ => message("sweep-at-point").value("point", setting.point + 1),
-    }
-}
-
-fn money(cost: f64) -> String {
-    if cost >= 100.0 {
-        grouped(cost.round() as u64)
-    } else {
-        significant(cost, 3)
     }
 }
 

@@ -1,5 +1,7 @@
 //! `quorate compare` with a list of values.
 
+mod decision;
+
 use crate::support::program::{folder, run, succeeds};
 use serde_json::{Value, json};
 
@@ -39,13 +41,13 @@ fn each_value_is_a_design_as_if_it_had_been_run_alone() {
 }
 
 #[test]
-fn the_summary_has_requests_and_latency_and_goes_on_with_the_best_value() {
+fn the_summary_has_requests_and_targets_and_goes_on_with_the_chosen_value() {
     let text = succeeds(&["compare", &design("compare-summary"), "--set=nodes=2,3,4"]);
     assert!(
-        text.contains("Failed requests") && text.contains("p99"),
+        text.contains("Failed requests") && text.contains("not met"),
         "{text}"
     );
-    assert!(text.contains("web.toml --set nodes=4"), "{text}");
+    assert!(text.contains("web.toml --set nodes=3"), "{text}");
 }
 
 #[test]

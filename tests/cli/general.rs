@@ -306,7 +306,8 @@ fn json_of_compare_has_the_published_names() {
             "designs",
             "differences",
             "assumptions",
-            "not_modelled"
+            "not_modelled",
+            "decision"
         ]
     );
     assert_eq!(found["schema"], 1);
@@ -404,8 +405,8 @@ fn markdown_is_a_table() {
             .split("\n\n")
             .filter(|part| part.starts_with('|'))
             .collect();
-        // Time availability, and requests.
-        assert_eq!(tables.len(), 2, "{text}");
+        // Time availability, requests, and the decision of a comparison.
+        assert_eq!(tables.len(), first.len(), "{text}");
         assert!(tables[0].lines().count() >= 5, "{text}");
         for table in tables {
             let lines: Vec<&str> = table.lines().collect();
@@ -498,6 +499,9 @@ fn out_writes_whole_files_and_leaves_nothing_behind() {
         ] {
             expected.push(format!("{figure}.png"));
             expected.push(format!("{figure}.svg"));
+        }
+        if first[0] == "compare" {
+            expected.extend(["decision.png", "decision.svg", "report.html"].map(str::to_owned));
         }
         expected.sort();
         assert_eq!(names, expected);

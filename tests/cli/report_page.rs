@@ -131,7 +131,7 @@ fn a_browser_draws_it_in_both_languages() {
         let drawn = browser.dom(&path);
         // The script says how many sections it has drawn when it has come to its end.
         assert!(
-            drawn.contains("data-drawn=\"7\""),
+            drawn.contains("data-drawn=\"8\""),
             "{language}: it did not come to its end"
         );
         assert!(drawn.contains(heading), "{language}");

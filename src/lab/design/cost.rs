@@ -1,8 +1,9 @@
 //! The yearly cost of a design's machines, at the prices that `plan` and `advise` assume.
 
-use super::{say, witness};
+use super::say;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
+use quorate_analysis::runner::description::Description;
 use quorate_core::diagnostic::message;
 use quorate_core::scenario::Scenario;
 use quorate_core::scenario::advice::Costs;
@@ -17,7 +18,11 @@ pub(super) struct Cost {
 impl Cost {
     pub fn of(scenario: &Scenario) -> Result<Cost, Failed> {
         let prices = Costs::built_in()?;
-        let witnesses = witness::all(scenario).len();
+        let described = Description::of(scenario);
+        let groups = described.nodes.iter();
+        let witnesses = groups
+            .filter(|one| described.is_witness(&one.group))
+            .count();
         let mut items = Vec::new();
         for (label, item, count) in [
             (

@@ -140,6 +140,18 @@ fn a_failed_failover_has_a_row_only_where_it_adds_downtime() {
 }
 
 #[test]
+fn a_hang_after_maintenance_is_unplanned() {
+    let rest = "[process.app]\n[maintenance.m]\nevery = '7d'\nnodes = ['n2']\ndo = 'reboot'\n\
+                [environment]\nhangs = { mtbf = '30d' }\n\
+                on_call = { notices = '10min', acts = '20min' }";
+    let text = nodes(2, "mtbf = '1e6y'\nmttr = '1h'", "any(proc.app & n1)", rest);
+    let service = central(&scenario(&text, None), 1, Some(4)).remove(0);
+    assert!(service.downtime_s_per_year.estimate > 3600.0);
+    let planned = service.planned.unwrap().planned_downtime_s_per_year;
+    assert_eq!(planned.estimate, 0.0);
+}
+
+#[test]
 fn the_rows_of_a_template_multiply_and_add_up() {
     let path = written("rows", &template("galera", &[]));
     let result = json(&["run", &path, "--set", "environment.switch.mtbf=20y"]);

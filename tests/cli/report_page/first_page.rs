@@ -93,21 +93,19 @@ fn services_that_disagree_get_no_recommendation() {
     let (here, out) = compared("report-disagree", [1, 2]);
     let summary = &reported(&[&out])["summary"];
     let all = &summary["en"];
-    assert_eq!(
-        all["answers"][0]["text"],
-        "No design is best for every service."
-    );
+    let verdict = "No design is best for every service: a is best for both, b for web.";
+    assert_eq!(all["answers"][0]["text"], verdict);
     assert_says(
         &all["answers"],
-        &["b for “web”", "a for “both”", "99.99% for b does not hold"],
+        &["--service", "99.99% for b does not hold"],
     );
     assert_says(
         &summary["ko"]["answers"][0],
-        &["모든 서비스에 가장 좋은 설계는 없습니다"],
+        &["모든 서비스에서 가장 우수한 설계는 없습니다"],
     );
     assert_says(
-        &all["tables"][0]["foot"],
-        &["3,500 EUR", "7,000 EUR", "assumed"],
+        &all["tables"][0]["rows"],
+        &["3,500 EUR", "7,000 EUR", "example prices"],
     );
     assert_says(
         &all["assumptions"],
@@ -139,10 +137,7 @@ fn services_that_disagree_get_no_recommendation() {
 
     let page = text(&here.join("report.html"));
     let said = run(&["report", &out, "-o", &page]).stderr;
-    assert_eq!(
-        said,
-        format!("No design is best for every service. Report: {page}\n")
-    );
+    assert_eq!(said, format!("{verdict} Report: {page}\n"));
 }
 
 #[test]
@@ -150,10 +145,10 @@ fn equal_designs_are_a_tie() {
     let (_, out) = compared("report-tie", [2, 2]);
     let sheet = sheet(&[&out]);
     assert_says(
-        &sheet["answers"][0],
-        &["no statistically significant difference"],
+        &sheet["answers"],
+        &["The price and the downtime of b are the same"],
     );
-    assert!(!sheet["tables"].to_string().contains("\"best\""));
+    assert!(!sheet["appendix"].to_string().contains("\"best\""));
 }
 
 #[test]
@@ -236,6 +231,7 @@ fn results_of_earlier_releases_say_what_they_lack() {
         ];
         design.retain(|key, _| !later.contains(&&**key));
     }
+    old.as_object_mut().expect("an object").remove("decision");
     std::fs::write(&file, old.to_string()).expect("written");
     let sheet = sheet(&[&out]);
     assert_says(&sheet["answers"][0], &["No design is best"]);

@@ -30,7 +30,7 @@ fn the_reference_designs_fit_on_one_screen() {
     );
     for part in [
         "No design is best for every service",
-        "textbook is an ideal design",
+        "so it is not ranked",
         "Main cause in 4-node: ",
     ] {
         assert!(text.contains(part), "{part}: {text}");
@@ -41,10 +41,7 @@ fn the_reference_designs_fit_on_one_screen() {
     );
     assert_eq!(next_command(&text)[..2], ["advise", &designs[3]]);
     let text = compared(&designs, &["--service", "sessions", "--lang", "ko"]);
-    assert!(
-        row(&text, "1-node").contains('*') && !row(&text, "textbook").contains('*'),
-        "{text}"
-    );
+    assert!(text.contains("권장 설계: 1-node."), "{text}");
 }
 
 #[test]
@@ -52,17 +49,19 @@ fn services_that_disagree_have_no_best_design() {
     let designs =
         [1, 2].map(|count| servers(&format!("both-{count}"), count, &format!("{ANY}{ALL}")));
     let text = compared(&designs, &[]);
-    let expected = "No design is best for every service: both-2 is best for web, both-1 for cache.";
+    let expected = "No design is best for every service: both-1 is best for cache, both-2 for web.";
     assert!(text.starts_with(expected), "{text}");
     assert!(
-        row(&text, "web").ends_with('*') && !row(&text, "cache").ends_with('*'),
+        row(&text, "Cost per year (example prices)").ends_with("7,000 EUR"),
         "{text}"
     );
     follow(&text, &["--effort", "quick"]);
     let web = compared(&designs, &["--service", "web"]);
+    assert!(web.starts_with("Choose both-2.\n"), "{web}");
+    let both = compared(&designs, &["--service", "web,cache"]);
     assert!(
-        web.starts_with("both-2 is the best design for the web service, with "),
-        "{web}"
+        both.starts_with("Choose both-2 for web.\nNo design is best"),
+        "{both}"
     );
     korean(
         &["compare", &designs[0], &designs[1], "--replications", "20"],
@@ -86,15 +85,8 @@ fn equal_designs_have_no_winner() {
         ],
         40,
     );
-    assert!(
-        text.starts_with("There is no statistically significant difference"),
-        "{text}"
-    );
-    assert!(!text.contains('*'), "{text}");
-    assert!(
-        next_command(&text).contains(&"thorough".to_owned()),
-        "{text}"
-    );
+    let expected = "Choose twin (1).\nThe price and the downtime of twin (2) are the same.";
+    assert!(text.starts_with(expected), "{text}");
     follow(&text, &[]);
 }
 
@@ -104,12 +96,10 @@ fn designs_without_a_common_service_are_ranked_by_their_main_services() {
         &[servers("only-web", 2, ANY), servers("only-cache", 2, ALL)],
         &[],
     );
+    assert!(text.starts_with("Choose only-web."), "{text}");
     assert!(
-        text.starts_with("only-web is the best design for the main service"),
-        "{text}"
-    );
-    assert!(
-        text.contains("The main service is web in only-web, cache in only-cache."),
+        text.replace("\n ", "")
+            .contains("The main service is web in only-web, cache in only-cache."),
         "{text}"
     );
 }
@@ -118,11 +108,8 @@ fn designs_without_a_common_service_are_ranked_by_their_main_services() {
 fn failed_requests_decide_where_downtime_hides_them() {
     let designs = ["capacity", "overloaded"].map(|name| format!("tests/data/overload/{name}.toml"));
     let text = compared(&designs, &["--set", "arithmetic=false"]);
-    assert!(
-        text.starts_with("capacity is the best design for the api service"),
-        "{text}"
-    );
-    assert!(row(&text, "overloaded").ends_with("25%"), "{text}");
+    assert!(text.starts_with("Choose capacity."), "{text}");
+    assert!(row(&text, "Failed requests").ends_with("25%"), "{text}");
 }
 
 #[test]
@@ -140,12 +127,9 @@ fn thirty_two_designs_with_long_names_fit() {
     let text = summary(&arguments, 40);
     let first_row = text
         .lines()
-        .skip_while(|line| !line.starts_with("Downtime"))
+        .skip_while(|line| !line.starts_with("service_0"))
         .nth(1);
-    assert!(
-        first_row.is_some_and(|row| row.contains(" 1번") && row.contains('*')),
-        "{text}"
-    );
-    assert!(text.contains("more columns"), "{text}");
+    assert!(first_row.is_some_and(|row| row.contains(" 1번")), "{text}");
+    assert!(text.contains("more figures"), "{text}");
     assert!(compared(&designs[..1], &[]).starts_with("The least available service"));
 }

@@ -66,14 +66,11 @@ fn a_ranking_follows_the_share_of_cases_that_a_design_wins() {
     assert_eq!(difference["break_evens"][0]["above"], false);
     let arguments = [&["compare", &uncertain, &known][..], &FEW].concat();
     let text = unwrapped(&summary(&arguments, 40));
-    for part in [
-        "No design is clearly best",
-        "uncertain beats known in ",
-        "flips if node.db.mtbf is below 8.",
-    ] {
-        assert!(text.contains(part), "{part}: {text}");
+    assert!(text.starts_with("Choose uncertain."), "{text}");
+    let details = unwrapped(&run(&[&arguments[..], &["--details"]].concat()).stdout);
+    for part in ["uncertain beats known", "node.db.mtbf is below 8."] {
+        assert!(details.contains(part), "{part}: {details}");
     }
-    assert!(!text.contains('*'), "{text}");
     korean(&arguments, 40);
 }
 
@@ -90,8 +87,8 @@ fn shared_inputs_make_a_ranking_certain_where_the_ranges_overlap() {
         40,
     ));
     for part in [
-        "fast is the best design",
-        "fast beats slow in over 99% of plausible cases",
+        "Choose fast. At the same price, slow has ",
+        "Expected downtime per year",
     ] {
         assert!(text.contains(part), "{part}: {text}");
     }

@@ -3,6 +3,7 @@
 //! It works on plain numbers, so that live and saved results get the same verdict.
 
 use crate::estimate::Estimate;
+use crate::runner::analysis::decision::TargetStatus;
 use crate::runner::main_service::MAIN;
 use crate::runner::outcome::ServiceOutcome;
 
@@ -204,14 +205,10 @@ pub(crate) enum ClaimStatus {
 
 impl ClaimStatus {
     pub fn of(unavailability: &Estimate, claimed: f64) -> ClaimStatus {
-        // `1 - claimed` has lost digits: an exact 1e-8 must meet 99.999999%.
-        let allowed = (1.0 - claimed) * (1.0 + TOLERANCE) + f64::EPSILON;
-        if unavailability.high <= allowed {
-            ClaimStatus::Holds
-        } else if unavailability.low > allowed {
-            ClaimStatus::Fails
-        } else {
-            ClaimStatus::Undecided
+        match TargetStatus::of(unavailability, claimed) {
+            TargetStatus::Met => ClaimStatus::Holds,
+            TargetStatus::Undecided => ClaimStatus::Undecided,
+            TargetStatus::Missed => ClaimStatus::Fails,
         }
     }
 }

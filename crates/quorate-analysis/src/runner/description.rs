@@ -3,6 +3,7 @@
 
 use crate::automaton::Distribution;
 use crate::protocol::{self, CATALOGUE};
+use crate::scenario::advice::Costs;
 use crate::scenario::defaults::presets;
 use crate::scenario::{ComponentKind, ProtocolSpec, Scenario};
 use serde::{Deserialize, Serialize};
@@ -108,6 +109,42 @@ impl Description {
                 .collect(),
             includes: includes(scenario),
         }
+    }
+
+    /// The number of nodes in a group.
+    fn size_of(&self, group: &str) -> u64 {
+        let parts = self.nodes.iter().filter(|one| one.group == group);
+        parts.map(|one| one.count).sum()
+    }
+
+    /// Whether a group is a single machine that does nothing but vote, or is named so.
+    pub fn is_witness(&self, group: &str) -> bool {
+        let only_votes = |one: &Nodes| {
+            one.group == group && one.witness && one.systems.len() <= 1 && one.processes.is_empty()
+        };
+        let is_named = WITNESS_GROUPS.iter().any(|word| group.starts_with(word));
+        self.size_of(group) == 1 && (is_named || self.nodes.iter().any(only_votes))
+    }
+
+    /// The size of the first group, which the override `nodes` sets, or else of all single servers.
+    pub(crate) fn servers(&self) -> u64 {
+        let servers = self.nodes.iter().filter(|one| !self.is_witness(&one.group));
+        let mut sizes = servers.map(|one| self.size_of(&one.group));
+        sizes
+            .clone()
+            .find(|size| *size > 1)
+            .unwrap_or_else(|| sizes.by_ref().sum())
+    }
+
+    /// The item of the price list for a machine of this group.
+    pub fn item(&self, group: &str, costs: &Costs) -> String {
+        costs.machine_item(group, self.is_witness(group))
+    }
+
+    /// The yearly cost of all machines; an error names an item that the price list lacks.
+    pub fn cost_per_year(&self, costs: &Costs) -> Result<f64, String> {
+        let item = |one: &Nodes| (self.item(&one.group, costs), one.count as f64);
+        costs.per_year(&Vec::from_iter(self.nodes.iter().map(item)))
     }
 }
 

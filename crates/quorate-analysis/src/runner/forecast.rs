@@ -3,6 +3,8 @@
 //!
 //! See docs/explanation/methods.md#forecasts.
 
+use crate::automaton::special::normal_quantile;
+use crate::estimate::Estimate;
 use crate::estimate::surface::{REPLICATES, Surface};
 use crate::scenario::range::{Range, UPPER_SCORE};
 use serde::Serialize;
@@ -20,6 +22,11 @@ const MIN_WIDTH: f64 = 0.05;
 const MAX_SCORE: f64 = 2.33;
 /// The steps of that search on each side of the central value.
 const STEPS: usize = 1000;
+/// The confidence level of [`Forecast::sampling_error`].
+pub(crate) const FORECAST_CONFIDENCE: f64 = 0.95;
+/// The mean of a forecast depends on its tails, where the response surface is extrapolated, so it
+/// is never taken to be more precise than this factor.
+const MIN_MEAN_MARGIN: f64 = 1.1;
 /// The paired forecasts that each forecast keeps.
 const KEPT_PAIRS: usize = 4;
 
@@ -201,6 +208,29 @@ impl Forecast {
     /// The relative error of its ends, at about 95% confidence.
     pub(crate) fn sampling_error(&self) -> f64 {
         self.response.sampling_error
+    }
+
+    /// The factor by which it may be too high or too low.
+    pub(crate) fn margin(&self, confidence: f64) -> f64 {
+        let score = |confidence: f64| normal_quantile(0.5 + 0.5 * confidence);
+        let widths = score(confidence) / score(FORECAST_CONFIDENCE);
+        libm::pow(1.0 + self.sampling_error(), widths)
+    }
+
+    /// The same for its mean.
+    pub(crate) fn mean_margin(&self, confidence: f64) -> f64 {
+        self.margin(confidence).max(MIN_MEAN_MARGIN)
+    }
+
+    /// The mean over the plausible cases, by which targets are judged and downtime is priced.
+    pub(crate) fn expected(&self, confidence: f64) -> Estimate {
+        let mean = self.cases().iter().sum::<f64>() / self.cases().len() as f64;
+        let margin = self.mean_margin(confidence);
+        Estimate {
+            low: mean / margin,
+            high: (mean * margin).min(1.0),
+            ..Estimate::exact(mean, confidence)
+        }
     }
 
     /// Whether its width is neither negligible nor within the sampling error of its ends.

@@ -52,6 +52,12 @@ impl RunOutcome {
         note.values.get("name")?.as_str()
     }
 
+    /// The name that a service has in the scenario.
+    pub(crate) fn own_name<'a>(&'a self, service: &'a str) -> &'a str {
+        let repeated = self.repeated_service().filter(|_| service == MAIN);
+        repeated.unwrap_or(service)
+    }
+
     /// This result with `main` alone, which takes over the remarks on the service that it repeats.
     #[doc(hidden)]
     pub fn only_main(&self) -> RunOutcome {

@@ -240,6 +240,11 @@ impl RunOutcome {
         self.diagnostics.iter().any(marks_static_model)
     }
 
+    /// Whether it is such a model beside a real design, and so does not compete.
+    pub(crate) fn is_claim_among(&self, designs: &[RunOutcome]) -> bool {
+        self.is_arithmetic() && !designs.iter().all(RunOutcome::is_arithmetic)
+    }
+
     /// The largest relative half width of all measures; infinite if a service was never seen down.
     /// Tally values that never occurred are ignored, because most of them are impossible.
     pub fn worst_relative_error(&self) -> f64 {

@@ -212,6 +212,11 @@ impl ServiceOutcome {
         (exceeds || self.failures_beyond_downtime().is_some()).then_some(failed)
     }
 
+    /// Whether downtime alone would mislead, at the central values or in the forecast.
+    pub(crate) fn hides_failures(&self) -> bool {
+        self.failures_beyond_downtime().is_some() || self.forecast_beyond_downtime().is_some()
+    }
+
     /// The forecast of what users see, which decides a claim.
     pub(crate) fn experienced_forecast(&self) -> Option<&Forecast> {
         self.forecast_beyond_downtime().or(self.forecast.as_ref())

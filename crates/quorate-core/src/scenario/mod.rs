@@ -77,7 +77,7 @@ use maintenance::{MaintenanceSpec, Work};
 use pace::PaceRule;
 use parameters::Parameters;
 use range::{Range, Uncertainty};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use transition::{CounterSpec, TransitionSpec};
 
@@ -256,16 +256,22 @@ impl Scenario {
     }
 }
 
-/// Scenarios of one name (two versions of a file, say) are told apart by numbers.
+/// Scenarios of one name (two versions of a file, say) are told apart by their numbers of nodes, or
+/// else by their order.
 pub fn name_apart<'a>(scenarios: impl Iterator<Item = &'a mut Scenario>) {
     let mut scenarios: Vec<&mut Scenario> = scenarios.collect();
-    let names: Vec<String> = scenarios.iter().map(|one| one.name.clone()).collect();
+    let sized = |one: &&mut Scenario| (one.name.clone(), one.nodes.len());
+    let all = Vec::from_iter(scenarios.iter().map(sized));
     for (index, scenario) in scenarios.iter_mut().enumerate() {
-        let name = &names[index];
-        if names.iter().filter(|other| *other == name).count() > 1 {
-            let number = 1 + names[..index].iter().filter(|other| *other == name).count();
-            scenario.name = format!("{name} ({number})");
-        }
+        let (name, nodes) = &all[index];
+        let namesakes = |among: usize| all[..among].iter().filter(|other| other.0 == *name);
+        let sizes = BTreeSet::from_iter(namesakes(all.len()).map(|other| other.1));
+        scenario.name = match namesakes(all.len()).count() {
+            1 => continue,
+            count if count > sizes.len() => format!("{name} ({})", namesakes(index + 1).count()),
+            _ if *nodes == 1 => format!("{name} (1 node)"),
+            _ => format!("{name} ({nodes} nodes)"),
+        };
     }
 }
 

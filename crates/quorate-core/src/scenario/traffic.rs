@@ -20,6 +20,8 @@ pub struct Traffic {
     pub peaks: Vec<Peak>,
     /// Whether the scenario gives `[load] cores`.
     pub states_cores: bool,
+    /// Whether it gives `[load] limit`, which makes that a target.
+    pub states_limit: bool,
     /// The queueing delay from which a node is in `load.unresponsive`, in seconds.
     pub unresponsive_s: Option<f64>,
     /// The capacity of each node, in standard servers.

@@ -73,6 +73,70 @@ pub fn after_return<const W: usize>(
     Ok(event_loop.state().clone())
 }
 
+/// Loses nodes again and again, and measures the interruption of one service.
+pub struct Injector<'m, const W: usize> {
+    event_loop: EventLoop<'m, W>,
+    service: usize,
+    seed: u64,
+    events: u64,
+}
+
+impl<'m, const W: usize> Injector<'m, W> {
+    /// `service` is an index into those of the model.
+    pub fn new(model: &'m Model<W>, service: usize, seed: u64, stop: &'m AtomicBool) -> Self {
+        let event_loop = EventLoop::new(model, false, MAX_EVENTS / 10).without_queues();
+        Injector {
+            event_loop: event_loop.remembering().heeding(stop),
+            service,
+            seed,
+            events: 0,
+        }
+    }
+
+    /// The events of all trials so far.
+    pub fn events(&self) -> u64 {
+        self.events
+    }
+
+    /// Applies `fault` to one set after another. Returns the time from the last loss until the service works
+    /// for good; None if it does not without a repair or an operator. Each `trial` has its own
+    /// offsets of the periodic timers.
+    pub fn interruption(
+        &mut self,
+        fault: NodeCommand,
+        rounds: &[NodeSet<W>],
+        trial: u64,
+    ) -> Result<Option<Nanos>, SimulationError> {
+        let event_loop = &mut self.event_loop;
+        let service = &event_loop.model().services()[self.service];
+        event_loop.begin(self.seed, trial)?;
+        let mut at = stabilise(event_loop, Nanos::ZERO)?;
+        let mut time = None;
+        for nodes in rounds {
+            event_loop.obey(at, &Command::Nodes(fault, *nodes))?;
+            let (end, restorations) = (at + MAX_REACTION_TIME, event_loop.restorations());
+            time = None;
+            loop {
+                time = match service.read(event_loop.state()).is_down() {
+                    true => None,
+                    false if time.is_some() || event_loop.restorations() != restorations => time,
+                    false => Some(event_loop.now().since(at)),
+                };
+                if event_loop.advance(end).is_none() {
+                    break;
+                }
+            }
+            event_loop.failure()?;
+            at = end;
+            if time.is_none() {
+                break;
+            }
+        }
+        self.events += event_loop.events();
+        Ok(time)
+    }
+}
+
 /// Starts a replication and injects the losses. Returns a time by which the cluster is quiescent.
 fn lose<const W: usize>(
     event_loop: &mut EventLoop<'_, W>,

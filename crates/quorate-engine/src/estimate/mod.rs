@@ -66,7 +66,7 @@ pub use unseen::Unseen;
 ///
 /// Serialises as `{"estimate", "low", "high", "confidence"}`; a bound that is not finite ("no
 /// data, no bound") becomes `null` in JSON.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, serde::Deserialize)]
 pub struct Estimate {
     /// The point estimate; NaN when there was nothing to estimate from.
     pub estimate: f64,

@@ -9,7 +9,7 @@
 //! not: without the fault the plan would have held, or the plan was at fault.
 //!
 //! An unplanned fault is at work while a node is broken, stands still, is without
-//! power or out of the users' reach, while a process that should run is not active
+//! power or out of the users' reach, while a process that should run does not work
 //! on a node that runs and is not under maintenance, while a version that does not work
 //! is installed, while an operator works on the wrong node, while a dependency is down, and
 //! while a gray failure lasts.
@@ -60,7 +60,7 @@ pub struct FaultSigns<const W: usize> {
     pub clients: SetId,
     /// Nodes whose kernel runs.
     pub up: SetId,
-    /// Processes that are started at boot: where they belong, where they are active.
+    /// Processes that are started at boot: where they belong, where they work.
     pub processes: Vec<(NodeSet<W>, SetId)>,
     /// The signals of every maintenance.
     pub maintenances: Vec<MaintenanceSignals>,

@@ -203,10 +203,6 @@ pub fn amount(value: f64) -> String {
 }
 
 pub fn money(value: f64, currency: &str) -> String {
-    let number = match value.abs() {
-        size if size >= 100.0 => numbers::grouped(size.round() as u64),
-        size => amount(size),
-    };
     let sign = if value < 0.0 { "\u{2212}" } else { "" };
-    format!("{sign}{number} {currency}").trim_end().to_owned()
+    format!("{sign}{}", digits::money_in(value.abs(), currency))
 }

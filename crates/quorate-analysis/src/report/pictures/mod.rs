@@ -6,6 +6,8 @@ pub mod backtest;
 mod calendar;
 #[cfg(feature = "terminal")]
 pub mod capacity;
+#[cfg(feature = "terminal")]
+pub mod decision;
 pub mod designs;
 #[cfg(feature = "terminal")]
 pub mod fit;

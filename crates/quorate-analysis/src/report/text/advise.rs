@@ -497,8 +497,9 @@ fn remarks(report: &AdviceReport, wording: Wording) -> String {
     if !none.is_empty() {
         let _ = writeln!(
             text,
-            "no statistically significant effect on {}: {}",
+            "no statistically significant effect on {}{}: {}",
             report.service,
+            (report.forecast.as_ref()).map_or("", |_| " at the central values"),
             none.join(", ")
         );
     }

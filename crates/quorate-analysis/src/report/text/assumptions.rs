@@ -65,13 +65,39 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
     groups.into_iter().map(named).collect()
 }
 
-/// One line each for the date of the demand and the failure rates, if they matter, and one
-/// for the causes that are left out, with
-/// as many as fit.
+/// One line each for the date of the demand and the failure rates, if they matter, and one for the
+/// causes that are left out.
 #[cfg(feature = "terminal")]
 pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
+    let lines = date_of_demand(assumed).into_iter().chain(rates(assumed));
+    let lines = lines.map(|text| line(&text, wording));
+    lines.chain(omitted(assumed, "", wording)).collect()
+}
+
+/// The same with the source of the rates and the omitted causes on one line.
+#[cfg(feature = "terminal")]
+pub(crate) fn one_line(assumed: &Assumed, wording: Wording) -> Vec<String> {
+    let Some(source) = source_of_rates(assumed) else {
+        return brief(assumed, wording);
+    };
+    let rates = line(
+        &message("assumptions-rates").value("source", source),
+        wording,
+    );
+    let both = omitted(assumed, &format!("{rates} "), wording);
+    let date = date_of_demand(assumed).map(|text| line(&text, wording));
+    date.into_iter().chain(both.or(Some(rates))).collect()
+}
+
+#[cfg(feature = "terminal")]
+fn line(text: &Diagnostic, wording: Wording) -> String {
+    format!("{}.", escape::terminal(&text.text(wording)))
+}
+
+/// As many of the causes that are left out as fit on a line after `start`.
+#[cfg(feature = "terminal")]
+fn omitted(assumed: &Assumed, start: &str, wording: Wording) -> Option<String> {
     use super::layout::{WIDTH, display_width};
-    let line = |text: &Diagnostic| format!("{}.", escape::terminal(&text.text(wording)));
     // Causes that only some designs lack come last.
     let is_partial = |one: &&Diagnostic| one.values.contains_key(DESIGNS);
     let (partial, common): (Vec<_>, Vec<_>) = assumed.not_modelled.iter().partition(is_partial);
@@ -79,16 +105,18 @@ pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
     let first = |count: usize| {
         let text = match causes.len() - count {
             0 => message("assumptions-omitted"),
+            more if count == 0 => message("assumptions-omitted-count").value("count", more),
             more => message("assumptions-omitted-and-more").value("count", more),
         };
-        line(&text.value("causes", &causes[..count]))
+        format!(
+            "{start}{}",
+            line(&text.value("causes", &causes[..count]), wording)
+        )
     };
     let fits = |line: &String| display_width(line) <= usize::from(WIDTH);
-    let omitted = (1..=causes.len()).rev().map(first).find(fits);
-    let omitted = omitted.or_else(|| (!causes.is_empty()).then(|| first(1)));
-    let rates = rates(assumed).map(|text| line(&text));
-    let date = date_of_demand(assumed).map(|text| line(&text));
-    date.into_iter().chain(rates).chain(omitted).collect()
+    let fewest = usize::from(start.is_empty());
+    let fitting = (1..=causes.len()).rev().map(first).find(fits);
+    fitting.or_else(|| (!causes.is_empty()).then(|| first(fewest)))
 }
 
 /// The date of a growing demand, if all designs share it.
@@ -104,9 +132,9 @@ fn date_of_demand(assumed: &Assumed) -> Option<Diagnostic> {
     })
 }
 
-/// Where the failure rates come from, and what the intervals cover.
+/// Where the failure rates come from, if anything fails at random.
 #[cfg(feature = "terminal")]
-fn rates(assumed: &Assumed) -> Option<Diagnostic> {
+fn source_of_rates(assumed: &Assumed) -> Option<Diagnostic> {
     let with = |code: &'static str| assumed.assumptions.iter().filter(move |one| one.is(code));
     let has = |code| with(code).next().is_some();
     let profiles = with("assumed-profile-rates").filter_map(|one| one.values.get("profile"));
@@ -114,17 +142,26 @@ fn rates(assumed: &Assumed) -> Option<Diagnostic> {
         Vec::from_iter(profiles),
         Vec::from_iter(with("assumed-mixed-rates")),
     );
-    let source = match (&profiles[..], &mixed[..], has("assumed-scenario-rates")) {
-        ([], [], true) => message("assumptions-of-scenario"),
-        ([profile], [], false) => message("assumptions-of-profile").value("profile", profile),
-        ([], [mixed], false) => (message("assumptions-of-both"))
-            .value("own", mixed.values.get("own"))
-            .value("profile", mixed.values.get("profile")),
-        ([], [], false) if !has("assumed-varies") || !has("assumed-node") => {
-            return has("assumed-central-values")
-                .then(|| message("assumptions-central-values-only"));
-        }
-        _ => message("assumptions-of-each-design"),
+    Some(
+        match (&profiles[..], &mixed[..], has("assumed-scenario-rates")) {
+            ([], [], true) => message("assumptions-of-scenario"),
+            ([profile], [], false) => message("assumptions-of-profile").value("profile", profile),
+            ([], [mixed], false) => (message("assumptions-of-both"))
+                .value("own", mixed.values.get("own"))
+                .value("profile", mixed.values.get("profile")),
+            ([], [], false) if !has("assumed-varies") || !has("assumed-node") => return None,
+            _ => message("assumptions-of-each-design"),
+        },
+    )
+}
+
+/// The same, and what the intervals cover.
+#[cfg(feature = "terminal")]
+fn rates(assumed: &Assumed) -> Option<Diagnostic> {
+    let with = |code: &'static str| assumed.assumptions.iter().filter(move |one| one.is(code));
+    let has = |code| with(code).next().is_some();
+    let Some(source) = source_of_rates(assumed) else {
+        return has("assumed-central-values").then(|| message("assumptions-central-values-only"));
     };
     let text = if has("assumed-other-inputs-exact") {
         let mut names = Vec::from_iter(with("assumed-range").map(|one| one.values.get("name")));

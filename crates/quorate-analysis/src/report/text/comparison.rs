@@ -103,25 +103,6 @@ pub(crate) fn excess(a: &Forecast, b: &Forecast) -> Spread {
     Spread::of_cases(a.cases().iter().zip(b.cases()).map(excess).collect())
 }
 
-/// Whether a service is ranked by failed requests, because downtime would hide them in some design.
-pub(crate) fn is_by_requests(designs: &[RunOutcome], service: &str) -> bool {
-    let mut results = designs.iter().filter_map(|design| design.service(service));
-    results.any(|one| {
-        one.failures_beyond_downtime().is_some() || one.forecast_beyond_downtime().is_some()
-    })
-}
-
-/// The forecast by which a design is ranked. Without a demand, requests fail only in downtime.
-pub(crate) fn contested<'a>(
-    design: &'a RunOutcome,
-    service: &str,
-    is_by_requests: bool,
-) -> Option<&'a Forecast> {
-    let service = design.service(service)?;
-    let requests = service.request_forecast.as_ref().filter(|_| is_by_requests);
-    requests.or(service.forecast.as_ref())
-}
-
 impl Comparison {
     /// The odds of a difference by time and by requests, where both designs have that forecast.
     #[doc(hidden)]
@@ -160,7 +141,7 @@ impl Comparison {
 /// must react? Then it is the claim that the others are held against and does not compete.
 /// Where all are arithmetic, that is what is compared.
 pub fn is_claim(design: &RunOutcome, designs: &[RunOutcome]) -> bool {
-    design.is_arithmetic() && !designs.iter().all(RunOutcome::is_arithmetic)
+    design.is_claim_among(designs)
 }
 
 fn compare(a: &RunOutcome, b: &RunOutcome) -> Vec<Difference> {

@@ -168,6 +168,50 @@ pub(crate) fn frequency(per_year: &Estimate) -> Diagnostic {
     message("frequency-once").value("years", number(&years))
 }
 
+/// The same for a narrow cell: `43 a year`, `1 in 360 years`.
+pub(crate) fn brief_frequency(per_year: &Estimate) -> Diagnostic {
+    let long = frequency(per_year);
+    let mut brief = match long.values.contains_key("years") {
+        true => message("frequency-brief-rare"),
+        false => message("frequency-brief-often"),
+    };
+    brief.values = long.values;
+    brief.value("bound", is_bound(per_year))
+}
+
+/// A utilisation in whole percent. An overload never reads `100%`.
+pub(crate) fn utilisation(share: f64) -> String {
+    let least = if share > 1.0 { 101.0 } else { 0.0 };
+    format!("{}%", Place(0).nearest((100.0 * share).max(least)))
+}
+
+/// A factor: `×1.33`.
+pub(crate) fn factor(value: f64) -> String {
+    format!("×{}", number(&exact(value)))
+}
+
+/// An amount of money, in whole units from 100 on: `10,500`, `-2.5`.
+pub fn money(amount: f64) -> String {
+    let sign = if amount < 0.0 { "-" } else { "" };
+    match amount.abs() {
+        small if small < 100.0 => format!("{sign}{}", number(&exact(small))),
+        large => format!("{sign}{}", grouped(large.round() as u64)),
+    }
+}
+
+/// The same with its currency, which may be empty.
+pub(crate) fn money_in(amount: f64, currency: &str) -> String {
+    format!("{} {currency}", money(amount))
+        .trim_end()
+        .to_owned()
+}
+
+/// A number with this many significant digits.
+pub(crate) fn rounded(value: f64, digits: i32) -> f64 {
+    let step = 10f64.powi(Place::leading(value).0 + 1 - digits);
+    (value / step).round() * step
+}
+
 /// The estimate, or the upper bound where that is shown instead.
 pub(crate) fn shown_value(value: &Estimate) -> f64 {
     if is_bound(value) {

@@ -1,11 +1,12 @@
 //! Forecasts in full: ranges, the inputs behind them, and the odds between designs.
 
-use super::comparison::{Comparison, Odds, contested};
+use super::comparison::{Comparison, Odds};
 use super::forecast::{self, Spread};
 use super::layout::{self, WIDTH, folded, plain_table};
 use crate::diagnostic::Language::English;
 use crate::report::escape::table_row;
 use crate::runner::RunOutcome;
+use crate::runner::forecast::Forecast;
 use crate::runner::outcome::ServiceOutcome;
 
 /// A table under its title. The first row is the header.
@@ -202,7 +203,7 @@ pub(crate) fn odds(comparison: &Comparison) -> Titled {
         for (b, (name, _)) in (designs[place + 1..].iter())
             .flat_map(|b| a.services.iter().map(move |service| (b, service)))
         {
-            let by_requests = super::comparison::is_by_requests(designs, name);
+            let by_requests = is_by_requests(designs, name);
             let side = |design| Some((design, contested(design, name, by_requests)?));
             let Some((mut a, mut b)) = side(a).zip(side(b)) else {
                 continue;
@@ -226,4 +227,21 @@ pub(crate) fn odds(comparison: &Comparison) -> Titled {
         }
     }
     table
+}
+
+/// Whether a service is ranked by failed requests, because downtime would hide them in some design.
+fn is_by_requests(designs: &[RunOutcome], service: &str) -> bool {
+    let mut results = designs.iter().filter_map(|design| design.service(service));
+    results.any(|one| one.hides_failures())
+}
+
+/// The forecast by which a design is ranked. Without a demand, requests fail only in downtime.
+fn contested<'a>(
+    design: &'a RunOutcome,
+    service: &str,
+    is_by_requests: bool,
+) -> Option<&'a Forecast> {
+    let service = design.service(service)?;
+    let requests = service.request_forecast.as_ref().filter(|_| is_by_requests);
+    requests.or(service.forecast.as_ref())
 }

@@ -1,11 +1,22 @@
 //! Layout that all text reports share: the table style, column widths and line wrapping.
 
+use crate::diagnostic::{Diagnostic, message};
 use crate::runner::RunOutcome;
 use comfy_table::{Cell, Column, ColumnConstraint, LineStyle, Table, TableStyle, Width};
 use unicode_width::UnicodeWidthStr;
 
 /// The widest table that is printed.
 pub(super) const WIDTH: u16 = 100;
+/// Names in a sentence at most.
+const LISTED: usize = 3;
+
+/// The first few items, and the number of the others.
+pub(crate) fn listed(items: &[impl serde::Serialize]) -> Diagnostic {
+    match items.len().saturating_sub(LISTED) {
+        0 | 1 => message("list-whole").value("items", items),
+        more => (message("list-cut").value("items", &items[..LISTED])).value("more", more),
+    }
+}
 
 /// Narrows the widest columns until the table is at most `width` characters wide.
 ///

@@ -10,6 +10,7 @@ pub mod capacity;
 pub mod claims;
 pub mod comparison;
 pub mod data_loss;
+pub mod decision;
 #[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub mod digits;
 pub mod explain;

@@ -142,6 +142,9 @@ pub fn search(
     Ok(search_from(service, baseline, candidates, files, sampling, progress)?.0)
 }
 
+/// The incidents of each tried candidate, where they were sampled.
+type Samples = Vec<Option<Arc<Sample>>>;
+
 /// [`search`] with the baseline's [`pilot_run`], if that exists already. Also returns the incidents
 /// of the ranked service for each tried candidate.
 fn search_from(
@@ -151,7 +154,7 @@ fn search_from(
     files: &dyn Files,
     (config, adaptive): (&RunConfig, bool),
     progress: &dyn ProgressObserver,
-) -> Result<(Advice, Vec<Option<Arc<Sample>>>), RunError> {
+) -> Result<(Advice, Samples), RunError> {
     let files = &files_of(baseline, &candidates, files);
     let shares = Shares::new(progress, 0, 1 + candidates.len()).of_at_least(config.replications);
     let baseline_progress = shares.begin("as it is");

@@ -7,6 +7,7 @@ pub mod backtest;
 pub mod capacity;
 pub(crate) mod choices;
 pub mod claims;
+pub mod decision;
 pub mod demand_sizes;
 pub mod error;
 pub mod explain;

@@ -70,6 +70,17 @@ impl Costs {
         }
     }
 
+    /// The same for a machine that may only vote, which is a `small_machine` if the list has that.
+    #[doc(hidden)]
+    pub fn machine_item(&self, group: &str, is_witness: bool) -> String {
+        const WITNESS: &str = "small_machine";
+        let is_listed = self.prices.iter().any(|(name, _)| name == WITNESS);
+        match self.node_item(group) {
+            item if item == "node" && is_witness && is_listed => WITNESS.to_owned(),
+            item => item,
+        }
+    }
+
     /// What items cost in a year, what is paid once spread over the years; an item that
     /// the list does not have is an error in words.
     pub fn per_year(&self, items: &[(String, f64)]) -> std::result::Result<f64, String> {

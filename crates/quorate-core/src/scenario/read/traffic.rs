@@ -29,6 +29,7 @@ pub(super) fn traffic(t: &Reader<'_>) -> Result<Traffic> {
         peaks: peaks.iter().map(peak).collect::<Result<_>>()?,
         unresponsive_s: t.item("unresponsive").map(positive_s).transpose()?,
         states_cores: t.item("cores").is_some(),
+        states_limit: t.item("limit").is_some(),
         ..Traffic::default()
     })
 }

@@ -229,7 +229,7 @@ impl<const W: usize> Builder<'_, W> {
             up: self.signals.up,
             processes: specs
                 .filter(|(spec, _)| spec.enabled && !self.is_unused(spec))
-                .map(|(spec, signals)| (node_set(&spec.nodes), signals.active))
+                .map(|(spec, signals)| (node_set(&spec.nodes), signals.works))
                 .chain(dependencies)
                 .chain(self.gray.calm.map(|calm| (all, calm)))
                 .collect(),

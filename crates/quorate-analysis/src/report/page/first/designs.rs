@@ -8,12 +8,14 @@ use crate::report::page::found::Design;
 use crate::report::page::saved::{
     description, entries, estimate, experienced, has_ranges, list, text,
 };
-use crate::report::page::sheet::{Cell, Sheet, Table, Tone, Words, money, target};
+use crate::report::page::sheet::{Cell, Table, Tone, Words, money, target};
 use crate::report::page::uncertain::{self, judged_forecast, spread};
 use crate::report::ranking::{Candidate, ClaimStatus, Ranking};
 use crate::report::text::digits;
 use crate::report::text::forecast::{self, Spread};
+use crate::runner::analysis::decision::Decision;
 use crate::scenario::advice::Costs;
+use serde::Deserialize;
 use serde_json::Value;
 
 const MAX_SERVICES: usize = 8;
@@ -29,6 +31,8 @@ pub struct Designs<'a> {
     /// The services in which downtime hides failed requests; they are ranked by these.
     pub by_requests: Vec<&'a str>,
     pub ranking: Ranking,
+    /// The decision of their comparison, if it answers the question of the page.
+    pub decision: Option<Decision>,
     pub costs: Option<Costs>,
     has_own_prices: bool,
 }
@@ -90,6 +94,16 @@ impl<'a> Design<'a> {
     }
 }
 
+/// The saved decision, if it is between the designs of the page, for its service and its prices.
+fn saved_decision(page: &Composer<'_>, designs: &[Design<'_>]) -> Option<Decision> {
+    let decision = Decision::deserialize(&page.found.get("compare")?["decision"]).ok()?;
+    let document = designs.first()?.document;
+    let is_whole = designs.len() == decision.designs.len()
+        && designs.iter().all(|one| one.document == document);
+    let is_asked = page.costs.is_none() && page.service.is_none_or(|name| name == decision.service);
+    (is_whole && is_asked && designs.len() > 1).then_some(decision)
+}
+
 pub fn by_importance(a: &(f64, ClaimStatus), b: &(f64, ClaimStatus)) -> std::cmp::Ordering {
     a.1.cmp(&b.1).then(a.0.total_cmp(&b.0))
 }
@@ -111,6 +125,7 @@ impl<'a> Designs<'a> {
         by_requests.retain(|name| all.iter().any(|design| design.hides_failures(name)));
         let mut designs = Designs {
             shown: Vec::new(),
+            decision: saved_decision(page, &all),
             ranking: Ranking::new(&[], |_, _, _| None),
             costs: page.costs.cloned().or_else(|| Costs::built_in().ok()),
             has_own_prices: page.costs.is_some(),
@@ -126,10 +141,13 @@ impl<'a> Designs<'a> {
         Designs { shown, ..designs }
     }
 
-    /// The number of services in which a design is best or tied for best.
-    pub fn wins(&self, design: usize) -> usize {
+    /// Whether a design is recommended, and the number of services in which it is best or tied.
+    pub fn wins(&self, design: usize) -> (bool, usize) {
+        let is_chosen =
+            |one: &Decision| one.recommended.as_ref() == Some(&one.designs[design].name);
         let services = self.ranking.services.iter();
-        services.filter(|one| one.best.contains(&design)).count()
+        let count = services.filter(|one| one.best.contains(&design)).count();
+        (self.decision.as_ref().is_some_and(is_chosen), count)
     }
 
     pub fn has_forecasts(&self) -> bool {
@@ -213,26 +231,24 @@ impl<'a> Designs<'a> {
     /// The yearly cost of the nodes, by the rule of `plan`.
     pub fn cost(&self, design: &Design<'_>) -> Option<f64> {
         let costs = self.costs.as_ref().filter(|_| !design.is_static)?;
-        let items = match description(design.run) {
-            Some(described) => (described.nodes.iter())
-                .map(|nodes| (costs.node_item(&nodes.group), nodes.count as f64))
-                .collect(),
+        let cost = match description(design.run) {
+            Some(described) => described.cost_per_year(costs),
             // Without the groups, prices for single groups cannot be applied.
             None if self.has_own_prices => return None,
-            None => vec![("node".to_owned(), design.run["nodes"].as_f64()?)],
+            None => costs.per_year(&[("node".to_owned(), design.run["nodes"].as_f64()?)]),
         };
-        costs.per_year(&items).ok()
+        cost.ok()
     }
 
     pub fn cost_text(&self, design: &Design<'_>) -> Option<String> {
         Some(money(self.cost(design)?, &self.costs.as_ref()?.currency))
     }
 
-    pub fn add_table(&self, sheet: &mut Sheet, page: &Composer<'_>) {
+    pub fn table(&self, page: &Composer<'_>) -> Option<Table> {
         let words = page.words;
         let (services, hidden) = self.listed_services(page.service);
         let mut table = match self.all.as_slice() {
-            [] => return,
+            [] => return None,
             [only] if self.has_forecasts() => self.forecasts_of_one(page, only, &services),
             [only] => self.table_of_one(page, only, &services),
             _ => self.table_of_several(page, &services),
@@ -251,7 +267,7 @@ impl<'a> Designs<'a> {
                 .legend
                 .push(words.sentence(text.value("count", count)));
         }
-        sheet.tables.push(table);
+        Some(table)
     }
 
     /// The services with the most downtime in their own order, and the number of the others.

@@ -3,6 +3,7 @@
 mod assumptions;
 mod capacity;
 mod claims;
+mod decision;
 mod designs;
 mod findings;
 mod forecasts;
@@ -45,10 +46,16 @@ impl<'a> Composer<'a> {
         let designs = Designs::new(self);
         // One design is not a recommendation, so the answer to a target comes before it.
         let compares = designs.all.len() > 1;
-        if compares {
-            verdict::add(&mut sheet, self, &designs);
+        if let Some(decision) = &designs.decision {
+            decision::add(&mut sheet, self, &designs, decision);
+            verdict::add_claim(&mut sheet, self, &designs);
+            sheet.appendix.extend(designs.table(self));
+        } else {
+            if compares {
+                verdict::add(&mut sheet, self, &designs);
+            }
+            sheet.tables.extend(designs.table(self));
         }
-        designs.add_table(&mut sheet, self);
         purchases::add(&mut sheet, self);
         targets::add_plans(&mut sheet, self);
         solutions::add(&mut sheet, self);

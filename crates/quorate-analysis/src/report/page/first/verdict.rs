@@ -41,6 +41,20 @@ pub fn add<'a>(sheet: &mut Sheet, page: &Composer<'a>, designs: &Designs<'a>) {
     (sheet.answers).extend(answers.map(|(tone, text)| page.words.answer(tone, text)));
 }
 
+/// The verdict on the claimed availability alone.
+pub fn add_claim<'a>(sheet: &mut Sheet, page: &Composer<'a>, designs: &Designs<'a>) {
+    let judge = Judge {
+        page,
+        designs,
+        chosen: None,
+    };
+    (sheet.answers).extend(
+        judge
+            .claim()
+            .map(|(tone, text)| page.words.answer(tone, text)),
+    );
+}
+
 struct Judge<'a, 'b> {
     page: &'b Composer<'a>,
     designs: &'b Designs<'a>,

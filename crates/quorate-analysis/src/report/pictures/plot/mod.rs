@@ -37,6 +37,8 @@ mod scale;
 mod scene;
 #[cfg(feature = "terminal")]
 mod series;
+#[cfg(feature = "terminal")]
+mod side_by_side;
 mod size;
 #[cfg(feature = "terminal")]
 mod stacked;
@@ -74,6 +76,8 @@ pub use planned::{Downtime, Planned, PlannedRow};
 pub use scale::{Scale, Unit};
 #[cfg(feature = "terminal")]
 pub(crate) use series::{Series, SeriesChart, Shape};
+#[cfg(feature = "terminal")]
+pub(crate) use side_by_side::{Panel, Reading, SideBySide};
 #[cfg(feature = "terminal")]
 pub use size::{Length, Size};
 #[cfg(feature = "terminal")]

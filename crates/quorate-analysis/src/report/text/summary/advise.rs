@@ -1,7 +1,8 @@
 //! The summary of `advise`: the best change, and the others that help.
 
 use super::design::{listed, request_cause};
-use super::targets::{self, LINES, NONE, money};
+use super::digits::money;
+use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone, digits};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;

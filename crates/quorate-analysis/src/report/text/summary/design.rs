@@ -4,6 +4,7 @@ use super::{Summary, digits};
 use crate::diagnostic::{Diagnostic, Language, Severity, message};
 use crate::estimate::Estimate;
 use crate::report::text::forecast::{self, Spread};
+pub(super) use crate::report::text::layout::listed;
 use crate::report::text::layout::{WIDTH, display_width};
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
@@ -13,10 +14,10 @@ use crate::runner::requests::ExcessFailures;
 
 /// Columns of the longest name in a table.
 const NAME_WIDTH: usize = 30;
+/// The same for the title of a row, which may contain a name.
+pub(super) const TITLE_WIDTH: usize = 44;
 /// Columns between two cells.
 const GAP: usize = 3;
-/// Names in a sentence at most.
-const LISTED: usize = 3;
 
 /// Notes without which the figures would be misread.
 pub(super) const IMPORTANT_NOTES: [&str; 4] = [
@@ -34,14 +35,18 @@ pub(super) fn is_unplaced_demand(warning: &Diagnostic) -> bool {
 
 /// A name for a table. A long one loses its middle, because names tend to differ at their ends.
 pub fn shortened(name: &str) -> String {
-    if display_width(name) <= NAME_WIDTH {
+    clipped(name, NAME_WIDTH)
+}
+
+pub(super) fn clipped(name: &str, most: usize) -> String {
+    if display_width(name) <= most {
         return name.to_owned();
     }
     let half = |characters: &mut dyn Iterator<Item = char>| -> Vec<char> {
         let mut width = 0;
         let fits = |character: &char| {
             width += display_width(character.encode_utf8(&mut [0; 4]));
-            width < NAME_WIDTH / 2
+            width < most / 2
         };
         characters.take_while(fits).collect()
     };
@@ -65,14 +70,6 @@ pub fn fitting_columns(rows: &[Vec<String>]) -> usize {
 /// A cell with the mark of the best result.
 pub fn marked(cell: String, is_best: bool) -> String {
     if is_best { format!("{cell} *") } else { cell }
-}
-
-/// The first few items, and the number of the others.
-pub(super) fn listed(items: &[impl serde::Serialize]) -> Diagnostic {
-    match items.len().saturating_sub(LISTED) {
-        0 | 1 => message("list-whole").value("items", items),
-        more => (message("list-cut").value("items", &items[..LISTED])).value("more", more),
-    }
 }
 
 /// The header of a column of confidence intervals.

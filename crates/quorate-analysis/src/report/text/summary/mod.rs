@@ -17,7 +17,6 @@ pub mod fit_demand;
 pub mod gate;
 mod latency;
 pub mod load;
-mod odds;
 pub mod outage;
 pub mod plan;
 pub mod replay;

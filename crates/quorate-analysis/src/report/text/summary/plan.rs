@@ -1,10 +1,11 @@
 //! The summary of `plan`: the cheapest design that meets the targets, beside each size.
 
 use super::design::yearly;
-use super::targets::{self, LINES, NONE, money};
+use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone, digits};
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::changes;
+use crate::report::text::digits::money;
 use crate::report::text::forecast::Spread;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict};
@@ -17,6 +18,8 @@ use crate::scenario::Scenario;
 const ALTERNATIVES: usize = 2;
 /// A longer table may be cut, so it begins with the featured design.
 const SORTED_ROWS: usize = 10;
+/// The same for the wider table of a plan with a peak, whose rows wrap.
+const SORTED_WIDE_ROWS: usize = 5;
 /// A design that meets its target with a lower probability is no safe choice.
 const SAFE: f64 = 0.9;
 /// Notes that say that a cheaper design may have been overlooked.
@@ -117,7 +120,7 @@ impl<'a> Plan<'a> {
             }
         }
         rows.sort_by(|a, b| a.cost_per_year.total_cmp(&b.cost_per_year));
-        if rows.len() > SORTED_ROWS {
+        if rows.len() > SORTED_ROWS || report.shows_peak() && rows.len() > SORTED_WIDE_ROWS {
             rows.sort_by_key(|one| !is_featured(one));
         }
         let mut changes: Vec<(&str, String)> = Vec::new();

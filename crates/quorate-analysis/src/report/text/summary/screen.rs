@@ -87,6 +87,7 @@ pub struct Summary {
     grave_cautions: Vec<String>,
     cautions: Vec<String>,
     assumptions: Vec<String>,
+    has_brief_assumptions: bool,
 }
 
 impl Summary {
@@ -101,7 +102,14 @@ impl Summary {
             grave_cautions: Vec::new(),
             cautions: Vec::new(),
             assumptions: Vec::new(),
+            has_brief_assumptions: false,
         }
+    }
+
+    /// Gives the failure rates and the omitted causes one line together.
+    pub fn with_brief_assumptions(mut self) -> Summary {
+        self.has_brief_assumptions = true;
+        self
     }
 
     /// The text of a label or a cell.
@@ -147,7 +155,10 @@ impl Summary {
     pub fn assuming(mut self, assumed: &Assumed) -> Summary {
         let effects = assumptions::effects(assumed);
         effects.iter().for_each(|effect| self.finding(effect));
-        self.assumptions = assumptions::brief(assumed, self.wording);
+        self.assumptions = match self.has_brief_assumptions {
+            true => assumptions::one_line(assumed, self.wording),
+            false => assumptions::brief(assumed, self.wording),
+        };
         self
     }
 

@@ -5,7 +5,7 @@ use super::design::{IMPORTANT_NOTES, is_unplaced_demand, listed, short_form};
 use super::{Summary, Tone, digits};
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
-use crate::report::text::numbers::{grouped, trimmed_percent};
+use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::target::{self, LatencyGoal, Meaning};
 use crate::runner::analysis::plan::TargetKind;
 use crate::runner::outcome::is_static_model;
@@ -84,15 +84,6 @@ pub(super) fn availability(down: &Estimate, goal: f64) -> String {
     match down.high <= 1.0 - goal {
         true => target::not_below(text, down, goal),
         false => text,
-    }
-}
-
-/// An amount of money: `10,500`, `-3,500`, `12.5`.
-pub(super) fn money(amount: f64) -> String {
-    let sign = if amount < 0.0 { "-" } else { "" };
-    match amount.abs() {
-        small if small < 100.0 => format!("{sign}{}", digits::number(&digits::exact(small))),
-        large => format!("{sign}{}", grouped(large.round() as u64)),
     }
 }
 

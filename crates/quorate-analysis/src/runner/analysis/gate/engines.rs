@@ -5,12 +5,11 @@ use super::designs::Designs;
 use super::result::{GateCheck, GateMeasure};
 use super::rule::{Series, Unseen};
 use super::sample::lasting_bound;
-use crate::automaton::special::normal_quantile;
 use crate::diagnostic::Severity;
 use crate::engine::solve::Limits;
 use crate::estimate::Estimate;
 use crate::runner::analysis::uncertain::DesignForecast;
-use crate::runner::forecast::Forecast;
+use crate::runner::forecast::{FORECAST_CONFIDENCE, Forecast};
 use crate::runner::forecaster::Forecaster;
 use crate::runner::outcome::EngineKind;
 use crate::runner::rare::{self, Method};
@@ -20,12 +19,6 @@ use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, parallel,
 use crate::scenario::Scenario;
 use std::ops::Range;
 use std::sync::atomic::Ordering;
-
-/// The confidence level of [`Forecast::sampling_error`].
-const FORECAST_CONFIDENCE: f64 = 0.95;
-/// The mean of a forecast depends on its tails, where the response surface is extrapolated, so it
-/// is never taken to be more precise than this factor.
-const MIN_MEAN_MARGIN: f64 = 1.1;
 
 /// Runs engines on one design of a gate at a time. `side` is its place in [`Designs`].
 pub(super) struct Engines<'a> {
@@ -168,32 +161,14 @@ impl Engines<'_> {
         Ok((found.filter(|one| one.sampling_error().is_finite()), events))
     }
 
-    /// The mean of a forecast over the plausible cases.
-    pub fn mean_of(&self, forecast: &Forecast) -> Estimate {
-        let mean = forecast.cases().iter().sum::<f64>() / forecast.cases().len() as f64;
-        let margin = self.margin(forecast).max(MIN_MEAN_MARGIN);
-        Estimate {
-            low: mean / margin,
-            high: (mean * margin).min(1.0),
-            ..Estimate::exact(mean, self.config.confidence)
-        }
-    }
-
     /// The share of its plausible cases that are at most `limit`.
     pub fn share_within(&self, forecast: &Forecast, limit: f64) -> Estimate {
-        let margin = self.margin(forecast);
+        let margin = forecast.margin(self.config.confidence);
         Estimate {
             low: forecast.probability_within(limit / margin),
             high: forecast.probability_within(limit * margin),
             ..Estimate::exact(forecast.probability_within(limit), self.config.confidence)
         }
-    }
-
-    /// The factor by which a forecast may be too high or too low.
-    fn margin(&self, forecast: &Forecast) -> f64 {
-        let score = |confidence: f64| normal_quantile(0.5 + 0.5 * confidence);
-        let widths = score(self.config.confidence) / score(FORECAST_CONFIDENCE);
-        libm::pow(1.0 + forecast.sampling_error(), widths)
     }
 
     fn part(&self, side: usize, scenario: &Scenario, check: &GateCheck) -> Scenario {

@@ -289,7 +289,7 @@ impl<'a> Search<'a> {
                 break;
             };
             self.runs = self.runs.max(*size);
-            check.value = Some(self.engines.mean_of(&forecast));
+            check.value = Some(forecast.expected(self.engines.config.confidence));
             check.method = Some(GateMethod::Forecast);
             let share = self.engines.share_within(&forecast, rule::allowed(check));
             rule::by_probability(check, share, required);
@@ -413,7 +413,7 @@ impl<'a> Search<'a> {
             } else if is_forecast(&check) && look == 0 && !self.has_failed() {
                 let (forecast, events) = self.engines.forecast(0, &check, (self.runs, true))?;
                 self.events += events;
-                if let Some(mean) = forecast.map(|one| self.engines.mean_of(&one)) {
+                if let Some(mean) = forecast.map(|one| one.expected(config.confidence)) {
                     (self.rule).by_estimates(&mut check, &[mean], GateMethod::Forecast);
                 }
             }
@@ -438,7 +438,12 @@ impl<'a> Search<'a> {
                 return Ok(());
             }
             let (forecast, events) = engines.forecast(side, check, (self.runs, true))?;
-            let mean = forecast.map(|one| (engines.mean_of(&one), GateMethod::Forecast));
+            let mean = forecast.map(|one| {
+                (
+                    one.expected(engines.config.confidence),
+                    GateMethod::Forecast,
+                )
+            });
             (mean, events)
         } else {
             if look == 0 {

@@ -15,6 +15,7 @@ use crate::runner::analysis::demand_sizes::{Needed, Sizer};
 use crate::runner::analysis::error::AnalysisError;
 use crate::runner::analysis::modification::{self, Modification, Rejected, Rejection};
 use crate::runner::analysis::sizing::{self, Score};
+use crate::runner::description::Description;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Catalogue, Costs, Variant};
@@ -369,7 +370,9 @@ impl<'a> Space<'a> {
             })
         };
         let groups = self.groups(counts).into_iter();
-        let machines = groups.map(|(group, count)| (self.costs.node_item(&group), count as f64));
+        let described = Description::of(self.scenario);
+        let machines =
+            groups.map(|(group, count)| (described.item(&group, self.costs), count as f64));
         Ok(Size {
             nodes: counts[0],
             cost_per_year: price(&machines.collect::<Vec<_>>())?,

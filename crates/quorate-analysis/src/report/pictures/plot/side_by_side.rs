@@ -1,0 +1,161 @@
+//! Several figures of the same designs: a row for each design, and a panel for each figure.
+
+use super::caption::Caption;
+use super::chart::Chart;
+use super::font;
+use super::frame::Page;
+use super::key::{Key, Picture};
+use super::palette::{FAINT_GRID, FAINT_INK, INK};
+use super::scale::Scale;
+use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
+use super::style::Style;
+
+/// Pixels between panels, of a row, and of a panel's title and axis.
+const GAP: f64 = 30.0;
+const ROW: f64 = 54.0;
+const TITLE: f64 = 26.0;
+const AXIS: f64 = 44.0;
+const WIDEST_NAME: f64 = 220.0;
+
+/// One figure of one design.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Reading {
+    /// The figure in words, or why there is none.
+    pub text: String,
+    pub value: Option<f64>,
+    /// The ends of a bar through the value.
+    pub bar: Option<(f64, f64)>,
+    /// Whether the value is only an upper bound.
+    pub is_bound: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Panel {
+    /// None if no design has a value.
+    pub scale: Option<Scale>,
+    pub title: String,
+    pub limit: Option<f64>,
+    pub readings: Vec<Reading>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct SideBySide {
+    pub caption: Caption,
+    pub designs: Vec<String>,
+    pub chosen: Option<usize>,
+    pub panels: Vec<Panel>,
+    /// What bars and limits are.
+    pub bars: String,
+    pub limits: String,
+}
+
+impl SideBySide {
+    pub fn chart(self) -> Chart {
+        let caption = self.caption.clone();
+        Chart::new(&caption, move |page| self.scene(page))
+    }
+
+    fn scene(&self, page: Page) -> Scene {
+        let (mut scene, top) = page.begin(&self.caption);
+        let widths = self
+            .designs
+            .iter()
+            .map(|name| font::width(name, TEXT_PX, true));
+        let name_room = widths
+            .fold(0.0, f64::max)
+            .min(WIDEST_NAME.min(0.27 * page.width));
+        let left = MARGIN + name_room + 24.0;
+        let columns = if page.is_narrow() {
+            1
+        } else {
+            self.panels.len()
+        };
+        let width = (page.right() - left + GAP) / columns as f64 - GAP;
+        let pitch = page.flexible(ROW, 42.0);
+        let height = TITLE + pitch * self.designs.len() as f64 + AXIS;
+        for (place, panel) in self.panels.iter().enumerate() {
+            let top = top + (place / columns) as f64 * height + TITLE;
+            if place % columns == 0 {
+                self.draw_names(&mut scene, page, (top, pitch), name_room);
+            }
+            let from = left + (place % columns) as f64 * (width + GAP);
+            panel.draw(&mut scene, (from, from + width), (top, pitch));
+        }
+        let bottom = top + self.panels.len().div_ceil(columns) as f64 * height;
+        page.finish(scene, &self.key(), bottom)
+    }
+
+    fn draw_names(&self, scene: &mut Scene, page: Page, (top, pitch): (f64, f64), room: f64) {
+        for (row, name) in self.designs.iter().enumerate() {
+            let (from, is_chosen) = (top + pitch * row as f64, self.chosen == Some(row));
+            if is_chosen {
+                scene.rectangle(
+                    (MARGIN - 8.0, from),
+                    (page.right(), from + pitch),
+                    FAINT_GRID,
+                );
+            }
+            let name = font::clip(name, TEXT_PX, true, room + 1.0);
+            let label = Label::new(name, MARGIN, from + 0.5 * pitch + 5.0);
+            scene.text(if is_chosen { label.bold() } else { label });
+        }
+    }
+
+    fn key(&self) -> Key {
+        let mut key = Key::default();
+        key.add(Picture::Estimate, &self.bars);
+        let mut readings = self.panels.iter().flat_map(|panel| &panel.readings);
+        if readings.any(|reading| reading.is_bound) {
+            key.add(Picture::Open, "upper bound");
+        }
+        if self.panels.iter().any(|panel| panel.limit.is_some()) {
+            key.add(Picture::Dashed(INK), &self.limits);
+        }
+        if self.chosen.is_some() {
+            key.add(Picture::Swatch(FAINT_GRID), "recommended");
+        }
+        key
+    }
+}
+
+impl Panel {
+    fn draw(&self, scene: &mut Scene, across: (f64, f64), (top, pitch): (f64, f64)) {
+        let (room, bottom) = (
+            across.1 - across.0,
+            top + pitch * self.readings.len() as f64,
+        );
+        let title = match &self.scale {
+            Some(scale) => scale.title(room),
+            None => font::clip(&self.title, TEXT_PX, true, room),
+        };
+        scene.text(Label::new(title, across.0, top - 10.0).bold());
+        if let Some(scale) = &self.scale {
+            scale.draw_across(scene, across, bottom, bottom);
+        }
+        let place = |value: f64| Some(self.scale.as_ref()?.place(value, across));
+        for (row, reading) in self.readings.iter().enumerate() {
+            let (style, y) = (Style::of(row), top + pitch * (row as f64 + 0.5) + 10.0);
+            if let Some(x) = self.limit.and_then(place) {
+                scene.dashed_vertical(x, y - 8.0, y + 14.0, INK);
+            }
+            let text = font::clip(&reading.text, TEXT_PX, false, room);
+            let Some(x) = reading.value.and_then(place) else {
+                scene.text(Label::new(text, across.0, y - 5.0).colour(FAINT_INK));
+                continue;
+            };
+            let ends = reading
+                .bar
+                .and_then(|(low, high)| place(low).zip(place(high)));
+            if let Some((low, high)) = ends {
+                scene.path(vec![(low, y), (high, y)], 3.0, style.colour);
+            }
+            match reading.is_bound {
+                true => style.open(scene, (x, y)),
+                false => style.filled(scene, (x, y)),
+            }
+            let half = (0.5 * font::width(&text, TEXT_PX, false)).min(0.5 * room);
+            let middle = x.max(across.0 + half).min(across.1 - half);
+            scene.text(Label::new(text, middle, y - 13.0).anchor(Anchor::Middle));
+        }
+    }
+}

@@ -1,0 +1,132 @@
+//! A [`Decision`] in words: its verdict and its table. The terminal, Markdown, the report and
+//! Python only lay this document out.
+
+pub(crate) mod table;
+mod verdict;
+
+use super::layout::{WIDTH, fit, folded, plain_table};
+use crate::data::words::Text;
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::report::escape;
+use crate::runner::analysis::decision::{Decision, DesignFigures};
+use std::fmt::Write;
+
+/// More designs do not fit side by side in plain text.
+const MAX_COLUMNS: usize = 6;
+
+/// What a verdict means for the reader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    /// One design is the choice.
+    Clear,
+    /// The choice depends on more than the result tells.
+    Open,
+    /// No design is good enough.
+    Missed,
+}
+
+/// How much a row matters where not all fit, the most first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Weight {
+    /// The choice follows from it.
+    Decisive,
+    Plain,
+    /// It says more about the row above.
+    Detail,
+}
+
+/// One figure of all designs.
+#[derive(Clone, Debug)]
+pub struct Row {
+    pub title: String,
+    /// The same where there is little room.
+    pub brief: String,
+    pub weight: Weight,
+    pub cells: Vec<String>,
+}
+
+#[derive(Clone, Debug)]
+pub struct Document {
+    pub standing: Standing,
+    /// Sentences, the recommendation first.
+    pub verdict: Vec<Diagnostic>,
+    /// The deciding service, and the names of the designs.
+    pub service: String,
+    pub designs: Vec<String>,
+    /// The index of the recommended design.
+    pub chosen: Option<usize>,
+    pub rows: Vec<Row>,
+    /// Sentences on the rule and on the figures.
+    pub legend: Vec<Diagnostic>,
+}
+
+impl Document {
+    pub fn of(decision: &Decision, wording: Wording) -> Document {
+        let is_chosen = |one: &DesignFigures| Some(&one.name) == decision.recommended.as_ref();
+        let (standing, verdict) = verdict::of(decision, wording.language());
+        let names = decision.designs.iter().map(|one| name(one).text(wording));
+        Document {
+            standing,
+            verdict,
+            service: label(&decision.service, &decision.label, wording.language()),
+            designs: names.collect(),
+            chosen: decision.designs.iter().position(is_chosen),
+            rows: table::rows(decision, wording),
+            legend: table::legend(decision),
+        }
+    }
+
+    /// The text above the details of a comparison.
+    pub fn plain(&self, wording: Wording) -> String {
+        let line = |title: &String, cells: &[String]| {
+            let cells = [title].into_iter().chain(cells);
+            Vec::from_iter(cells.map(|cell| escape::terminal(cell).into_owned()))
+        };
+        let mut table = plain_table();
+        table.set_header(line(&self.service, &self.designs));
+        table.add_rows(self.rows.iter().map(|row| line(&row.title, &row.cells)));
+        fit(&mut table, WIDTH);
+        let paragraph = |all| folded(&escape::terminal(&sentences(all, wording)));
+        let table = (self.designs.len() <= MAX_COLUMNS).then(|| format!("{table}\n"));
+        let parts = [
+            paragraph(&self.verdict),
+            table.unwrap_or_default(),
+            paragraph(&self.legend),
+        ];
+        parts.concat() + "\n"
+    }
+
+    pub fn markdown(&self, wording: Wording) -> String {
+        let line = |title: &str, cells: &[String]| {
+            let cells = [title].into_iter().chain(cells.iter().map(String::as_str));
+            let cells = Vec::from_iter(cells.map(escape::markdown_cell));
+            format!("| {} |\n", cells.join(" | "))
+        };
+        let paragraph = |all| escape::markdown_cell(&sentences(all, wording));
+        let mut text = format!("{}\n\n", paragraph(&self.verdict));
+        text += &line(&self.service, &self.designs);
+        let _ = writeln!(text, "|{}", " --- |".repeat(1 + self.designs.len()));
+        text.extend(self.rows.iter().map(|row| line(&row.title, &row.cells)));
+        let _ = writeln!(text, "\n{}\n", paragraph(&self.legend));
+        text
+    }
+}
+
+/// Sentences with their full stops, on one line.
+pub fn sentences(all: &[Diagnostic], wording: Wording) -> String {
+    let sentence = |one: &Diagnostic| format!("{}.", one.text(wording).trim_end_matches('.'));
+    Vec::from_iter(all.iter().map(sentence)).join(" ")
+}
+
+/// A design by what sets it apart: `3 nodes`, or its name.
+pub(crate) fn name(design: &DesignFigures) -> Diagnostic {
+    match design.size {
+        Some(count) => message("plan-size").value("count", count),
+        None => message("decision-named").value("name", &design.name),
+    }
+}
+
+fn label(service: &str, label: &Option<Text>, language: Language) -> String {
+    let label = label.as_ref().map(|label| label.get(language));
+    label.unwrap_or(service).to_owned()
+}

@@ -1,0 +1,272 @@
+//! The table of a decision: a row for each figure that any design has.
+
+use super::Weight::{self, Decisive, Detail, Plain};
+use super::{Row, label, name};
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::estimate::Estimate;
+use crate::report::text::digits;
+use crate::report::text::forecast::{self, Spread};
+use crate::report::text::layout::listed;
+use crate::report::text::numbers::trimmed_percent;
+use crate::runner::analysis::decision::{
+    Decision, DecisionRule, DesignFigures, MATERIAL_S, MATERIAL_SHARE, OtherService, TargetStatus,
+};
+
+/// The steps that get a sentence each. More get a row.
+const SPOKEN_STEPS: usize = 3;
+const NONE: &str = "-";
+
+pub(super) fn has_step_row(decision: &Decision) -> bool {
+    let steps = decision.designs.iter().filter(|one| one.step.is_some());
+    steps.count() > SPOKEN_STEPS
+}
+
+pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
+    let mut table = Table {
+        decision,
+        wording,
+        has_ranges: has_ranges(decision),
+        rows: Vec::new(),
+    };
+    table.add_downtime();
+    table.add_node_loss();
+    table.add_load();
+    table.add_outcomes();
+    table.add_costs();
+    (decision.other_services.iter()).for_each(|other| table.add_service(other));
+    table.rows
+}
+
+fn has_ranges(decision: &Decision) -> bool {
+    (decision.designs.iter()).any(|one| one.downtime_range_s.is_some())
+}
+
+pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
+    let has_targets = decision.designs.iter().any(|one| one.targets.is_some());
+    let rule = match decision.rule {
+        DecisionRule::Targets => message("decision-rule-targets"),
+        DecisionRule::TotalCost => message("decision-rule-total").value("targets", has_targets),
+        DecisionRule::Value => (message("decision-rule-value").value("targets", has_targets))
+            .value("share", MATERIAL_SHARE)
+            .value("time", digits::duration(&digits::exact(MATERIAL_S))),
+    };
+    let is_ideal = |one: &&DesignFigures| !one.is_ranked && one.downtime_s_per_year.is_some();
+    let ideal = Vec::from_iter(decision.designs.iter().filter(is_ideal).map(name));
+    let ideal = (!ideal.is_empty()).then(|| {
+        (message("compare-legend-static").value("count", ideal.len()))
+            .value("designs", listed(&ideal))
+    });
+    let by_requests = decision
+        .is_by_requests
+        .then(|| message("decision-by-requests"));
+    [Some(rule), by_requests, ideal]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+fn both(title: Diagnostic) -> [Diagnostic; 2] {
+    [title.clone(), title]
+}
+
+struct Table<'a> {
+    decision: &'a Decision,
+    wording: Wording,
+    has_ranges: bool,
+    rows: Vec<Row>,
+}
+
+impl Table<'_> {
+    /// Adds a row with a full and a brief title, if any design has a cell.
+    fn add(
+        &mut self,
+        weight: Weight,
+        [title, brief]: [Diagnostic; 2],
+        cell: impl Fn(&DesignFigures) -> Option<String>,
+    ) {
+        let cells = Vec::from_iter(self.decision.designs.iter().map(cell));
+        if cells.iter().any(Option::is_some) {
+            let cells = cells
+                .into_iter()
+                .map(|cell| cell.unwrap_or(NONE.to_owned()));
+            self.rows.push(Row {
+                title: title.text(self.wording),
+                brief: brief.text(self.wording),
+                weight,
+                cells: cells.collect(),
+            });
+        }
+    }
+
+    /// A mean over ranges keeps two digits: its differences are more precise than its level.
+    fn shown(&self) -> impl Fn(Estimate) -> Estimate + use<> {
+        let has_ranges = self.has_ranges;
+        move |value| match has_ranges && !digits::is_bound(&value) {
+            true => forecast::rough(value.estimate),
+            false => value,
+        }
+    }
+
+    fn add_downtime(&mut self) {
+        let (shown, language) = (self.shown(), self.wording.language());
+        let title = message("decision-downtime").value("expected", self.has_ranges);
+        self.add(Decisive, [title, message("column-downtime")], |one| {
+            Some(digits::duration(&shown(one.downtime_s_per_year?)))
+        });
+        let first = self
+            .decision
+            .designs
+            .iter()
+            .find_map(|one| one.downtime_s_per_year);
+        if self.has_ranges {
+            self.add(Detail, both(message("decision-range")), |one| {
+                let [low, high] = one
+                    .downtime_range_s?
+                    .map(|end| end / Nanos::SECONDS_PER_YEAR);
+                Some(Spread::from([low, low, high]).downtime(language))
+            });
+        } else if let Some(first) = first {
+            let title =
+                message("column-interval").value("level", trimmed_percent(first.confidence));
+            self.add(Detail, both(title), |one| {
+                let interval = digits::duration_interval(&one.downtime_s_per_year?, language);
+                Some(interval).filter(|text| !text.is_empty())
+            });
+        }
+        let title = message("column-failed-requests");
+        self.add(Plain, both(title), |one| {
+            Some(digits::percent(&shown(one.failed_share?)))
+        });
+    }
+
+    fn add_node_loss(&mut self) {
+        let wording = self.wording;
+        let count = |one: &DesignFigures, count: Option<u64>| match count {
+            _ if !one.is_ranked => None,
+            None => Some(message("decision-unknown").text(wording)),
+            Some(count) if one.may_tolerate_more => Some(
+                message("decision-at-least")
+                    .value("count", count)
+                    .text(wording),
+            ),
+            Some(count) => Some(count.to_string()),
+        };
+        let mut designs = self.decision.designs.iter();
+        let differs =
+            designs.any(|one| one.failures_tolerated != one.failures_tolerated_in_sequence);
+        let title = message("decision-tolerated").value("at_once", differs);
+        let brief = message("decision-tolerated-brief");
+        self.add(Plain, [title, brief], |one| {
+            count(one, one.failures_tolerated)
+        });
+        let titles = [
+            message("decision-in-sequence"),
+            message("decision-in-sequence-brief"),
+        ];
+        self.add(Plain, titles, |one| {
+            count(one, one.failures_tolerated_in_sequence).filter(|_| differs)
+        });
+        let brief = message("decision-failover-brief");
+        self.add(Plain, [message("decision-failover"), brief], |one| {
+            one.is_ranked.then(|| failover(one, wording))
+        });
+    }
+
+    fn add_load(&mut self) {
+        let (wording, brief) = (self.wording, message("decision-load-brief"));
+        self.add(
+            Plain,
+            [message("decision-utilisation"), brief.clone()],
+            |one| {
+                one.utilisation?;
+                let share = one.utilisation_one_lost.map(digits::utilisation);
+                Some(share.unwrap_or_else(|| message("decision-down").text(wording)))
+            },
+        );
+        self.add(Plain, [message("decision-load-factor"), brief], |one| {
+            one.load_factor_one_lost.map(digits::factor)
+        });
+    }
+
+    fn add_outcomes(&mut self) {
+        let (wording, title) = (self.wording, message("decision-lost-writes"));
+        self.add(Plain, both(title), |one| {
+            let text = match one.lost_writes_per_year? {
+                per_year if per_year.estimate > 0.0 => digits::brief_frequency(&per_year),
+                _ => message("decision-none-seen"),
+            };
+            Some(text.text(wording))
+        });
+        let title = message("decision-targets");
+        self.add(Decisive, both(title), |one| {
+            let status = match one.targets? {
+                TargetStatus::Met => message("decision-met"),
+                TargetStatus::Undecided => message("claim-status-undecided"),
+                TargetStatus::Missed => message("decision-missed"),
+            };
+            Some(status.text(wording))
+        });
+    }
+
+    fn add_costs(&mut self) {
+        let (decision, wording) = (self.decision, self.wording);
+        let money = |amount: f64| digits::money_in(amount, &decision.currency);
+        let title = message("decision-cost").value("example", decision.has_example_prices);
+        self.add(Decisive, [title, message("decision-cost-brief")], |one| {
+            one.cost_per_year.map(money)
+        });
+        let price = decision.downtime_cost_per_hour.map(money);
+        let title = message("decision-total").value("price", price);
+        self.add(Decisive, [title, message("decision-total-brief")], |one| {
+            // Downtime is known to two digits at best.
+            Some(money(digits::rounded(one.total_cost_per_year?, 3)))
+        });
+        let titles = [
+            message("decision-break-even"),
+            message("decision-break-even-brief"),
+        ];
+        self.add(Plain, titles, |one| {
+            let step = one.step.as_ref().filter(|_| has_step_row(decision))?;
+            let price = step
+                .break_even_per_hour
+                .map(|price| money(digits::rounded(price, 2)));
+            Some(price.unwrap_or_else(|| message("frequency-never").text(wording)))
+        });
+    }
+
+    fn add_service(&mut self, other: &OtherService) {
+        let (shown, language) = (self.shown(), self.wording.language());
+        let cell = |downtime: &Option<Estimate>| match *downtime {
+            None => NONE.to_owned(),
+            Some(time) if other.is_by_requests => {
+                digits::percent(&shown(time.scaled(1.0 / Nanos::SECONDS_PER_YEAR)))
+            }
+            Some(time) => digits::duration(&shown(time)),
+        };
+        let title = match other.is_by_requests {
+            true => message("compare-row-requests"),
+            false => message("decision-other-service"),
+        };
+        let service = label(&other.service, &other.label, language);
+        self.rows.push(Row {
+            title: title.value("service", &service).text(self.wording),
+            brief: service,
+            weight: Plain,
+            cells: other.downtime_s_per_year.iter().map(cell).collect(),
+        });
+    }
+}
+
+/// `34 s / 36 s`, or why there is no such time.
+pub(crate) fn failover(design: &DesignFigures, wording: Wording) -> String {
+    let time = |seconds: f64| digits::duration(&forecast::rough(seconds));
+    match (design.failover_s.p50, design.failover_s.p99) {
+        (None, _) if design.failures_tolerated.is_none() => {
+            message("decision-unknown").text(wording)
+        }
+        (None, _) => message("decision-no-failover").text(wording),
+        (_, Some(0.0)) => message("decision-instant").text(wording),
+        (Some(p50), p99) => format!("{} / {}", time(p50), p99.map_or("?".to_owned(), time)),
+    }
+}

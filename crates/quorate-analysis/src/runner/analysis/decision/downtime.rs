@@ -1,0 +1,161 @@
+//! The expected downtime of one service in each design, and the differences between them.
+
+use super::DesignFigures;
+use crate::automaton::Nanos;
+use crate::data::words::Text;
+use crate::estimate::{Estimate, independent_difference};
+use crate::runner::forecast::Forecast;
+use crate::runner::outcome::ServiceOutcome;
+use crate::runner::{RunOutcome, paired};
+
+/// An error of scale cannot change the sign of a difference.
+const MAX_FORECAST_ERROR: f64 = 0.5;
+
+pub(super) struct Downtimes<'a> {
+    outcomes: &'a [RunOutcome],
+    pub service: &'a str,
+    /// Whether designs are judged by their failed requests.
+    pub is_by_requests: bool,
+    /// Whether far more of those fail in some design than its downtime explains.
+    pub hides_failures: bool,
+    by_time: Vec<Option<Estimate>>,
+    by_requests: Vec<Option<Estimate>>,
+}
+
+/// The share of time or of requests at the central values, and its forecast.
+pub(super) fn measured(
+    service: &ServiceOutcome,
+    by_requests: bool,
+) -> (Estimate, Option<&Forecast>) {
+    let failed = service.load.as_ref().map(|load| load.failed_share);
+    let failed = failed.unwrap_or(service.request_availability.complement());
+    // Requests come from plain simulation, which may miss outages that another engine has found.
+    let down = service.unavailability;
+    let failed = match failed.estimate < down.estimate && failed.relative_half_width() > 1.0 {
+        true => Estimate {
+            estimate: down.estimate,
+            high: failed.high.max(down.high),
+            ..failed
+        },
+        false => failed,
+    };
+    let forecast = service.request_forecast.as_ref();
+    match by_requests && !failed.estimate.is_nan() {
+        true => (failed, forecast.or(service.forecast.as_ref())),
+        false => (service.unavailability, service.forecast.as_ref()),
+    }
+}
+
+impl<'a> Downtimes<'a> {
+    pub fn of(outcomes: &'a [RunOutcome], service: &'a str) -> Downtimes<'a> {
+        let results = || outcomes.iter().map(|one| one.service(service));
+        let expected = |by_requests: bool| {
+            let all = || results().map(|one| Some(measured(one?, by_requests)));
+            let forecasts = all().filter_map(|one| one?.1);
+            let best = forecasts.min_by(|a, b| a.median.total_cmp(&b.median));
+            // Paired with the best, the figures have precise differences.
+            let expected = |(central, forecast): (Estimate, Option<&Forecast>)| match best
+                .zip(forecast)
+            {
+                Some((best, own)) if std::ptr::eq(best, own) => own.expected(central.confidence),
+                Some((best, own)) => best.pair(own)[1].expected(central.confidence),
+                None => central.clamped(0.0, 1.0),
+            };
+            let is_known = |share: &Estimate| !share.estimate.is_nan();
+            Vec::from_iter(all().map(|one| one.map(expected).filter(is_known)))
+        };
+        let hides_failures = results().flatten().any(ServiceOutcome::hides_failures);
+        Downtimes {
+            outcomes,
+            service,
+            is_by_requests: hides_failures || results().flatten().any(|one| one.load.is_some()),
+            hides_failures,
+            by_time: expected(false),
+            by_requests: expected(true),
+        }
+    }
+
+    /// The expected unavailability by which a design is judged.
+    pub fn judged(&self, design: usize) -> Option<Estimate> {
+        match self.is_by_requests {
+            true => self.by_requests[design],
+            false => self.by_time[design],
+        }
+    }
+
+    /// The one figure that says most about a design.
+    pub fn shown(&self, design: usize) -> Option<Estimate> {
+        match self.hides_failures {
+            true => self.by_requests[design],
+            false => self.by_time[design],
+        }
+    }
+
+    /// That of the best ranked design.
+    pub fn least(&self) -> f64 {
+        let real = (0..self.outcomes.len()).filter(|design| self.is_ranked(*design));
+        let shares = real.filter_map(|design| Some(self.judged(design)?.estimate));
+        shares.reduce(f64::min).unwrap_or_default()
+    }
+
+    /// [`Self::judged`] of `a` minus that of `b`, with the sampling error of the paired difference
+    /// at the central values.
+    pub fn excess(&self, a: usize, b: usize) -> Estimate {
+        let (of_a, of_b) = (&self.outcomes[a], &self.outcomes[b]);
+        let central = |outcome: &RunOutcome| {
+            Some(measured(outcome.service(self.service)?, self.is_by_requests).0)
+        };
+        let known = central(of_a).zip(central(of_b));
+        let Some(((central_a, central_b), (a, b))) = known.zip(self.judged(a).zip(self.judged(b)))
+        else {
+            return Estimate::exact(0.0, of_a.confidence);
+        };
+        let paired = match self.is_by_requests {
+            true => paired::failed_share(of_a, of_b, self.service),
+            false => paired::unavailability(of_a, of_b, self.service),
+        };
+        let paired = paired.unwrap_or_else(|| independent_difference(&central_a, &central_b));
+        let scale = (a.estimate + b.estimate) / (central_a.estimate + central_b.estimate);
+        let scale = if scale.is_normal() { scale } else { 1.0 };
+        let estimate = a.estimate - b.estimate;
+        // The error of a forecast scales its differences too.
+        let forecasts = [of_a, of_b].map(|one| one.service(self.service)?.forecast.as_ref());
+        let errors = forecasts
+            .into_iter()
+            .flatten()
+            .map(|one| one.mean_margin(paired.confidence) - 1.0);
+        let of_forecast = estimate * errors.fold(0.0, f64::max).min(MAX_FORECAST_ERROR);
+        let reach = |end: f64| libm::hypot(scale * (end - paired.estimate), of_forecast);
+        let excess = Estimate {
+            estimate,
+            low: estimate - reach(paired.low),
+            high: estimate + reach(paired.high),
+            ..paired
+        };
+        excess.clamped(-1.0, 1.0)
+    }
+
+    /// Whether a design has the service, and is no ideal model beside real ones.
+    pub fn is_ranked(&self, design: usize) -> bool {
+        self.judged(design).is_some() && !self.outcomes[design].is_claim_among(self.outcomes)
+    }
+
+    /// The display name of the service, if any design gives one.
+    pub fn label(&self) -> Option<Text> {
+        let mut results = self
+            .outcomes
+            .iter()
+            .filter_map(|one| one.service(self.service));
+        results.find_map(|one| one.label.clone())
+    }
+
+    /// Sets the downtime and the failed requests of a design.
+    pub fn fill_in(&self, design: usize, figures: &mut DesignFigures) {
+        let result = self.outcomes[design].service(self.service);
+        let forecast = result.and_then(|one| one.forecast.as_ref());
+        let year = Nanos::SECONDS_PER_YEAR;
+        figures.downtime_s_per_year = self.by_time[design].map(|share| share.scaled(year));
+        figures.downtime_range_s = forecast.map(|one| [one.low * year, one.high * year]);
+        figures.failed_share = self.by_requests[design].filter(|_| self.is_by_requests);
+    }
+}

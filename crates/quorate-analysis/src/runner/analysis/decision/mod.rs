@@ -1,0 +1,197 @@
+//! Chooses among compared designs by downtime, targets and cost, and gathers the figures on which
+//! that choice rests. See docs/explanation/methods.md#choosing-a-design.
+
+mod choice;
+mod downtime;
+mod node_loss;
+mod result;
+mod rule;
+mod targets;
+
+use super::load::{self, Question as LoadQuestion};
+use crate::engine::loss::Loss;
+use crate::runner::RunOutcome;
+use crate::runner::description::Description;
+use crate::runner::main_service::MAIN;
+use crate::scenario::advice::Costs;
+use crate::scenario::{Files, Scenario};
+use downtime::Downtimes;
+pub use result::{
+    Decision, DecisionRule, DesignFigures, FailoverTime, OtherService, Step, TargetStatus,
+};
+pub(crate) use rule::{MATERIAL_S, MATERIAL_SHARE};
+use std::sync::atomic::AtomicBool;
+use targets::Required;
+
+/// A service with this share of the worst one's downtime is as bad.
+const AS_BAD: f64 = 0.99;
+
+/// A design as it was read.
+pub struct Entrant<'a> {
+    pub scenario: &'a Scenario,
+    pub files: &'a dyn Files,
+    /// Its number of nodes, if nothing else sets it apart.
+    pub size: Option<u64>,
+    pub cost_per_year: f64,
+}
+
+/// What the user wants the choice to follow.
+pub struct Question<'a> {
+    /// The services that count, the deciding one first. Empty for all.
+    pub services: &'a [String],
+    pub downtime_cost_per_hour: Option<f64>,
+    pub costs: &'a Costs,
+    pub has_example_prices: bool,
+}
+
+/// Compares the results of these entrants. None if they have no service.
+pub fn decide(
+    entrants: &[Entrant<'_>],
+    outcomes: &[RunOutcome],
+    question: &Question<'_>,
+    stop: &AtomicBool,
+) -> Option<Decision> {
+    let (services, is_named) = services(entrants, outcomes, question.services);
+    let mut all = Vec::from_iter(services.iter().map(|name| Downtimes::of(outcomes, name)));
+    if !is_named {
+        least_available_first(&mut all);
+    }
+    let first = all.first()?;
+    let required = Vec::from_iter(
+        services
+            .iter()
+            .map(|name| Required::of(name, entrants, outcomes)),
+    );
+    let rule = match question.downtime_cost_per_hour {
+        Some(_) => DecisionRule::TotalCost,
+        None if required.iter().any(Required::is_any) => DecisionRule::Targets,
+        None => DecisionRule::Value,
+    };
+    let figures = |(index, (entrant, outcome)): (usize, (&Entrant<'_>, &RunOutcome))| {
+        let mut figures = DesignFigures {
+            name: outcome.scenario.clone(),
+            size: entrant.size,
+            is_ranked: first.is_ranked(index),
+            ..DesignFigures::default()
+        };
+        if figures.is_ranked {
+            figures.cost_per_year = Some(entrant.cost_per_year);
+            figures.add_load(entrant, outcome.seed, stop);
+            figures.add_lost_writes(outcome, &services);
+            figures.add_targets(entrant.scenario, outcome, &required);
+        }
+        figures
+    };
+    let mut decision = Decision {
+        recommended: None,
+        best_for_service: None,
+        rule,
+        close_rival: None,
+        service: String::new(),
+        label: None,
+        is_by_requests: false,
+        interrupted: outcomes.iter().any(|one| one.interrupted),
+        currency: question.costs.currency.clone(),
+        has_example_prices: question.has_example_prices,
+        downtime_cost_per_hour: question.downtime_cost_per_hour,
+        designs: entrants
+            .iter()
+            .zip(outcomes)
+            .enumerate()
+            .map(figures)
+            .collect(),
+        other_services: Vec::new(),
+    };
+    // A price is that of one service, so it must not move to another.
+    decision.choose(all, is_named || rule == DecisionRule::TotalCost);
+    for ((figures, entrant), outcome) in decision.designs.iter_mut().zip(entrants).zip(outcomes) {
+        if figures.is_ranked {
+            figures.add_node_loss(entrant, (outcome, &decision.service), stop);
+        }
+    }
+    Some(decision)
+}
+
+/// The services that count, and whether the user has named the first as the one that decides.
+fn services<'a>(
+    entrants: &[Entrant<'a>],
+    outcomes: &'a [RunOutcome],
+    asked: &'a [String],
+) -> (Vec<&'a str>, bool) {
+    if !asked.is_empty() {
+        return (asked.iter().map(String::as_str).collect(), true);
+    }
+    if outcomes.iter().any(|one| one.repeated_service().is_some()) {
+        return (vec![MAIN], true);
+    }
+    let names = outcomes.iter().take(1).flat_map(|one| &one.services);
+    let mut shared = Vec::from_iter(names.map(|(name, _)| &**name));
+    shared.retain(|name| outcomes.iter().all(|one| one.service(name).is_some()));
+    let mut mains = entrants
+        .iter()
+        .filter_map(|one| one.scenario.main_service());
+    let main = mains.find_map(|main| shared.iter().position(|name| *name == main.name));
+    if let Some(main) = main {
+        shared[..=main].rotate_right(1);
+    }
+    (shared, main.is_some())
+}
+
+fn least_available_first(all: &mut [Downtimes<'_>]) {
+    let worst = all.iter().map(Downtimes::least).fold(0.0, f64::max);
+    // A service that combines others comes after them, and their names say more.
+    if let Some(first) = all.iter().position(|one| one.least() >= AS_BAD * worst) {
+        all[..=first].rotate_right(1);
+    }
+}
+
+impl DesignFigures {
+    fn add_node_loss(
+        &mut self,
+        entrant: &Entrant<'_>,
+        (outcome, service): (&RunOutcome, &str),
+        stop: &AtomicBool,
+    ) {
+        let design = (entrant.scenario, entrant.files);
+        let found = node_loss::examine(design, outcome.own_name(service), outcome.seed, stop);
+        self.failures_tolerated = found.at_once;
+        self.failures_tolerated_in_sequence = found.in_sequence;
+        self.may_tolerate_more = found.may_tolerate_more;
+        self.failover_s = found.failover;
+    }
+
+    /// The busiest node at the peak, as `load` finds it; without a demand, the growth of its share.
+    fn add_load(&mut self, entrant: &Entrant<'_>, seed: u64, stop: &AtomicBool) {
+        let scenario = entrant.scenario;
+        if scenario.services.iter().all(|one| one.demand.is_none()) {
+            let servers = Description::of(scenario).servers() as f64;
+            self.load_factor_one_lost = (servers > 1.0).then(|| servers / (servers - 1.0));
+            return;
+        }
+        let question = LoadQuestion {
+            most: 1,
+            how: Loss::AtOnce,
+            limit: None,
+            seed,
+        };
+        let Ok(survey) = load::survey_unless(scenario, entrant.files, &question, stop) else {
+            return;
+        };
+        let busiest = |lost: usize| {
+            let row = survey
+                .rows
+                .get(lost)
+                .filter(|row| row.unserved.is_empty())?;
+            Some(row.cpu.peak_worst.max(row.memory.peak_worst)).filter(|share| share.is_finite())
+        };
+        (self.utilisation, self.utilisation_one_lost) = (busiest(0), busiest(1));
+    }
+
+    /// Services share replicated systems, so their losses do not add up.
+    fn add_lost_writes(&mut self, outcome: &RunOutcome, services: &[&str]) {
+        let lost = |name: &&str| Some(outcome.service(name)?.lost_writes?.data_loss_events);
+        let all = services.iter().filter_map(lost);
+        self.lost_writes_per_year = (all.filter(|one| one.high.is_finite()))
+            .max_by(|a, b| a.estimate.total_cmp(&b.estimate));
+    }
+}

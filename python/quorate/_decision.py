@@ -1,0 +1,90 @@
+"""The decision of `compare`: which design to choose, and why."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any, Literal
+
+from ._estimate import Estimate
+from ._result import Diagnostic, read_diagnostics
+
+
+@dataclass(frozen=True)
+class DesignFigures:
+    """One design in a decision. A figure is `None` where it is unknown or does not apply."""
+
+    name: str
+    cost_per_year: float | None
+    """The cost of its machines."""
+    total_cost_per_year: float | None
+    """The same with that of its expected downtime, if `downtime_cost` was given."""
+    downtime: Estimate | None
+    """Expected seconds of downtime per year: with ranges, the mean over the plausible cases."""
+    failed_share: Estimate | None
+    """The expected share of requests that fail, with a demand."""
+    failures_tolerated: int | None
+    """How many nodes, whichever they are, may fail at once."""
+    failures_tolerated_in_sequence: int | None
+    """The same for one failure after another."""
+    failover_p50: float | None
+    """Median seconds from the loss of the active node until the service works again."""
+    failover_p99: float | None
+    """The 99th percentile of that time."""
+    utilisation_one_lost: float | None
+    """The utilisation of the busiest node at the peak, with one node lost."""
+    lost_writes_per_year: Estimate | None
+    """Events that lose acknowledged writes."""
+    targets: Literal["met", "undecided", "missed"] | None
+    """Whether it meets the targets and limits of its scenario."""
+    break_even_per_hour: float | None
+    """The price of an hour of downtime from which it beats the best cheaper design."""
+
+    @staticmethod
+    def read(raw: dict[str, Any]) -> DesignFigures:
+        """Convert it from its JSON form."""
+
+        def estimate(key: str) -> Estimate | None:
+            return None if raw[key] is None else Estimate.read(raw[key])
+
+        return DesignFigures(
+            name=raw["name"],
+            cost_per_year=raw["cost_per_year"],
+            total_cost_per_year=raw["total_cost_per_year"],
+            downtime=estimate("downtime_s_per_year"),
+            failed_share=estimate("failed_share"),
+            failures_tolerated=raw["failures_tolerated"],
+            failures_tolerated_in_sequence=raw["failures_tolerated_in_sequence"],
+            failover_p50=raw["failover_s"]["p50"],
+            failover_p99=raw["failover_s"]["p99"],
+            utilisation_one_lost=raw["utilisation_one_lost"],
+            lost_writes_per_year=estimate("lost_writes_per_year"),
+            targets=raw["targets"],
+            break_even_per_hour=(raw["step"] or {}).get("break_even_per_hour"),
+        )
+
+
+@dataclass(frozen=True)
+class Decision:
+    """The recommendation of a comparison. `print(decision)` shows its verdict."""
+
+    recommended: str | None
+    """The name of the design to choose; `None` if none meets the targets, or services disagree."""
+    close_rival: str | None
+    """A design that sampling error alone could make the choice."""
+    service: str
+    """The service that decides."""
+    currency: str
+    designs: dict[str, DesignFigures]
+    """The figures of each design, by its name."""
+    verdict: list[Diagnostic]
+    """The sentences with which the command line begins."""
+
+    @staticmethod
+    def read(raw: dict[str, Any]) -> Decision:
+        """Convert it from its JSON form."""
+        designs = {one["name"]: DesignFigures.read(one) for one in raw["designs"]}
+        heading = raw["recommended"], raw["close_rival"], raw["service"], raw["currency"]
+        return Decision(*heading, designs, read_diagnostics(raw["verdict"]))
+
+    def __str__(self) -> str:
+        return " ".join(f"{sentence}." for sentence in self.verdict)

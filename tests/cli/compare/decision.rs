@@ -1,0 +1,274 @@
+//! The recommendation of `compare`, against closed forms and in every presentation.
+
+use super::result;
+use crate::support::program::{folder, run, succeeds};
+use quorate::scenario::template::TEMPLATES;
+use serde_json::{Value, json};
+
+const YEAR_H: f64 = 8766.0;
+const SERVER: f64 = 3500.0;
+/// Node failures alone, in a sample that only has to exist.
+const BRIEF: [&str; 2] = ["--profile=textbook-99", "--replications=2"];
+
+fn written(test: &str, text: &str) -> String {
+    let path = folder(&format!("decision-{test}")).join("design.toml");
+    std::fs::write(&path, text).unwrap();
+    path.to_string_lossy().into_owned()
+}
+
+/// Any one of the servers suffices, and each is down 1% of the time.
+fn copies(test: &str, mtbf: &str, service: &str) -> String {
+    let text = format!(
+        "schema = 1\nname = 'copies'\nrun = {{ replications = 20, horizon = '100y' }}\n\
+         node = [{{ name = 'n', count = 2, mtbf = {mtbf}, mttr = '10h' }}]\n\
+         [service.s]\nup = 'any(node.up)'\n{service}"
+    );
+    written(test, &text)
+}
+
+fn template(test: &str, name: &str, options: &[&str]) -> String {
+    let text = succeeds(&[&["new", name, "-o", "-"], options].concat());
+    written(&format!("{test}-{name}"), &text)
+}
+
+fn decision(path: &str, more: &[&str]) -> Value {
+    result(&[&["compare", path], more].concat())["decision"].take()
+}
+
+fn column(decision: &Value, pointer: &str) -> Value {
+    let designs = decision["designs"].as_array().unwrap().iter();
+    designs.map(|one| one.pointer(pointer).cloned()).collect()
+}
+
+#[track_caller]
+fn assert_near(found: &Value, expected: f64, tolerance: f64) {
+    let ratio = found.as_f64().unwrap_or(f64::NAN) / expected;
+    assert!((ratio - 1.0).abs() < tolerance, "{found}, not {expected}");
+}
+
+#[test]
+fn break_even_prices_match_arithmetic() {
+    let path = copies("break-even", "'990h'", "");
+    let sizes = "--set=nodes=1..4";
+    let found = decision(&path, &[sizes]);
+    let hours = |nodes: i32| YEAR_H * 0.01f64.powi(nodes);
+    for nodes in 2..=4 {
+        let step = &found["designs"][nodes as usize - 1]["step"];
+        let price = SERVER / (hours(nodes - 1) - hours(nodes));
+        assert_near(&step["break_even_per_hour"], price, 1e-3);
+    }
+    // The fourth node saves 31 s a year, which is not material.
+    assert_eq!(found["recommended"], "nodes=3");
+    assert_eq!(column(&found, "/failures_tolerated"), json!([0, 1, 2, 3]));
+    // The third pays from 4,033 EUR an hour.
+    for (price, chosen) in [
+        ("4000/h", "nodes=2"),
+        ("68/min", "nodes=3"),
+        ("0/h", "nodes=1"),
+    ] {
+        let found = decision(&path, &[sizes, "--downtime-cost", price]);
+        assert_eq!(found["recommended"], chosen, "{price}");
+    }
+    let found = decision(&path, &[sizes, "--downtime-cost=4000/h"]);
+    let total = &found["designs"][1]["total_cost_per_year"];
+    assert_near(total, 2.0 * SERVER + 4000.0 * hours(2), 1e-3);
+    let refused = run(&["compare", &path, sizes, "--downtime-cost=4000"]);
+    assert!(refused.stderr.contains("e.g. 5000/h"), "{}", refused.stderr);
+}
+
+#[test]
+fn the_cheapest_design_that_meets_the_target_is_chosen_whatever_downtime_costs() {
+    let choice = |target: &str, more: &[&str]| {
+        let path = copies("target", "'990h'", &format!("target = '{target}'"));
+        decision(&path, &[&["--set=nodes=1..3"], more].concat())
+    };
+    assert_eq!(choice("99.9%", &[])["recommended"], "nodes=2");
+    let free = choice("99.995%", &["--downtime-cost=0/h"]);
+    assert_eq!(free["recommended"], "nodes=3");
+    let none = choice("99.99999%", &[]);
+    assert!(none["recommended"].is_null(), "{none}");
+    assert_eq!(none["verdict"][0]["code"], "decision-none-meets");
+
+    let strict = copies("target-stated", "'990h'", "target = '99.9%'");
+    let text = std::fs::read_to_string(copies("target-silent", "'990h'", "")).unwrap();
+    let silent = written("target-silent", &text.replace("count = 2", "count = 1"));
+    let found = decision(&silent, &[&strict]);
+    assert_eq!(column(&found, "/targets"), json!(["missed", "met"]));
+}
+
+#[test]
+fn a_target_applies_to_the_mean_over_the_ranges() {
+    // One node is down 0.1% of the time at the central value, and 1.44 times that in the mean.
+    let mtbf = "{ between = ['2450h', '40800h'] }";
+    let sigma = (40_800f64 / 2450.0).ln() / (2.0 * 1.645);
+    let path = copies("mean", mtbf, "target = '99.88%'");
+    let found = decision(&path, &["--set=nodes=1,2"]);
+    let downtime = &found["designs"][0]["downtime_s_per_year"]["estimate"];
+    let central = 1e-3 * YEAR_H * 3600.0;
+    assert_near(downtime, central * (0.5 * sigma * sigma).exp(), 0.03);
+    assert_eq!(column(&found, "/targets"), json!(["missed", "met"]));
+    let gate = run(&["gate", &path, "--set=nodes=1", "--format=json"]).stdout;
+    let gate: Value = serde_json::from_str(&gate).unwrap();
+    assert_eq!(gate["verdict"], "fail");
+}
+
+#[test]
+fn a_design_that_suits_every_service_is_chosen() {
+    // `s` is less available and does not need the second node; `t` does.
+    let rest =
+        "[service.t]\nup = 'any(node.up)'\n[dependency.d]\navailability = '90%'\nmttr = '10h'";
+    let path = copies("suits-all", "'990h'", rest);
+    let up = "--set=service.s.up=any(node.up) and any(dependency.d)";
+    let found = decision(&path, &["--set=nodes=1,2", up]);
+    assert_eq!(found["recommended"], "nodes=2", "{found}");
+    assert_eq!(found["service"], "t");
+    let named = decision(&path, &["--set=nodes=1,2", up, "--service=s,t"]);
+    assert_eq!(named["recommended"], "nodes=1");
+    assert_eq!(named["other_services"][0]["prefers"], "nodes=2");
+}
+
+#[test]
+fn failover_time_is_that_of_the_active_node() {
+    for (name, seconds) in [("patroni", 25.0..40.0), ("group-replication", 20.0..25.0)] {
+        let path = template("failover", name, &[]);
+        let found = decision(&path, &[&["--set=nodes=2,3"], &BRIEF[..]].concat());
+        assert!(found["designs"][0]["failover_s"]["p50"].is_null(), "{name}");
+        for percentile in ["p50", "p99"] {
+            let time = found["designs"][1]["failover_s"][percentile].as_f64();
+            assert!(seconds.contains(&time.unwrap()), "{name}: {time:?}");
+        }
+    }
+}
+
+#[test]
+fn a_standby_that_cannot_take_over_is_no_failover() {
+    let [alone, fenced] = ["patroni/disaster-recovery", "three-servers/drbd"]
+        .map(|name| format!("scenarios/{name}.toml"));
+    let found = decision(&alone, &[&fenced, "--replications=2"]);
+    // A node that loses power takes its fence device with it, but one that crashes is fenced.
+    assert_eq!(column(&found, "/failures_tolerated"), json!([0, 0]));
+    assert!(
+        found["designs"][0]["failover_s"]["p50"].is_null(),
+        "{found}"
+    );
+    assert!(
+        found["designs"][1]["failover_s"]["p50"].as_f64() > Some(1.0),
+        "{found}"
+    );
+}
+
+#[test]
+fn plan_and_compare_keep_the_utilisation_limit_of_the_scenario() {
+    // Two nodes are 75% busy, and three 50%.
+    let text = super::WEB.replace(
+        "latency = \"99% under 500ms\" }",
+        "queue = 1000 }\ntarget = '99%'",
+    );
+    let path = written("limit", &format!("{text}\n[load]\nlimit = '70%'"));
+    assert_eq!(
+        decision(&path, &["--set=nodes=2..4"])["recommended"],
+        "nodes=3"
+    );
+    let planned = result(&["plan", &path, "--nodes=2..4"]);
+    let best = planned["best"].as_u64().unwrap() as usize;
+    assert_eq!(planned["designs"][best]["nodes"], 3);
+    let load = run(&["load", &path, "--set=nodes=2"]).stdout;
+    assert!(load.contains("--target 99% --utilisation 70%"), "{load}");
+}
+
+#[test]
+fn outages_too_rare_to_simulate_still_fail_requests() {
+    let demand = "demand = { rate = '1/s', per_server = '1000/s', timeout = '1s' }";
+    let path = copies("rare", "'100000h'", demand);
+    let found = decision(&path, &["--set=nodes=2,3", "--horizon=1y"]);
+    assert_near(&found["designs"][0]["failed_share"]["estimate"], 1e-8, 0.01);
+}
+
+#[test]
+fn galera_tolerates_more_failures_in_sequence_than_at_once() {
+    let path = template("tolerated", "galera", &[]);
+    let found = decision(&path, &[&["--set=nodes=2..5"], &BRIEF[..]].concat());
+    assert_eq!(column(&found, "/failures_tolerated"), json!([0, 1, 1, 2]));
+    let in_sequence = column(&found, "/failures_tolerated_in_sequence");
+    assert_eq!(in_sequence, json!([0, 1, 2, 3]));
+    assert_near(&found["designs"][1]["load_factor_one_lost"], 1.5, 1e-9);
+}
+
+#[test]
+fn a_witness_costs_less_than_a_server_and_namesakes_get_their_sizes() {
+    let [two, three] = ["2", "4"].map(|nodes| template(nodes, "proxmox", &["--nodes", nodes]));
+    let found = decision(&two, &[&[three.as_str()], &BRIEF[..]].concat());
+    assert_eq!(found["designs"][0]["cost_per_year"], 7300.0);
+    assert_eq!(found["designs"][0]["failures_tolerated"], 1);
+    let name = found["designs"][0]["name"].as_str().unwrap();
+    assert!(name.ends_with(" nodes)"), "{name}");
+}
+
+#[test]
+fn every_presentation_has_the_same_verdict_and_figures() {
+    let web = |rate: u32| {
+        let text = super::WEB.replace("150/s", &format!("{rate}/s"));
+        written(
+            &format!("same-{rate}"),
+            &text.replace(", latency = \"99% under 500ms\"", ""),
+        )
+    };
+    let patroni = template("same", "patroni", &["--profile=none"]);
+    for (path, expected) in [
+        (web(50), "Going from 2 nodes to 3 nodes"),
+        (
+            web(250),
+            "The peak demand overloads 2 nodes, even with all nodes up.",
+        ),
+        (patroni, "With 3 nodes, acknowledged writes are lost "),
+    ] {
+        let out = std::path::Path::new(&path).with_file_name("out");
+        let out = out.to_str().unwrap();
+        let arguments = ["compare", &path, "--set=nodes=2,3", "--replications=20"];
+        let words = |text: String| Vec::from_iter(text.split_whitespace()).join(" ");
+        let terminal = words(succeeds(&[&arguments[..], &["--out", out]].concat()));
+        let markdown = succeeds(&[&arguments[..], &["--format=md"]].concat());
+        let markdown = words(markdown.replace(['|', '\\'], ""));
+        assert!(terminal.contains(expected), "{terminal}");
+
+        let sheet = &result(&["report", out])["summary"]["en"];
+        let text = |cell: &Value| cell["text"].as_str().unwrap().to_owned();
+        let cells = |row: &Value| Vec::from_iter(row.as_array().unwrap().iter().map(text));
+        let rows = sheet["tables"][0]["rows"].as_array().unwrap().iter();
+        let rows = Vec::from_iter(rows.map(|row| words(cells(row).join(" "))));
+        let saved = std::fs::read_to_string(format!("{out}/compare.json")).unwrap();
+        let saved: Value = serde_json::from_str(&saved).unwrap();
+        let count = saved["decision"]["verdict"].as_array().unwrap().len();
+        let verdict = cells(&sheet["answers"])[..count].join(" ");
+        assert!(verdict.contains(expected) && rows.len() >= 5, "{sheet}");
+        for part in rows.iter().chain([&verdict]) {
+            assert!(terminal.contains(part), "{part}: {terminal}");
+            assert!(markdown.contains(part), "{part}: {markdown}");
+        }
+        for file in ["report.html", "decision.svg"] {
+            let page = std::fs::read_to_string(format!("{out}/{file}")).unwrap();
+            assert!(page.contains(&text(&sheet["answers"][0])), "{file}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "five comparisons of every template take minutes"]
+fn every_template_gets_the_same_short_recommendation_from_five_seeds() {
+    for name in TEMPLATES.iter().map(|one| one.name) {
+        let path = template("seeds", name, &[]);
+        let answers = Vec::from_iter((1..=5).map(|seed| {
+            let text = succeeds(&[
+                "compare",
+                &path,
+                "--set=nodes=2,3,4",
+                &format!("--seed={seed}"),
+            ]);
+            assert!(text.lines().count() <= 25, "{text}");
+            text.lines().next().unwrap().to_owned()
+        }));
+        println!("{name}: {answers:?}");
+        assert!(answers[0].starts_with("Choose "), "{name}: {answers:?}");
+        assert!(answers.iter().all(|one| *one == answers[0]), "{name}");
+    }
+}
