@@ -6,8 +6,7 @@ use quorate::runner::outcome::ServiceOutcome;
 use quorate::runner::{RunConfig, select};
 use quorate::scenario::template::TEMPLATES;
 use quorate::scenario::{NoFiles, Scenario, read};
-use rand::SeedableRng;
-use rand_distr::{Distribution, StandardNormal};
+use quorate_core::automaton::special::normal_quantile;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -422,7 +421,8 @@ fn incidents_agree_with_plain_simulation_on_every_template() {
     );
 }
 
-/// Estimates the design in full at each of 1,000 draws of all its inputs.
+/// Estimates the design in full at each of 1,024 points. With independent draws instead of Sobol
+/// points, the 95th percentile of the reference itself would be off by up to 10%.
 #[test]
 #[ignore = "minutes of CPU time in a release build"]
 fn forecasts_from_incidents_agree_with_nested_simulation() {
@@ -432,23 +432,24 @@ fn forecasts_from_incidents_agree_with_nested_simulation() {
         let run = api::run(&design, &RunOptions::default(), &NoProgress::default()).unwrap();
         let found = run.outcome.services[0].1.forecast.clone().unwrap();
         let scenario = scenario(
-            &text.replace("replications = 300", "replications = 32"),
+            &text.replace("replications = 300", "replications = 12"),
             None,
         );
-        let mut random = rand_xoshiro::Xoshiro256PlusPlus::seed_from_u64(3);
-        let mut values = Vec::from_iter((0..1000).map(|seed| {
-            let score = |_| StandardNormal.sample(&mut random);
-            let scores: Vec<f64> = scenario.ranges().iter().map(score).collect();
+        let mut values = Vec::from_iter((0..1024).map(|point| {
+            let score = |input| normal_quantile(sobol_burley::sample(point, input, 3).into());
+            let scores = Vec::from_iter((0..scenario.ranges().len() as u32).map(score));
             let place = |name: &str| scenario.ranges().iter().position(|one| one.name == name);
             let score = |name: &str| place(name).map_or(0.0, |place| scores[place]);
             let drawn = quorate_core::scenario::read::drawn(&scenario, &NoFiles, &score).unwrap();
-            central(&drawn, seed, None)[0].unavailability.estimate
+            central(&drawn, point.into(), None)[0]
+                .unavailability
+                .estimate
         }));
         values.sort_by(f64::total_cmp);
         let ratios = [
-            found.low / values[50],
-            found.median / values[500],
-            found.high / values[950],
+            found.low / values[51],
+            found.median / values[512],
+            found.high / values[972],
         ];
         println!("{name}: {ratios:.3?}");
         assert!(
