@@ -42,7 +42,8 @@ fn each_value_is_a_design_as_if_it_had_been_run_alone() {
 
 #[test]
 fn the_summary_has_requests_and_targets_and_goes_on_with_the_chosen_value() {
-    let text = succeeds(&["compare", &design("compare-summary"), "--set=nodes=2,3,4"]);
+    let (path, target) = (design("compare-summary"), "--set=service.site.target=99.9%");
+    let text = succeeds(&["compare", &path, "--set=nodes=2,3,4", target]);
     assert!(
         text.contains("Failed requests") && text.contains("not met"),
         "{text}"

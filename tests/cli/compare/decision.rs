@@ -177,6 +177,38 @@ fn plan_and_compare_keep_the_utilisation_limit_of_the_scenario() {
 }
 
 #[test]
+fn a_latency_objective_alone_does_not_excuse_downtime() {
+    // One node is down 0.1% of the time, which the objective allows.
+    let demand =
+        "demand = { rate = '1/s', per_server = '100/s', time = '20ms', latency = '99% under 1s' }";
+    let found = decision(&copies("latency", "'9990h'", demand), &["--set=nodes=1,2"]);
+    assert_eq!(column(&found, "/targets"), json!(["met", "met"]));
+    assert_eq!(found["recommended"], "nodes=2");
+}
+
+#[test]
+fn the_report_has_the_prices_of_the_comparison() {
+    let list = "currency = 'KRW'\nyears = 1\n[item.node]\ntext = ''\nonce = 0\nper_year = 600\nsource = 'x'";
+    let (prices, path) = (written("prices", list), copies("priced", "'990h'", ""));
+    let out = folder("decision-priced-out");
+    let out = out.to_str().unwrap();
+    succeeds(&[
+        "compare",
+        &path,
+        "--set=nodes=1,2",
+        "--cost",
+        &prices,
+        "--out",
+        out,
+    ]);
+    let sheet = result(&["report", out])["summary"]["en"].to_string();
+    assert!(
+        sheet.contains("1,200 KRW") && !sheet.contains("EUR"),
+        "{sheet}"
+    );
+}
+
+#[test]
 fn outages_too_rare_to_simulate_still_fail_requests() {
     let demand = "demand = { rate = '1/s', per_server = '1000/s', timeout = '1s' }";
     let path = copies("rare", "'100000h'", demand);
@@ -218,7 +250,7 @@ fn every_presentation_has_the_same_verdict_and_figures() {
         (web(50), "Going from 2 nodes to 3 nodes"),
         (
             web(250),
-            "The peak demand overloads 2 nodes, even with all nodes up.",
+            "The peak demand overloads 2 nodes even with all nodes up",
         ),
         (patroni, "With 3 nodes, acknowledged writes are lost "),
     ] {

@@ -109,7 +109,10 @@ fn failed_requests_decide_where_downtime_hides_them() {
     let designs = ["capacity", "overloaded"].map(|name| format!("tests/data/overload/{name}.toml"));
     let text = compared(&designs, &["--set", "arithmetic=false"]);
     assert!(text.starts_with("Choose capacity."), "{text}");
-    assert!(row(&text, "Failed requests").ends_with("25%"), "{text}");
+    assert!(
+        row(&text, "Failed requests (count as downtime)").ends_with("25%"),
+        "{text}"
+    );
 }
 
 #[test]

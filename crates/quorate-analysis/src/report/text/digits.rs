@@ -168,9 +168,13 @@ pub(crate) fn frequency(per_year: &Estimate) -> Diagnostic {
     message("frequency-once").value("years", number(&years))
 }
 
-/// The same for a narrow cell: `43 a year`, `1 in 360 years`.
+/// The same for a narrow cell: `43 a year`, `1 in 360 years`. A bound stops at 1,000 years.
 pub(crate) fn brief_frequency(per_year: &Estimate) -> Diagnostic {
-    let long = frequency(per_year);
+    let high = match is_bound(per_year) {
+        true => per_year.high.max(1e-3),
+        false => per_year.high,
+    };
+    let long = frequency(&Estimate { high, ..*per_year });
     let mut brief = match long.values.contains_key("years") {
         true => message("frequency-brief-rare"),
         false => message("frequency-brief-often"),

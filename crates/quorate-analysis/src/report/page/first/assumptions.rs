@@ -301,11 +301,13 @@ fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
     let mut sentences = Vec::new();
     let is_priced = designs.all.iter().any(|one| designs.cost(one).is_some());
     if let Some(costs) = designs.costs.as_ref().filter(|_| is_priced) {
-        let node = costs.per_year(&[("node".to_owned(), 1.0)]);
-        sentences.push(match (page.costs, node) {
-            (None, Ok(node)) => {
-                message("report-built-in-prices").value("cost", money(node, &costs.currency))
-            }
+        let price = |is_witness| costs.per_year(&[(costs.machine_item("", is_witness), 1.0)]);
+        let is_own =
+            (designs.decision.as_ref()).map_or(page.costs.is_some(), |one| !one.has_example_prices);
+        sentences.push(match (is_own, price(false), price(true)) {
+            (false, Ok(node), Ok(witness)) => message("report-built-in-prices")
+                .value("cost", money(node, &costs.currency))
+                .value("witness", money(witness, &costs.currency)),
             _ => message("report-own-prices"),
         });
     }

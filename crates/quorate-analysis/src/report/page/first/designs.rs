@@ -230,6 +230,11 @@ impl<'a> Designs<'a> {
 
     /// The yearly cost of the nodes, by the rule of `plan`.
     pub fn cost(&self, design: &Design<'_>) -> Option<f64> {
+        if let Some(decision) = &self.decision {
+            return decision
+                .design(text(&design.run["scenario"]))?
+                .cost_per_year;
+        }
         let costs = self.costs.as_ref().filter(|_| !design.is_static)?;
         let cost = match description(design.run) {
             Some(described) => described.cost_per_year(costs),
@@ -241,7 +246,11 @@ impl<'a> Designs<'a> {
     }
 
     pub fn cost_text(&self, design: &Design<'_>) -> Option<String> {
-        Some(money(self.cost(design)?, &self.costs.as_ref()?.currency))
+        let currency = match &self.decision {
+            Some(decision) => &decision.currency,
+            None => &self.costs.as_ref()?.currency,
+        };
+        Some(money(self.cost(design)?, currency))
     }
 
     pub fn table(&self, page: &Composer<'_>) -> Option<Table> {

@@ -57,13 +57,7 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
         (message("compare-legend-static").value("count", ideal.len()))
             .value("designs", listed(&ideal))
     });
-    let by_requests = decision
-        .is_by_requests
-        .then(|| message("decision-by-requests"));
-    [Some(rule), by_requests, ideal]
-        .into_iter()
-        .flatten()
-        .collect()
+    [rule].into_iter().chain(ideal).collect()
 }
 
 fn both(title: Diagnostic) -> [Diagnostic; 2] {
@@ -110,8 +104,9 @@ impl Table<'_> {
 
     fn add_downtime(&mut self) {
         let (shown, language) = (self.shown(), self.wording.language());
+        let brief = message("decision-downtime-brief").value("expected", self.has_ranges);
         let title = message("decision-downtime").value("expected", self.has_ranges);
-        self.add(Decisive, [title, message("column-downtime")], |one| {
+        self.add(Decisive, [title, brief], |one| {
             Some(digits::duration(&shown(one.downtime_s_per_year?)))
         });
         let first = self
@@ -134,8 +129,11 @@ impl Table<'_> {
                 Some(interval).filter(|text| !text.is_empty())
             });
         }
-        let title = message("column-failed-requests");
-        self.add(Plain, both(title), |one| {
+        let titles = [
+            message("decision-by-requests"),
+            message("column-failed-requests"),
+        ];
+        self.add(Decisive, titles, |one| {
             Some(digits::percent(&shown(one.failed_share?)))
         });
     }
@@ -212,10 +210,9 @@ impl Table<'_> {
     fn add_costs(&mut self) {
         let (decision, wording) = (self.decision, self.wording);
         let money = |amount: f64| digits::money_in(amount, &decision.currency);
+        let brief = message("decision-cost-brief").value("example", decision.has_example_prices);
         let title = message("decision-cost").value("example", decision.has_example_prices);
-        self.add(Decisive, [title, message("decision-cost-brief")], |one| {
-            one.cost_per_year.map(money)
-        });
+        self.add(Decisive, [title, brief], |one| one.cost_per_year.map(money));
         let price = decision.downtime_cost_per_hour.map(money);
         let title = message("decision-total").value("price", price);
         self.add(Decisive, [title, message("decision-total-brief")], |one| {

@@ -64,7 +64,7 @@ pub fn decide(
     );
     let rule = match question.downtime_cost_per_hour {
         Some(_) => DecisionRule::TotalCost,
-        None if required.iter().any(Required::is_any) => DecisionRule::Targets,
+        None if required.iter().any(Required::limits_downtime) => DecisionRule::Targets,
         None => DecisionRule::Value,
     };
     let figures = |(index, (entrant, outcome)): (usize, (&Entrant<'_>, &RunOutcome))| {

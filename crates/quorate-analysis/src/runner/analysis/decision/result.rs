@@ -44,7 +44,7 @@ pub struct Decision {
 pub enum DecisionRule {
     /// The lowest sum of its cost and that of its expected downtime.
     TotalCost,
-    /// The cheapest.
+    /// The cheapest, given an availability target.
     Targets,
     /// The cheapest that is not materially worse than the best.
     Value,

@@ -33,8 +33,10 @@ impl<'a> Required<'a> {
         }
     }
 
-    pub fn is_any(&self) -> bool {
-        self.target.is_some() || self.has_latency_objective
+    /// Whether it says how much downtime is acceptable. A latency objective does not: 99% of the
+    /// requests are in time even with three days of it a year.
+    pub fn limits_downtime(&self) -> bool {
+        self.target.is_some()
     }
 
     fn status(&self, scenario: &Scenario, outcome: &RunOutcome) -> Option<TargetStatus> {
