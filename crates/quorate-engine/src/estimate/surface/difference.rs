@@ -12,6 +12,9 @@ const SMALL: f64 = 0.25;
 const ROUNDING: f64 = 1e-9;
 /// A difference has one sign if this share of its points, and of its absolute sum, does.
 const ONE_SIGN: f64 = 0.8;
+/// A difference of mixed signs is noise below this squared robust t statistic, and cancels if it is
+/// also below this share of all downtime.
+const NOISE: (f64, f64) = (4.0, 0.005);
 /// A difference depends on an input from this squared robust t statistic on.
 const DEPENDS: f64 = 10.0;
 
@@ -47,6 +50,7 @@ impl Surface {
             },
             sigmas: &joined(&own.sigmas, &other.sigmas),
         };
+        let total: f64 = other.causes.iter().map(|one| mean(&one.central)).sum();
         let mut parts = self.parts.clone();
         for (index, cause) in own.causes.iter().enumerate() {
             let Some(at) = other.causes.iter().position(|one| one.name == cause.name) else {
@@ -58,6 +62,7 @@ impl Surface {
                 sides: [(cause, *own_factor), (&other.causes[at], *other_factor)],
                 frequency: other.causes[at].frequency.renumbered(places),
                 fitter: &fitter,
+                total: total * other_factor,
             };
             if let Some(difference) = pair.difference(&shared) {
                 parts.retain(|part| part.cause != Some(index));
@@ -77,6 +82,8 @@ struct Pair<'a> {
     sides: [(&'a FittedCause, f64); 2],
     frequency: Part,
     fitter: &'a Fitter<'a>,
+    /// The downtime of the reference from all causes.
+    total: f64,
 }
 
 impl Pair<'_> {
@@ -96,7 +103,7 @@ impl Pair<'_> {
         let at_points = Vec::from_iter(self.values(|one| &one.at_points).map(minus));
         let (reference, factor) = self.sides[1];
         let (shift, level) = (mean(&central), factor * mean(&reference.central));
-        if shared.is_empty() || central.is_empty() || shift.abs() >= SMALL * level {
+        if shared.is_empty() || central.is_empty() {
             return None;
         }
         let signed = |all: &[f64]| Vec::from_iter(all.iter().map(|value| shift.signum() * value));
@@ -107,6 +114,15 @@ impl Pair<'_> {
             && positives(&along) >= MIN_POINTS
             && positives(&along) as f64 >= ONE_SIGN * differing as f64
             && along.iter().sum::<f64>() >= ONE_SIGN * size;
+        let (sum, squares): (f64, f64) =
+            (central.iter().sum(), central.iter().map(|d| d * d).sum());
+        let is_noise = sum * sum < NOISE.0 * squares && shift.abs() < NOISE.1 * self.total;
+        if is_noise && !has_one_sign && !self.depends_on_an_input() {
+            return Some(Vec::new());
+        }
+        if shift.abs() >= SMALL * level {
+            return None;
+        }
         let mut shape = shared.to_vec();
         if has_one_sign {
             let cause = Cause {
