@@ -8,6 +8,8 @@ use super::{MIN_POINTS, Observations, Part, Surface};
 
 /// A cause that differs by more than this fraction keeps its own fit.
 const SMALL: f64 = 0.25;
+/// The same for a cause that only grows, as where the reference halves a time. Two fits would cross.
+const GROWS: f64 = 1.5;
 /// A relative difference below this is rounding.
 const ROUNDING: f64 = 1e-9;
 /// A difference has one sign if this share of its points, and of its absolute sum, does.
@@ -120,7 +122,12 @@ impl Pair<'_> {
         if is_noise && !has_one_sign && !self.depends_on_an_input() {
             return Some(Vec::new());
         }
-        if shift.abs() >= SMALL * level {
+        let most = if has_one_sign && shift > 0.0 {
+            GROWS
+        } else {
+            SMALL
+        };
+        if shift.abs() >= most * level {
             return None;
         }
         let mut shape = shared.to_vec();
