@@ -154,8 +154,8 @@ impl fmt::Display for Compared {
 /// If no service is in all designs, each result repeats its main service under the name `main`.
 ///
 /// Designs from `Design::variants` are named after their values, such as `nodes=3`. Designs of the
-/// same name get their numbers of nodes, or else are numbered. If `progress` stops the comparison, the result has the designs that were
-/// begun.
+/// same name get their numbers of nodes, or else are numbered. If `progress` stops the comparison,
+/// the result has the designs that were begun.
 pub fn compare(
     designs: &[Design],
     options: &CompareOptions,

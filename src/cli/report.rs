@@ -97,8 +97,8 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
     Ok(Ending::Ok)
 }
 
-/// The report of one comparison, from its JSON and the figure in its folder. It has no date, so that the same
-/// seed gives the same bytes.
+/// The report of one comparison, from its JSON and the figure in its folder. It has no date, so
+/// that the same seed gives the same bytes.
 pub(super) fn of_comparison(json: &str, folder: &Path) -> Result<String, Failure> {
     let mut found = Results::default();
     found.add("compare", json)?;

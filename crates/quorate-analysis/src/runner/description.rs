@@ -126,14 +126,12 @@ impl Description {
         self.size_of(group) == 1 && (is_named || self.nodes.iter().any(only_votes))
     }
 
-    /// The size of the first group, which the override `nodes` sets, or else of all single servers.
+    /// The size of the first group of several servers, or else the number of single servers.
     pub(crate) fn servers(&self) -> u64 {
         let servers = self.nodes.iter().filter(|one| !self.is_witness(&one.group));
-        let mut sizes = servers.map(|one| self.size_of(&one.group));
-        sizes
-            .clone()
-            .find(|size| *size > 1)
-            .unwrap_or_else(|| sizes.by_ref().sum())
+        let sizes = Vec::from_iter(servers.map(|one| self.size_of(&one.group)));
+        let several = sizes.iter().copied().find(|size| *size > 1);
+        several.unwrap_or_else(|| sizes.iter().sum())
     }
 
     /// The item of the price list for a machine of this group.

@@ -98,9 +98,9 @@ impl<'m, const W: usize> Injector<'m, W> {
         self.events
     }
 
-    /// Applies `fault` to one set after another. Returns the time from the last loss until the service works
-    /// for good; None if it does not without a repair or an operator. Each `trial` has its own
-    /// offsets of the periodic timers.
+    /// Applies `fault` to one set after another. Returns the time from the last loss until the
+    /// service works for good; None if it does not without a repair or an operator. Each `trial` has
+    /// its own offsets of the periodic timers.
     pub fn interruption(
         &mut self,
         fault: NodeCommand,

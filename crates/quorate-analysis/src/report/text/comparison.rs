@@ -90,9 +90,8 @@ impl Odds {
     }
 }
 
-/// `a` minus `b` over the plausible cases. Rounding errors count as no difference.
-pub(crate) fn excess(a: &Forecast, b: &Forecast) -> Spread {
-    let [a, b] = a.pair(b);
+/// `a` minus `b` over the cases of two paired forecasts. Rounding errors count as no difference.
+fn excess(a: &Forecast, b: &Forecast) -> Spread {
     let excess = |(a, b): (&f64, &f64)| {
         if (a - b).abs() <= 1e-9 * a {
             0.0

@@ -98,9 +98,7 @@ impl Document {
 
     pub fn markdown(&self, wording: Wording) -> String {
         let line = |title: &str, cells: &[String]| {
-            let cells = [title].into_iter().chain(cells.iter().map(String::as_str));
-            let cells = Vec::from_iter(cells.map(escape::markdown_cell));
-            format!("| {} |\n", cells.join(" | "))
+            escape::table_row([title].into_iter().chain(cells.iter().map(String::as_str)))
         };
         let paragraph = |all| escape::markdown_cell(&sentences(all, wording));
         let mut text = format!("{}\n\n", paragraph(&self.verdict));
