@@ -1,9 +1,10 @@
 //! `advise`: the downtime that each single change of a design saves, and its cost.
 
 use super::observer::WithRows;
-use super::variants::{price_list, validate_paired};
+use super::variants::{check_downtime_cost, price_list, validate_paired};
 use super::{
-    AdviceReport, Design, Diagnostic, Error, Progress, SimulationOptions, Source, settings,
+    AdviceReport, Design, Diagnostic, Error, Progress, SimulationOptions, Source, quantity,
+    settings,
 };
 use quorate_analysis::runner::analysis::advise::ranking::Question;
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
@@ -17,13 +18,17 @@ use std::path::PathBuf;
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct AdviseOptions {
-    /// The service by which changes are ranked. Default: the one with the most downtime.
+    /// The service by which changes are ranked. Default: the main one, or else the least available.
     pub service: Option<String>,
     /// The ids of the changes to try; empty: all that apply.
     pub change: Vec<String>,
     /// Up to 16 other scenarios to rank beside the changes. They are read with the design's profile
     /// and overrides.
     pub designs: Vec<PathBuf>,
+    /// The cost of an hour of downtime, in the currency of the price list. With it, changes are
+    /// ranked by what they save in total. Default: the scenario's, if any.
+    #[serde(with = "quantity::optional_per_hour")]
+    pub downtime_cost: Option<f64>,
     /// A price list. Default: the built-in one, whose prices are assumptions.
     pub cost: Option<PathBuf>,
     /// How much is simulated. The engine must be `auto` or `simulate`.
@@ -39,6 +44,7 @@ impl AdviseOptions {
             let too_many = Diagnostic::error("advise-too-many-designs");
             return Err(Error::invalid(too_many.value("max", Self::MAX_DESIGNS)));
         }
+        check_downtime_cost(self.downtime_cost)?;
         validate_paired(&self.simulation)
     }
 }
@@ -79,6 +85,9 @@ pub fn advise(
         adaptive: simulation.is_sized_by_effort(),
     };
     let mut report = AdviceReport::of(question.rank(progress)?, &costs.currency);
+    if let Some(price) = options.downtime_cost.or(scenario.downtime_cost_per_hour) {
+        report.price_downtime(price, scenario);
+    }
     report.diagnose(about_design.into_iter().chain(about_others.cloned()));
     report.design = Some(Description::of(design.scenario()));
     report.assumed = Assumed::of(design.scenario(), Basis::Forecast);

@@ -5,7 +5,7 @@ mod fairness;
 mod variants;
 
 use super::observer::{Silent, WithRows};
-use super::variants::price_list;
+use super::variants::{check_downtime_cost, price_list};
 use super::{Comparison, Design, DesignOptions, Diagnostic, Error, Progress, RunOutcome, Settings};
 use super::{SimulationOptions, design::find_service, ineffective, quantity, run, settings};
 use quorate_analysis::report::files::json;
@@ -35,7 +35,7 @@ pub struct CompareOptions {
     /// or else the least available one decides.
     pub service: Vec<String>,
     /// The cost of an hour of downtime, in the currency of the price list. With it, the design with
-    /// the lowest expected total cost is recommended.
+    /// the lowest expected total cost is recommended. Default: the highest that a scenario states.
     #[serde(with = "quantity::optional_per_hour")]
     pub downtime_cost: Option<f64>,
     /// A price list. Default: the built-in one, whose prices are assumptions.
@@ -47,11 +47,7 @@ pub struct CompareOptions {
 impl CompareOptions {
     /// Checks all limits and conflicts.
     pub fn validate(&self) -> Result<(), Error> {
-        if (self.downtime_cost).is_some_and(|price| !(price >= 0.0 && price.is_finite())) {
-            return Err(Error::invalid(Diagnostic::error(
-                "decision-downtime-cost-invalid",
-            )));
-        }
+        check_downtime_cost(self.downtime_cost)?;
         self.simulation.validate()
     }
 }
@@ -168,9 +164,7 @@ pub fn compare(
     let request = options.simulation.request();
     // One configuration for all: paired differences need the same replications.
     let (choice, config) = (request.asked()?, request.effort(first.scenario(), u64::MAX));
-    let mut scenarios: Vec<Scenario> = designs.iter().map(|one| one.scenario().clone()).collect();
-    name_variants(&mut scenarios, designs);
-    name_apart(scenarios.iter_mut());
+    let scenarios = named_scenarios(designs);
     for name in &options.service {
         find_service(name, &Vec::from_iter(&scenarios))?;
     }
@@ -210,9 +204,12 @@ pub fn compare(
     main_service::add(&mut outcomes, &scenarios);
     fairness::warn_of_spared_causes(&mut outcomes, &assumed_by_design);
     fairness::warn_of_client_paths(&mut outcomes, &scenarios);
+    let stated = scenarios
+        .iter()
+        .filter_map(|one| one.downtime_cost_per_hour);
     let question = Question {
         services: &options.service,
-        downtime_cost_per_hour: options.downtime_cost,
+        downtime_cost_per_hour: options.downtime_cost.or(stated.reduce(f64::max)),
         costs: &costs,
         has_example_prices: options.cost.is_none(),
     };
@@ -231,24 +228,29 @@ pub fn compare(
 fn entrants<'a>(
     designs: &'a [Design],
     scenarios: &'a [Scenario],
-    (descriptions, costs): (&[Description], &Costs),
+    (descriptions, costs): (&'a [Description], &Costs),
 ) -> Result<Vec<Entrant<'a>>, Error> {
-    let entrant = |((design, scenario), described): ((&'a Design, &'a Scenario), &Description)| {
-        let cost_per_year = described.cost_per_year(costs).map_err(|reason| {
-            let error = Diagnostic::error("decision-price-missing").value("design", &scenario.name);
-            Error::invalid(error.value("reason", reason))
-        })?;
-        let size = match design.varied() {
-            [(path, value)] if path == "nodes" && is_one_scenario(designs) => value.parse().ok(),
-            _ => None,
+    let entrant =
+        |((design, scenario), described): ((&'a Design, &'a Scenario), &'a Description)| {
+            let cost_per_year = described.cost_per_year(costs).map_err(|reason| {
+                let error =
+                    Diagnostic::error("decision-price-missing").value("design", &scenario.name);
+                Error::invalid(error.value("reason", reason))
+            })?;
+            let size = match design.varied() {
+                [(path, value)] if path == "nodes" && is_one_scenario(designs) => {
+                    value.parse().ok()
+                }
+                _ => None,
+            };
+            Ok(Entrant {
+                scenario,
+                files: design.files(),
+                description: described,
+                size,
+                cost_per_year,
+            })
         };
-        Ok(Entrant {
-            scenario,
-            files: design.files(),
-            size,
-            cost_per_year,
-        })
-    };
     (designs.iter().zip(scenarios).zip(descriptions))
         .map(entrant)
         .collect()
@@ -258,8 +260,10 @@ fn is_one_scenario(designs: &[Design]) -> bool {
     (designs.iter()).all(|one| one.source().name() == designs[0].source().name())
 }
 
-/// Names variants after their values, and also after their scenario if there are several.
-fn name_variants(scenarios: &mut [Scenario], designs: &[Design]) {
+/// The scenarios, named by what differs: variants after their values, and also after their scenario
+/// if there are several.
+pub(super) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
+    let mut scenarios = Vec::from_iter(designs.iter().map(|one| one.scenario().clone()));
     for (scenario, design) in scenarios.iter_mut().zip(designs) {
         if design.varied().is_empty() {
             continue;
@@ -269,6 +273,8 @@ fn name_variants(scenarios: &mut [Scenario], designs: &[Design]) {
         let name = (!is_one_scenario(designs)).then(|| scenario.name.clone());
         scenario.name = Vec::from_iter(name.into_iter().chain(values)).join(" ");
     }
+    name_apart(scenarios.iter_mut());
+    scenarios
 }
 
 /// Warns if the compared values make no difference at all.

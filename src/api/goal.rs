@@ -1,9 +1,11 @@
 //! The targets of `slo`, `plan` and `solve_for`, from their options or else from the scenario, and
 //! the demand for which they are judged.
 
+use super::observer::Silent;
 use super::quantity;
-use super::variants::missing;
-use super::{Design, Diagnostic, Error, LatencyGoal, Nanos, Progress};
+use super::variants::{SEARCH_REPLICATIONS, missing};
+use super::{Design, Diagnostic, Error, LatencyGoal, Nanos, Progress, SimulationOptions};
+use quorate_analysis::runner::analysis::advise::default_service;
 use quorate_analysis::runner::analysis::latency_target::LatencyTarget;
 use quorate_analysis::runner::analysis::objective::has_demand;
 
@@ -12,9 +14,9 @@ pub(super) struct Goal {
     /// The design with the latency objective that was asked for.
     pub design: Design,
     pub service: String,
-    /// Why this service, if there was a choice and it is not simply the main or the last one.
+    /// Why this service, if there was a choice and the question does not apply to the main one.
     pub why_service: Option<Diagnostic>,
-    /// The availability target, or else the availability that the latency objective implies.
+    /// The availability target, or else the availability that the latency objective implies; or 0.
     pub availability: f64,
     pub latency: Option<LatencyTarget>,
     pub is_latency_only: bool,
@@ -42,19 +44,24 @@ pub(super) struct Stated<'a> {
     pub latency: Option<&'a str>,
     /// Whether the question is about a demand.
     pub needs_demand: bool,
+    /// Whether downtime has a price, so that no target is needed.
+    pub is_priced: bool,
+    /// The effort of the pilot run that may have to find the least available service.
+    pub simulation: &'a SimulationOptions,
 }
 
 impl Stated<'_> {
     pub fn goal(&self, design: &Design, progress: &dyn Progress) -> Result<Goal, Error> {
-        let (service, why_service) = self.service(design)?;
+        let (service, why_service) = self.service(design, progress)?;
         let design = with_latency(design, self.latency, &[service], progress)?;
         let scenario = design.scenario();
         let latency = LatencyTarget::of(scenario, service);
         let target = self.target.or(scenario.targets.get(service).copied());
         let implied = latency.map(|latency| latency.share);
         Ok(Goal {
-            availability: target.or(implied).ok_or_else(|| missing("target"))?,
-            is_latency_only: target.is_none(),
+            availability: (target.or(implied).or(self.is_priced.then_some(0.0)))
+                .ok_or_else(|| missing("target"))?,
+            is_latency_only: target.is_none() && latency.is_some(),
             service: service.to_owned(),
             why_service,
             latency,
@@ -62,15 +69,19 @@ impl Stated<'_> {
         })
     }
 
-    /// The service that is named, or else the main or the last one to which the question applies.
-    fn service<'d>(&self, design: &'d Design) -> Result<(&'d str, Option<Diagnostic>), Error> {
+    /// The service that is named, or else the main one of those to which the question applies.
+    fn service<'d>(
+        &self,
+        design: &'d Design,
+        progress: &dyn Progress,
+    ) -> Result<(&'d str, Option<Diagnostic>), Error> {
         let (services, scenario) = (design.services(), design.scenario());
         if let Some(name) = self.service {
             return Ok((services[design.service_index(name)?], None));
         }
-        let Some(&last) = services.last() else {
+        if services.is_empty() {
             return Err(Error::invalid(Diagnostic::error("target-without-service")));
-        };
+        }
         let applies = |name: &&str| {
             let has_target = self.target.is_some()
                 || self.latency.is_some()
@@ -79,11 +90,30 @@ impl Stated<'_> {
             let needs_demand = self.needs_demand || self.latency.is_some();
             has_target && (!needs_demand || has_demand(scenario, name))
         };
-        let usual = scenario.main_service().map_or(last, |main| &main.name);
-        let mut candidates = services.iter().copied().chain([usual]);
-        let chosen = candidates.rfind(applies).unwrap_or(usual);
-        let why = Diagnostic::note("target-service-applies").service(chosen);
-        Ok((chosen, (chosen != usual).then_some(why)))
+        let mut candidates = Vec::from_iter(services.iter().copied().filter(applies));
+        if candidates.is_empty() {
+            // Without a price this ends in an error, which needs no pilot run.
+            candidates.extend(
+                services
+                    .iter()
+                    .take(if self.is_priced { usize::MAX } else { 1 }),
+            );
+        }
+        let config = self
+            .simulation
+            .request()
+            .effort(scenario, SEARCH_REPLICATIONS);
+        let (base, sampling) = ((scenario, design.files() as _), (&config, true));
+        let (chosen, _) = default_service(base, &candidates, sampling, &Silent(progress))?;
+        let is_main = scenario
+            .main_service()
+            .is_some_and(|main| main.name == chosen);
+        let why = Diagnostic::note("target-service-applies").service(&chosen);
+        let is_unusual = candidates.len() < services.len() && !is_main;
+        Ok((
+            services[design.service_index(&chosen)?],
+            is_unusual.then_some(why),
+        ))
     }
 }
 
@@ -120,7 +150,8 @@ pub(super) fn after(
     let Some(time) = after.map(quantity::written) else {
         return Ok(design.clone());
     };
-    if design.scenario().traffic.growth.is_none() {
+    let traffic = &design.scenario().traffic;
+    if traffic.growth.is_none() && traffic.peaks.is_empty() {
         return Err(Error::invalid(Diagnostic::error("after-without-growth")));
     }
     let invalid = Diagnostic::error("after-option-invalid");

@@ -113,9 +113,16 @@ fn warnings(
     Ok(warnings)
 }
 
-/// Sizes and labels appear in every result, whether or not they change a figure.
+/// Sizes, labels and prices appear in results, whether or not they change a figure.
 fn is_visible(path: &str) -> bool {
-    ["nodes", "name", "description", "arithmetic"].contains(&path)
+    [
+        "nodes",
+        "name",
+        "description",
+        "arithmetic",
+        "downtime_cost",
+    ]
+    .contains(&path)
         || path.ends_with(".count")
         || path.starts_with("claim.")
 }

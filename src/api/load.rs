@@ -90,11 +90,6 @@ pub fn load(
     let mut capacity =
         analysis::survey_unless(scenario, design.files(), &question, progress.stop())?;
     capacity.diagnostics = design.diagnostics().to_vec();
-    if !scenario.traffic.peaks.is_empty() {
-        capacity
-            .diagnostics
-            .push(Diagnostic::warning("load-without-peaks"));
-    }
     let autoscaled = scenario.autoscaled_services();
     if !autoscaled.is_empty() {
         (capacity.diagnostics)
@@ -114,6 +109,25 @@ pub fn load(
     Ok(capacity)
 }
 
+/// [`load`] for each of several designs, named as in [`compare`](super::compare()).
+#[cfg(feature = "terminal")]
+pub(crate) fn side_by_side(
+    designs: &[Design],
+    options: &LoadOptions,
+    progress: &dyn Progress,
+) -> Result<Vec<CapacityAnalysis>, Error> {
+    let named = |(design, scenario): (&Design, quorate_core::scenario::Scenario)| {
+        let mut analysis = load(design, options, progress)?;
+        analysis.scenario = scenario.name;
+        Ok(analysis)
+    };
+    designs
+        .iter()
+        .zip(super::compare::named_scenarios(designs))
+        .map(named)
+        .collect()
+}
+
 /// Repeats the analysis at both ends of each range that changes the load.
 fn over_ranges(
     design: &Design,
@@ -121,19 +135,19 @@ fn over_ranges(
     central: &CapacityAnalysis,
     progress: &dyn Progress,
 ) -> Result<Vec<OverRange>, RunError> {
-    let busiest = |row: &Row| row.cpu.peak_worst.max(row.memory.peak_worst);
     let at = |range: &Range, score: f64, most: usize| -> Result<Vec<f64>, RunError> {
         let scores = |name: &str| if name == range.name { score } else { 0.0 };
         let drawn =
             read::drawn(design.scenario(), design.files(), &scores).map_err(RunError::Scenario)?;
         let question = Question { most, ..*question };
         let found = analysis::survey_unless(&drawn, design.files(), &question, progress.stop())?;
-        Ok(found.rows.iter().map(busiest).collect())
+        Ok(found.rows.iter().map(Row::busiest).collect())
     };
     let mut all = Vec::new();
     for range in design.scenario().ranges() {
         let effect = || {
-            if at(range, UPPER_SCORE, 0)?.first().copied() == central.rows.first().map(busiest) {
+            if at(range, UPPER_SCORE, 0)?.first().copied() == central.rows.first().map(Row::busiest)
+            {
                 return Ok(None);
             }
             let low = at(range, -UPPER_SCORE, question.most)?;

@@ -137,6 +137,8 @@ mod verify;
 
 pub use explain::{ExplainOptions, explain};
 pub use explore::{ExploreOptions, explore, explore_with_harm};
+#[cfg(feature = "terminal")]
+pub(crate) use load::side_by_side as load_side_by_side;
 pub use load::{LoadOptions, LossOrder, load};
 pub use outage::{OutageOptions, outage};
 pub use quorate_analysis::runner::analysis::explain::Explanation;
@@ -157,8 +159,9 @@ pub use quorate_analysis::runner::analysis::explore::{
     Survival, Window,
 };
 pub use quorate_analysis::runner::analysis::load::{
-    Busy, Capacity, CapacityAnalysis, Row as LoadRow, ServiceRow as ServiceLoadRow,
+    Busy, Capacity, CapacityAnalysis, PlanningYear, Row as LoadRow, ServiceRow as ServiceLoadRow,
 };
+pub use quorate_analysis::runner::analysis::planning_year::BusiestDay;
 pub use quorate_analysis::runner::analysis::replay::{
     Event as TimelineEvent, Replay, RuleLine, Timeline,
 };

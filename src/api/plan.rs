@@ -3,11 +3,13 @@
 use super::goal::{self, Goal, Stated};
 use super::observer::WithRows;
 use super::options::{check_duration, check_share};
-use super::variants::{SEARCH_REPLICATIONS, price_list, validate_paired};
+use super::variants::{SEARCH_REPLICATIONS, check_downtime_cost, price_list, validate_paired};
 use super::{
-    Design, Diagnostic, Error, Nanos, PlanReport, Progress, SimulationOptions, quantity, settings,
+    Design, Diagnostic, Error, Lost, Nanos, PlanReport, Progress, SimulationOptions, quantity,
+    settings,
 };
 use quorate_analysis::report::text::plan::Making;
+use quorate_analysis::runner::analysis::capacity::check_area;
 use quorate_analysis::runner::analysis::loss_scope::LossScope;
 use quorate_analysis::runner::analysis::objective::has_demand;
 use quorate_analysis::runner::analysis::plan::peak::PeakGoal;
@@ -15,6 +17,7 @@ use quorate_analysis::runner::analysis::plan::probability::Requirement;
 use quorate_analysis::runner::analysis::plan::sizes::NodeCounts;
 use quorate_analysis::runner::analysis::plan::tiers::{Space, search};
 use quorate_analysis::runner::analysis::plan::{Further, Targets};
+use quorate_analysis::runner::analysis::planning_year::{BusiestDay, stated_limit};
 use quorate_analysis::runner::analysis::uncertain::{
     ServiceForecaster, shared_effort, unless_interrupted,
 };
@@ -28,7 +31,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 use std::path::PathBuf;
 
-/// About this many designs get a forecast during a search for a required probability.
+/// About this many designs get a forecast during a search.
 const SEARCH_FORECASTS: usize = 12;
 
 /// Options of [`plan`].
@@ -37,7 +40,8 @@ const SEARCH_FORECASTS: usize = 12;
 #[non_exhaustive]
 pub struct PlanOptions {
     /// The availability to reach, between 0 and 1: of requests if the service has a demand, else of
-    /// time. Default: the service's `target`. Required unless there is that or a latency objective.
+    /// time. Default: the service's `target`. Required unless there is that, a latency
+    /// objective or a price of downtime.
     #[serde(with = "quantity::optional_share")]
     pub target: Option<f64>,
     /// A latency objective, such as `"99% under 300ms"`, which slow and failed requests count against.
@@ -47,20 +51,28 @@ pub struct PlanOptions {
     /// lost at once. Default: it is judged over all requests, and the busiest hour is only shown.
     pub latency_lost: Option<usize>,
     /// With ranges: the probability, between 0 and 1, with which the expected values have to
-    /// reach them. Default: designs are judged at the central values.
+    /// reach them. Default: their mean over the plausible cases has to.
     #[serde(with = "quantity::optional_share")]
     pub probability: Option<f64>,
-    /// The service that has to reach them. Default: the main or the last one to which they apply.
+    /// The service that has to reach them. Default: the main one, or else the least available one to
+    /// which they apply.
     pub service: Option<String>,
     /// A limit on the 99th percentile of failover times.
     #[serde(with = "quantity::optional_duration")]
     pub failover: Option<Nanos>,
-    /// A limit, between 0 and 1, on the utilisation of any node at the daily peak after `lost` nodes
-    /// are lost. Default: the scenario's `[load] limit`, if it states one, with all nodes up.
+    /// A limit, between 0 and 1, on the utilisation of any node in the busiest hour of the planning
+    /// year after `lost` nodes are lost. Default: the scenario's `[load] limit`, if it states one, with all nodes up.
     #[serde(with = "quantity::optional_share")]
     pub utilisation: Option<f64>,
     /// With `utilisation`: the number of serving nodes that are lost at once. Default: 1.
     pub lost: usize,
+    /// [`Lost::Zone`] or [`Lost::Region`]: the utilisation limit and the latency objective must hold
+    /// without any one of these, instead of `lost` nodes. The limit defaults to the scenario's.
+    pub lost_area: Option<Lost>,
+    /// The cost of an hour of downtime, in the currency of the price list. With it, the design with
+    /// the lowest expected total cost is recommended. Default: the scenario's, if any.
+    #[serde(with = "quantity::optional_per_hour")]
+    pub downtime_cost: Option<f64>,
     /// A factor on all demands, such as `"150%"` or `"1.5"`; short for the override `load.scale`.
     #[serde(deserialize_with = "text_or_number")]
     pub load: Option<String>,
@@ -94,6 +106,8 @@ impl Default for PlanOptions {
             failover: None,
             utilisation: None,
             lost: 1,
+            lost_area: None,
+            downtime_cost: None,
             load: None,
             nodes: Vec::new(),
             cost: None,
@@ -121,6 +135,10 @@ impl PlanOptions {
         if self.utilisation.is_none() && self.lost != PlanOptions::default().lost {
             return Err(Error::invalid(Diagnostic::error("plan-lost-without-limit")));
         }
+        if matches!(self.lost_area, Some(Lost::Nodes(_))) {
+            return Err(Error::invalid(Diagnostic::error("plan-lost-area-invalid")));
+        }
+        check_downtime_cost(self.downtime_cost)?;
         self.node_counts()?;
         validate_paired(&self.simulation)
     }
@@ -151,8 +169,8 @@ fn texts_or_sizes<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::
 }
 
 /// Searches sizes of the node groups and changes of the design for the cheapest combination that
-/// meets the targets with its whole confidence interval, or with the required `probability`. If the
-/// design has ranges, the designs worth comparing get a forecast.
+/// meets the targets, by the whole confidence interval of the expected value or with the required
+/// `probability`. With a price of downtime it seeks the lowest expected total cost among those.
 ///
 /// If `progress` stops it, the result has the finished designs and `interrupted` set. If a design
 /// that should have run did not, the result has [`PlanReport::failure`] set.
@@ -163,11 +181,19 @@ pub fn plan(
 ) -> Result<PlanReport, Error> {
     options.validate()?;
     let progress = &WithRows(progress);
+    let downtime_cost = options
+        .downtime_cost
+        .or(design.scenario().downtime_cost_per_hour);
+    if let Some(area) = options.lost_area {
+        check_area(design.scenario(), area).map_err(Error::invalid)?;
+    }
     let stated = Stated {
         service: options.service.as_deref(),
         target: options.target,
         latency: options.latency.as_deref(),
-        needs_demand: false,
+        needs_demand: options.lost_area.is_some(),
+        is_priced: downtime_cost.is_some(),
+        simulation: &options.simulation,
     };
     let goal = stated.goal(&with_demand(design, options, progress)?, progress)?;
     let utilisation = utilisation_limit(&goal, options);
@@ -180,10 +206,13 @@ pub fn plan(
     }
     let base = &goal.design;
     let (scenario, simulation) = (base.scenario(), &options.simulation);
-    let grows = scenario.traffic.growth.is_some() && has_demand(scenario, &goal.service);
+    let traffic = &scenario.traffic;
+    let grows = (traffic.growth.is_some() || !traffic.peaks.is_empty())
+        && has_demand(scenario, &goal.service);
     let peak = PeakGoal {
         is_shown: goal.latency.is_some() || grows,
         lost: goal.latency.and(options.latency_lost),
+        area: options.lost_area,
     };
     let targets = Targets {
         service: goal.service.clone(),
@@ -196,19 +225,17 @@ pub fn plan(
     let about_design = base.diagnostics_checked(simulation, progress);
     let config = simulation.request().effort(scenario, SEARCH_REPLICATIONS);
     let adaptive = simulation.is_sized_by_effort();
-    let required = options.probability.and_then(|probability| {
-        let designs = [(scenario, base.files() as _)];
-        let forecaster =
-            ServiceForecaster::new(&designs, &targets.service, &config, SEARCH_FORECASTS)?;
-        Some(Requirement {
-            probability,
-            forecaster,
-        })
+    let designs = [(scenario, base.files() as _)];
+    let forecaster = ServiceForecaster::new(&designs, &targets.service, &config, SEARCH_FORECASTS);
+    let required = forecaster.map(|forecaster| Requirement {
+        probability: options.probability,
+        forecaster,
     });
     let further = Further {
         required: required.as_ref(),
         is_latency_only: goal.is_latency_only,
         peak,
+        downtime_cost,
     };
     let planned = search(space, (&targets, further), &config, adaptive, progress)?;
     let making = Making {
@@ -219,6 +246,12 @@ pub fn plan(
         why_service: None,
     };
     let mut report = PlanReport::new(&planned, &targets, &making);
+    if let Some(price) = downtime_cost {
+        report.price_downtime(price);
+    }
+    report.lost_area = options.lost_area;
+    report.planning_year =
+        BusiestDay::of(scenario).filter(|_| peak.is_shown || utilisation.is_some());
     report.add_capacity(goal.latency_goal(), peak.lost);
     report.diagnose(goal.remarks());
     report.diagnose(is_lost_unused.then(|| Diagnostic::note("plan-lost-without-limit")));
@@ -226,7 +259,7 @@ pub fn plan(
     if !autoscaled.is_empty() {
         report.diagnose([Diagnostic::warning("plan-autoscaled").services(autoscaled)]);
     }
-    report.required_probability = required.map(|required| required.probability);
+    report.required_probability = required.and_then(|required| required.probability);
     report.diagnose((options.probability).and(base.lacks_ranges_for("probability")));
     add_forecasts(&mut report, base, &config, progress)?;
     if options.service.is_none() && scenario.services.len() > 1 && goal.why_service.is_none() {
@@ -239,9 +272,11 @@ pub fn plan(
     report.design = Some(Description::of(design.scenario()));
     report.assumed = Assumed::of(base.scenario(), Basis::Forecast);
     report.settings = settings::of(design, options);
-    // The command line has one option for both.
-    if let Some(lost) = report.settings.remove("latency-lost") {
-        report.settings.insert("lost".to_owned(), lost);
+    // The command line has one option for all losses.
+    for option in ["latency-lost", "lost-area"] {
+        if let Some(lost) = report.settings.remove(option) {
+            report.settings.insert("lost".to_owned(), lost);
+        }
     }
     Ok(report)
 }
@@ -250,8 +285,10 @@ pub fn plan(
 /// loss is asked for.
 fn utilisation_limit(goal: &Goal, options: &PlanOptions) -> Option<(f64, usize)> {
     let scenario = goal.design.scenario();
-    let is_stated = scenario.traffic.states_limit && has_demand(scenario, &goal.service);
-    let stated = is_stated.then_some((scenario.load.limit, options.latency_lost.unwrap_or(0)));
+    if options.lost_area.is_some() {
+        return Some((options.utilisation.unwrap_or(scenario.load.limit), 0));
+    }
+    let stated = stated_limit(scenario).map(|limit| (limit, options.latency_lost.unwrap_or(0)));
     (options.utilisation.map(|limit| (limit, options.lost))).or(stated)
 }
 

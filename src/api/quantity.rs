@@ -53,13 +53,6 @@ pub(crate) mod optional_duration {
     }
 }
 
-/// An amount for each hour, from `"5000/h"` or `"80/min"`.
-pub(crate) fn per_hour(text: &str) -> Result<f64, UnitError> {
-    // Twelve digits undo the rounding of the way through seconds.
-    let per_hour = units::rate_per_s(text)? * 3600.0;
-    Ok(format!("{per_hour:.11e}").parse().unwrap_or(per_hour))
-}
-
 /// For an `Option<f64>` that is an amount for each hour.
 pub(crate) mod optional_per_hour {
     use super::*;
@@ -70,7 +63,9 @@ pub(crate) mod optional_per_hour {
 
     pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<f64>, D::Error> {
         let written = Option::<Written>::deserialize(from)?;
-        written.map(|amount| amount.read(per_hour)).transpose()
+        written
+            .map(|amount| amount.read(units::per_hour))
+            .transpose()
     }
 }
 

@@ -6,6 +6,7 @@ use super::{
     quantity, settings,
 };
 use quorate_analysis::runner::analysis::demand_sizes::Sizer;
+use quorate_analysis::runner::analysis::planning_year::YearLoad;
 use quorate_analysis::runner::analysis::slo::{self as analysis, Question};
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::description::Description;
@@ -78,12 +79,15 @@ pub fn slo(
             design: &variant,
             scenario,
             service,
+            surge: 1.0,
             seed: config.seed,
             stop: progress.stop(),
         };
         sizer.unreachable_objective()
     });
     report.diagnose(unreachable);
+    let year = YearLoad::of((scenario, design.files()), config.seed, progress.stop());
+    report.diagnose(year.into_iter().flat_map(|year| year.warnings(scenario)));
     if !report.latency.is_empty() {
         report.diagnose(scenario.latency_cautions());
     }

@@ -72,6 +72,8 @@ pub fn solve_for(
         target: options.target,
         latency: options.latency.as_deref(),
         needs_demand: Variable::is_demand(&options.what),
+        is_priced: false,
+        simulation: &options.simulation,
     };
     let goal = stated.goal(design, progress)?;
     let (base, service, target) = (&goal.design, goal.service.as_str(), goal.availability);

@@ -43,6 +43,16 @@ pub(super) fn missing(option: &str) -> Error {
     Error::invalid(Diagnostic::error("option-is-required").value("option", option))
 }
 
+/// Checks the price of an hour of downtime.
+pub(super) fn check_downtime_cost(price: Option<f64>) -> Result<(), Error> {
+    match price.is_none_or(|price| price >= 0.0 && price.is_finite()) {
+        true => Ok(()),
+        false => Err(Error::invalid(Diagnostic::error(
+            "decision-downtime-cost-invalid",
+        ))),
+    }
+}
+
 /// The price list in a file, or the built-in one.
 pub(crate) fn price_list(path: Option<&Path>) -> Result<Costs, Error> {
     Ok(match path.map(Source::from_path).transpose()? {

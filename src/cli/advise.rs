@@ -3,10 +3,10 @@
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
-use super::presentation;
 use super::progress::Progress;
 use super::say::FLAGS;
 use super::{Ending, Failure, Outcome};
+use super::{downtime_cost, presentation};
 use crate::api::{self, AdviceReport, AdviseOptions};
 use clap::Args;
 use quorate_analysis::report::changes;
@@ -20,7 +20,7 @@ pub use super::compat::advise::*;
 
 /// Arguments of `quorate advise`.
 #[derive(Clone, Debug, Args)]
-#[command(args = presentation::options())]
+#[command(args = presentation::options(), arg = downtime_cost::option())]
 pub struct AdviseArguments {
     /// Scenario file (TOML)
     scenario: PathBuf,
@@ -49,6 +49,7 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
         service: arguments.services.only.first().cloned(),
         change: arguments.changes.clone(),
         designs: arguments.designs.clone(),
+        downtime_cost: downtime_cost::per_hour(),
         cost: arguments.cost.clone(),
         simulation: arguments.effort.simulation(),
     };
@@ -85,7 +86,7 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
 /// A remedy for overload is run. Where other changes help, `plan` combines them to gain a nine.
 /// Otherwise `explain` looks for the cause.
 fn next(arguments: &AdviseArguments, report: &AdviceReport) -> Next {
-    let best = report.changes.iter().find(|change| change.helps());
+    let best = report.recommended();
     if let Some(best) = best.filter(|best| changes::is_remedy(&best.id)) {
         let profile = arguments.change.profile.iter();
         let run = Next::new("run").path(&arguments.scenario);
@@ -97,6 +98,9 @@ fn next(arguments: &AdviseArguments, report: &AdviceReport) -> Next {
         let next = Next::new(command).scenario(&arguments.scenario, &arguments.change);
         next.option("service", &report.service)
     };
+    if report.downtime_cost_per_hour.is_some() {
+        return about("plan").keeping(&["downtime-cost", "cost", "lang"]);
+    }
     let helps = report.changes.iter().any(|change| change.helps());
     match report.next_nine().filter(|_| helps) {
         Some(target) => about("plan")

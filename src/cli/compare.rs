@@ -1,20 +1,19 @@
 //! `quorate compare`: several designs on the same random numbers.
 
 use super::next::Next;
-use super::options::{self, EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
+use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::run::{ending_of, load};
-use super::{Failure, Outcome, invocation, presentation, report, say, sweep};
-use crate::api::quantity;
-use crate::api::{self, CompareOptions, Comparison, Design, RunOutcome, Source, SweepValues};
+use super::run::ending_of;
+use super::{Outcome, designs, downtime_cost, invocation, presentation, report, say};
+use crate::api::{self, CompareOptions, Comparison, Design, RunOutcome};
 use clap::{Arg, Args};
 use quorate_analysis::report::files::{csv, markdown};
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::decision::Document;
 use quorate_analysis::report::text::summary::compare as summary;
 use quorate_analysis::report::text::table;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// Arguments of `quorate compare`.
 #[derive(Clone, Debug, Args)]
@@ -36,16 +35,8 @@ pub struct CompareArguments {
 
 /// `--downtime-cost` and `--cost`. They are not fields, like those of [`presentation::options`].
 fn price_options() -> [Arg; 2] {
-    let price = |text: &str| {
-        let checked = quantity::per_hour(text).map(|_| text.to_owned());
-        checked.map_err(|_| "write an amount, a slash and a unit of time, e.g. 5000/h")
-    };
     [
-        Arg::new("downtime-cost")
-            .long("downtime-cost")
-            .value_name("AMOUNT/TIME")
-            .value_parser(price)
-            .help("What downtime costs, e.g. 5000/h: recommends the lowest expected total cost"),
+        downtime_cost::option(),
         Arg::new("cost").long("cost").value_name("FILE").help(
             "Your price list (TOML) [default: the assumed prices of models/common/cost.toml]",
         ),
@@ -55,7 +46,7 @@ fn price_options() -> [Arg; 2] {
 /// Runs all designs and prints them side by side, with paired differences.
 pub fn compare(arguments: &CompareArguments) -> Outcome {
     arguments.effort.start_threads()?;
-    let designs = designs(arguments)?;
+    let designs = designs::load(&arguments.scenarios, &arguments.change)?;
     arguments
         .services
         .check_designs(&Vec::from_iter(&designs))?;
@@ -66,10 +57,9 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     let progress = Progress::new("compare", arguments.output.no_progress);
-    let price = invocation::value("downtime-cost");
     let options = CompareOptions {
         service: arguments.services.only.clone(),
-        downtime_cost: price.and_then(|text| quantity::per_hour(text).ok()),
+        downtime_cost: downtime_cost::per_hour(),
         cost: invocation::value("cost").map(PathBuf::from),
         simulation: arguments.effort.simulation(),
     };
@@ -125,39 +115,6 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     ))
 }
 
-/// The design of each scenario, or one for each value if an override is a list.
-fn designs(arguments: &CompareArguments) -> Result<Vec<Design>, Failure> {
-    let (paths, change) = (&arguments.scenarios, &arguments.change);
-    let is_list = |one| !matches!(sweep::values(one), Ok((_, SweepValues::Fixed(_))));
-    if !change.set.iter().any(is_list) {
-        return paths.iter().map(|path| load(path, change)).collect();
-    }
-    let sources = paths.iter().map(Source::from_path);
-    let sources = sources.collect::<Result<Vec<_>, _>>()?;
-    // A comma may also be part of one value, such as a description.
-    let whole = |source: &Source| {
-        let design = Design::load(source.clone(), &change.design_options());
-        design.ok().filter(Design::builds)
-    };
-    let designs = match sources.iter().map(whole).collect() {
-        Some(designs) => designs,
-        None => {
-            let set = change.set.iter().map(sweep::values);
-            let set = set.collect::<Result<Vec<_>, _>>()?;
-            Design::variants(&sources, change.profile.as_deref(), &set)?
-        }
-    };
-    for (index, design) in designs.iter().enumerate() {
-        options::announce(path_of(index, paths, &designs), design);
-    }
-    Ok(designs)
-}
-
-/// The scenario file of a design. Each file gives the same number of designs.
-fn path_of<'a>(design: usize, paths: &'a [PathBuf], designs: &[Design]) -> &'a Path {
-    &paths[design * paths.len() / designs.len()]
-}
-
 /// A longer comparison if this one decides nothing, else advice on the design in focus.
 fn next(
     arguments: &CompareArguments,
@@ -190,7 +147,8 @@ fn next(
             profile: change.profile.clone(),
             set: designs[design].options().set.clone(),
         };
-        let about = |command| Next::new(command).scenario(path_of(design, paths, designs), &own);
+        let about =
+            |command| Next::new(command).scenario(designs::path_of(design, paths, designs), &own);
         match service.failures_beyond_downtime() {
             Some(_) => about("load"),
             None => about("advise").option("service", name).keeping(&["effort"]),

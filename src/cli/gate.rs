@@ -8,8 +8,8 @@ use super::progress::Progress;
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, presentation, say};
 use crate::api::{
-    self, EngineName, GateCheckKind, GateInput, GateOptions, GateReport, GateVerdict, Nanos,
-    Severity, SimulationOptions,
+    self, EngineName, GateCheckKind, GateInput, GateMeasure, GateOptions, GateReport, GateVerdict,
+    Nanos, Severity, SimulationOptions,
 };
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::files::replace::{probe, replace};
@@ -246,6 +246,11 @@ impl GateArguments {
         let worst = report.checks.iter().min_by_key(|check| check.verdict)?;
         let next = match (worst.verdict, worst.kind, &self.against) {
             (GateVerdict::Pass, ..) | (_, GateCheckKind::Presence, _) => return None,
+            _ if !path.is_dir()
+                && (worst.measure == GateMeasure::Utilisation || report.is_outgrown()) =>
+            {
+                Next::new("capacity").scenario(path, change)
+            }
             (GateVerdict::Undecided, ..) => {
                 let runs = 4 * report.replications;
                 if runs == 0 || runs > MAX_RUNS || report.interrupted {

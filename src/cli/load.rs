@@ -6,13 +6,16 @@ use super::output::{self, Output};
 use super::presentation;
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome};
-use crate::api::{self, CapacityAnalysis, LoadOptions};
+use super::{Ending, Outcome, designs};
+use crate::api::{self, CapacityAnalysis, Design, LoadOptions};
 use clap::Args;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::load as text;
 use quorate_analysis::report::text::numbers::trimmed_percent;
-use quorate_analysis::report::text::summary::load::{self as summary, State};
+use quorate_analysis::report::text::summary::{load as summary, loads};
+use quorate_analysis::runner::analysis::load_state::{State, first_problem};
+use quorate_analysis::runner::assumptions::Assumed;
+use quorate_analysis::runner::outcome::SCHEMA;
 use quorate_core::scenario::{Scenario, units};
 use std::path::PathBuf;
 
@@ -28,8 +31,10 @@ const DEFAULT_TARGET: f64 = 0.999;
 #[derive(Clone, Debug, Args)]
 #[command(args = presentation::options())]
 pub struct LoadArguments {
-    /// Scenario file (TOML) in which at least one service has a demand
-    scenario: PathBuf,
+    /// Scenario files (TOML) in which at least one service has a demand. A list such as
+    /// --set nodes=2,3,4 gives a scenario at each value
+    #[arg(required = true, num_args = 1..=32)]
+    scenarios: Vec<PathBuf>,
     #[command(flatten)]
     change: ScenarioOptions,
     /// Whether nodes fail at the same time or one after another
@@ -57,7 +62,7 @@ pub struct LoadArguments {
 /// Simulates the losses and prints the utilisation after each.
 pub fn load(arguments: &LoadArguments) -> Outcome {
     arguments.threads.start()?;
-    let design = arguments.change.load(&arguments.scenario)?;
+    let designs = designs::load(&arguments.scenarios, &arguments.change)?;
     let output = arguments.out.as_deref().map(Output::new).transpose()?;
     let options = LoadOptions {
         how: arguments.how,
@@ -65,7 +70,10 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
         limit: arguments.limit,
         seed: arguments.seed,
     };
-    let capacity = api::load(&design, &options, &Progress::new(design.name(), true))?;
+    let [design] = &designs[..] else {
+        return side_by_side(arguments, &designs, &options, output);
+    };
+    let capacity = api::load(design, &options, &Progress::new(design.name(), true))?;
 
     output::print(&match arguments.format {
         Format::Human => presentation::human_assuming(
@@ -88,10 +96,55 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
     Ok(Ending::Ok)
 }
 
+fn side_by_side(
+    arguments: &LoadArguments,
+    designs: &[Design],
+    options: &LoadOptions,
+    output: Option<Output>,
+) -> Outcome {
+    let analyses = api::load_side_by_side(designs, options, &Progress::new("load", true))?;
+    let json = || output::json(&serde_json::json!({ "schema": SCHEMA, "designs": analyses }));
+    let each = |text: fn(&CapacityAnalysis) -> String| {
+        Vec::from_iter(analyses.iter().map(text)).join("\n")
+    };
+    output::print(&match arguments.format {
+        Format::Human => {
+            let assumed = analyses
+                .iter()
+                .map(|one| (one.scenario.clone(), one.assumed.clone()));
+            let shown = Vec::from_iter(analyses.iter().zip(designs.iter().map(Design::scenario)));
+            presentation::human_assuming(
+                &Assumed::merged(&Vec::from_iter(assumed)),
+                |wording| loads::of(&shown, wording),
+                arguments.scenarios.split_last().map(|(last, others)| {
+                    let next = others
+                        .iter()
+                        .fold(Next::new("compare"), |next, path| next.path(path));
+                    next.scenario(last, &arguments.change).keeping(&["lang"])
+                }),
+                |_| each(text::human),
+            )
+        }
+        Format::Json => json(),
+        Format::Csv => text::csv_of_all(&analyses),
+        Format::Md => each(text::markdown),
+    })?;
+    if let Some(output) = output {
+        output.text("load.json", &json())?;
+        output.text("load.csv", &text::csv_of_all(&analyses))?;
+        output.charts(&[("load", pictures::load::side_by_side(&analyses))])?;
+    }
+    Ok(Ending::Ok)
+}
+
 /// Without N+1 capacity, `plan` looks for a size that has it, and `explore` shows why a service stops.
 fn next(arguments: &LoadArguments, analysis: &CapacityAnalysis, scenario: &Scenario) -> Next {
-    let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
-    let problem = summary::first_problem(analysis).filter(|(row, _)| row.lost <= 1);
+    let about = |command| Next::new(command).scenario(&arguments.scenarios[0], &arguments.change);
+    let rows = analysis
+        .planning_year
+        .as_ref()
+        .map_or(&analysis.rows, |year| &year.rows);
+    let problem = first_problem(rows, analysis.limit).filter(|(row, _)| row.lost <= 1);
     let next = match problem {
         Some((_, State::ServiceDown)) => about("explore"),
         Some((row, State::AboveLimit | State::Overloaded | State::TooSlow)) => {

@@ -10,6 +10,8 @@ pub mod check;
 pub mod claims;
 mod cluster_facts;
 pub mod compare;
+mod designs;
+mod downtime_cost;
 pub mod exercise;
 pub mod explain;
 pub mod explore;

@@ -3,12 +3,12 @@
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
-use super::presentation;
 use super::progress::Progress;
 use super::say::FLAGS;
 use super::targets::{self, Target};
 use super::{Ending, Failure, Outcome};
-use crate::api::{self, Nanos, PlanOptions, PlanReport};
+use super::{downtime_cost, presentation};
+use crate::api::{self, Lost, Nanos, PlanOptions, PlanReport};
 use clap::Args;
 use quorate_analysis::report::text::plan as text;
 use quorate_analysis::report::text::summary::plan as summary;
@@ -16,7 +16,7 @@ use std::path::PathBuf;
 
 /// Arguments of `quorate plan`.
 #[derive(Clone, Debug, Args)]
-#[command(args = presentation::options())]
+#[command(args = presentation::options(), arg = downtime_cost::option())]
 pub struct PlanArguments {
     /// Scenario file (TOML)
     scenario: PathBuf,
@@ -29,22 +29,22 @@ pub struct PlanArguments {
     #[arg(long, value_name = "OBJECTIVE")]
     latency: Option<String>,
     /// With ranges: the probability with which a design must meet the targets, e.g. 90%; exit code 1
-    /// if none does [default: judge designs at the central values]
+    /// if none does [default: judge designs by their expected value]
     #[arg(long, value_name = "SHARE", value_parser = super::options::share)]
     probability: Option<f64>,
-    /// Service that must meet the target [default: the main one, or else the last]
+    /// Service that must meet the target [default: the main one, or else the least available]
     #[arg(long, value_name = "NAME")]
     service: Option<String>,
     /// Limit on the 99th percentile of the failover time, e.g. 5s
     #[arg(long, value_name = "TIME", value_parser = super::options::duration)]
     failover: Option<Nanos>,
-    /// Limit on the utilisation of any node at the daily peak, with --lost nodes down, e.g. 80%
+    /// Limit on the utilisation of any node in the busiest hour of the coming year, with --lost nodes down, e.g. 80%
     #[arg(long, value_name = "SHARE", value_parser = super::options::share)]
     utilisation: Option<f64>,
-    /// Number of serving nodes lost at once (1 for N+1, 2 for N+2) with which --utilisation and the
+    /// Loss (1 serving node for N+1, 2 for N+2, zone or region) with which --utilisation and the
     /// latency objective must hold in the busiest hour [default: 1 with --utilisation]
     #[arg(long, value_name = "K")]
-    lost: Option<usize>,
+    lost: Option<Lost>,
     /// Use the demand that [load] growth gives after this time, e.g. 1y (same as --set
     /// load.after=...)
     #[arg(long, value_name = "TIME", value_parser = super::options::duration)]
@@ -71,14 +71,19 @@ pub struct PlanArguments {
 pub fn plan(arguments: &PlanArguments) -> Outcome {
     let (target, latency) = targets::split(arguments.target.as_ref(), arguments.latency.as_ref())?;
     let usual = PlanOptions::default().lost;
-    let lost = arguments
-        .utilisation
-        .map(|_| arguments.lost.unwrap_or(usual));
+    let (count, lost_area) = match arguments.lost {
+        Some(Lost::Nodes(count)) => (Some(count), None),
+        area => (None, area),
+    };
+    let lost =
+        (arguments.utilisation.filter(|_| lost_area.is_none())).map(|_| count.unwrap_or(usual));
     let options = PlanOptions {
         target,
         latency,
-        latency_lost: arguments.lost.or(lost),
-        is_lost_typed: arguments.lost.is_some(),
+        latency_lost: count.or(lost),
+        is_lost_typed: count.is_some(),
+        lost_area,
+        downtime_cost: downtime_cost::per_hour(),
         after: arguments.after,
         probability: arguments.probability,
         service: arguments.service.clone(),

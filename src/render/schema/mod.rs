@@ -66,6 +66,7 @@ const TOP: Fields = &[
     ("profile", Text),
     ("extends", Text),
     ("arithmetic", Flag),
+    ("downtime_cost", Text),
     ("environment", Any),
     ("client_timeout", Time),
     ("lease_ttl", Time),

@@ -3,12 +3,9 @@
 //! It works on plain numbers, so that live and saved results get the same verdict.
 
 use crate::estimate::Estimate;
-use crate::runner::analysis::decision::TargetStatus;
+use crate::runner::analysis::target::{TOLERANCE, TargetStatus};
 use crate::runner::main_service::MAIN;
 use crate::runner::outcome::ServiceOutcome;
-
-/// Relative difference below which two exact results are equal.
-const TOLERANCE: f64 = 1e-6;
 
 /// A design in a comparison.
 pub(crate) struct Candidate<'a> {

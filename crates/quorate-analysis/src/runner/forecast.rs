@@ -39,6 +39,8 @@ pub struct Forecast {
     pub median: f64,
     /// The 95th percentile: the pessimistic end.
     pub high: f64,
+    /// The mean over the plausible cases, by which targets are judged and downtime is priced.
+    pub mean: f64,
     #[serde(skip)]
     response: Arc<Response>,
 }
@@ -165,6 +167,7 @@ impl Forecast {
             low,
             median,
             high,
+            mean: noisy.iter().sum::<f64>() / count as f64,
             response: Arc::new(Response {
                 cases,
                 surface,
@@ -222,14 +225,22 @@ impl Forecast {
         self.margin(confidence).max(MIN_MEAN_MARGIN)
     }
 
-    /// The mean over the plausible cases, by which targets are judged and downtime is priced.
+    /// Its mean with an interval.
     pub(crate) fn expected(&self, confidence: f64) -> Estimate {
-        let mean = self.cases().iter().sum::<f64>() / self.cases().len() as f64;
-        let margin = self.mean_margin(confidence);
+        let (mean, margin) = (self.mean, self.mean_margin(confidence));
         Estimate {
             low: mean / margin,
             high: (mean * margin).min(1.0),
             ..Estimate::exact(mean, confidence)
+        }
+    }
+
+    /// The same, paired with the forecast of the `best` of several designs, so that the differences
+    /// between them are precise.
+    pub(crate) fn expected_beside(&self, best: &Forecast, confidence: f64) -> Estimate {
+        match Arc::ptr_eq(&self.response, &best.response) {
+            true => self.expected(confidence),
+            false => best.pair(self)[1].expected(confidence),
         }
     }
 

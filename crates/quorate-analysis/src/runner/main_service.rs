@@ -1,4 +1,5 @@
-//! The service `main`, by which designs are compared whose services have different names.
+//! The main service of a design: the one that is marked, or else the least available. Under the
+//! name `main` it compares designs whose services have different names.
 
 use super::RunOutcome;
 use crate::diagnostic::{Diagnosed, Diagnostic};
@@ -9,6 +10,16 @@ pub const MAIN: &str = "main";
 
 /// The note that names the service which `main` repeats.
 const NOTE: &str = "compare-main-service";
+
+/// A service with this share of the worst one's downtime is as bad.
+const AS_BAD: f64 = 0.99;
+
+/// The place of the least available service, given the downtimes in the order of the scenario. Of
+/// practically equal ones it is the first: a service that combines others comes after them.
+pub(crate) fn least_available(mut downtimes: impl Iterator<Item = f64> + Clone) -> Option<usize> {
+    let worst = downtimes.clone().fold(0.0, f64::max);
+    downtimes.position(|downtime| downtime >= AS_BAD * worst)
+}
 
 /// Repeats the main service of each design as `main`, unless all designs share a service.
 pub fn add(outcomes: &mut [RunOutcome], scenarios: &[Scenario]) {
@@ -28,8 +39,11 @@ pub fn add(outcomes: &mut [RunOutcome], scenarios: &[Scenario]) {
 impl RunOutcome {
     /// Without a `stated` service, the least available one is taken.
     fn repeat_as_main(&mut self, stated: Option<&str>) {
-        let downtime = |index: &usize| self.services[*index].1.unavailability.estimate;
-        let worst = (0..self.services.len()).max_by(|a, b| downtime(a).total_cmp(&downtime(b)));
+        let worst = least_available(
+            self.services
+                .iter()
+                .map(|(_, one)| one.unavailability.estimate),
+        );
         let mut names = self.services.iter().map(|(name, _)| name.as_str());
         let Some(index) = names.position(|name| Some(name) == stated).or(worst) else {
             return;

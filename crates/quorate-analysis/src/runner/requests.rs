@@ -111,6 +111,27 @@ pub(super) fn correct_for_downtime(
     }
 }
 
+impl ServiceOutcome {
+    /// The share of requests that fail. It comes from plain simulation, so where that has missed
+    /// outages which another engine has found, it is raised to the downtime.
+    pub(crate) fn failed_share_with_outages(&self) -> Estimate {
+        let failed = self.load.as_ref().map(|load| load.failed_share);
+        let failed = failed.unwrap_or(self.request_availability.complement());
+        let down = self.unavailability;
+        if failed.estimate >= down.estimate
+            || failed.relative_half_width() <= 1.0
+            || failed.estimate.is_nan()
+        {
+            return failed;
+        }
+        Estimate {
+            estimate: down.estimate,
+            high: failed.high.max(down.high),
+            ..failed
+        }
+    }
+}
+
 /// The failed requests of a service that its downtime does not explain.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ExcessFailures {

@@ -38,6 +38,7 @@ pub mod nearest;
 pub mod overrides;
 pub mod pace;
 pub mod parameters;
+pub mod peaks;
 pub mod range;
 pub mod rate_sources;
 pub mod read;
@@ -194,6 +195,9 @@ pub struct Scenario {
     /// The availability targets of the services that have one, strictly between 0 and 1.
     #[doc(hidden)]
     pub targets: BTreeMap<String, f64>,
+    /// What an hour of downtime costs, in the currency of the price list.
+    #[doc(hidden)]
+    pub downtime_cost_per_hour: Option<f64>,
     /// The service with `main = true`.
     #[doc(hidden)]
     pub marked_service: Option<String>,

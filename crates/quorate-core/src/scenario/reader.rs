@@ -289,6 +289,15 @@ pub fn rate(item: &Item) -> Result<f64> {
     }
 }
 
+/// An amount of money for each hour, e.g. `"5000/h"`.
+pub fn per_hour(item: &Item) -> Result<f64> {
+    match &item.value {
+        Value::Text(text) => units::per_hour(text).map_err(|e| unit_error(item, e, "price")),
+        other => Err(wrong_kind(item, "a price", "a string with a unit", other)
+            .help("write an amount, a slash and a unit of time, e.g. \"5000/h\"")),
+    }
+}
+
 /// An amount of data in bytes, e.g. `"128MiB"`.
 pub fn bytes(item: &Item) -> Result<f64> {
     match &item.value {

@@ -4,6 +4,7 @@
 use super::Scenario;
 use super::load::Work;
 use super::parameters::LocatedSet;
+use super::peaks::Peak;
 use super::service_time::ServiceTime;
 use crate::automaton::Nanos;
 use std::collections::BTreeMap;
@@ -17,7 +18,12 @@ pub struct Traffic {
     pub after: Nanos,
     /// If the demand was measured, the date that stands for today, as `YYYY-MM-DD`.
     pub series_end: Option<String>,
+    /// Whether the scenario gives `after`.
+    pub states_after: bool,
+    /// Those that are not over by day 0, which is `after` from today.
     pub peaks: Vec<Peak>,
+    /// The dates of the others.
+    pub past_peaks: Vec<Nanos>,
     /// Whether the scenario gives `[load] cores`.
     pub states_cores: bool,
     /// Whether it gives `[load] limit`, which makes that a target.
@@ -30,31 +36,6 @@ pub struct Traffic {
     pub demands: BTreeMap<String, Behaviour>,
     /// Follow the queues through time even where no setting needs it, as `replay` does.
     pub is_always_followed: bool,
-}
-
-/// A time of higher demand.
-#[derive(Clone, Copy, Debug)]
-pub struct Peak {
-    pub factor: f64,
-    /// From the start of a simulation run.
-    pub at: Nanos,
-    pub lasts: Nanos,
-    pub every: Option<Nanos>,
-}
-
-impl Peak {
-    /// Whether it is under way at `now`, and when that changes.
-    pub fn phase(&self, now: Nanos) -> (bool, Nanos) {
-        if now < self.at {
-            return (false, self.at);
-        }
-        let rounds = |every: Nanos| every.times((now - self.at).0 / every.0);
-        let began = self.at + self.every.map_or(Nanos::ZERO, rounds);
-        match now < began + self.lasts {
-            true => (true, began + self.lasts),
-            false => (false, began + self.every.unwrap_or(Nanos::NEVER)),
-        }
-    }
 }
 
 /// The rest of a [`Demand`](super::load::Demand), whose public fields describe its first tier.
@@ -287,21 +268,5 @@ mod tests {
         };
         assert_eq!(retry.patience_s(10.0), 30.0 + 1.0 + 2.0);
         assert_eq!(Retry::default().patience_s(10.0), 10.0);
-    }
-
-    #[test]
-    fn a_peak_returns_only_if_it_has_a_period() {
-        let mut peak = Peak {
-            factor: 2.0,
-            at: Nanos(10),
-            lasts: Nanos(5),
-            every: None,
-        };
-        assert_eq!(peak.phase(Nanos(9)), (false, Nanos(10)));
-        assert_eq!(peak.phase(Nanos(10)), (true, Nanos(15)));
-        assert_eq!(peak.phase(Nanos(15)), (false, Nanos::NEVER));
-        peak.every = Some(Nanos(100));
-        assert_eq!(peak.phase(Nanos(15)), (false, Nanos(110)));
-        assert_eq!(peak.phase(Nanos(214)), (true, Nanos(215)));
     }
 }

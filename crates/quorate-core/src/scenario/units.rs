@@ -205,6 +205,14 @@ fn unit_help(unit: &str) -> String {
     help.to_owned()
 }
 
+/// An amount for each hour, from `"5000/h"` or `"80/min"`.
+#[doc(hidden)]
+pub fn per_hour(text: &str) -> Result<f64, UnitError> {
+    // Twelve digits undo the rounding of the way through seconds.
+    let per_hour = rate_per_s(text)? * 3600.0;
+    Ok(format!("{per_hour:.11e}").parse().unwrap_or(per_hour))
+}
+
 /// A rate in events per second, from `"50/s"`, `"0.5/y"`, `"0.04/3140h"`.
 pub fn rate_per_s(text: &str) -> Result<f64, UnitError> {
     let help = "write a number, a slash and a unit of time, e.g. \"50/s\" or \"0.5/y\"";

@@ -147,7 +147,7 @@ impl<const W: usize> Load<W> {
             .collect(),
             sizes: (0..blueprint.nodes()).map(size).collect(),
             settings: settings.clone(),
-            peaks: traffic.peaks.clone(),
+            peaks: traffic.simulated_peaks(),
             unresponsive_s: traffic.unresponsive_s,
         };
         Load {

@@ -3,7 +3,8 @@
 //! Node sets are referred to by their position in [`Load::places`](super::load::Load::places).
 
 use crate::scenario::load::{LoadSettings, Work};
-use crate::scenario::traffic::{Clients, Peak, Serving};
+use crate::scenario::peaks::Peak;
+use crate::scenario::traffic::{Clients, Serving};
 
 /// A cache warms up in this many steps.
 pub const COLD_STEPS: u8 = 8;

@@ -30,6 +30,24 @@ pub fn chart(survey: &CapacityAnalysis) -> Option<Chart> {
     .chart()
 }
 
+/// The same for several designs, with a panel of CPU utilisation for each.
+pub fn side_by_side(surveys: &[CapacityAnalysis]) -> Option<Chart> {
+    let first = surveys.first()?;
+    Load {
+        caption: Caption {
+            title: "CPU utilisation after node failures".to_owned(),
+            subtitle: format!("nodes fail {} · mean, extended to the peak hour", first.how),
+        },
+        limit: first.limit,
+        limit_name: format!("limit {}", percent(first.limit)),
+        panels: surveys
+            .iter()
+            .map(|one| panel(&one.scenario, one, |row| &row.cpu))
+            .collect(),
+    }
+    .chart()
+}
+
 fn panel(name: &str, survey: &CapacityAnalysis, of: fn(&Row) -> &Busy) -> LoadPanel {
     LoadPanel {
         name: name.to_owned(),

@@ -1,6 +1,7 @@
 //! The benefit and cost of single changes of a design: as text, JSON, CSV and Markdown.
 
 pub mod over_ranges;
+mod prices;
 
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic, Language, Wording, diagnosed};
@@ -10,10 +11,10 @@ use crate::report::escape::table_row;
 use crate::report::escape::{csv_cell, markdown_cell, shell_word};
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
-use crate::report::text::layout;
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::numbers;
 use crate::report::text::target::{self, Meaning};
+use crate::report::text::{digits, layout};
 use crate::runner::analysis::advise::over_ranges::ChangeForecast;
 use crate::runner::analysis::advise::ranking::{Alternative, Ranking};
 use crate::runner::analysis::advise::{Advice, Tried, Worth, worst};
@@ -51,6 +52,9 @@ pub struct AdviceReport {
     pub interrupted: bool,
     /// The currency of costs.
     pub currency: String,
+    /// The price of an hour of downtime. With it, `changes` are in the order of their net saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub downtime_cost_per_hour: Option<f64>,
     /// The service by which changes are ranked.
     pub service: String,
     /// Whether they are ranked by the downtime or by the failed requests that they save.
@@ -135,7 +139,11 @@ pub struct ChangeReport {
     pub over_ranges: Option<ChangeForecast>,
     /// What it costs in a year more than the design as it is.
     pub cost_per_year: Option<f64>,
-    /// That over the minutes that it saves.
+    /// With a price of downtime: the expected cost of the downtime that it saves in a year, less its
+    /// own cost. None for a change that is no candidate.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub net_saving_per_year: Option<f64>,
+    /// `cost_per_year` over the minutes that it saves.
     pub cost_per_minute: Option<f64>,
     /// What it saves of each service.
     #[serde(serialize_with = "in_order")]
@@ -183,6 +191,7 @@ impl AdviceReport {
             confidence: run.confidence,
             interrupted: advice.interrupted,
             currency: currency.to_owned(),
+            downtime_cost_per_hour: None,
             service,
             ranked_by,
             failed_share: advice.failed_share,
@@ -257,6 +266,11 @@ impl AdviceReport {
             .find(|(name, _)| *name == self.service)?;
         let down = now.downtime_minutes_per_year.estimate / MINUTES;
         let down = self.failed_share.map_or(down, |failed| failed.estimate);
+        let by_requests = self.failed_share.is_some();
+        let down = self
+            .forecast
+            .as_ref()
+            .map_or(down, |all| all.of(by_requests).mean);
         let mut allowed = (3..=10).map(|nines| 10f64.powi(-nines));
         Some(1.0 - allowed.find(|allowed| *allowed < down)?)
     }
@@ -316,6 +330,7 @@ impl ChangeReport {
             downtime_minutes_per_year: asked.map(|worth| worth.downtime_minutes),
             saved_minutes_per_year: saved,
             cost_per_year: tried.cost_per_year,
+            net_saving_per_year: None,
             cost_per_minute: per_minute.map(|(saved, cost)| cost / saved.estimate),
             services: worth
                 .iter()
@@ -426,7 +441,14 @@ fn lead(report: &AdviceReport) -> String {
         .iter()
         .filter(|change| !change.applies)
         .count();
-    match report.changes.iter().find(|change| change.helps()) {
+    match report.recommended() {
+        Some(best) if let Some(net) = best.net_saving_per_year => {
+            let net = digits::money_in(digits::rounded(net, 2), &report.currency);
+            let _ = writeln!(text, " Largest net saving: {} ({net} per year).", best.text);
+        }
+        None if report.downtime_cost_per_hour.is_some() => {
+            text.push_str(" No single change that was tried pays for itself.\n");
+        }
         Some(best) => {
             let saved = best.gain.map_or(0.0, |saved| saved.estimate);
             let _ = writeln!(

@@ -69,7 +69,7 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
 /// causes that are left out.
 #[cfg(feature = "terminal")]
 pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
-    let lines = date_of_demand(assumed).into_iter().chain(rates(assumed));
+    let lines = dates_of_demand(assumed).chain(rates(assumed));
     let lines = lines.map(|text| line(&text, wording));
     lines.chain(omitted(assumed, "", wording)).collect()
 }
@@ -85,8 +85,8 @@ pub(crate) fn one_line(assumed: &Assumed, wording: Wording) -> Vec<String> {
         wording,
     );
     let both = omitted(assumed, &format!("{rates} "), wording);
-    let date = date_of_demand(assumed).map(|text| line(&text, wording));
-    date.into_iter().chain(both.or(Some(rates))).collect()
+    let dates = dates_of_demand(assumed).map(|text| line(&text, wording));
+    dates.chain(both.or(Some(rates))).collect()
 }
 
 #[cfg(feature = "terminal")]
@@ -119,15 +119,17 @@ fn omitted(assumed: &Assumed, start: &str, wording: Wording) -> Option<String> {
     fitting.or_else(|| (!causes.is_empty()).then(|| first(fewest)))
 }
 
-/// The date of a growing demand, if all designs share it.
+/// The date of a growing demand, and a peak beyond the planning year, if all designs share them.
 #[cfg(feature = "terminal")]
-fn date_of_demand(assumed: &Assumed) -> Option<Diagnostic> {
+fn dates_of_demand(assumed: &Assumed) -> impl Iterator<Item = Diagnostic> {
     let entries = assumed.assumptions.iter();
-    let mut common = entries.filter(|one| !one.values.contains_key(DESIGNS));
-    common.find_map(|one| match one.code.as_str() {
+    let common = entries.filter(|one| !one.values.contains_key(DESIGNS));
+    common.filter_map(|one| match one.code.as_str() {
         "assumed-demand-today" => Some(message("assumptions-demand-today").value("text", one)),
         "assumed-demand-series" => Some(message("assumptions-demand-series").value("text", one)),
-        "assumed-demand-after" | "assumed-demand-series-after" => Some(readable(one)),
+        "assumed-demand-after" | "assumed-demand-series-after" | "assumed-demand-later-peak" => {
+            Some(readable(one))
+        }
         _ => None,
     })
 }

@@ -183,6 +183,11 @@ pub(crate) fn brief_frequency(per_year: &Estimate) -> Diagnostic {
     brief.value("bound", is_bound(per_year))
 }
 
+/// A share that has no sampling error, in percent.
+pub(crate) fn exact_percent(share: f64) -> String {
+    percent(&exact(share))
+}
+
 /// A utilisation in whole percent. An overload never reads `100%`.
 pub(crate) fn utilisation(share: f64) -> String {
     let least = if share > 1.0 { 101.0 } else { 0.0 };

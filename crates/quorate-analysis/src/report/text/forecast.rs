@@ -104,6 +104,18 @@ pub fn downtime(unavailability: f64) -> String {
     digits::duration(&rough(unavailability * Nanos::SECONDS_PER_YEAR))
 }
 
+/// The downtime by which every command judges a design: `1.1 h of expected downtime per year`. A
+/// mean over ranges keeps two digits.
+pub(crate) fn expected_downtime(share: Estimate, has_ranges: bool) -> Diagnostic {
+    let time = match has_ranges && !digits::is_bound(&share) {
+        true => downtime(share.estimate),
+        false => digits::duration(&share.scaled(Nanos::SECONDS_PER_YEAR)),
+    };
+    message("expected-downtime")
+        .value("time", time)
+        .value("expected", has_ranges)
+}
+
 /// An unavailability as an availability, rounded down: `99.9984%`.
 pub(crate) fn availability(unavailability: f64) -> String {
     digits::availability(&rough(unavailability))

@@ -18,6 +18,12 @@ use std::fmt;
 const NONE: &str = "-";
 
 impl GateReport {
+    /// Whether growth may break the targets within the planning year, which no longer run decides.
+    #[doc(hidden)]
+    pub fn is_outgrown(&self) -> bool {
+        (self.diagnostics.iter()).any(|one| one.is("year-overloaded") || one.is("year-too-slow"))
+    }
+
     /// A short summary for a pull request, in Markdown.
     pub fn markdown(&self, wording: Wording) -> String {
         let words = Words::new(self, wording);
@@ -202,6 +208,9 @@ impl<'a> Words<'a> {
             (Presence, ..) => message("gate-service-gone"),
             (_, _, None) => message("gate-not-checked"),
             (_, _, Some(GateMethod::Identical)) => message("gate-identical"),
+            (_, Pass, Some(GateMethod::Capacity)) => message("gate-limit-met"),
+            (_, Fail, Some(GateMethod::Capacity)) => message("gate-limit-missed"),
+            (Target, Undecided, _) if self.report.is_outgrown() => message("gate-target-outgrown"),
             (Target, Pass, _) => message("gate-target-met"),
             (Target, Fail, _) => message("gate-target-missed"),
             (Target, Undecided, _) => message("gate-target-open"),
@@ -220,6 +229,17 @@ impl<'a> Words<'a> {
             .value("limit", self.limit(check))
     }
 
+    /// The expected downtime that the first check of an availability target has found.
+    pub fn downtime(&self) -> Option<Diagnostic> {
+        let is_of_time = |check: &&GateCheck| {
+            check.kind == GateCheckKind::Target && check.measure == GateMeasure::Time
+        };
+        let check = self.ranked().into_iter().find(is_of_time)?;
+        let downtime = forecast::expected_downtime(check.value?, self.report.over_ranges);
+        let sentence = message("gate-downtime").value("service", self.label(check));
+        Some(sentence.value("downtime", downtime))
+    }
+
     /// Why checks are undecided, and what would decide them.
     pub fn advice(&self) -> Option<Diagnostic> {
         let report = self.report;
@@ -234,6 +254,7 @@ impl<'a> Words<'a> {
         let advice = match needed {
             _ if report.interrupted => message("target-interrupted"),
             _ if report.verdict == GateVerdict::Fail => message("gate-stopped-early"),
+            _ if self.report.is_outgrown() => return None,
             Some(all) => {
                 let seconds = all.into_iter().fold(1.0, f64::max);
                 message("gate-advice-tolerance").value("tolerance", typed(seconds))
@@ -289,7 +310,7 @@ impl<'a> Words<'a> {
             }
         }
         let is_sampled = |method: &GateMethod| match method {
-            GateMethod::Identical => false,
+            GateMethod::Identical | GateMethod::Capacity => false,
             GateMethod::Solve => report.over_ranges,
             _ => true,
         };
@@ -361,6 +382,7 @@ impl<'a> Words<'a> {
         use {GateCheckKind::*, GateMeasure::*};
         let name = match (check.kind, check.measure) {
             (Presence, _) => message("gate-check-presence"),
+            (_, Utilisation) => message("gate-check-utilisation"),
             (Target, Time) => message("gate-check-availability"),
             (Target, Requests) => message("gate-check-successful"),
             (Target, Latency) => message("gate-check-fast"),
@@ -377,6 +399,9 @@ impl<'a> Words<'a> {
         let Some(value) = value else {
             return NONE.to_owned();
         };
+        if check.measure == GateMeasure::Utilisation {
+            return digits::utilisation(value.estimate);
+        }
         if let Some(share) = check.target_probability {
             let cell = forecast::probability_cell;
             let shown = self.with_interval(cell(share.estimate), &share, in_full, &cell);
@@ -431,6 +456,9 @@ impl<'a> Words<'a> {
                     None => message("gate-cell-target"),
                 };
                 self.text(&text.value("percent", trimmed_percent(goal)))
+            }
+            (_, _, Some(limit)) if check.measure == GateMeasure::Utilisation => {
+                digits::utilisation(limit)
             }
             (_, _, Some(limit)) => match self.report.tolerance.zip(check.baseline) {
                 // A fraction of a baseline that was hardly seen is not a known amount.
@@ -498,5 +526,6 @@ fn method_name(method: GateMethod) -> Diagnostic {
         GateMethod::Rare => message("gate-method-rare"),
         GateMethod::Forecast => message("gate-method-forecast"),
         GateMethod::Incidents => message("gate-method-incidents"),
+        GateMethod::Capacity => message("gate-method-capacity"),
     }
 }

@@ -349,6 +349,11 @@ pub fn of_run(outcome: &RunOutcome) -> String {
 
 /// One row for each number of lost nodes and service.
 pub fn csv(survey: &CapacityAnalysis) -> String {
+    csv_of_all(std::slice::from_ref(survey))
+}
+
+/// The same for several designs.
+pub fn csv_of_all(surveys: &[CapacityAnalysis]) -> String {
     let mut rows = Rows::new([
         "scenario",
         "lost",
@@ -382,7 +387,10 @@ pub fn csv(survey: &CapacityAnalysis) -> String {
         "latency_missed_share",
         "peak_latency_missed_share",
     ]);
-    for row in &survey.rows {
+    let all = surveys
+        .iter()
+        .flat_map(|survey| survey.rows.iter().map(move |row| (survey, row)));
+    for (survey, row) in all {
         for service in &row.services {
             let number = |value: Option<f64>| value.map_or(String::new(), |v| v.to_string());
             let busy = |busy: &Busy| {

@@ -2,6 +2,7 @@
 
 mod capacity;
 mod forecasts;
+mod prices;
 mod table;
 
 pub use super::target::Meaning;
@@ -16,10 +17,12 @@ use crate::report::files::json::Settings;
 #[cfg(feature = "pictures")]
 use crate::report::pictures::plot::Chart;
 use crate::report::text::numbers;
+use crate::runner::analysis::capacity::result::Lost;
 use crate::runner::analysis::loss_scope::LossScope;
 use crate::runner::analysis::plan::peak::{self, BusiestHour};
 use crate::runner::analysis::plan::probability::CentralRun;
 use crate::runner::analysis::plan::{Assessed, NEGLIGIBLE, Planned, TargetKind, Targets, Unknown};
+use crate::runner::analysis::planning_year::BusiestDay;
 use crate::runner::analysis::uncertain::TargetForecast;
 use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
@@ -68,8 +71,17 @@ pub struct PlanReport {
     /// that many spare nodes. Empty unless the busiest hour was examined.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub best_with_spares: Vec<Option<usize>>,
-    /// The probability with which a design has to meet the availability target. Without it, designs
-    /// are judged at the central values.
+    /// The zone or region without which the utilisation limit and that objective have to hold.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lost_area: Option<Lost>,
+    /// The day of the planning year on which the busiest hour is judged, if that is not day 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub planning_year: Option<BusiestDay>,
+    /// The price of an hour of downtime. With it, `best` has the lowest expected total cost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub downtime_cost_per_hour: Option<f64>,
+    /// The probability with which a design has to meet the availability target. Without it, its
+    /// mean over the plausible cases has to.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub required_probability: Option<f64>,
     /// The forecast of the recommended design, or else of the closest.
@@ -113,7 +125,7 @@ pub struct PlanReport {
 pub struct TargetReport {
     /// The service.
     pub service: String,
-    /// Its availability.
+    /// Its availability; 0 if only a price of downtime was given.
     pub availability: f64,
     /// Whether that is a share of requests or of time.
     pub means: Meaning,
@@ -145,6 +157,12 @@ pub struct DesignReport {
     pub has_effect: bool,
     /// What it costs in a year.
     pub cost_per_year: f64,
+    /// The same with that of its expected downtime, if downtime has a price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub total_cost_per_year: Option<f64>,
+    /// The share of time or of requests by which it is judged. With ranges it is the mean over the
+    /// plausible cases, and none without a forecast.
+    pub expected_share: Option<Estimate>,
     /// Share of time in which the service is not up.
     pub unavailability: Option<Estimate>,
     /// Share of requests that fail, where the service has a demand.
@@ -281,6 +299,9 @@ impl PlanReport {
             },
             latency: None,
             latency_lost: None,
+            lost_area: None,
+            planning_year: None,
+            downtime_cost_per_hour: None,
             binding: None,
             best_with_spares: Vec::new(),
             required_probability: None,
@@ -428,6 +449,8 @@ impl DesignReport {
                 .map(|change| change.id.clone())
                 .collect(),
             cost_per_year: assessed.cost_per_year,
+            total_cost_per_year: None,
+            expected_share: found.and_then(|found| found.expected),
             unavailability: found.map(|found| found.unavailability),
             failover_p99_s: found.and_then(|found| found.failover_s).map(|(p99, _)| p99),
             utilisation: found.and_then(|found| found.utilisation),
@@ -490,6 +513,8 @@ pub fn csv(report: &PlanReport) -> String {
         header.extend(target::MISSED_COLUMNS);
         header.extend(["latency_p99_s", "peak_latency_p99_s", "spares"]);
     }
+    header.push("expected_share");
+    header.extend(report.downtime_cost_per_hour.map(|_| "total_cost_per_year"));
     let mut rows = Rows::with_header(&header);
     let number = |value: Option<f64>| value.map_or(String::new(), |value| value.to_string());
     for design in &report.designs {
@@ -524,6 +549,12 @@ pub fn csv(report: &PlanReport) -> String {
                 .map(number),
             );
         }
+        row.push(number(design.expected_share.map(|share| share.estimate)));
+        row.extend(
+            report
+                .downtime_cost_per_hour
+                .map(|_| number(design.total_cost_per_year)),
+        );
         rows.add(row);
     }
     rows.text()

@@ -86,6 +86,7 @@ pub(crate) fn sentence(
 ) -> String {
     let availability = format!("{}% {}", numbers::trimmed_percent(target), means.name());
     let targets = match latency {
+        None if target == 0.0 => "the lowest total cost".to_owned(),
         None => availability,
         Some(goal) if goal.is_only_target => goal.objective.phrase().to_string(),
         Some(goal) => format!("{availability} and {}", goal.objective.phrase()),

@@ -20,6 +20,7 @@ use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 use crate::model::{build, with_width};
 use crate::runner::incidents::{Incidents, Sample};
+use crate::runner::main_service::least_available;
 use crate::runner::outcome::ServiceOutcome;
 use crate::runner::select::{self, Budget};
 use crate::runner::share::Shares;
@@ -232,22 +233,28 @@ fn pilot_run(
     Ok(all)
 }
 
-/// The service by which changes are ranked where none is named: the one that is down longest.
-/// Also returns the pilot run that told it, if that can serve again.
-fn default_service(
-    baseline: &Scenario,
-    files: &dyn Files,
-    config: &RunConfig,
-    adaptive: bool,
+/// The service to judge where none is named: of these `candidates` the main one, or else the one
+/// that is down longest. Also returns the pilot run that told it, if that can serve again.
+#[doc(hidden)]
+pub fn default_service(
+    (baseline, files): (&Scenario, &dyn Files),
+    candidates: &[&str],
+    (config, adaptive): (&RunConfig, bool),
     progress: &dyn ProgressObserver,
 ) -> Result<(String, Option<RunOutcome>), RunError> {
-    if let [only] = &baseline.services[..] {
-        return Ok((only.name.clone(), None));
+    let main = baseline.main_service().map(|main| main.name.as_str());
+    let only = candidates
+        .first()
+        .copied()
+        .filter(|_| candidates.len() == 1);
+    if let Some(service) = main.filter(|main| candidates.contains(main)).or(only) {
+        return Ok((service.to_owned(), None));
     }
     let pilot = pilot_run(baseline, files, config, adaptive, true, progress)?;
+    let service = worst_of(&pilot, |name| candidates.contains(&name));
     // Any other pilot run may be refined here, and then no longer pairs with the variants.
     let is_sampled = adaptive && select::takes_incidents(baseline, config);
-    Ok((worst(&pilot), is_sampled.then_some(pilot)))
+    Ok((service, is_sampled.then_some(pilot)))
 }
 
 /// The files that the models of these designs read.
@@ -570,11 +577,17 @@ impl Worth {
 
 /// The service that is down longest.
 pub fn worst(run: &RunOutcome) -> String {
-    let longest = run.services.iter().max_by(|(_, a), (_, b)| {
-        let [a, b] = [a, b].map(|service| service.unavailability.estimate);
-        a.total_cmp(&b)
-    });
-    longest.map_or(String::new(), |(name, _)| name.clone())
+    worst_of(run, |_| true)
+}
+
+fn worst_of(run: &RunOutcome, is_candidate: impl Fn(&str) -> bool + Clone) -> String {
+    let mut services = run
+        .services
+        .iter()
+        .filter(move |(name, _)| is_candidate(name));
+    let worst = least_available(services.clone().map(|(_, one)| one.unavailability.estimate));
+    let worst = worst.and_then(|place| services.nth(place));
+    worst.map_or(String::new(), |(name, _)| name.clone())
 }
 
 fn savings(baseline: &RunOutcome, changed: &RunOutcome) -> Vec<Worth> {

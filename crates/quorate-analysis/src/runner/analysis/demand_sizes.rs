@@ -2,6 +2,7 @@
 //! a service time that allows its latency objective. Searches start from here.
 
 use super::latency_target::LatencyTarget;
+use super::load_state::exceeds;
 use super::modification::{self, MAX_NODES};
 use crate::automaton::NodeSet;
 use crate::diagnostic::Diagnostic;
@@ -20,8 +21,6 @@ const IDLE: f64 = 1e-9;
 const PROGRESS: f64 = 1e-3;
 /// With this share of requests missing the objective, a tier is still overloaded.
 const OVERLOADED: f64 = 0.5;
-/// Rounding error allowed where a utilisation equals its limit.
-const ROUNDING: f64 = 1e-9;
 
 /// A design with all its nodes up.
 struct Healthy {
@@ -39,6 +38,8 @@ pub struct Sizer<'a, 'v> {
     /// `design`, already read.
     pub scenario: &'a Scenario,
     pub service: &'a str,
+    /// A factor on the demand of the busiest hour.
+    pub surge: f64,
     pub seed: u64,
     pub stop: &'a AtomicBool,
 }
@@ -90,7 +91,7 @@ impl Sizer<'_, '_> {
         for (group, name) in groups.iter().enumerate() {
             let fewest = self.fewest(&counts, group, limit);
             let lowest = fewest.map_or(now[group], |(_, utilisation)| utilisation);
-            if lowest > limit * (1.0 + ROUNDING) {
+            if exceeds(lowest, limit) {
                 let warning = match fewest {
                     Some(_) => Diagnostic::warning("sizes-beyond-limit").value("most", MAX_NODES),
                     None => Diagnostic::warning("sizes-do-not-help"),
@@ -129,7 +130,7 @@ impl Sizer<'_, '_> {
         if after > before * (1.0 - PROGRESS) {
             return None;
         }
-        let fits = |(_, utilisation): &(u64, f64)| *utilisation <= limit * (1.0 + ROUNDING);
+        let fits = |(_, utilisation): &(u64, f64)| !exceeds(*utilisation, limit);
         let guess = ((now as f64 * before / limit).ceil() as u64).clamp(1, MAX_NODES);
         let mut largest = None;
         let mut upwards = (guess..=MAX_NODES).filter_map(with);
@@ -191,7 +192,10 @@ impl Sizer<'_, '_> {
         let state = loss::after_unless(&model, none, Loss::AtOnce, self.seed, self.stop).ok()?;
         let mut places = Vec::new();
         load.places(&state, &mut places);
-        let (burden, peak) = (load.burden(&places), scenario.load.peak_factor());
+        let (burden, peak) = (
+            load.burden(&places),
+            scenario.load.peak_factor() * self.surge,
+        );
         let busiest = |nodes: &[usize]| {
             let of_node = |node: &usize| {
                 [Resource::Cpu, Resource::Memory].map(|one| burden.utilisation(*node, one, peak))

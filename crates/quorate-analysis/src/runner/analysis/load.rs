@@ -17,13 +17,16 @@ use crate::engine::loss::{self, Loss};
 use crate::model::measure::Reading;
 use crate::model::{Model, build, with_width};
 use crate::runner::RunError;
+use crate::runner::analysis::capacity::result::Lost;
 use crate::runner::analysis::choices::{self, binomial};
 use crate::runner::analysis::load_latency::{LatencyAfterLoss, Worst};
+use crate::runner::analysis::load_state;
 use crate::runner::analysis::loss_scope::LossScope;
+use crate::runner::analysis::planning_year::BusiestDay;
 use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
 use crate::runner::parallel;
-use crate::scenario::{Files, Scenario};
+use crate::scenario::{Files, Group, Scenario};
 use crate::world::load::{Burden, Load, Resource};
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -45,6 +48,49 @@ pub struct Question {
     pub seed: u64,
 }
 
+impl Question {
+    pub(crate) fn at_once(most: usize, limit: Option<f64>, seed: u64) -> Question {
+        Question {
+            most,
+            how: Loss::AtOnce,
+            limit,
+            seed,
+        }
+    }
+}
+
+/// What a survey covers beyond its [`Question`].
+#[derive(Clone, Copy)]
+pub(crate) struct Reach {
+    /// The most sets of lost nodes for one row.
+    pub choices: usize,
+    /// A factor on the demand of the busiest hour.
+    pub surge: f64,
+    /// With a zone or a region, there is one row, for the loss of each of them.
+    pub area: Option<Lost>,
+}
+
+impl Reach {
+    pub fn at(surge: f64) -> Reach {
+        Reach {
+            choices: MAX_CHOICES,
+            surge,
+            area: None,
+        }
+    }
+}
+
+/// The losses on the busiest day of the planning year.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct PlanningYear {
+    /// That day.
+    #[serde(flatten)]
+    pub busiest: BusiestDay,
+    /// Their figures for the busiest hour are those of that day.
+    pub rows: Vec<Row>,
+}
+
 /// The result of a capacity analysis.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct CapacityAnalysis {
@@ -64,6 +110,11 @@ pub struct CapacityAnalysis {
     pub recovers_below: Option<RecoveryLimit>,
     /// One row for each number of lost nodes.
     pub rows: Vec<Row>,
+    /// The same with growth and dated peaks, if a day of the planning year is busier than day 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub planning_year: Option<PlanningYear>,
+    /// The k of N+k throughout the planning year. None if all nodes together do not suffice.
+    pub spares: Option<usize>,
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
     /// Why the latency may be far off.
@@ -206,25 +257,33 @@ pub fn survey_unless(
     question: &Question,
     stop: &AtomicBool,
 ) -> Result<CapacityAnalysis, RunError> {
-    survey_of_choices(scenario, files, question, MAX_CHOICES, stop)
+    let at = |surge| survey_within((scenario, files), question, Reach::at(surge), stop);
+    let mut analysis = at(1.0)?;
+    if let Some(busiest) = BusiestDay::of(scenario) {
+        let PlanningYear { rows, .. } = analysis.planning_year.insert(PlanningYear {
+            busiest,
+            rows: at(busiest.factor)?.rows,
+        });
+        analysis.spares = load_state::spares(rows, analysis.limit);
+    }
+    Ok(analysis)
 }
 
-/// Like [`survey_unless`], with at most `most_choices` sets of lost nodes per row.
-pub(super) fn survey_of_choices(
-    scenario: &Scenario,
-    files: &dyn Files,
+/// The analysis of one day.
+pub(super) fn survey_within(
+    (scenario, files): (&Scenario, &dyn Files),
     question: &Question,
-    most_choices: usize,
+    reach: Reach,
     stop: &AtomicBool,
 ) -> Result<CapacityAnalysis, RunError> {
-    with_width!(scenario, W => survey_with_width::<W>(scenario, files, question, most_choices, stop))
+    with_width!(scenario, W => survey_with_width::<W>(scenario, files, question, reach, stop))
 }
 
 fn survey_with_width<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
     question: &Question,
-    most_choices: usize,
+    reach: Reach,
     stop: &AtomicBool,
 ) -> Result<CapacityAnalysis, RunError> {
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
@@ -241,14 +300,18 @@ fn survey_with_width<const W: usize>(
         model: &model,
         load,
         question,
-        most_choices,
+        most_choices: reach.choices,
         stop,
         limit: question.limit.unwrap_or(scenario.load.limit),
-        peak: scenario.load.peak_factor(),
+        peak: scenario.load.peak_factor() * reach.surge,
     };
-    let rows: Vec<Row> = (0..=most)
-        .map(|lost| context.row(scenario, &bearers, lost))
-        .collect::<Result<_, _>>()?;
+    let rows: Vec<Row> = match reach.area {
+        Some(Lost::Zone) => vec![context.row_of_areas(scenario, &scenario.zones())?],
+        Some(Lost::Region) => vec![context.row_of_areas(scenario, &scenario.regions())?],
+        _ => (0..=most)
+            .map(|lost| context.row_of_nodes(scenario, &bearers, lost))
+            .collect::<Result<_, _>>()?,
+    };
     Ok(CapacityAnalysis {
         schema: crate::runner::outcome::SCHEMA,
         scenario: scenario.name.clone(),
@@ -260,6 +323,8 @@ fn survey_with_width<const W: usize>(
         peak_factor: context.peak,
         requests_per_s: load.demands.iter().map(|demand| demand.rate_per_s).sum(),
         recovers_below: rows[0].recovers_below,
+        planning_year: None,
+        spares: load_state::spares(&rows, context.limit),
         rows,
         diagnostics: Vec::new(),
         latency_cautions: scenario.latency_cautions(),
@@ -297,14 +362,49 @@ struct LossLoad {
 }
 
 impl<const W: usize> Context<'_, W> {
-    fn row(&self, scenario: &Scenario, bearers: &[Node], lost: usize) -> Result<Row, RunError> {
-        let found = self.sample(bearers, lost)?;
+    fn row_of_nodes(
+        &self,
+        scenario: &Scenario,
+        bearers: &[Node],
+        lost: usize,
+    ) -> Result<Row, RunError> {
+        let choices = choices::of(bearers.len(), lost, self.most_choices).into_iter();
+        let sets = choices.map(|choice| choice.iter().map(|place| bearers[*place]).collect());
+        self.row(
+            scenario,
+            &Vec::from_iter(sets),
+            (lost, binomial(bearers.len(), lost)),
+        )
+    }
+
+    /// It counts the nodes of the largest area as lost.
+    fn row_of_areas(&self, scenario: &Scenario, areas: &[Group]) -> Result<Row, RunError> {
+        let nodes = |area: &Group| area.members.iter().map(|node| Node(*node as u16)).collect();
+        let lost = areas
+            .iter()
+            .map(|area| area.members.len())
+            .max()
+            .unwrap_or_default();
+        self.row(
+            scenario,
+            &Vec::from_iter(areas.iter().map(nodes)),
+            (lost, areas.len() as f64),
+        )
+    }
+
+    fn row(
+        &self,
+        scenario: &Scenario,
+        sets: &[NodeSet<W>],
+        (lost, of_choices): (usize, f64),
+    ) -> Result<Row, RunError> {
+        let found = self.sample(sets)?;
         let documented = &scenario.load.documented;
         let services = self.services(&found);
         Ok(Row {
             lost,
             choices: found.len(),
-            of_choices: binomial(bearers.len(), lost),
+            of_choices,
             cpu: busy(&found, 0, documented.cpu.get(lost).copied()),
             memory: busy(&found, 1, documented.memory.get(lost).copied()),
             capacity: self.capacity(&found, &services),
@@ -314,15 +414,13 @@ impl<const W: usize> Context<'_, W> {
         })
     }
 
-    /// The load after as many choices of `lost` nodes as one work budget covers.
-    fn sample(&self, bearers: &[Node], lost: usize) -> Result<Vec<LossLoad>, RunError> {
-        let choices = choices::of(bearers.len(), lost, self.most_choices);
+    /// The load after as many of these losses as one work budget covers.
+    fn sample(&self, sets: &[NodeSet<W>]) -> Result<Vec<LossLoad>, RunError> {
         // In bit-reversed order every prefix is spread over the whole list.
-        let mut order: Vec<usize> = (0..choices.len()).collect();
+        let mut order: Vec<usize> = (0..sets.len()).collect();
         order.sort_by_key(|number| number.reverse_bits());
         let mut found = parallel::try_within(budget::of_model(self.model), order.len(), &|at| {
-            let nodes = choices[order[at]].iter().map(|node| bearers[*node]);
-            let (load, work) = self.after(nodes.collect())?;
+            let (load, work) = self.after(sets[order[at]])?;
             Ok::<_, RunError>(((order[at], load), work))
         })?;
         found.sort_by_key(|(number, _)| *number);

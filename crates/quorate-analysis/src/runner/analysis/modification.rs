@@ -6,6 +6,7 @@ use super::explain::importance;
 use super::part::{Read, told};
 use crate::diagnostic::Diagnostic;
 use crate::model::{build, with_width};
+use crate::runner::description::Description;
 use crate::runner::{self, ProgressObserver, RunConfig, RunError};
 use crate::scenario::advice::{Catalogue, Costs, Overrides, Proposal, Timer, Tuning, Variant};
 use crate::scenario::error::ScenarioError;
@@ -215,7 +216,7 @@ pub(crate) fn placement(before: &Scenario, after: &Scenario) -> Vec<Diagnostic> 
 
 /// One node more in each group, and one fewer where two or more are left.
 pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
-    let mut found = Vec::new();
+    let (mut found, described) = (Vec::new(), Description::of(scenario));
     for (index, (group, now)) in group_sizes(scenario).into_iter().enumerate() {
         let mut add = |id: &str, word: &str, count: u64| {
             found.push(Modification {
@@ -224,7 +225,7 @@ pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
                     _ => format!("{id}-{group}"),
                 },
                 text: format!("one {word} {group} node: {count} instead of {now}"),
-                cost: vec![(costs.node_item(&group), count as f64 - now as f64)],
+                cost: vec![(described.item(&group, costs), count as f64 - now as f64)],
                 resizes: true,
                 edit: Edit::Set(vec![resize(&group, count)]),
             });

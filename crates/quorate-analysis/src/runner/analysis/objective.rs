@@ -27,7 +27,10 @@ pub fn has_demand(scenario: &Scenario, service: &str) -> bool {
 
 /// The share of requests that fail, where the run followed a demand.
 pub(crate) fn failed_share(service: &ServiceOutcome) -> Option<Estimate> {
-    service.load.as_ref().map(|load| load.failed_share)
+    service
+        .load
+        .as_ref()
+        .map(|_| service.failed_share_with_outages())
 }
 
 /// The scenario with only the services that have a demand, all of which compete for the nodes.

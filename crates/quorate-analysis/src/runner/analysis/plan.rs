@@ -13,8 +13,10 @@ pub mod probability;
 mod pruning;
 pub mod sizes;
 pub mod tiers;
+mod utilisation;
 mod verdict;
 
+use super::decision::downtime_cost;
 use super::latency_target::{self, Missed};
 use super::objective::{self, Objective};
 use super::part::{Read, told};
@@ -64,11 +66,31 @@ pub struct Targets {
 /// What a search asks beyond its [`Targets`] and the latency objective of the scenario.
 #[derive(Clone, Copy, Default)]
 pub struct Further<'a> {
-    /// With this, designs are judged over the ranges instead of at the central values.
+    /// How designs with ranges are judged. Without it, at the central values.
     pub required: Option<&'a Requirement<'a>>,
     /// The availability target is only what the latency objective implies.
     pub is_latency_only: bool,
     pub peak: PeakGoal,
+    /// The price of an hour of downtime. With it, the lowest expected total cost is sought.
+    pub downtime_cost: Option<f64>,
+}
+
+impl Further<'_> {
+    fn needs_probability(&self) -> bool {
+        self.required
+            .is_some_and(|required| required.probability.is_some())
+    }
+
+    /// What the search minimises: the yearly cost, with that of the downtime if it has a price.
+    fn total_cost(&self, design: &Assessed) -> f64 {
+        let downtime = self
+            .downtime_cost
+            .zip(design.found.as_ref().ok())
+            .map(|(price, found)| {
+                downtime_cost(price, found.expected.unwrap_or(found.judged()).estimate)
+            });
+        design.cost_per_year + downtime.unwrap_or_default()
+    }
 }
 
 /// A change that can be applied to a design.
@@ -146,6 +168,8 @@ pub struct Measured {
     pub unknown: Vec<Unknown>,
     /// Its forecast, if the search needed one.
     pub(crate) forecast: Option<TargetForecast>,
+    /// The share that the availability target is about; with ranges its mean, if that is known.
+    pub(crate) expected: Option<Estimate>,
     /// The requests that miss the latency objective, if there is one.
     pub(crate) latency: Option<Missed>,
     /// The 99th percentile of the latency in seconds, if the busiest hour is shown.
@@ -179,12 +203,7 @@ impl Measured {
 
     /// Whether only sampling error keeps it from meeting the targets.
     fn needs_more_runs(&self, allowed: f64) -> bool {
-        let is_open = |one: &Unknown| {
-            matches!(
-                one.target,
-                TargetKind::Availability | TargetKind::RequestAvailability | TargetKind::Latency
-            )
-        };
+        let is_open = |one: &Unknown| one.diagnostic.is("plan-interval-includes-target");
         let judged = latency_target::joint(self.judged(), allowed, self.latency);
         let open = self.unknown.iter().filter(|one| is_open(one)).count();
         open > 0 && open == self.misses.len() && judged.relative_half_width() >= NEGLIGIBLE
@@ -286,7 +305,7 @@ struct Simulated {
     is_overloaded: bool,
     /// The number of targets that it does not meet.
     misses: usize,
-    /// The verdict on the required probability, if there is one.
+    /// The verdict over the ranges, if there are any.
     judgement: Option<Judgement>,
 }
 
@@ -351,6 +370,11 @@ impl<'a> Search<'a> {
         1.0 - self.targets.availability
     }
 
+    /// The failover quantile and a priced downtime need all replications.
+    fn may_stop_early(&self) -> bool {
+        self.targets.failover_s.is_none() && self.further.downtime_cost.is_none()
+    }
+
     fn is_stopped(&self) -> bool {
         self.progress.stop().load(Ordering::Relaxed)
     }
@@ -360,10 +384,14 @@ impl<'a> Search<'a> {
         Shares::new(self.progress, done, self.expected.max(done + 1))
     }
 
-    /// The cost of the cheapest design so far that meets the targets.
+    /// The lowest total cost so far of a design that meets the targets.
     fn best_cost(&self) -> f64 {
         let meets = |one: &&Assessed| one.found.as_ref().is_ok_and(|f| f.misses.is_empty());
-        let costs = self.tried.iter().filter(meets).map(|one| one.cost_per_year);
+        let costs = self
+            .tried
+            .iter()
+            .filter(meets)
+            .map(|one| self.further.total_cost(one));
         costs.fold(f64::INFINITY, f64::min)
     }
 
@@ -410,7 +438,8 @@ impl<'a> Search<'a> {
         }
         for chosen in combinations {
             let simulated = self.assess(size, &chosen, Some(base));
-            if simulated.is_some_and(|simulated| simulated.misses == 0) {
+            let is_priced = self.further.downtime_cost.is_some();
+            if !is_priced && simulated.is_some_and(|simulated| simulated.misses == 0) {
                 break;
             }
         }
@@ -434,7 +463,7 @@ impl<'a> Search<'a> {
         let extra: f64 = changes.iter().map(|change| change.cost_per_year).sum();
         let cost_per_year = size.cost_per_year + extra;
         // Forecasts are too dear to spend on changes that cannot win.
-        if self.further.required.is_some() && base.is_some() && cost_per_year > self.best_cost() {
+        if self.further.needs_probability() && base.is_some() && cost_per_year > self.best_cost() {
             return None;
         }
         if base.is_some() && self.prunes(cost_per_year) {
@@ -594,8 +623,7 @@ impl<'a> Search<'a> {
         progress: &dyn ProgressObserver,
     ) -> Result<Evaluation, RunError> {
         let (service, all) = (&self.targets.service, self.config.replications);
-        let may_stop_early =
-            self.targets.failover_s.is_none() && all / PILOT_DIVISOR >= paired::FEWEST;
+        let may_stop_early = self.may_stop_early() && all / PILOT_DIVISOR >= paired::FEWEST;
         let target = Objective {
             service,
             allowed: self.allowed(),
@@ -646,8 +674,7 @@ impl<'a> Search<'a> {
             let saved = base.and_then(|base| paired::unavailability(base, &run, service));
             return Ok(Evaluation { run, saved });
         }
-        // The failover quantile needs all replications.
-        let adaptive = self.adaptive && self.targets.failover_s.is_none();
+        let adaptive = self.adaptive && self.may_stop_early();
         let pilot = config.replications / PILOT_DIVISOR;
         let first = (adaptive && pilot >= paired::FEWEST).then_some(pilot);
         let allowed = self.allowed();

@@ -108,8 +108,12 @@ impl Assumed {
     /// For a result that covers the demand of every date.
     #[doc(hidden)]
     pub fn for_any_date(mut self) -> Assumed {
-        (self.assumptions)
-            .retain(|one| !one.is("assumed-demand-today") && !one.is("assumed-demand-series"));
+        let dated = [
+            "assumed-demand-today",
+            "assumed-demand-series",
+            "assumed-demand-later-peak",
+        ];
+        (self.assumptions).retain(|one| !dated.contains(&one.code.as_str()));
         self
     }
 

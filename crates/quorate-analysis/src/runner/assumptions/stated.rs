@@ -337,6 +337,16 @@ fn demands(scenario: &Scenario) -> Vec<Diagnostic> {
             .value("growth", rounded((growth - 1.0).abs()))
             .value("grows", growth > 1.0)
     }));
+    let later = traffic
+        .later_peaks()
+        .filter(|_| has_demand)
+        .map(|peak| traffic.after + peak.at);
+    all.extend(later.min().map(|at| {
+        let year = format!("load.after={}y", at.years().floor());
+        Diagnostic::note("assumed-demand-later-peak")
+            .value("at", rounded(at.seconds()))
+            .value("set", year)
+    }));
     for (name, demand) in scenario.behaviours() {
         let (clients, attempts) = (&demand.clients, demand.clients.retry.attempts);
         if attempts > 1 {

@@ -60,25 +60,14 @@ impl Costs {
         })
     }
 
-    /// The item that prices a node of this group: `node_GROUP` if the list has it, else `node`.
-    #[doc(hidden)]
-    pub fn node_item(&self, group: &str) -> String {
-        let own = format!("node_{group}");
-        match self.prices.iter().any(|(name, _)| *name == own) {
-            true => own,
-            false => "node".to_owned(),
-        }
-    }
-
-    /// The same for a machine that may only vote, which is a `small_machine` if the list has that.
+    /// The item that prices a machine of this group: `node_GROUP` if the list has it; else
+    /// `small_machine` for a witness, if the list has that; else `node`.
     #[doc(hidden)]
     pub fn machine_item(&self, group: &str, is_witness: bool) -> String {
-        const WITNESS: &str = "small_machine";
-        let is_listed = self.prices.iter().any(|(name, _)| name == WITNESS);
-        match self.node_item(group) {
-            item if item == "node" && is_witness && is_listed => WITNESS.to_owned(),
-            item => item,
-        }
+        let witness = is_witness.then(|| "small_machine".to_owned());
+        let mut items = [format!("node_{group}")].into_iter().chain(witness);
+        let listed = items.find(|item| self.prices.iter().any(|(name, _)| name == item));
+        listed.unwrap_or_else(|| "node".to_owned())
     }
 
     /// What items cost in a year, what is paid once spread over the years; an item that

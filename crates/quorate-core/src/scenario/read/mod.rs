@@ -270,6 +270,7 @@ fn read_at(
         services,
         labels: services::labels(&r)?,
         targets: services::targets(&r)?,
+        downtime_cost_per_hour: r.item("downtime_cost").map(reader::per_hour).transpose()?,
         marked_service: services::marked(&r)?,
         uncertainty: None,
         environment: Environment {

@@ -3,9 +3,10 @@
 use crate::automaton::Nanos;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::peaks::{Peak, Returns};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::series::HOURS_OF_WEEK;
-use crate::scenario::traffic::{Peak, Traffic};
+use crate::scenario::traffic::Traffic;
 use std::ops::RangeInclusive;
 
 /// Hours of a day.
@@ -23,10 +24,16 @@ pub(super) fn traffic(t: &Reader<'_>) -> Result<Traffic> {
         Some(list) => reader::list_up_to(list, MAX_PEAKS)?,
         None => &[],
     };
+    let peaks: Vec<Peak> = peaks.iter().map(peak).collect::<Result<_>>()?;
+    let after = t.duration_if_any("after")?;
+    let ahead = |peak: &Peak| peak.seen_from(after.unwrap_or(Nanos::ZERO));
+    let past = peaks.iter().filter(|peak| ahead(peak).is_none());
     Ok(Traffic {
         growth: t.item("growth").map(reader::growth).transpose()?,
-        after: t.duration_if_any("after")?.unwrap_or(Nanos::ZERO),
-        peaks: peaks.iter().map(peak).collect::<Result<_>>()?,
+        after: after.unwrap_or(Nanos::ZERO),
+        states_after: after.is_some(),
+        peaks: peaks.iter().filter_map(ahead).collect(),
+        past_peaks: past.map(|peak| peak.at).collect(),
         unresponsive_s: t.item("unresponsive").map(positive_s).transpose()?,
         states_cores: t.item("cores").is_some(),
         states_limit: t.item("limit").is_some(),
@@ -79,6 +86,7 @@ pub(super) fn grown(t: &Reader<'_>, traffic: &Traffic) -> Result<f64> {
             format!("by then the demand would be {factor:.1e} times today's"),
             "too far ahead",
         )),
+        None if t.item("peaks").is_some() => Ok(1.0),
         None => Err(
             ScenarioError::at(&item.origin, "`after` needs a growth rate", "no growth")
                 .help("add e.g. growth = \"40%/y\" to [load]"),
@@ -88,13 +96,14 @@ pub(super) fn grown(t: &Reader<'_>, traffic: &Traffic) -> Result<f64> {
 
 fn peak(item: &Item) -> Result<Peak> {
     let t = Reader::new(item, "a peak")?;
+    let every = t.duration_if_any("every")?;
     let peak = Peak {
         factor: factor(t.required("factor")?, 0.0..=MAX_FACTOR)?,
         at: reader::duration(t.required("at")?)?,
         lasts: Nanos::from_seconds(positive_s(t.required("for")?)?),
-        every: t.duration_if_any("every")?,
+        returns: every.map_or(Returns::Never, Returns::Every),
     };
-    if let Some((every, item)) = peak.every.zip(t.item("every"))
+    if let Some((every, item)) = every.zip(t.item("every"))
         && (every <= peak.lasts || every.seconds() < SHORTEST_PERIOD_S)
     {
         return Err(ScenarioError::at(

@@ -27,6 +27,9 @@ pub(super) fn warnings(
         let warning = Diagnostic::warning("design-peak-too-late").value("at", peak.at.seconds());
         warnings.push(warning.value("end", end.seconds()));
     }
+    let past = scenario.traffic.past_peaks.iter();
+    warnings
+        .extend(past.map(|at| Diagnostic::warning("design-peak-past").value("at", at.seconds())));
     warnings.extend(unresponsive(scenario, read));
     for (name, behaviour) in scenario.behaviours() {
         let service = document.child("service").and_then(|all| all.child(name));

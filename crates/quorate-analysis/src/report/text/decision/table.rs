@@ -182,6 +182,20 @@ impl Table<'_> {
                 Some(share.unwrap_or_else(|| message("decision-down").text(wording)))
             },
         );
+        let decides = |one: &DesignFigures| {
+            let is_in_doubt = one.is_overloaded() || one.targets > Some(TargetStatus::Met);
+            is_in_doubt && one.utilisation_in_planning_year > one.utilisation
+        };
+        let is_shown = self.decision.designs.iter().any(decides);
+        let titles = [
+            message("decision-year-utilisation"),
+            message("decision-year-brief"),
+        ];
+        self.add(Plain, titles, |one| {
+            one.utilisation_in_planning_year
+                .filter(|_| is_shown)
+                .map(digits::utilisation)
+        });
         self.add(Plain, [message("decision-load-factor"), brief], |one| {
             one.load_factor_one_lost.map(digits::factor)
         });

@@ -2,6 +2,7 @@
 
 use super::{DesignReport, Meaning, PlanReport, table};
 use crate::diagnostic::{Diagnostic, Language, message};
+use crate::estimate::Estimate;
 use crate::report::text::forecast::{self, Spread};
 use crate::runner::analysis::modification::group_sizes;
 use crate::runner::analysis::plan::probability::CentralRun;
@@ -34,8 +35,13 @@ impl PlanReport {
         &mut self,
         forecasts: impl Iterator<Item = (usize, Forecasted<TargetForecast>)>,
     ) {
+        let by_requests = self.target.means == Meaning::Requests;
         for (place, (forecast, diagnostics)) in forecasts {
             let design = &mut self.designs[place];
+            let mean = |(found, central): (&TargetForecast, Estimate)| {
+                found.design.of(by_requests).expected(central.confidence)
+            };
+            design.expected_share = forecast.as_ref().zip(design.judged()).map(mean);
             design.forecast = forecast;
             for diagnostic in diagnostics {
                 if !design.diagnostics.contains(&diagnostic) {
@@ -45,6 +51,7 @@ impl PlanReport {
             }
         }
         self.designs.iter_mut().for_each(|one| one.central = None);
+        self.add_total_costs();
         self.forecast = self.featured().and_then(|one| one.forecast.clone());
     }
 

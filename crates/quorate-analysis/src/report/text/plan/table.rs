@@ -6,15 +6,16 @@ use crate::report::escape::table_row;
 use crate::report::escape::{markdown_cell, shell_word};
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::numbers;
-use crate::report::text::{layout, target};
+use crate::report::text::{digits, forecast, layout, target};
 use crate::runner::analysis::plan::peak::SPARES;
 use std::fmt::Write;
 
 /// Designs of the Pareto front that are shown at most.
 const FRONT: usize = 12;
 
-const FORECAST_HEADER: [&str; 3] = [
+const FORECAST_HEADER: [&str; 4] = [
     "design",
+    "expected",
     "forecast (90% range)",
     "probability of meeting the availability",
 ];
@@ -63,7 +64,8 @@ pub fn markdown_worded(report: &PlanReport, wording: Wording) -> String {
     let rule = format!("|{}\n", " --- |".repeat(header.len()));
     let mut text = String::new();
     if report.has_ranges {
-        text = table_row(FORECAST_HEADER.map(str::to_owned).to_vec()) + "| --- | --- | --- |\n";
+        text =
+            table_row(FORECAST_HEADER.map(str::to_owned).to_vec()) + "| --- | --- | --- | --- |\n";
         text.extend(forecast_rows(report).into_iter().map(table_row));
         let _ = writeln!(text, "\n{AT_CENTRAL_VALUES}\n");
     }
@@ -116,7 +118,15 @@ pub(super) fn shown(report: &PlanReport) -> Vec<&DesignReport> {
 fn forecast_rows(report: &PlanReport) -> Vec<Vec<String>> {
     let row = |design: &DesignReport| {
         let forecast = report.forecast_text(design, Language::English);
-        vec![design.name(), forecast, design.probability_cell()]
+        let expected = design
+            .expected_share
+            .map(|share| forecast::availability(share.estimate));
+        vec![
+            design.name(),
+            expected.unwrap_or("-".to_owned()),
+            forecast,
+            design.probability_cell(),
+        ]
     };
     shown(report).into_iter().map(row).collect()
 }
@@ -206,7 +216,9 @@ fn lead(report: &PlanReport) -> String {
             let least = numbers::trimmed_percent(least);
             let _ = write!(text, " with at least {least}% probability");
         }
-        None if report.has_ranges => text.push_str(" at the central values"),
+        None if report.has_ranges && asked.availability > 0.0 => {
+            text.push_str(" in the mean over the ranges")
+        }
         None => {}
     }
     if let Some(lost) = report.latency_lost {
@@ -217,16 +229,27 @@ fn lead(report: &PlanReport) -> String {
     }
     if let (Some(limit), Some(lost)) = (asked.utilisation, asked.lost) {
         let limit = numbers::percent(limit);
-        let _ = write!(
-            text,
-            ", N+{lost} capacity with no node above {limit} at peak demand"
-        );
+        let _ = match report.lost_area {
+            Some(area) => write!(
+                text,
+                ", no node above {limit} at peak demand with a {area} lost"
+            ),
+            None => write!(
+                text,
+                ", N+{lost} capacity with no node above {limit} at peak demand"
+            ),
+        };
     }
     let any = |verdict| report.designs.iter().any(|one| one.verdict == verdict);
     let undecided = report
         .featured()
         .filter(|one| one.verdict == Verdict::Unknown);
     let answer = match (best(report), any(Verdict::Error), undecided) {
+        (Some(best), ..) if let Some(total) = best.total_cost_per_year => format!(
+            "The design with the lowest expected total cost: {}, {} per year with its downtime",
+            best.name(),
+            digits::money_in(digits::rounded(total, 3), &report.currency),
+        ),
         (Some(best), ..) => format!(
             "The cheapest design that meets it: {}, {} {} per year",
             best.name(),
@@ -240,7 +263,7 @@ fn lead(report: &PlanReport) -> String {
         ),
         (None, true, _) => "The answer is unknown: a design could not be evaluated".to_owned(),
     };
-    let odds = best(report).filter(|_| report.has_ranges);
+    let odds = best(report).filter(|_| report.has_ranges && asked.availability > 0.0);
     let odds = odds.map_or(String::new(), |best| format!(" {}.", best.odds()));
     format!("{text}. {answer}.{odds}\n")
 }
@@ -321,7 +344,8 @@ fn notes(report: &PlanReport, wording: Wording) -> Vec<String> {
         match report.required_probability {
             Some(_) =>
                 "The availability target is met if the forecast gives it the required probability.",
-            None => "A target is met if the whole confidence interval meets it.",
+            None =>
+                "A target is met if the whole confidence interval of the expected value meets it.",
         },
         wording.option("cost", None),
     ));

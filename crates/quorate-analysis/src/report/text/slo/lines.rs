@@ -6,6 +6,7 @@ use crate::report::text::forecast::Spread;
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::analysis::latency_target::LatencyTarget;
 use crate::runner::analysis::slo::{BreachRisk, Period, SloReport};
+use crate::runner::forecast::Forecast;
 #[cfg(feature = "terminal")]
 use crate::{runner::analysis::slo::own_target, scenario::Scenario};
 
@@ -22,7 +23,7 @@ pub struct Line<'a> {
     pub year: Option<&'a Period>,
     pub over_ranges: Option<BreachRisk>,
     /// The forecast of the bad share, and the probability that it meets the target.
-    forecast: Option<(Spread, f64)>,
+    forecast: Option<(&'a Forecast, f64)>,
 }
 
 impl Line<'_> {
@@ -37,7 +38,12 @@ impl Line<'_> {
 
     /// The range of the expected good share, and the probability that it meets the target.
     pub fn expected(&self, language: Language) -> Option<(String, f64)> {
-        (self.forecast).map(|(spread, odds)| (spread.availability(language), odds))
+        (self.forecast).map(|(found, odds)| (Spread::from(found).availability(language), odds))
+    }
+
+    /// The mean of the bad share over the plausible cases.
+    pub fn mean(&self, confidence: f64) -> Option<Estimate> {
+        Some(self.forecast?.0.expected(confidence))
     }
 
     pub fn periods(&self) -> impl Iterator<Item = (&'static str, &Period)> {
@@ -70,8 +76,10 @@ pub(super) fn all(report: &SloReport) -> Vec<Line<'_>> {
             year: objective.year.as_ref(),
             over_ranges: forecast.map(|found| found.over_ranges),
             forecast: expected.map(|found| {
-                let spread = Spread::from(found.design.of(objective.counts_requests()));
-                (spread, found.target_probability)
+                (
+                    found.design.of(objective.counts_requests()),
+                    found.target_probability,
+                )
             }),
         });
         let expected = expected.and_then(|found| found.design.latency_forecast.as_ref());
@@ -83,7 +91,7 @@ pub(super) fn all(report: &SloReport) -> Vec<Line<'_>> {
             month: &budget.month,
             year: budget.year.as_ref(),
             over_ranges: budget.over_ranges,
-            forecast: expected.map(|found| (Spread::from(&found.missed_share), found.probability)),
+            forecast: expected.map(|found| (&found.missed_share, found.probability)),
         }));
     }
     lines

@@ -25,7 +25,11 @@ pub fn of(report: &AdviceReport, scenario: &Scenario, wording: Wording) -> Summa
         report,
         scenario,
         language,
-        helpful: report.changes.iter().filter(|one| one.helps()).collect(),
+        helpful: report
+            .changes
+            .iter()
+            .filter(|one| one.helps() || one.net_saving_per_year > Some(0.0))
+            .collect(),
     };
     let mut summary = Summary::new(wording, LINES);
     targets::note_interruption(&mut summary, report.interrupted);
@@ -44,9 +48,9 @@ pub fn of(report: &AdviceReport, scenario: &Scenario, wording: Wording) -> Summa
         summary.finding(&omitted);
     }
     if (report.diagnostics.iter()).any(|one| one.is("advise-default-service")) {
-        summary.finding(&message("advise-chosen-service").value("service", advice.service()));
+        summary.finding(&message("target-chosen-service").value("service", advice.service()));
     }
-    if let Some(best) = advice.helpful.first() {
+    if let Some(best) = report.recommended() {
         let effects = advice.side_effects(best, &summary);
         if !effects.is_empty() {
             summary.caution(&message("advise-first-change").value("effects", effects));
@@ -61,7 +65,7 @@ struct Advice<'a> {
     report: &'a AdviceReport,
     scenario: &'a Scenario,
     language: Language,
-    /// The changes with a statistically significant saving, the largest first.
+    /// The changes with a statistically significant saving or a net saving, the best first.
     helpful: Vec<&'a ChangeReport>,
 }
 
@@ -167,8 +171,16 @@ impl Advice<'_> {
             summary.verdict(Tone::Undecided, &message("advise-incomplete"));
         }
         if let Some(now) = &report.forecast {
-            let range = over_ranges::amount(now.of(!is_time), report.ranked_by, self.language);
-            let lead = message("advise-forecast-lead").value("service", self.service());
+            let now = now.of(!is_time);
+            let range = over_ranges::amount(now, report.ranked_by, self.language);
+            let mean = if is_time {
+                forecast::downtime(now.mean)
+            } else {
+                forecast::percent(now.mean)
+            };
+            let lead = message("advise-forecast-lead")
+                .value("service", self.service())
+                .value("mean", mean);
             let tone = match self.helpful.is_empty() {
                 true => Tone::Undecided,
                 false => Tone::Neutral,
@@ -190,6 +202,18 @@ impl Advice<'_> {
             }
             return;
         };
+        let amount = |amount: f64| digits::money_in(amount, &report.currency);
+        if let Some(price) = report.downtime_cost_per_hour {
+            let verdict = match report.recommended() {
+                Some(best) => (message("advise-pays").value("change", self.title(best))).value(
+                    "net",
+                    best.net_saving_per_year
+                        .map(|net| amount(digits::rounded(net, 2))),
+                ),
+                None => message("advise-nothing-pays"),
+            };
+            return summary.verdict(Tone::Neutral, &verdict.value("price", amount(price)));
+        }
         let rivals = |other: &&ChangeReport| {
             let gains = other.gain.zip(best.gain);
             gains.is_some_and(|(other, best)| other.high >= best.low)
@@ -259,7 +283,9 @@ impl Advice<'_> {
             ],
             false => effect.map(message),
         };
-        let header = [message("advise-column-change"), saved, after, cost];
+        let is_priced = self.report.downtime_cost_per_hour.is_some();
+        let mut header = vec![message("advise-column-change"), saved, after, cost];
+        header.extend(is_priced.then(|| message("advise-column-net")));
         let mut notes: Vec<String> = Vec::new();
         let mut rows = Vec::new();
         for change in self.helpful.iter().take(ROWS) {
@@ -277,7 +303,11 @@ impl Advice<'_> {
                 false => self.effect(change),
             };
             let cost = change.cost_per_year.map_or(NONE.to_owned(), money);
-            rows.push(vec![title, saved, after, cost]);
+            let net = change
+                .net_saving_per_year
+                .map(|net| money(digits::rounded(net, 2)));
+            let net = is_priced.then(|| net.unwrap_or(NONE.to_owned()));
+            rows.push([title, saved, after, cost].into_iter().chain(net).collect());
         }
         let notes = (1..)
             .zip(notes)
@@ -290,9 +320,9 @@ impl Advice<'_> {
             summary.text(&message("advise-legend")),
         ];
         SummaryTable {
+            numeric: (1..header.len()).collect(),
             header: header.iter().map(|one| summary.text(one)).collect(),
             rows,
-            numeric: vec![1, 2, 3],
             legend: legend.into_iter().filter(|line| !line.is_empty()).collect(),
         }
     }
@@ -300,7 +330,12 @@ impl Advice<'_> {
     /// Counts the changes that the table does not show.
     fn omitted(&self) -> Option<Diagnostic> {
         let all = &self.report.changes;
-        let harmful = all.iter().filter(|change| change.hurts()).count();
+        let is_shown =
+            |change: &ChangeReport| self.helpful.iter().any(|one| std::ptr::eq(*one, change));
+        let harmful = all
+            .iter()
+            .filter(|change| change.hurts() && !is_shown(change))
+            .count();
         let untried = all.iter().filter(|change| !change.applies).count();
         let counts = [
             (

@@ -7,6 +7,7 @@ use crate::report::ranking::{ClaimStatus, Experienced};
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
+use crate::runner::main_service::least_available;
 use crate::runner::outcome::ServiceOutcome;
 use std::cmp::Ordering;
 
@@ -26,19 +27,17 @@ pub fn worst_first(design: &RunOutcome) -> Vec<&(String, ServiceOutcome)> {
     services
 }
 
-/// The service whose downtime is explained, from services in the order of [`worst_first`]. Of those
-/// that are practically as bad as the worst it is the first in the scenario, because a service that
-/// combines others is defined after them, and their names say more.
+/// The service whose downtime is explained: the least available of these.
 pub fn to_explain<'a>(
     design: &'a RunOutcome,
     services: &[&'a (String, ServiceOutcome)],
 ) -> Option<&'a (String, ServiceOutcome)> {
-    let worst = *services.first()?;
-    let is_as_bad = |(name, service): &&(String, ServiceOutcome)| {
-        let is_listed = services.iter().any(|(listed, _)| listed == name);
-        is_listed && experienced(service).estimate >= 0.99 * experienced(&worst.1).estimate
-    };
-    design.services.iter().find(is_as_bad).or(Some(worst))
+    let is_listed = |(name, _): &&(String, _)| services.iter().any(|(listed, _)| listed == name);
+    let mut listed = design.services.iter().filter(is_listed);
+    let worst = least_available(listed.clone().map(|(_, one)| experienced(one).estimate));
+    worst
+        .and_then(|place| listed.nth(place))
+        .or(services.first().copied())
 }
 
 /// The status of the claim for a service, if it has one.

@@ -122,7 +122,7 @@ pub(super) fn forecast_headers(confidence: f64) -> Vec<Diagnostic> {
         message("column-availability"),
         message("column-nines"),
         message("column-downtime"),
-        message("column-median"),
+        message("column-expected"),
         message("column-central").value("level", trimmed_percent(confidence)),
     ]
 }
@@ -141,17 +141,18 @@ pub(super) fn forecast_figures(
             format!("{} ({ends})", digits::duration(downtime))
         }
     };
-    let Some(range) = service.forecast.as_ref().map(Spread::from) else {
+    let Some(found) = &service.forecast else {
         let (none, dash) = (summary.text(&message("cell-no-forecast")), || {
             "-".to_owned()
         });
         return vec![dash(), dash(), none, dash(), central];
     };
+    let range = Spread::from(found);
     vec![
         range.availability(language),
         range.nines(language),
         range.downtime(language),
-        forecast::downtime(range.median),
+        forecast::downtime(found.mean),
         central,
     ]
 }

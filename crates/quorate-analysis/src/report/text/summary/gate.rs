@@ -20,6 +20,10 @@ pub fn of(report: &GateReport, wording: Wording) -> Summary {
     if report.verdict != GateVerdict::Pass || checks.len() == 1 {
         summary.verdict(tone, &words.sentence(checks[0]));
     }
+    words
+        .downtime()
+        .iter()
+        .for_each(|one| summary.verdict(tone, one));
     let (header, mut rows) = words.table(false);
     rows.iter_mut().for_each(|row| row[0] = shortened(&row[0]));
     let legend = words.legend().into_iter();

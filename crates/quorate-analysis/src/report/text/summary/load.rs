@@ -2,83 +2,27 @@
 
 use super::design::listed;
 use super::targets::{self, LINES, NONE};
-use super::{Summary, SummaryTable, Tone, digits, latency};
+use super::{Summary, SummaryTable, Tone, latency};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::report::text::digits::exact_percent as percent;
 use crate::report::text::forecast;
 use crate::runner::analysis::load::{CapacityAnalysis, OverRange, Row};
+use crate::runner::analysis::load_state::{State, exceeds, first_problem};
 use crate::scenario::Scenario;
 
-/// The relative rounding error allowed where a utilisation equals its limit.
-const ROUNDING: f64 = 1e-9;
-
-/// The state of the design after the worst loss of some number of nodes.
-#[derive(Clone, Copy, PartialEq)]
-pub enum State {
-    WithinLimit,
-    AboveLimit,
-    Overloaded,
-    /// Within the utilisation limit, but a service misses its latency objective.
-    TooSlow,
-    ServiceDown,
-    /// Within the limit after the losses that were tried, which are not all.
-    Sampled,
-    /// Requests cause no work, so utilisation says nothing.
-    NoWork,
-}
-
-impl State {
-    fn of(row: &Row, limit: f64) -> State {
-        let exceeds = |bound: f64| busiest(row) > bound * (1.0 + ROUNDING);
-        match () {
-            () if !down(row).is_empty() => State::ServiceDown,
-            () if exceeds(1.0) => State::Overloaded,
-            () if exceeds(limit) => State::AboveLimit,
-            () if too_slow(row).is_some() => State::TooSlow,
-            () if row.capacity.factor.is_infinite() => State::NoWork,
-            () if is_sample(row) => State::Sampled,
-            () => State::WithinLimit,
-        }
-    }
-
-    fn label(self) -> Diagnostic {
-        message(match self {
-            State::WithinLimit => "load-within-limit",
-            State::AboveLimit => "load-above-limit",
-            State::Overloaded => "load-overloaded",
-            State::TooSlow => "latency-load-state",
-            State::ServiceDown => "load-service-down",
-            State::Sampled | State::NoWork => "target-undecided",
-        })
-    }
-}
-
-/// The smallest loss that the design is not known to carry.
-pub fn first_problem(analysis: &CapacityAnalysis) -> Option<(&Row, State)> {
-    let mut states = (analysis.rows.iter()).map(|row| (row, State::of(row, analysis.limit)));
-    states.find(|(_, state)| *state != State::WithinLimit)
-}
-
-fn busiest(row: &Row) -> f64 {
-    row.cpu.peak_worst.max(row.memory.peak_worst)
+pub(super) fn label(state: State) -> Diagnostic {
+    message(match state {
+        State::WithinLimit => "load-within-limit",
+        State::AboveLimit => "load-above-limit",
+        State::Overloaded => "load-overloaded",
+        State::TooSlow => "latency-load-state",
+        State::ServiceDown => "load-service-down",
+        State::Sampled | State::NoWork => "target-undecided",
+    })
 }
 
 fn too_slow(row: &Row) -> Option<Diagnostic> {
     row.services.iter().find_map(latency::shortfall)
-}
-
-fn is_sample(row: &Row) -> bool {
-    (row.choices as f64) < row.of_choices.round()
-}
-
-/// The services that some loss stops, or leaves without a node for their requests.
-fn down(row: &Row) -> Vec<&str> {
-    let unserved = (row.unserved.iter()).filter(|name| !row.capacity.not_up.contains(name));
-    let all = row.capacity.not_up.iter().chain(unserved);
-    all.map(String::as_str).collect()
-}
-
-fn percent(share: f64) -> String {
-    digits::percent(&digits::exact(share))
 }
 
 /// The service that misses its latency objective before a node reaches the utilisation limit, and
@@ -95,7 +39,7 @@ fn latency_limit(row: &Row) -> Option<(&str, f64)> {
 fn headroom(row: &Row) -> Option<f64> {
     let of_latency = latency_limit(row).map(|(_, factor)| factor);
     let factor = of_latency.unwrap_or(row.capacity.factor);
-    let is_known = factor.is_finite() && down(row).is_empty() && of_latency != Some(0.0);
+    let is_known = factor.is_finite() && row.down().is_empty() && of_latency != Some(0.0);
     is_known.then(|| (100.0 * (factor - 1.0) + 1e-6).floor())
 }
 
@@ -111,7 +55,7 @@ fn bottleneck(row: &Row) -> Option<Diagnostic> {
 pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) -> Summary {
     let language = wording.language();
     let mut summary = Summary::new(wording, LINES);
-    let problem = first_problem(analysis);
+    let problem = first_problem(&analysis.rows, analysis.limit);
     let carried = problem.map_or(analysis.rows.len(), |(row, _)| row.lost);
     let last = carried
         .checked_sub(1)
@@ -125,12 +69,39 @@ pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) ->
             .value("nodes", nodes)
             .value("design", &analysis.scenario)
             .value("lost", row.lost)
-            .value("busiest", percent(busiest(row)))
+            .value("busiest", percent(row.busiest()))
             .value("limit", percent(analysis.limit))
+    };
+    let why = |row: &Row, state| {
+        let slow = too_slow(row).filter(|_| state == State::TooSlow);
+        slow.unwrap_or_else(|| shortfall(row, analysis.limit, scenario, language))
+    };
+    if let Some(year) = &analysis.planning_year
+        && let Some((row, state)) = first_problem(&year.rows, analysis.limit)
+        && row.lost < carried
+    {
+        let lacks = about(
+            if row.lost == 0 {
+                "load-lacks-capacity"
+            } else {
+                "load-lacks-spare"
+            },
+            row,
+        );
+        let sentence = message("load-in-planning-year").value("day", year.busiest.day);
+        let sentence = sentence.value("factor", year.busiest.factor);
+        summary.verdict(
+            Tone::Bad,
+            &sentence.value("text", lacks.value("problem", why(row, state))),
+        );
+    }
+    let dated = |sentence: Diagnostic| match analysis.planning_year {
+        Some(_) => message("load-on-day-0").value("text", sentence),
+        None => sentence,
     };
     match (last, problem) {
         (Some(row), _) if row.lost > 0 => {
-            summary.verdict(Tone::Good, &about("load-has-spare", row))
+            summary.verdict(Tone::Good, &dated(about("load-has-spare", row)))
         }
         (Some(row), None) => summary.verdict(Tone::Neutral, &about("load-all-up-only", row)),
         _ => {}
@@ -142,9 +113,10 @@ pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) ->
             (_, 0) => (Tone::Bad, "load-lacks-capacity"),
             _ => (Tone::Bad, "load-lacks-spare"),
         };
-        let why = (too_slow(row).filter(|_| state == State::TooSlow))
-            .unwrap_or_else(|| shortfall(row, analysis.limit, scenario, language));
-        summary.verdict(tone, &about(code, row).value("problem", why));
+        summary.verdict(
+            tone,
+            &dated(about(code, row).value("problem", why(row, state))),
+        );
     }
     if let Some(sentence) = crate::report::text::recovery::sentence(analysis) {
         match analysis
@@ -184,21 +156,20 @@ pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) ->
             .value("low", percent(a.min(*b)));
         summary.finding(&finding.value("high", percent(a.max(*b))));
     }
-    let limit = analysis.limit * (1.0 + ROUNDING);
-    let exceeds = |range: &&OverRange| {
+    let crosses = |range: &&OverRange| {
         range
             .utilisation
             .get(judged)
-            .is_some_and(|[a, b]| a.max(*b) > limit)
+            .is_some_and(|[a, b]| exceeds(a.max(*b), analysis.limit))
     };
-    if let Some(range) = last.and(analysis.over_ranges.iter().find(exceeds)) {
+    if let Some(range) = last.and(analysis.over_ranges.iter().find(crosses)) {
         summary.caution(&message("load-depends-on-range").value("input", &range.input));
     }
     targets::caution_if_demand_unplaced(&mut summary, scenario);
     if let Some(scope) = &analysis.loss_scope {
         summary.caution(&scope.caution());
     }
-    if let Some(row) = analysis.rows.iter().find(|row| is_sample(row)) {
+    if let Some(row) = analysis.rows.iter().find(|row| row.is_sample()) {
         summary.caution(&about("load-sampled", row));
     }
     for caution in latency::legend(&analysis.latency_cautions).1 {
@@ -211,13 +182,13 @@ pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) ->
 /// What goes wrong after a loss.
 fn shortfall(row: &Row, limit: f64, scenario: &Scenario, language: Language) -> Diagnostic {
     let down = Vec::from_iter(
-        down(row)
+        row.down()
             .into_iter()
             .map(|name| scenario.label(name, language)),
     );
     match down.is_empty() {
         true => message("load-too-busy")
-            .value("busiest", percent(busiest(row)))
+            .value("busiest", percent(row.busiest()))
             .value("is_cpu", row.cpu.peak_worst >= row.memory.peak_worst)
             .value("limit", percent(limit)),
         false => message("load-can-be-down").value("services", listed(&down)),
@@ -244,7 +215,7 @@ fn table(analysis: &CapacityAnalysis, summary: &Summary) -> SummaryTable {
             true => percent(share),
             false => NONE.to_owned(),
         };
-        let p99 = latency::peak_p99(row).filter(|_| down(row).is_empty());
+        let p99 = latency::peak_p99(row).filter(|_| row.down().is_empty());
         let cells = [
             Some(row.lost.to_string()),
             Some(busy(row.cpu.peak_worst)),
@@ -252,7 +223,7 @@ fn table(analysis: &CapacityAnalysis, summary: &Summary) -> SummaryTable {
             has_latency.then(|| p99.map_or(NONE.to_owned(), |one| summary.text(&one))),
             Some(headroom(row).map_or(NONE.to_owned(), |room| format!("{room:+}%"))),
             Some(bottleneck(row).map_or(NONE.to_owned(), |one| summary.text(&one))),
-            Some(summary.text(&State::of(row, analysis.limit).label())),
+            Some(summary.text(&label(row.state(analysis.limit)))),
         ];
         cells.into_iter().flatten().collect()
     };

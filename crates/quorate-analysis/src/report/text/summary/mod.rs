@@ -17,6 +17,7 @@ pub mod fit_demand;
 pub mod gate;
 mod latency;
 pub mod load;
+pub mod loads;
 pub mod outage;
 pub mod plan;
 pub mod replay;

@@ -6,22 +6,17 @@ use super::{Summary, SummaryTable, Tone, digits};
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::changes;
 use crate::report::text::digits::money;
-use crate::report::text::forecast::Spread;
+use crate::report::text::forecast;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict};
 use crate::report::text::target::{self, LatencyGoal};
+use crate::runner::analysis::capacity::result::Lost;
 use crate::runner::analysis::modification::group_sizes;
 use crate::runner::analysis::plan::TargetKind;
 use crate::scenario::Scenario;
 
 /// Designs of the Pareto front with changes that are shown beside the featured one.
 const ALTERNATIVES: usize = 2;
-/// A longer table may be cut, so it begins with the featured design.
-const SORTED_ROWS: usize = 10;
-/// The same for the wider table of a plan with a peak, whose rows wrap.
-const SORTED_WIDE_ROWS: usize = 5;
-/// A design that meets its target with a lower probability is no safe choice.
-const SAFE: f64 = 0.9;
 /// Notes that say that a cheaper design may have been overlooked.
 const SEARCH_LIMITS: [&str; 3] = [
     "plan-local-search",
@@ -41,11 +36,16 @@ pub fn of(report: &PlanReport, scenario: &Scenario, wording: Wording) -> Summary
     }
     plan.add_verdict(&mut summary, service);
     summary.table(plan.table(&summary));
+    let is_featured = |row: &&DesignReport| plan.featured.is_some_and(|it| std::ptr::eq(it, *row));
+    summary.keep_row(plan.rows.iter().position(is_featured));
     if let Some(kind) = report.binding.filter(|_| plan.targets().len() > 1) {
         summary.finding(&targets::binding(kind));
     }
     plan.add_spares(&mut summary);
-    if plan.is_unsafe() {
+    if let Some(busiest) = report.planning_year {
+        summary.finding(&targets::busiest_day(busiest));
+    }
+    if report.has_ranges && report.required_probability.is_none() && plan.has_target() {
         summary.finding(&message("plan-require-probability"));
     }
     if report.why_service.is_some() {
@@ -120,9 +120,6 @@ impl<'a> Plan<'a> {
             }
         }
         rows.sort_by(|a, b| a.cost_per_year.total_cmp(&b.cost_per_year));
-        if rows.len() > SORTED_ROWS || report.shows_peak() && rows.len() > SORTED_WIDE_ROWS {
-            rows.sort_by_key(|one| !is_featured(one));
-        }
         let mut changes: Vec<(&str, String)> = Vec::new();
         for design in featured.iter().chain(&rows) {
             for (id, text) in design.changes.iter().zip(&design.change_texts) {
@@ -173,26 +170,38 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// Whether the recommended design meets its target at the central values, but not safely.
-    fn is_unsafe(&self) -> bool {
-        let is_unsafe = |best: &DesignReport| best.probability().is_none_or(|known| known < SAFE);
-        self.report.has_ranges
-            && self.report.required_probability.is_none()
-            && (self.featured).is_some_and(|one| one.meets && is_unsafe(one))
+    /// Whether an availability target or a latency objective was given.
+    fn has_target(&self) -> bool {
+        self.report.target.availability > 0.0
     }
 
+    /// The availability by which a design is judged.
     fn availability(&self, design: &DesignReport) -> String {
-        if design.forecast.is_some() {
-            return self.report.forecast_text(design, self.wording.language());
-        }
-        let shown = |down| targets::availability(&down, self.report.target.availability);
-        match design.judged().map(shown) {
-            Some(central) if self.report.has_ranges => {
-                let marked = message("value-at-central-values").value("value", central);
-                marked.text(self.wording)
+        let goal = self.report.target.availability;
+        match (design.expected_share, design.judged()) {
+            (Some(mean), _) if self.report.has_ranges => {
+                targets::availability(&forecast::rough(mean.estimate), goal)
             }
-            text => text.unwrap_or(NONE.to_owned()),
+            (_, Some(down)) => self.central(targets::availability(&down, goal)),
+            (_, None) => NONE.to_owned(),
         }
+    }
+
+    /// Marks a figure that stands in for a mean over the ranges.
+    fn central(&self, figure: String) -> String {
+        match self.report.has_ranges {
+            true => message("value-at-central-values")
+                .value("value", figure)
+                .text(self.wording),
+            false => figure,
+        }
+    }
+
+    fn downtime(&self, design: &DesignReport) -> Option<String> {
+        Some(match design.expected_share {
+            Some(mean) if self.report.has_ranges => forecast::downtime(mean.estimate),
+            _ => self.central(digits::duration(&yearly(design.unavailability?))),
+        })
     }
 
     /// The share of requests that meet the latency objective.
@@ -200,10 +209,13 @@ impl<'a> Plan<'a> {
         let forecast =
             (design.forecast.as_ref()).and_then(|one| one.design.latency_forecast.as_ref());
         match (forecast, design.missed_share) {
-            (Some(found), _) => {
-                Spread::from(&found.missed_share).availability(self.wording.language())
+            (Some(found), _) => targets::availability(
+                &forecast::rough(found.missed_share.mean),
+                goal.objective.share,
+            ),
+            (None, Some(missed)) => {
+                self.central(targets::availability(&missed, goal.objective.share))
             }
-            (None, Some(missed)) => targets::availability(&missed, goal.objective.share),
             (None, None) => NONE.to_owned(),
         }
     }
@@ -219,9 +231,9 @@ impl<'a> Plan<'a> {
         };
         if best.spares < Some(1) {
             let lost = usize::from(best.spares.is_some());
-            let caution = match report.latency {
-                Some(_) => message("plan-peak-misses"),
-                None => message("plan-peak-above-limit"),
+            let caution = match report.latency.and(best.hour(lost)) {
+                Some(hour) if hour.holds == Some(false) => message("plan-peak-misses"),
+                _ => message("plan-peak-above-limit"),
             };
             summary.caution(&caution.value("lost", lost).value("all_up", lost == 0));
         }
@@ -237,6 +249,13 @@ impl<'a> Plan<'a> {
         summary.finding(&message("plan-spares").value("options", options));
     }
 
+    /// The availability target and the latency objective.
+    fn stated(&self) -> Vec<Diagnostic> {
+        let asked = &self.report.target;
+        let stated = || targets::stated(asked.availability, asked.means, self.report.latency);
+        self.has_target().then(stated).unwrap_or_default()
+    }
+
     fn targets(&self) -> Vec<Diagnostic> {
         let asked = &self.report.target;
         let failover = asked.failover_p99_s.map(|limit| {
@@ -249,6 +268,9 @@ impl<'a> Plan<'a> {
                 }
                 None => message("plan-utilisation-limit"),
             };
+            let phrase = self.report.lost_area.map_or(phrase, |area| {
+                message("plan-utilisation-limit-area").value("is_zone", area == Lost::Zone)
+            });
             phrase
                 .value("limit", digits::percent(&digits::exact(limit)))
                 .value("lost", asked.lost)
@@ -257,12 +279,9 @@ impl<'a> Plan<'a> {
             Some(least) => message("plan-with-probability")
                 .value("target", target)
                 .value("percent", trimmed_percent(least)),
-            None if self.report.has_ranges => {
-                message("plan-at-central-values").value("target", target)
-            }
             None => target,
         };
-        let mut stated = targets::stated(asked.availability, asked.means, self.report.latency);
+        let mut stated = self.stated();
         let last = stated.pop().map(qualified);
         let at_peak = (self.report.latency_lost)
             .map(|lost| message("plan-latency-at-peak").value("lost", lost));
@@ -292,7 +311,19 @@ impl<'a> Plan<'a> {
             .value("availability", self.availability(design))
             .value("in_time", self.in_time(design, &goal))
             .text(self.wording),
-            None => self.availability(design),
+            None => match design
+                .expected_share
+                .filter(|_| report.target.means == Meaning::Time)
+            {
+                Some(share) => (message("plan-reached-downtime")
+                    .value("availability", self.availability(design)))
+                .value(
+                    "downtime",
+                    forecast::expected_downtime(share, report.has_ranges),
+                )
+                .text(self.wording),
+                None => self.availability(design),
+            },
         };
         let describe = |sentence: Diagnostic| {
             about(sentence)
@@ -307,7 +338,11 @@ impl<'a> Plan<'a> {
         };
         let is_complete = report.failure.is_none() && !report.interrupted;
         let (tone, headline, figures) = match design.verdict {
-            Verdict::Met if self.is_unsafe() => (Tone::Undecided, "plan-cheapest", reaches),
+            Verdict::Met if design.total_cost_per_year.is_some() => match self.targets().is_empty()
+            {
+                true => (Tone::Good, "plan-lowest-total", reaches),
+                false => (Tone::Good, "plan-lowest-total-of", reaches),
+            },
             Verdict::Met => (Tone::Good, "plan-cheapest", reaches),
             Verdict::Unknown => (Tone::Undecided, "plan-none-known", "plan-may-meet"),
             _ if is_complete => (Tone::Bad, "plan-none", "plan-closest"),
@@ -315,7 +350,18 @@ impl<'a> Plan<'a> {
         };
         summary.verdict(tone, &describe(message(headline)));
         summary.verdict(tone, &describe(message(figures)));
-        if report.has_ranges {
+        if let Some((price, total)) = report
+            .downtime_cost_per_hour
+            .zip(design.total_cost_per_year)
+        {
+            let amount = |amount: f64| digits::money_in(amount, &report.currency);
+            let sentence = message("plan-total").value("price", amount(price));
+            summary.verdict(
+                tone,
+                &sentence.value("total", amount(digits::rounded(total, 3))),
+            );
+        }
+        if report.has_ranges && self.has_target() {
             summary.verdict(tone, &design.odds());
         }
     }
@@ -328,18 +374,21 @@ impl<'a> Plan<'a> {
             (targets::has_availability(latency), self.report.lost_shown());
         // Forecasts leave no room for all columns.
         let has_p99 = shows_peak && !has_ranges;
-        let has_downtime = is_time && !has_ranges;
+        let (has_odds, is_priced) = (
+            has_ranges && self.has_target(),
+            self.report.downtime_cost_per_hour.is_some(),
+        );
         let header = [
             Some(message("column-design")),
             Some(message("target-column-cost").value("currency", &self.report.currency)),
-            has_availability.then(|| match has_ranges {
-                true => message("column-availability-forecast").value("is_time", is_time),
-                false if shows_peak => message("column-availability"),
+            is_priced.then(|| message("plan-column-total")),
+            has_availability.then(|| match shows_peak {
+                true => message("column-availability"),
                 false => targets::availability_header(asked.means),
             }),
             latency.map(|goal| goal.objective.about("target-column-in-time")),
-            has_ranges.then(|| message("plan-column-probability")),
-            has_downtime.then(|| message("column-downtime")),
+            is_time.then(|| message("column-downtime")),
+            has_odds.then(|| message("plan-column-probability")),
             has_p99.then(|| message("plan-column-p99")),
             shows_peak.then(|| message("plan-column-peak").value("lost", lost)),
             shows_peak.then(|| message("plan-column-spares")),
@@ -349,19 +398,14 @@ impl<'a> Plan<'a> {
             asked
                 .utilisation
                 .map(|_| message("plan-column-utilisation")),
-            Some(
-                match has_ranges && self.report.required_probability.is_none() {
-                    true => message("plan-column-central-result"),
-                    false => message("target-column-result"),
-                },
-            ),
+            Some(message("target-column-result")),
         ];
         let header = Vec::from_iter(header.iter().flatten().map(|one| summary.text(one)));
         let row = |design: &&DesignReport| {
             let cell = |text: Option<String>| text.unwrap_or(NONE.to_owned());
-            let downtime = design
-                .unavailability
-                .map(|down| digits::duration(&yearly(down)));
+            let total = design
+                .total_cost_per_year
+                .map(|total| money(digits::rounded(total, 3)));
             let is_known = (design.unknown.iter()).all(|one| one.target != TargetKind::Failover);
             let failover = design
                 .failover_p99_s
@@ -371,10 +415,11 @@ impl<'a> Plan<'a> {
             let cells = [
                 Some(self.name(design)),
                 Some(money(design.cost_per_year)),
+                is_priced.then(|| cell(total)),
                 has_availability.then(|| self.availability(design)),
                 latency.map(|goal| self.in_time(design, &goal)),
-                has_ranges.then(|| design.probability_cell()),
-                has_downtime.then(|| cell(downtime)),
+                is_time.then(|| cell(self.downtime(design))),
+                has_odds.then(|| design.probability_cell()),
                 has_p99.then(|| target::latency(design.latency_p99_s)),
                 shows_peak.then(|| design.peak_cell(lost, self.wording)),
                 shows_peak.then(|| design.spares_cell(self.wording)),
@@ -390,13 +435,10 @@ impl<'a> Plan<'a> {
             format!("{}: {title}{risk}", letter(place))
         });
         let legend = match has_ranges {
-            true => message("plan-legend-ranges"),
+            true => message("plan-legend-ranges").value("odds", has_odds),
             false => message("plan-legend"),
         };
-        let peak = shows_peak.then(|| {
-            let legend = message("plan-legend-peak").value("lost", lost);
-            legend.value("by_latency", latency.is_some())
-        });
+        let peak = shows_peak.then(|| message("plan-legend-peak").value("lost", lost));
         SummaryTable {
             numeric: (1..header.len() - 1).collect(),
             header,
@@ -414,7 +456,13 @@ impl<'a> Plan<'a> {
         let is_crowded = self.report.latency.is_some_and(|goal| !goal.is_only_target);
         match design.verdict {
             _ if best.is_some_and(|best| std::ptr::eq(best, design)) => {
-                message("plan-met-cheapest")
+                match design.total_cost_per_year {
+                    Some(_) => message("plan-met-lowest-total"),
+                    None => message("plan-met-cheapest"),
+                }
+            }
+            Verdict::Met if self.targets().is_empty() => {
+                message("decision-named").value("name", NONE)
             }
             Verdict::Met => message("target-met"),
             Verdict::Missed if self.targets().len() == 1 || is_crowded => message("target-not-met"),
@@ -443,12 +491,7 @@ impl<'a> Plan<'a> {
             let caution = caution.value("target", target_name(unknown.target));
             summary.caution(&caution.value("reason", &unknown.diagnostic));
         }
-        let stated = targets::stated(
-            report.target.availability,
-            report.target.means,
-            report.latency,
-        );
-        if report.has_ranges && self.targets().len() > stated.len() {
+        if report.has_ranges && self.targets().len() > self.stated().len() {
             summary.caution(&message("plan-other-targets-central"));
         }
         for note in &report.diagnostics {

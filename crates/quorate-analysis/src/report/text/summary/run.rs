@@ -81,25 +81,26 @@ fn headline(
     let subject = subject
         .value("design", &outcome.scenario)
         .value("service", outcome.label(name, language));
-    if let Some(time) = service.forecast.as_ref().map(Spread::from) {
-        let (tone, sentence, median) = match service.forecast_beyond_downtime().map(Spread::from) {
+    if let Some(found) = &service.forecast {
+        let time = Spread::from(found);
+        let (tone, sentence, mean) = match service.forecast_beyond_downtime() {
             Some(failed) => {
-                let sentence =
-                    message("run-forecast-requests").value("share", failed.percent(language));
-                (Tone::Bad, sentence, forecast::percent(failed.median))
+                let range = Spread::from(failed).percent(language);
+                let sentence = message("run-forecast-requests").value("share", range);
+                (Tone::Bad, sentence, forecast::percent(failed.mean))
             }
             None if is_stated => (
                 Tone::Neutral,
                 message("run-forecast-downtime"),
-                forecast::downtime(time.median),
+                forecast::downtime(found.mean),
             ),
             None => (
                 Tone::Neutral,
                 message("run-forecast"),
-                forecast::downtime(time.median),
+                forecast::downtime(found.mean),
             ),
         };
-        let sentence = (sentence.value("subject", subject).value("median", median))
+        let sentence = (sentence.value("subject", subject).value("mean", mean))
             .value("availability", time.availability(language))
             .value("downtime", time.downtime(language));
         return (tone, sentence);

@@ -50,8 +50,8 @@ pub struct SummaryTable {
 }
 
 impl SummaryTable {
-    /// The header and the first `count` rows.
-    fn lines(&self, count: usize) -> Vec<String> {
+    /// The header and `count` rows: the first ones, but in any case the one that is `kept`.
+    fn lines(&self, count: usize, kept: Option<usize>) -> Vec<String> {
         let cells = |row: &Vec<String>| -> Vec<String> {
             row.iter()
                 .map(|cell| escape::terminal(cell).into())
@@ -60,7 +60,8 @@ impl SummaryTable {
         let mut table = Table::new();
         table.load_style(TableStyle::new());
         table.set_header(cells(&self.header));
-        table.add_rows(self.rows.iter().take(count).map(cells));
+        let shown = (0..count - 1).chain([kept.unwrap_or_default().max(count - 1)]);
+        table.add_rows(shown.map(|row| cells(&self.rows[row])));
         let last = self.header.len().saturating_sub(1);
         for (index, column) in table.column_iter_mut().enumerate() {
             column.set_padding((0, if index == last { 0 } else { 3 }));
@@ -83,6 +84,7 @@ pub struct Summary {
     tone: Tone,
     verdict: Vec<String>,
     table: Option<SummaryTable>,
+    kept_row: Option<usize>,
     findings: Vec<String>,
     grave_cautions: Vec<String>,
     cautions: Vec<String>,
@@ -98,6 +100,7 @@ impl Summary {
             tone: Tone::Neutral,
             verdict: Vec::new(),
             table: None,
+            kept_row: None,
             findings: Vec::new(),
             grave_cautions: Vec::new(),
             cautions: Vec::new(),
@@ -127,6 +130,11 @@ impl Summary {
 
     pub fn table(&mut self, table: SummaryTable) {
         self.table = Some(table);
+    }
+
+    /// Names the row of the table that must not be cut.
+    pub(super) fn keep_row(&mut self, row: Option<usize>) {
+        self.kept_row = row;
     }
 
     /// Adds a sentence below the table, such as the main cause.
@@ -211,7 +219,7 @@ impl Summary {
             0 => Style::new().bold(),
             _ => Style::new(),
         };
-        let rows = table.lines(count).into_iter().enumerate();
+        let rows = table.lines(count, self.kept_row).into_iter().enumerate();
         let mut lines: Vec<Line> = rows.map(|(index, line)| (style(index), line)).collect();
         let hidden = table.rows.len() - count;
         if hidden > 0 {

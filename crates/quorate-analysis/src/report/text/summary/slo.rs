@@ -5,13 +5,14 @@ use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone, digits};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
-use crate::report::text::forecast::{self, DECISIVE};
+use crate::report::text::forecast;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::slo::Line;
 use crate::report::text::target::{Meaning, latency};
 use crate::runner::analysis::plan::TargetKind;
 use crate::runner::analysis::slo::SloReport;
 use crate::runner::analysis::slo::own_target;
+use crate::runner::analysis::target::TargetStatus;
 use crate::scenario::Scenario;
 use std::collections::BTreeSet;
 
@@ -186,16 +187,32 @@ fn over_ranges(
 ) -> Table {
     if let Some(objective) = lines.first() {
         let label = scenario.label(objective.service, language);
-        let odds = || {
-            lines
-                .iter()
-                .map(|line| line.expected(language).map(|it| it.1))
+        let mean = |line: &Line<'_>| line.mean(line.month.budget_used.confidence);
+        let status = |line: &Line<'_>| {
+            mean(line).map_or(TargetStatus::Undecided, |share| {
+                TargetStatus::of(&share, line.target)
+            })
         };
-        let tone = match () {
-            () if odds().flatten().any(|known| known <= 1.0 - DECISIVE) => Tone::Bad,
-            () if odds().all(|odds| odds.is_some_and(|known| known >= DECISIVE)) => Tone::Neutral,
-            () => Tone::Undecided,
+        let tone = match lines.iter().map(status).max() {
+            Some(TargetStatus::Missed) => Tone::Bad,
+            Some(TargetStatus::Met) => Tone::Neutral,
+            _ => Tone::Undecided,
         };
+        if let Some(share) = mean(objective) {
+            let sentence = match status(objective) {
+                TargetStatus::Met => message("slo-mean-met"),
+                TargetStatus::Undecided => message("slo-mean-undecided"),
+                TargetStatus::Missed => message("slo-mean-missed"),
+            };
+            let figure = match objective.measure == TIME {
+                true => forecast::expected_downtime(share, true),
+                false => {
+                    message("slo-mean-requests").value("share", forecast::percent(share.estimate))
+                }
+            };
+            let sentence = sentence.value("service", label).value("figure", figure);
+            summary.verdict(tone, &sentence.value("target", objective.cell()));
+        }
         let headline = match objective.expected(language) {
             Some((range, odds)) => (objective.latency)
                 .map_or(message("slo-forecast"), |one| {

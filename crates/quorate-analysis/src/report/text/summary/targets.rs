@@ -8,6 +8,7 @@ use crate::estimate::Estimate;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::target::{self, LatencyGoal, Meaning};
 use crate::runner::analysis::plan::TargetKind;
+use crate::runner::analysis::planning_year::BusiestDay;
 use crate::runner::outcome::is_static_model;
 use crate::scenario::Scenario;
 
@@ -63,6 +64,13 @@ pub(super) fn binding(kind: TargetKind) -> Diagnostic {
         TargetKind::PeakLatency => message("target-peak-latency-binds"),
         _ => message("target-availability-binds"),
     }
+}
+
+/// Says for which day the busiest hour is judged.
+pub(super) fn busiest_day(busiest: BusiestDay) -> Diagnostic {
+    message("year-busiest-day")
+        .value("day", busiest.day)
+        .value("factor", busiest.factor)
 }
 
 /// The reason why a latency objective cannot be met, if there is one.

@@ -63,6 +63,8 @@ pub struct SavingRange {
     pub median: f64,
     /// The 95th percentile.
     pub high: f64,
+    /// The mean, by which a saving is priced.
+    pub mean: f64,
 }
 
 /// The forecasts of the unchanged design and of the changes that matter.
@@ -169,7 +171,12 @@ impl ChangeForecast {
         ChangeForecast {
             probability_helps: probability,
             helps,
-            saved_minutes_per_year: SavingRange { low, median, high },
+            saved_minutes_per_year: SavingRange {
+                low,
+                median,
+                high,
+                mean: saved(before.mean, after.mean),
+            },
             break_evens: match helps {
                 Helps::Depends => before.break_evens_with(after),
                 _ => Vec::new(),

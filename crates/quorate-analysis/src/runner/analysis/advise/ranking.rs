@@ -21,7 +21,7 @@ pub struct Question<'a> {
     pub scenario: &'a Scenario,
     /// The files of `design`, for threads.
     pub files: &'a (dyn Files + Sync),
-    /// The service to rank by; `None` for the one with the most downtime.
+    /// The service to rank by; `None` for the main one.
     pub service: Option<&'a str>,
     /// The ids of the changes to try; empty for all.
     pub only: &'a [String],
@@ -65,7 +65,10 @@ impl Question<'_> {
         let (config, adaptive) = (&self.config, self.adaptive);
         let (service, pilot) = match self.service {
             Some(service) => (service.to_owned(), None),
-            None => default_service(scenario, files, config, adaptive, progress)?,
+            None => {
+                let all = Vec::from_iter(scenario.services.iter().map(|one| one.name.as_str()));
+                default_service((scenario, files), &all, (config, adaptive), progress)?
+            }
         };
         let mut alternatives = Vec::new();
         for change in self.changes(&service, progress)? {

@@ -9,7 +9,6 @@ use super::trend::{DAYS_PER_YEAR, Trend};
 use crate::automaton::MAX_NODES;
 use crate::diagnostic::Diagnostic;
 use crate::runner::RunError;
-use crate::scenario::advice::Costs;
 use crate::world::workload::Stage;
 use std::collections::BTreeSet;
 
@@ -123,14 +122,13 @@ pub(super) fn of_choices(
     designs: &Designs<'_>,
     healthy: &Cluster,
     steps: &[Step],
-    costs: &Costs,
+    items: &[String],
 ) -> Result<Vec<Diagnostic>, RunError> {
     let groups = &designs.today.groups;
     let names =
         |all: &BTreeSet<usize>| Vec::from_iter(all.iter().map(|one| groups[*one].name.clone()));
     let size =
         |group: usize| (groups[group].members.first()).map(|node| designs.workload.sizes[*node]);
-    let item = |group: usize| costs.node_item(&groups[group].name);
     let stages = healthy.workload.streams.iter().flat_map(|one| &one.stages);
     let tiers = Vec::from_iter(stages.map(|stage| healthy.groups_of(std::slice::from_ref(stage))));
     let (mut paired, mut alike) = (BTreeSet::new(), BTreeSet::new());
@@ -143,7 +141,7 @@ pub(super) fn of_choices(
             paired.insert(group);
         }
         for &other in tiers.iter().filter(|tier| tier.contains(&group)).flatten() {
-            if size(other) != size(group) && item(other) == item(group) {
+            if size(other) != size(group) && items[other] == items[group] {
                 alike.extend([group, other]);
             }
         }

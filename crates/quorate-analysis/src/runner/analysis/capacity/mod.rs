@@ -16,6 +16,7 @@ use crate::diagnostic::Diagnostic;
 use crate::engine::loss::Loss;
 use crate::runner::RunError;
 use crate::runner::assumptions::Assumed;
+use crate::runner::description::Description;
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Costs, Variant};
 use cluster::{Cluster, Limit, limited, peak_per_s};
@@ -73,8 +74,16 @@ pub fn plan(
             "capacity-no-work",
         )));
     }
-    let item = |group: &str| [(question.costs.node_item(group), 1.0)];
-    let prices = (scenario.groups.iter()).map(|group| question.costs.per_year(&item(&group.name)));
+    let (described, costs) = (Description::of(scenario), question.costs);
+    let items = Vec::from_iter(
+        scenario
+            .groups
+            .iter()
+            .map(|group| described.item(&group.name, costs)),
+    );
+    let prices = items
+        .iter()
+        .map(|item| costs.per_year(&[(item.clone(), 1.0)]));
     let traffic = &scenario.traffic;
     let planning = Planning {
         designs: &designs,
@@ -82,6 +91,7 @@ pub fn plan(
         trend: Trend::new(traffic.growth.unwrap_or(1.0), &trend::surges(traffic)),
         peak_per_s: peak_per_s(&designs.workload),
         prices: (prices.collect::<Result<_, _>>()).map_err(RunError::Effort)?,
+        items,
     };
     Ok(planning.plan(&healthy)?)
 }
@@ -91,6 +101,11 @@ fn check(scenario: &Scenario, lost: Lost) -> Result<(), Diagnostic> {
         let service = scenario.services.first().map_or("NAME", |one| &one.name);
         return Err(Diagnostic::error("capacity-no-demand").value("service", service));
     }
+    check_area(scenario, lost)
+}
+
+/// It is an error to lose a zone or a region of a design that has none.
+pub fn check_area(scenario: &Scenario, lost: Lost) -> Result<(), Diagnostic> {
     match lost {
         Lost::Zone if scenario.zones().is_empty() => Err(Diagnostic::error("capacity-no-zones")),
         Lost::Region if scenario.regions().is_empty() => {
@@ -119,7 +134,9 @@ struct Planning<'a> {
     trend: Trend,
     /// The demand of the busiest hour, without peaks.
     peak_per_s: f64,
+    /// For each group, the yearly cost of a machine and its item in the price list.
     prices: Vec<f64>,
+    items: Vec<String>,
 }
 
 impl Planning<'_> {
@@ -142,12 +159,11 @@ impl Planning<'_> {
         }
         diagnostics.extend(cautions::of_resizing(designs, &schedule.steps));
         diagnostics.extend(cautions::of_design(designs, [healthy, &after], lost)?);
-        let costs = self.question.costs;
         diagnostics.extend(cautions::of_choices(
             designs,
             healthy,
             &schedule.steps,
-            costs,
+            &self.items,
         )?);
         let mut layouts = vec![&today];
         layouts.extend(schedule.steps.iter().map(|step| &step.after));
@@ -350,9 +366,8 @@ impl Planning<'_> {
         let (Lever::Nodes(group) | Lever::Size(group)) = step.lever else {
             return None;
         };
-        let costs = self.question.costs;
-        let item = costs.node_item(&self.designs.today.groups[group].name);
-        let (_, price) = costs.prices.iter().find(|(name, _)| *name == item)?;
+        let mut prices = self.question.costs.prices.iter();
+        let (_, price) = prices.find(|(name, _)| *name == self.items[group])?;
         let servers = |all: &Layout| all.level(Lever::Nodes(group)) * all.level(Lever::Size(group));
         let added = (servers(&step.after) - servers(&step.before)) as f64;
         let bought = match step.lever {

@@ -1,6 +1,7 @@
 //! Demand over the years, as a multiple of today's busiest hour: growth, and one-off peaks.
 
 use crate::automaton::Nanos;
+use crate::scenario::peaks::Returns;
 use crate::scenario::traffic::Traffic;
 
 pub(crate) const DAYS_PER_YEAR: f64 = 365.25;
@@ -18,7 +19,7 @@ pub fn days(time: Nanos) -> f64 {
 
 /// A peak, with its times in days.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Surge {
+pub(crate) struct Surge {
     pub factor: f64,
     pub at: f64,
     pub lasts: f64,
@@ -26,18 +27,22 @@ pub(super) struct Surge {
     pub every: f64,
 }
 
-pub(super) fn surges(traffic: &Traffic) -> Vec<Surge> {
+pub(crate) fn surges(traffic: &Traffic) -> Vec<Surge> {
     let peaks = traffic.peaks.iter().map(|peak| Surge {
         factor: peak.factor.max(1.0),
         at: days(peak.at).min(MAX_DAYS),
         lasts: days(peak.lasts).min(MAX_DAYS),
-        every: peak.every.map_or(MAX_DAYS, days).min(MAX_DAYS),
+        every: match peak.returns {
+            Returns::Every(period) => days(period).min(MAX_DAYS),
+            Returns::Yearly => DAYS_PER_YEAR,
+            Returns::Never => MAX_DAYS,
+        },
     });
     peaks.collect()
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Trend {
+pub(crate) struct Trend {
     /// The logarithm of the growth in a day.
     rate: f64,
     /// From day 0 on: each day on which the factor of the peaks changes, and its logarithm.
@@ -116,6 +121,24 @@ impl Trend {
             ));
         }
         highest
+    }
+
+    /// The day before `end` with the highest demand, and that demand.
+    pub fn busiest_before(&self, end: f64) -> (f64, f64) {
+        let periods = self.periods.iter().enumerate();
+        let highest = |(index, (start, level)): (usize, &(f64, f64))| {
+            let day = if self.grows() {
+                self.end(index).min(end)
+            } else {
+                *start
+            };
+            (day, libm::exp(self.rate * day + level))
+        };
+        let all = periods.filter(|(_, (start, _))| *start < end).map(highest);
+        all.fold(
+            (0.0, 1.0),
+            |best, next| if next.1 > best.1 { next } else { best },
+        )
     }
 
     /// The first day on which demand exceeds this multiple of today's; infinite if there is none.

@@ -7,10 +7,15 @@ use crate::automaton::Nanos;
 
 const HOURS_PER_YEAR: f64 = Nanos::SECONDS_PER_YEAR / 3600.0;
 
+/// What an unavailability costs in a year, at a price for each hour.
+pub(crate) fn downtime_cost(price: f64, share: f64) -> f64 {
+    price * share * HOURS_PER_YEAR
+}
+
 impl Decision {
     fn rule(&self) -> Rule {
         match (self.downtime_cost_per_hour, self.rule) {
-            (Some(price), _) => Rule::TotalCost(price * HOURS_PER_YEAR),
+            (Some(price), _) => Rule::TotalCost(downtime_cost(price, 1.0)),
             (None, DecisionRule::Targets) => Rule::Cheapest,
             (None, _) => Rule::NotMateriallyWorse,
         }
@@ -106,7 +111,7 @@ impl Decision {
                             .then(|| (offer.cost - from.cost) / hours),
                     }
                 });
-            let total = |price| offer.cost + price * offer.share * HOURS_PER_YEAR;
+            let total = |price| offer.cost + downtime_cost(price, offer.share);
             let figures = &mut self.designs[offer.design];
             figures.total_cost_per_year = self.downtime_cost_per_hour.map(total);
             figures.step = step;

@@ -19,7 +19,7 @@ pub(super) struct Downtimes<'a> {
     /// Whether far more of those fail in some design than its downtime explains.
     pub hides_failures: bool,
     by_time: Vec<Option<Estimate>>,
-    by_requests: Vec<Option<Estimate>>,
+    by_requests: Option<Vec<Option<Estimate>>>,
 }
 
 /// The share of time or of requests at the central values, and its forecast.
@@ -27,18 +27,7 @@ pub(super) fn measured(
     service: &ServiceOutcome,
     by_requests: bool,
 ) -> (Estimate, Option<&Forecast>) {
-    let failed = service.load.as_ref().map(|load| load.failed_share);
-    let failed = failed.unwrap_or(service.request_availability.complement());
-    // Requests come from plain simulation, which may miss outages that another engine has found.
-    let down = service.unavailability;
-    let failed = match failed.estimate < down.estimate && failed.relative_half_width() > 1.0 {
-        true => Estimate {
-            estimate: down.estimate,
-            high: failed.high.max(down.high),
-            ..failed
-        },
-        false => failed,
-    };
+    let failed = service.failed_share_with_outages();
     let forecast = service.request_forecast.as_ref();
     match by_requests && !failed.estimate.is_nan() {
         true => (failed, forecast.or(service.forecast.as_ref())),
@@ -53,40 +42,35 @@ impl<'a> Downtimes<'a> {
             let all = || results().map(|one| Some(measured(one?, by_requests)));
             let forecasts = all().filter_map(|one| one?.1);
             let best = forecasts.min_by(|a, b| a.median.total_cmp(&b.median));
-            // Paired with the best, the figures have precise differences.
-            let expected = |(central, forecast): (Estimate, Option<&Forecast>)| match best
-                .zip(forecast)
-            {
-                Some((best, own)) if std::ptr::eq(best, own) => own.expected(central.confidence),
-                Some((best, own)) => best.pair(own)[1].expected(central.confidence),
-                None => central.clamped(0.0, 1.0),
-            };
+            let expected =
+                |(central, forecast): (Estimate, Option<&Forecast>)| match best.zip(forecast) {
+                    Some((best, own)) => own.expected_beside(best, central.confidence),
+                    None => central.clamped(0.0, 1.0),
+                };
             let is_known = |share: &Estimate| !share.estimate.is_nan();
             Vec::from_iter(all().map(|one| one.map(expected).filter(is_known)))
         };
         let hides_failures = results().flatten().any(ServiceOutcome::hides_failures);
+        let is_by_requests = hides_failures || results().flatten().any(|one| one.load.is_some());
         Downtimes {
             outcomes,
             service,
-            is_by_requests: hides_failures || results().flatten().any(|one| one.load.is_some()),
+            is_by_requests,
             hides_failures,
             by_time: expected(false),
-            by_requests: expected(true),
+            by_requests: is_by_requests.then(|| expected(true)),
         }
     }
 
     /// The expected unavailability by which a design is judged.
     pub fn judged(&self, design: usize) -> Option<Estimate> {
-        match self.is_by_requests {
-            true => self.by_requests[design],
-            false => self.by_time[design],
-        }
+        self.by_requests.as_ref().unwrap_or(&self.by_time)[design]
     }
 
     /// The one figure that says most about a design.
     pub fn shown(&self, design: usize) -> Option<Estimate> {
         match self.hides_failures {
-            true => self.by_requests[design],
+            true => self.judged(design),
             false => self.by_time[design],
         }
     }
@@ -156,6 +140,6 @@ impl<'a> Downtimes<'a> {
         let year = Nanos::SECONDS_PER_YEAR;
         figures.downtime_s_per_year = self.by_time[design].map(|share| share.scaled(year));
         figures.downtime_range_s = forecast.map(|one| [one.low * year, one.high * year]);
-        figures.failed_share = self.by_requests[design].filter(|_| self.is_by_requests);
+        figures.failed_share = self.by_requests.as_ref().and_then(|all| all[design]);
     }
 }

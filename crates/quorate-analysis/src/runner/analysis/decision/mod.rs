@@ -8,28 +8,26 @@ mod result;
 mod rule;
 mod targets;
 
-use super::load::{self, Question as LoadQuestion};
-use crate::engine::loss::Loss;
+use super::load::{self, Question as LoadQuestion, Reach};
+use super::planning_year::YearLoad;
+pub use super::target::TargetStatus;
 use crate::runner::RunOutcome;
 use crate::runner::description::Description;
-use crate::runner::main_service::MAIN;
+use crate::runner::main_service::{MAIN, least_available};
 use crate::scenario::advice::Costs;
 use crate::scenario::{Files, Scenario};
+pub(crate) use choice::downtime_cost;
 use downtime::Downtimes;
-pub use result::{
-    Decision, DecisionRule, DesignFigures, FailoverTime, OtherService, Step, TargetStatus,
-};
+pub use result::{Decision, DecisionRule, DesignFigures, FailoverTime, OtherService, Step};
 pub(crate) use rule::{MATERIAL_S, MATERIAL_SHARE};
 use std::sync::atomic::AtomicBool;
 use targets::Required;
-
-/// A service with this share of the worst one's downtime is as bad.
-const AS_BAD: f64 = 0.99;
 
 /// A design as it was read.
 pub struct Entrant<'a> {
     pub scenario: &'a Scenario,
     pub files: &'a dyn Files,
+    pub description: &'a Description,
     /// Its number of nodes, if nothing else sets it apart.
     pub size: Option<u64>,
     pub cost_per_year: f64,
@@ -53,8 +51,8 @@ pub fn decide(
 ) -> Option<Decision> {
     let (services, is_named) = services(entrants, outcomes, question.services);
     let mut all = Vec::from_iter(services.iter().map(|name| Downtimes::of(outcomes, name)));
-    if !is_named {
-        least_available_first(&mut all);
+    if !is_named && let Some(worst) = least_available(all.iter().map(Downtimes::least)) {
+        all[..=worst].rotate_right(1);
     }
     let first = all.first()?;
     let required = Vec::from_iter(
@@ -77,8 +75,10 @@ pub fn decide(
         if figures.is_ranked {
             figures.cost_per_year = Some(entrant.cost_per_year);
             figures.add_load(entrant, outcome.seed, stop);
+            let year = YearLoad::of((entrant.scenario, entrant.files), outcome.seed, stop);
+            figures.utilisation_in_planning_year = year.as_ref().and_then(|year| year.utilisation);
             figures.add_lost_writes(outcome, &services);
-            figures.add_targets(entrant.scenario, outcome, &required);
+            figures.add_targets((entrant.scenario, year.as_ref()), outcome, &required);
         }
         figures
     };
@@ -137,14 +137,6 @@ fn services<'a>(
     (shared, main.is_some())
 }
 
-fn least_available_first(all: &mut [Downtimes<'_>]) {
-    let worst = all.iter().map(Downtimes::least).fold(0.0, f64::max);
-    // A service that combines others comes after them, and their names say more.
-    if let Some(first) = all.iter().position(|one| one.least() >= AS_BAD * worst) {
-        all[..=first].rotate_right(1);
-    }
-}
-
 impl DesignFigures {
     fn add_node_loss(
         &mut self,
@@ -164,26 +156,17 @@ impl DesignFigures {
     fn add_load(&mut self, entrant: &Entrant<'_>, seed: u64, stop: &AtomicBool) {
         let scenario = entrant.scenario;
         if scenario.services.iter().all(|one| one.demand.is_none()) {
-            let servers = Description::of(scenario).servers() as f64;
+            let servers = entrant.description.servers() as f64;
             self.load_factor_one_lost = (servers > 1.0).then(|| servers / (servers - 1.0));
             return;
         }
-        let question = LoadQuestion {
-            most: 1,
-            how: Loss::AtOnce,
-            limit: None,
-            seed,
-        };
-        let Ok(survey) = load::survey_unless(scenario, entrant.files, &question, stop) else {
+        let question = LoadQuestion::at_once(1, None, seed);
+        let Ok(survey) =
+            load::survey_within((scenario, entrant.files), &question, Reach::at(1.0), stop)
+        else {
             return;
         };
-        let busiest = |lost: usize| {
-            let row = survey
-                .rows
-                .get(lost)
-                .filter(|row| row.unserved.is_empty())?;
-            Some(row.cpu.peak_worst.max(row.memory.peak_worst)).filter(|share| share.is_finite())
-        };
+        let busiest = |lost: usize| survey.rows.get(lost)?.known_utilisation();
         (self.utilisation, self.utilisation_one_lost) = (busiest(0), busiest(1));
     }
 

@@ -2,6 +2,8 @@
 
 use crate::data::words::Text;
 use crate::estimate::Estimate;
+use crate::runner::analysis::load_state::exceeds;
+use crate::runner::analysis::target::TargetStatus;
 use serde::{Deserialize, Serialize};
 
 /// Which design to choose, and why.
@@ -82,6 +84,9 @@ pub struct DesignFigures {
     pub utilisation: Option<f64>,
     /// The same after the worst loss of one node. None also if that stops a service.
     pub utilisation_one_lost: Option<f64>,
+    /// `utilisation` in the busiest hour of the planning year, with growth and dated peaks.
+    #[serde(default)]
+    pub utilisation_in_planning_year: Option<f64>,
     /// Without a demand: the factor by which the loss of one node raises each survivor's share.
     pub load_factor_one_lost: Option<f64>,
     /// Events that lose acknowledged writes, at the central values.
@@ -93,9 +98,10 @@ pub struct DesignFigures {
 }
 
 impl DesignFigures {
-    /// Whether its peak exceeds its capacity even with all nodes up.
+    /// Whether a peak of the planning year exceeds its capacity even with all nodes up.
     pub(crate) fn is_overloaded(&self) -> bool {
-        self.utilisation.is_some_and(|share| share > 1.0)
+        (self.utilisation_in_planning_year.or(self.utilisation))
+            .is_some_and(|share| exceeds(share, 1.0))
     }
 }
 
@@ -109,19 +115,6 @@ pub struct FailoverTime {
     pub p99: Option<f64>,
     /// The simulated failovers behind them.
     pub count: u64,
-}
-
-/// Whether targets are met. The maximum is the status of several.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-#[non_exhaustive]
-pub enum TargetStatus {
-    /// The whole interval of the expected value meets them.
-    Met,
-    /// A target lies within that interval, or could not be evaluated.
-    Undecided,
-    /// The whole interval misses one.
-    Missed,
 }
 
 /// The step from a cheaper design to a dearer one.

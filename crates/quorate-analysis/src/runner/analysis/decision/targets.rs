@@ -5,11 +5,9 @@ use super::{DesignFigures, Entrant, TargetStatus};
 use crate::estimate::Estimate;
 use crate::runner::RunOutcome;
 use crate::runner::analysis::latency_target::{LatencyTarget, Missed};
+use crate::runner::analysis::planning_year::{self, YearLoad};
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::Scenario;
-
-/// Relative difference below which an exact result equals its target.
-const TOLERANCE: f64 = 1e-6;
 
 /// What any of the designs asks of one service. It also binds those that state nothing.
 pub(super) struct Required<'a> {
@@ -55,40 +53,23 @@ impl<'a> Required<'a> {
     }
 }
 
-impl TargetStatus {
-    /// For a bad share, and the good share that is required.
-    pub(crate) fn of(share: &Estimate, target: f64) -> TargetStatus {
-        // `1 - target` has lost digits: an exact 1e-8 must meet 99.999999%.
-        let allowed = (1.0 - target) * (1.0 + TOLERANCE) + f64::EPSILON;
-        if share.high <= allowed {
-            TargetStatus::Met
-        } else if share.low > allowed {
-            TargetStatus::Missed
-        } else {
-            TargetStatus::Undecided
-        }
-    }
-}
-
 impl DesignFigures {
-    /// Needs the utilisation.
     pub(super) fn add_targets(
         &mut self,
-        scenario: &Scenario,
+        (scenario, year): (&Scenario, Option<&YearLoad>),
         outcome: &RunOutcome,
         required: &[Required<'_>],
     ) {
-        let has_demand = scenario.services.iter().any(|one| one.demand.is_some());
-        let limit =
-            (has_demand && scenario.traffic.states_limit).then_some(match self.utilisation {
-                Some(share) if share <= scenario.load.limit => TargetStatus::Met,
-                Some(_) => TargetStatus::Missed,
-                None => TargetStatus::Undecided,
-            });
+        let limit = planning_year::stated_limit(scenario)
+            .map(|limit| year.map_or(TargetStatus::Undecided, |year| year.status(limit)));
+        let least = match year.and_then(|year| year.outgrown.as_ref()) {
+            Some(_) => TargetStatus::Undecided,
+            None => TargetStatus::Met,
+        };
         let statuses = required
             .iter()
             .filter_map(|one| one.status(scenario, outcome));
-        self.targets = statuses.chain(limit).max();
+        self.targets = statuses.map(|status| status.max(least)).chain(limit).max();
     }
 }
 

@@ -1,9 +1,11 @@
 //! Lists the checks of a gate, and says what it leaves unchecked.
 
 use super::Question;
-use super::result::{GateCheck, GateCheckKind, GateMeasure, GateVerdict};
+use super::result::{GateCheck, GateCheckKind, GateMeasure, GateMethod, GateVerdict};
 use crate::diagnostic::Diagnostic;
+use crate::estimate::Estimate;
 use crate::runner::analysis::error::AnalysisError;
+use crate::runner::analysis::planning_year::{self, YearLoad};
 use crate::scenario::{Scenario, ServiceSpec};
 
 /// The checks of the selected services, and remarks about them. It is an error if there is none.
@@ -37,7 +39,9 @@ pub(super) fn list(
         verdict: GateVerdict::Fail,
         ..GateCheck::new(&old.name, GateCheckKind::Presence, measure(old))
     }));
-    if checks.is_empty() || (!named.is_empty() && !unchecked.is_empty()) {
+    let limited = limited_service(design, question);
+    unchecked.retain(|name| Some(*name) != limited);
+    if (checks.is_empty() && limited.is_none()) || (!named.is_empty() && !unchecked.is_empty()) {
         return Err(AnalysisError::Refused(match unchecked.is_empty() {
             true => Diagnostic::error("gate-no-services").value("design", &design.name),
             false => Diagnostic::error("gate-nothing-to-check").services(unchecked),
@@ -47,6 +51,47 @@ pub(super) fn list(
         remarks.push(Diagnostic::warning("gate-service-unchecked").services(unchecked));
     }
     Ok((checks, remarks))
+}
+
+/// The service under which the utilisation limit is listed, if the scenario states one.
+fn limited_service<'a>(design: &'a Scenario, question: &Question<'_>) -> Option<&'a String> {
+    planning_year::stated_limit(design)?;
+    let served = design.services.iter().filter(|spec| spec.demand.is_some());
+    let named = question.services;
+    served
+        .map(|spec| &spec.name)
+        .find(|name| named.is_empty() || named.contains(name))
+}
+
+/// Adds the check of the utilisation limit, and reopens the targets that growth may break. Returns
+/// the reason for that.
+pub(super) fn add_planning_year(
+    checks: &mut Vec<GateCheck>,
+    design: &Scenario,
+    year: YearLoad,
+    (question, confidence): (&Question<'_>, f64),
+) -> Option<Diagnostic> {
+    let may_break = |check: &&mut GateCheck| {
+        let is_of_requests =
+            check.kind == GateCheckKind::Target && check.measure != GateMeasure::Time;
+        is_of_requests && check.verdict == GateVerdict::Pass && year.outgrown.is_some()
+    };
+    checks
+        .iter_mut()
+        .filter(may_break)
+        .for_each(|check| check.verdict = GateVerdict::Undecided);
+    checks.extend(limited_service(design, question).map(|service| {
+        GateCheck {
+            verdict: year.status(design.load.limit).into(),
+            method: Some(GateMethod::Capacity),
+            value: year
+                .utilisation
+                .map(|share| Estimate::exact(share, confidence)),
+            limit: Some(design.load.limit),
+            ..GateCheck::new(service, GateCheckKind::Target, GateMeasure::Utilisation)
+        }
+    }));
+    year.outgrown
 }
 
 pub(super) fn find<'a>(scenario: &'a Scenario, service: &str) -> Option<&'a ServiceSpec> {

@@ -17,6 +17,7 @@ mod rule;
 mod sample;
 
 use super::error::AnalysisError;
+use super::planning_year::YearLoad;
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::estimate::Estimate;
 use crate::runner::assumptions::{Assumed, Basis};
@@ -86,7 +87,12 @@ pub fn run(
     if question.probability != probability {
         remarks.push(Diagnostic::warning("gate-probability-unused"));
     }
-    let sizes = sample_sizes(config.replications, question, checks.len(), over_ranges);
+    let sizes = sample_sizes(
+        config.replications,
+        question,
+        checks.len().max(1),
+        over_ranges,
+    );
     let confidence = single_confidence(config.confidence, &checks, question, sizes.len());
     let mut search = Search {
         engines: Engines {
@@ -109,10 +115,16 @@ pub fn run(
         events: 0,
         remarks,
     };
+    let year = YearLoad::of((scenario, design.1), config.seed, progress.stop());
     let interrupted = match search.decide() {
         Err(AnalysisError::Run(RunError::Interrupted)) => true,
         other => other.map(|()| false)?,
     };
+    if let Some(year) = year {
+        let asked = (question, config.confidence);
+        let outgrown = checks::add_planning_year(&mut search.checks, scenario, year, asked);
+        search.remarks.splice(0..0, outgrown);
+    }
     let verdicts = search.checks.iter().map(|check| check.verdict);
     let labels = before.into_iter().chain([scenario]);
     let mut report = GateReport {
@@ -166,7 +178,7 @@ fn single_confidence(
     // The other engines have analyses of their own.
     let others = question.states.map_or(0, |_| looks.max(SOLVED_CASES.len()));
     let intervals = checks.iter().map(tests).sum::<usize>() * (looks + others);
-    (1.0 - (1.0 - overall) / intervals as f64).min(1.0 - 1e-12)
+    (1.0 - (1.0 - overall) / intervals.max(1) as f64).min(1.0 - 1e-12)
 }
 
 /// The state of a gate while it runs.

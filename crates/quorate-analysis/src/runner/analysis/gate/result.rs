@@ -4,6 +4,7 @@ use crate::automaton::Nanos;
 use crate::data::words::Text;
 use crate::diagnostic::{Diagnostic, diagnosed};
 use crate::estimate::Estimate;
+use crate::runner::analysis::target::TargetStatus;
 use crate::runner::assumptions::Assumed;
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -70,10 +71,20 @@ diagnosed!(GateReport, notes, warnings);
 pub enum GateVerdict {
     /// A target is missed, a regression exceeds the tolerance, or a service is gone.
     Fail,
-    /// The confidence interval includes the limit.
+    /// The confidence interval includes the limit, or growth may break it within the planning year.
     Undecided,
     /// The whole confidence interval is within the limit.
     Pass,
+}
+
+impl From<TargetStatus> for GateVerdict {
+    fn from(status: TargetStatus) -> GateVerdict {
+        match status {
+            TargetStatus::Met => GateVerdict::Pass,
+            TargetStatus::Undecided => GateVerdict::Undecided,
+            TargetStatus::Missed => GateVerdict::Fail,
+        }
+    }
 }
 
 /// One requirement on one service. Estimates are of the bad share: of the time in which the
@@ -131,6 +142,8 @@ pub enum GateMeasure {
     Requests,
     /// The requests that miss the latency objective.
     Latency,
+    /// The utilisation of the busiest node in the busiest hour of the planning year, with all nodes up.
+    Utilisation,
 }
 
 /// How a check was made.
@@ -150,6 +163,8 @@ pub enum GateMethod {
     Forecast,
     /// Incident sampling, with common random numbers if there is a baseline.
     Incidents,
+    /// The capacity analysis of `load`.
+    Capacity,
 }
 
 /// The regression that a gate accepts: the larger of its two parts.

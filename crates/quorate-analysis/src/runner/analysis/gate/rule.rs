@@ -6,10 +6,9 @@ use super::result::{
 use crate::estimate::{
     Estimate, Moments, independent_difference, open_difference, open_total, proportion,
 };
+use crate::runner::analysis::target::{self, TargetStatus};
 use crate::runner::solve::SMALLEST;
 
-/// The relative error of a limit such as `1 - 0.999999`, which has lost digits.
-const LIMIT_ROUNDING: f64 = 1e-6;
 /// The relative error of an exact solution.
 const ROUNDING: f64 = 1e-9;
 /// A smaller share of requests is rounding, or the far tail of a queueing formula.
@@ -180,7 +179,10 @@ pub(super) fn tests(check: &GateCheck, tolerance: &GateTolerance) -> usize {
 
 /// The largest bad share that meets the target of a check.
 pub(super) fn allowed(check: &GateCheck) -> f64 {
-    check.limit.unwrap_or_default() * (1.0 + LIMIT_ROUNDING)
+    match check.target.filter(|_| check.kind == GateCheckKind::Target) {
+        Some(share) => target::allowed(share),
+        None => check.limit.unwrap_or_default() * (1.0 + target::TOLERANCE),
+    }
 }
 
 /// The verdict of a check if its estimate had no error.
@@ -199,9 +201,5 @@ pub(super) fn by_probability(check: &mut GateCheck, found: Estimate, required: f
 }
 
 fn at_most(value: &Estimate, limit: f64) -> GateVerdict {
-    match () {
-        () if value.high <= limit => GateVerdict::Pass,
-        () if value.low > limit => GateVerdict::Fail,
-        () => GateVerdict::Undecided,
-    }
+    TargetStatus::at_most(value, limit).into()
 }

@@ -263,8 +263,8 @@ fn bad_share<const W: usize>(
     match (measure, demand) {
         (GateMeasure::Time, _) => Nanos(own.down_ns).seconds() / horizon.seconds(),
         (_, None) => own.failed_s / horizon.seconds(),
-        (GateMeasure::Requests, Some(one)) => one.failed / one.requests.max(f64::MIN_POSITIVE),
         (GateMeasure::Latency, Some(one)) => one.missed / one.requests.max(f64::MIN_POSITIVE),
+        (_, Some(one)) => one.failed / one.requests.max(f64::MIN_POSITIVE),
     }
 }
 

@@ -1,11 +1,13 @@
 //! The busiest hour of a design with nodes lost, which a share over the whole year can hide.
 
-use super::verdict::{MAX_CHOICES_TO_CONFIRM, ROUNDING, Verdict, is_sample};
+use super::verdict::{MAX_CHOICES_TO_CONFIRM, Verdict};
 use super::{Measured, TargetKind};
 use crate::diagnostic::Diagnostic;
-use crate::engine::loss::Loss;
+use crate::runner::analysis::capacity::result::Lost;
 use crate::runner::analysis::latency_target::LatencyTarget;
-use crate::runner::analysis::load::{self, Question, Row};
+use crate::runner::analysis::load::{self, Question, Reach, Row};
+use crate::runner::analysis::load_state::{State, exceeds};
+use crate::runner::analysis::planning_year;
 use crate::scenario::{Files, Scenario};
 use serde::Serialize;
 use std::sync::atomic::AtomicBool;
@@ -13,7 +15,7 @@ use std::sync::atomic::AtomicBool;
 /// The busiest hour is examined with up to this many nodes lost, unless a target needs more.
 pub(crate) const SPARES: usize = 2;
 
-/// The busiest hour after the worst loss of some serving nodes, once the failover is over.
+/// The busiest hour of the planning year after the worst loss of some serving nodes, once the failover is over.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct BusiestHour {
@@ -30,6 +32,8 @@ pub struct BusiestHour {
     /// Whether the latency objective holds; without one, the utilisation limit. None if it held in
     /// all the losses that were tried, but those were a sample.
     pub holds: Option<bool>,
+    /// Whether it counts for N+k: all services are up, within the utilisation limit and the latency objectives.
+    pub has_capacity: bool,
 }
 
 /// What a plan has to find out about the busiest hour.
@@ -39,6 +43,8 @@ pub struct PeakGoal {
     pub is_shown: bool,
     /// The number of lost nodes with which the latency objective has to hold in it.
     pub lost: Option<usize>,
+    /// A zone or a region, without which the utilisation limit and that objective have to hold.
+    pub area: Option<Lost>,
 }
 
 impl PeakGoal {
@@ -52,13 +58,12 @@ impl PeakGoal {
     ) -> Vec<BusiestHour> {
         let target = LatencyTarget::of(scenario, service);
         let survey = |most, choices| {
-            let question = Question {
-                most,
-                how: Loss::AtOnce,
-                limit,
-                seed,
+            let reach = Reach {
+                choices,
+                ..Reach::at(planning_year::surge(scenario))
             };
-            let found = load::survey_of_choices(scenario, files, &question, choices, stop).ok()?;
+            let question = Question::at_once(most, limit, seed);
+            let found = load::survey_within((scenario, files), &question, reach, stop).ok()?;
             let hour = |row| BusiestHour::of(row, service, target, found.limit);
             found.rows.iter().map(hour).collect::<Option<Vec<_>>>()
         };
@@ -74,16 +79,21 @@ impl PeakGoal {
 }
 
 impl BusiestHour {
-    fn of(row: &Row, service: &str, target: Option<LatencyTarget>, limit: f64) -> Option<Self> {
+    pub(super) fn of(
+        row: &Row,
+        service: &str,
+        target: Option<LatencyTarget>,
+        limit: f64,
+    ) -> Option<Self> {
         let own = row.services.iter().find(|one| one.service == service)?;
         let is_up = own.up == row.choices && row.unserved.iter().all(|name| name != service);
-        let utilisation = row.cpu.peak_worst.max(row.memory.peak_worst);
+        let utilisation = row.busiest();
         let missed_share = own
             .latency_objective
             .map(|found| if is_up { found.peak_missed_share } else { 1.0 });
         let fits = match target.zip(missed_share) {
             Some((target, missed)) => missed <= target.allowed(),
-            None => is_up && utilisation <= limit * (1.0 + ROUNDING),
+            None => is_up && !exceeds(utilisation, limit),
         };
         Some(BusiestHour {
             lost: row.lost,
@@ -91,14 +101,15 @@ impl BusiestHour {
             utilisation,
             latency_p99_s: own.peak_latency_s.filter(|_| is_up).map(|found| found.p99),
             missed_share,
-            holds: (!fits || !is_sample(row)).then_some(fits),
+            holds: (!fits || !row.is_sample()).then_some(fits),
+            has_capacity: matches!(row.state(limit), State::WithinLimit | State::NoWork),
         })
     }
 }
 
 /// The k of N+k: the most nodes that may be lost. None if the busiest hour is too much as it is.
 pub(crate) fn spares(hours: &[BusiestHour]) -> Option<usize> {
-    let holding = hours.iter().take_while(|hour| hour.holds == Some(true));
+    let holding = hours.iter().take_while(|hour| hour.has_capacity);
     holding.count().checked_sub(1)
 }
 

@@ -1,5 +1,5 @@
-//! Judges the availability of a design by the probability that it meets the target, over the ranges
-//! of the inputs. See docs/explanation/methods.md#decisions-over-ranges.
+//! Judges the availability of a design over the ranges of the inputs: by its expected value, or by
+//! the probability that it meets the target. See docs/explanation/methods.md#decisions-over-ranges.
 
 use super::verdict::{Judgement, Verdict};
 use super::{Simulated, Targets};
@@ -13,12 +13,14 @@ use crate::scenario::Scenario;
 
 /// A design that misses the target at the central values does not meet it with this probability.
 /// Downtime is close to a sum of power laws, so the inputs that meet a target form a convex set,
-/// and a convex set without the centre has a probability below one half.
+/// and a convex set without the centre has a probability below one half. For the same reason the
+/// mean lies above the central value.
 const BEYOND_CENTRAL: f64 = 0.6;
 
-/// The probability with which a design has to meet the availability target.
+/// How a design with ranges has to meet the availability target.
 pub struct Requirement<'a> {
-    pub probability: f64,
+    /// Without it, the mean over the plausible cases has to meet it.
+    pub probability: Option<f64>,
     pub forecaster: ServiceForecaster<'a>,
 }
 
@@ -50,7 +52,7 @@ impl Requirement<'_> {
             let down = objective::failed_share(found).unwrap_or(found.unavailability);
             latency_target::joint(down, allowed, Missed::of(found)).low > allowed
         });
-        if misses_centrally && self.probability >= BEYOND_CENTRAL {
+        if misses_centrally && self.probability.is_none_or(|least| least >= BEYOND_CENTRAL) {
             return Ok(Judgement::without_forecast(Verdict::Missed));
         }
         // A second forecast of practically the same design could pass by sampling error alone.
@@ -65,10 +67,26 @@ impl Requirement<'_> {
         }
         let (forecast, diagnostics) =
             (self.forecaster).against(targets.availability, (scenario, run), progress)?;
-        let verdict = match &forecast {
-            Some(found) if found.target_probability >= self.probability => Verdict::Met,
-            Some(_) => Verdict::Missed,
-            None => {
+        let verdict = match (&forecast, self.probability) {
+            (Some(found), Some(least)) if found.target_probability >= least => Verdict::Met,
+            (Some(_), Some(_)) => Verdict::Missed,
+            (Some(found), None) => {
+                let by_requests = objective::has_demand(scenario, &targets.service);
+                let down = found.design.of(by_requests).expected(run.confidence);
+                let late = found.design.latency_forecast.as_ref();
+                let missed = central
+                    .and_then(Missed::of)
+                    .zip(late)
+                    .map(|(missed, late)| Missed {
+                        share: late.missed_share.expected(run.confidence),
+                        ..missed
+                    });
+                Verdict::of(
+                    &latency_target::joint(down, allowed, missed),
+                    targets.availability,
+                )
+            }
+            (None, _) => {
                 let reason = diagnostics.last().cloned();
                 Verdict::Unknown(reason.unwrap_or(Diagnostic::warning("forecast-without-outages")))
             }

@@ -11,9 +11,11 @@ use super::sizes::{self, NodeCounts};
 use super::{Assessed, Change, Further, Planned, Search, Simulated, Size, Targets};
 use crate::diagnostic::Diagnostic;
 use crate::runner::analysis::advise::overload;
+use crate::runner::analysis::capacity::result::Lost;
 use crate::runner::analysis::demand_sizes::{Needed, Sizer};
 use crate::runner::analysis::error::AnalysisError;
 use crate::runner::analysis::modification::{self, Modification, Rejected, Rejection};
+use crate::runner::analysis::planning_year;
 use crate::runner::analysis::sizing::{self, Score};
 use crate::runner::description::Description;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
@@ -27,7 +29,7 @@ const MAX_REFINED: usize = 6;
 /// Designs for each refined combination, for the progress bar.
 const USUAL_CHANGES: usize = 16;
 
-/// For a required probability, a group whose sizes the user did not list may grow by this many
+/// For a required probability or a lost zone, a group whose sizes the user did not list may grow by this many
 /// nodes beyond them.
 const GROWTH: u64 = 5;
 
@@ -40,6 +42,7 @@ pub struct Space<'a> {
     design: Variant<'a>,
     /// The design as it is written.
     scenario: &'a Scenario,
+    described: Description,
     /// The sizes to try for each of its node groups, in ascending order.
     allowed: Vec<Vec<u64>>,
     /// The sizes around which a local search starts.
@@ -53,6 +56,8 @@ pub struct Space<'a> {
 /// A combination of sizes that was evaluated without changes.
 struct EvaluatedSize {
     counts: Vec<u64>,
+    /// That of its machines.
+    cost: f64,
     score: Score,
     simulated: Simulated,
 }
@@ -70,6 +75,7 @@ pub fn search(
         design: &design,
         scenario,
         service: &targets.service,
+        surge: planning_year::surge(scenario) * area_factor(scenario, further.peak.area),
         seed: config.seed,
         stop: progress.stop(),
     };
@@ -97,10 +103,10 @@ pub fn search(
     // These sizes are of interest even if a cheaper one meets the targets.
     let mut landmarks = vec![now.clone()];
     if let Some(needed) = &needed {
-        landmarks = space.widen(needed, spares, lost as u64)?;
+        landmarks = space.widen(needed, (spares, lost as u64), sizer.surge)?;
         starts.extend(landmarks.clone());
     }
-    if further.required.is_some() {
+    if further.needs_probability() || further.peak.area.is_some() {
         space.allow_growth()?;
     }
     let expected = starts.len() + USUAL_CHANGES * starts.len().min(MAX_REFINED);
@@ -132,8 +138,7 @@ pub fn search(
                 .value("over_budget", found.is_over_budget),
         );
     }
-    let is_affordable =
-        |one: &EvaluatedSize, search: &Search<'_>| one.score.cost <= search.best_cost();
+    let is_affordable = |one: &EvaluatedSize, search: &Search<'_>| one.cost <= search.best_cost();
     sized.retain(|one| is_affordable(one, &search));
     if sized.len() > MAX_REFINED {
         notes.push(
@@ -143,7 +148,7 @@ pub fn search(
         );
         space.keep_promising(&mut sized);
     }
-    sized.sort_by(|a, b| a.score.cost.total_cmp(&b.score.cost));
+    sized.sort_by(|a, b| a.cost.total_cmp(&b.cost));
     for one in &sized {
         if is_affordable(one, &search) && !search.is_stopped() {
             match space.refine(&mut search, one) {
@@ -162,6 +167,20 @@ pub fn search(
     let left_out = |reason| Diagnostic::note("plan-size-skipped").value("reason", reason);
     notes.extend(ambiguous.iter().map(left_out));
     Ok(search.finish(notes)?)
+}
+
+/// The factor by which the loss of one of several equal zones or regions raises the load.
+fn area_factor(scenario: &Scenario, area: Option<Lost>) -> f64 {
+    let count = match area {
+        Some(Lost::Zone) => scenario.zones().len(),
+        Some(Lost::Region) => scenario.regions().len(),
+        _ => 0,
+    };
+    if count > 1 {
+        count as f64 / (count - 1) as f64
+    } else {
+        1.0
+    }
 }
 
 impl<'a> Space<'a> {
@@ -184,6 +203,7 @@ impl<'a> Space<'a> {
         Ok(Space {
             design,
             scenario,
+            described: Description::of(scenario),
             allowed,
             centre: Vec::from_iter(modification::group_sizes(scenario).iter().map(|one| one.1)),
             is_named,
@@ -231,8 +251,8 @@ impl<'a> Space<'a> {
     fn widen(
         &mut self,
         needed: &Needed,
-        spares: u64,
-        lost: u64,
+        (spares, lost): (u64, u64),
+        surge: f64,
     ) -> Result<Vec<Vec<u64>>, AnalysisError> {
         let now = Vec::from_iter(
             modification::group_sizes(self.scenario)
@@ -246,7 +266,8 @@ impl<'a> Space<'a> {
             }
             if let Some(needed) = needed.counts[group] {
                 let most = (needed + spares + GROWTH).min(modification::MAX_NODES);
-                sizes.extend(needed.saturating_sub(SHRINKAGE).max(1)..=most);
+                let usual = (needed as f64 / surge) as u64;
+                sizes.extend(usual.saturating_sub(SHRINKAGE).max(1)..=most);
             }
             sizes.extend([now[group]].into_iter().chain(now[group]..=majority));
             sizes.sort_unstable();
@@ -370,9 +391,8 @@ impl<'a> Space<'a> {
             })
         };
         let groups = self.groups(counts).into_iter();
-        let described = Description::of(self.scenario);
         let machines =
-            groups.map(|(group, count)| (described.item(&group, self.costs), count as f64));
+            groups.map(|(group, count)| (self.described.item(&group, self.costs), count as f64));
         Ok(Size {
             nodes: counts[0],
             cost_per_year: price(&machines.collect::<Vec<_>>())?,
@@ -423,10 +443,11 @@ impl<'a> Space<'a> {
         self.describe(assessed, counts, &[]);
         let sized = |simulated: Simulated| EvaluatedSize {
             counts: counts.to_vec(),
+            cost: assessed.cost_per_year,
             score: Score {
                 misses: simulated.misses,
                 unavailability: simulated.shortfall,
-                cost: assessed.cost_per_year,
+                cost: search.further.total_cost(assessed),
             },
             simulated,
         };
@@ -436,7 +457,7 @@ impl<'a> Space<'a> {
     /// Tries the changes of the catalogue and of the diagnosis on one combination of sizes.
     fn refine(&self, search: &mut Search<'_>, sized: &EvaluatedSize) -> Result<(), RunError> {
         // No change is free, so none could win.
-        if search.prunes(sized.score.cost) {
+        if search.prunes(sized.cost) {
             return Ok(());
         }
         let design = self.resized(&sized.counts);

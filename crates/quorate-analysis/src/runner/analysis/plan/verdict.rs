@@ -4,19 +4,16 @@
 
 use super::{Further, Measured, TargetKind, Targets, Unknown};
 use crate::diagnostic::Diagnostic;
-use crate::engine::loss::Loss;
 use crate::estimate::{Estimate, Quantiles};
+use crate::runner::RunOutcome;
 use crate::runner::analysis::latency_target::{self, Missed};
-use crate::runner::analysis::load::{self, Question, Row};
 use crate::runner::analysis::objective;
+use crate::runner::analysis::planning_year::YearLoad;
+use crate::runner::analysis::target::TargetStatus;
 use crate::runner::analysis::uncertain::TargetForecast;
 use crate::runner::outcome::ServiceOutcome;
-use crate::runner::{RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 use std::sync::atomic::AtomicBool;
-
-/// Rounding error allowed where a utilisation equals its limit.
-pub(super) const ROUNDING: f64 = 1e-9;
 
 /// Enough for every way to lose 3 of 64 nodes.
 pub(super) const MAX_CHOICES_TO_CONFIRM: usize = 42_000;
@@ -85,6 +82,12 @@ pub(super) fn measure(
             .flatten(),
         peak: Vec::new(),
         central: None,
+        expected: None,
+    };
+    let by_requests = found.failed_share.is_some();
+    found.expected = match &found.forecast {
+        Some(forecast) => Some(forecast.design.of(by_requests).expected(run.confidence)),
+        None => scenario.ranges().is_empty().then(|| found.judged()),
     };
     let kind = match found.failed_share {
         Some(_) => TargetKind::RequestAvailability,
@@ -102,16 +105,23 @@ pub(super) fn measure(
             [Some((kind, judgement.verdict.clone())), None]
         }
         None => [
-            (!further.is_latency_only).then(|| (kind, availability(&found.judged(), allowed))),
+            (!further.is_latency_only)
+                .then(|| (kind, Verdict::of(&found.judged(), targets.availability))),
             (found.latency).map(|one| {
                 (
                     TargetKind::Latency,
-                    availability(&one.share, one.target.allowed()),
+                    Verdict::of(&one.share, one.target.share),
                 )
             }),
         ],
     };
+    let year = (found.failed_share).and_then(|_| YearLoad::of((scenario, files), seed, stop));
+    let outgrown = year.and_then(|year| year.outgrown);
     for (kind, verdict) in verdicts.into_iter().flatten() {
+        let verdict = match (verdict, &outgrown) {
+            (Verdict::Met, Some(reason)) => Verdict::Unknown(reason.clone()),
+            (verdict, _) => verdict,
+        };
         found.record(kind, kind.to_string(), verdict);
     }
     if let Some(limit_s) = targets.failover_s {
@@ -122,39 +132,27 @@ pub(super) fn measure(
             verdict,
         );
     }
-    if let Some((limit, lost)) = targets.utilisation {
-        let question = Question {
-            most: lost,
-            how: Loss::AtOnce,
-            limit: Some(limit),
+    if let Some(limit) = targets.utilisation {
+        found.add_utilisation(
+            (&targets.service, limit, further.peak.area),
+            (scenario, files),
             seed,
-        };
-        let mut judge = |choices| match after_losses(scenario, files, &question, choices, stop) {
-            Ok(row) => (
-                utilisation(&row, &targets.service, limit, &mut found),
-                is_sample(&row),
-            ),
-            Err(reason) => (Verdict::Unknown(reason), false),
-        };
-        // A sample can show that the limit is missed, but not that it is met.
-        let verdict = match judge(load::MAX_CHOICES) {
-            (Verdict::Unknown(_), true) => judge(MAX_CHOICES_TO_CONFIRM).0,
-            (verdict, _) => verdict,
-        };
-        let missed = format!("utilisation with {lost} lost");
-        found.record(TargetKind::Utilisation, missed, verdict);
+            stop,
+        );
     }
     Ok(found)
 }
 
-/// The whole confidence interval has to lie within the target.
-fn availability(down: &Estimate, allowed: f64) -> Verdict {
-    match () {
-        () if down.high <= allowed => Verdict::Met,
-        () if down.estimate <= allowed => {
-            Verdict::Unknown(Diagnostic::warning("plan-interval-includes-target"))
+impl Verdict {
+    /// For a bad share and the good share that is required.
+    pub(super) fn of(share: &Estimate, target: f64) -> Verdict {
+        match TargetStatus::of(share, target) {
+            TargetStatus::Met => Verdict::Met,
+            TargetStatus::Undecided => {
+                Verdict::Unknown(Diagnostic::warning("plan-interval-includes-target"))
+            }
+            TargetStatus::Missed => Verdict::Missed,
         }
-        () => Verdict::Missed,
     }
 }
 
@@ -176,57 +174,7 @@ fn p99_within(lengths: &Quantiles, limit_s: f64, confidence: f64) -> Verdict {
     }
 }
 
-/// The row of `load` for the most lost nodes, or why there is none.
-fn after_losses(
-    scenario: &Scenario,
-    files: &dyn Files,
-    question: &Question,
-    most_choices: usize,
-    stop: &AtomicBool,
-) -> Result<Row, Diagnostic> {
-    if scenario.services.iter().all(|one| one.demand.is_none()) {
-        return Err(Diagnostic::warning("plan-no-demand"));
-    }
-    let survey = load::survey_of_choices(scenario, files, question, most_choices, stop);
-    let failed = |error: RunError| {
-        Diagnostic::warning("plan-capacity-analysis-failed").value("reason", error.to_string())
-    };
-    let mut rows = survey.map_err(failed)?.rows.into_iter();
-    let lost = question.most;
-    rows.find(|row| row.lost == lost)
-        .ok_or_else(|| Diagnostic::warning("plan-no-node-left").value("lost", lost))
-}
-
-/// Whether a row covers only some of the ways to lose its nodes.
-pub(super) fn is_sample(row: &Row) -> bool {
-    (row.choices as f64) < row.of_choices.round()
-}
-
-/// The limit applies to the busiest node at the daily peak.
-fn utilisation(row: &Row, service: &str, limit: f64, found: &mut Measured) -> Verdict {
-    let (busiest, lost) = (row.cpu.peak_worst.max(row.memory.peak_worst), row.lost);
-    // Work that no node takes is missing from every utilisation.
-    let unserved = row.capacity.not_up.iter().filter(|name| *name == service);
-    let unserved = row.unserved.iter().chain(unserved).next();
-    let is_above = busiest > limit * (1.0 + ROUNDING);
-    found.utilisation = (is_above || unserved.is_none()).then_some(busiest);
-    match unserved {
-        _ if is_above => Verdict::Missed,
-        Some(name) => {
-            let down = Diagnostic::warning("plan-service-can-be-down");
-            Verdict::Unknown(down.service(name).value("lost", lost))
-        }
-        None if is_sample(row) => Verdict::Unknown(
-            Diagnostic::warning("plan-losses-sampled")
-                .value("checked", row.choices)
-                .value("choices", row.of_choices)
-                .value("lost", lost),
-        ),
-        None => Verdict::Met,
-    }
-}
-
-/// The verdict on a required probability, with the forecast if it took one.
+/// The verdict over the ranges, with the forecast if it took one.
 #[derive(Clone)]
 pub(super) struct Judgement {
     pub verdict: Verdict,
@@ -253,20 +201,6 @@ mod tests {
         let mut durations = Durations::new();
         (0..count).for_each(|i| durations.record((1 + i % longest_s) * 1_000_000_000));
         durations.quantiles(0.95).expect("some")
-    }
-
-    #[test]
-    fn only_an_interval_within_the_target_meets_it() {
-        let down = |estimate, high| Estimate {
-            estimate,
-            low: 0.0,
-            high,
-            confidence: 0.95,
-        };
-        assert_eq!(availability(&down(1e-5, 9e-5), 1e-4), Verdict::Met);
-        let uncertain = availability(&down(1e-5, 2e-4), 1e-4);
-        assert!(matches!(uncertain, Verdict::Unknown(_)));
-        assert_eq!(availability(&down(2e-4, 3e-4), 1e-4), Verdict::Missed);
     }
 
     #[test]

@@ -119,6 +119,7 @@ impl Question<'_> {
             design: &self.design,
             scenario: self.scenario,
             service: self.service,
+            surge: 1.0,
             seed: self.config.seed,
             stop: self.progress.stop(),
         }

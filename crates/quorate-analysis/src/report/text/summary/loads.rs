@@ -1,0 +1,108 @@
+//! The summary of `load` for several designs: the busiest node of each after each loss.
+
+use super::design::{fitting_columns, listed, shortened};
+use super::targets::{self, LINES, NONE};
+use super::{Summary, SummaryTable, Tone, digits, load};
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::runner::analysis::load::{CapacityAnalysis, Row};
+use crate::runner::analysis::load_state::State;
+use crate::scenario::Scenario;
+
+/// Each analysis with the scenario that it is of.
+pub fn of(designs: &[(&CapacityAnalysis, &Scenario)], wording: Wording) -> Summary {
+    let mut summary = Summary::new(wording, LINES);
+    let analyses = Vec::from_iter(designs.iter().map(|(analysis, _)| *analysis));
+    let (tone, verdict) = verdict(&analyses);
+    summary.verdict(tone, &verdict);
+    summary.table(table(&analyses, &summary));
+    if let Some(year) = analyses.iter().find_map(|one| one.planning_year.as_ref()) {
+        summary.finding(&targets::busiest_day(year.busiest));
+    }
+    for (analysis, scenario) in designs {
+        targets::caution_if_demand_unplaced(&mut summary, scenario);
+        if let Some(scope) = &analysis.loss_scope {
+            summary.caution(&scope.caution());
+        }
+        analysis
+            .latency_cautions
+            .iter()
+            .for_each(|one| summary.caution(one));
+        targets::add_cautions(
+            &mut summary,
+            &analysis.diagnostics,
+            scenario,
+            wording.language(),
+        );
+    }
+    summary
+}
+
+fn verdict(analyses: &[&CapacityAnalysis]) -> (Tone, Diagnostic) {
+    let with_spare = analyses.iter().filter(|one| one.spares >= Some(1));
+    let names = Vec::from_iter(with_spare.map(|one| one.scenario.as_str()));
+    match names.len() {
+        0 => (Tone::Bad, message("loads-none")),
+        count => (
+            Tone::Good,
+            message("loads-with-spare")
+                .value("designs", listed(&names))
+                .value("count", count),
+        ),
+    }
+}
+
+/// A row for each design, with as many losses as fit.
+fn table(analyses: &[&CapacityAnalysis], summary: &Summary) -> SummaryTable {
+    let losses = analyses
+        .iter()
+        .map(|one| one.rows.len())
+        .max()
+        .unwrap_or_default();
+    let has_year = analyses.iter().any(|one| one.planning_year.is_some());
+    let first = [
+        Some(message("column-design")),
+        Some(message("plan-column-spares")),
+        has_year.then(|| message("loads-column-year")),
+    ];
+    let titles = (0..losses).map(|lost| message("loads-column-lost").value("lost", lost));
+    let titles = first.into_iter().flatten().chain(titles);
+    let line = |analysis: &&CapacityAnalysis| {
+        let cell = |row: Option<&Row>| {
+            row.map_or(NONE.to_owned(), |row| cell(row, analysis.limit, summary))
+        };
+        let spares = analysis.spares.map(|spares| format!("N+{spares}"));
+        let year = analysis
+            .planning_year
+            .as_ref()
+            .map_or(&analysis.rows, |year| &year.rows);
+        let first = [
+            Some(shortened(&analysis.scenario)),
+            Some(spares.unwrap_or_else(|| summary.text(&message("plan-no-spares")))),
+            has_year.then(|| cell(year.get(1))),
+        ];
+        let after = (0..losses).map(|lost| cell(analysis.rows.get(lost)));
+        Vec::from_iter(first.into_iter().flatten().chain(after))
+    };
+    let mut rows = vec![Vec::from_iter(titles.map(|title| summary.text(&title)))];
+    rows.extend(analyses.iter().map(line));
+    let fitting = fitting_columns(&rows).max(2);
+    rows.iter_mut().for_each(|row| row.truncate(fitting));
+    let legend = message("loads-legend").value("has_year", has_year);
+    SummaryTable {
+        header: rows.remove(0),
+        rows,
+        numeric: Vec::new(),
+        legend: vec![summary.text(&legend)],
+    }
+}
+
+/// The utilisation, and what is wrong if anything is.
+fn cell(row: &Row, limit: f64, summary: &Summary) -> String {
+    let (state, share) = (row.state(limit), digits::utilisation(row.busiest()));
+    let label = summary.text(&load::label(state));
+    match state {
+        State::WithinLimit => share,
+        State::ServiceDown | State::NoWork => label,
+        _ => format!("{share} ({label})"),
+    }
+}
