@@ -221,7 +221,11 @@ pub(super) fn with_subject(text: &Text, subject: &str) -> Text {
 pub(crate) fn wait_text(kind: &str, timer: &str, about: &str) -> Option<Text> {
     match kind {
         UNKNOWN => Some(words::phrase("unknown_wait", &[])),
-        _ => Some(words::wait(kind, timer)?.with(&[("about", &Text::same(about))])),
+        _ => Some(
+            words::wait(kind, timer)?
+                .text
+                .with(&[("about", &Text::same(about))]),
+        ),
     }
 }
 

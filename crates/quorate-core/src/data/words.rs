@@ -52,6 +52,41 @@ impl Text {
     }
 }
 
+/// A part of a failover.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Phase {
+    Detection,
+    Election,
+    Fencing,
+    Promotion,
+    Redirection,
+}
+
+/// What a service waits for while a timer runs.
+#[derive(Deserialize)]
+#[serde(from = "WaitEntry")]
+pub struct Wait {
+    pub text: Text,
+    pub phase: Option<Phase>,
+}
+
+/// A [`Wait`] as it is written. Flattening the text instead would let unknown keys pass.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WaitEntry {
+    en: String,
+    ko: String,
+    phase: Option<Phase>,
+}
+
+impl From<WaitEntry> for Wait {
+    fn from(WaitEntry { en, ko, phase }: WaitEntry) -> Wait {
+        let text = Text { en, ko };
+        Wait { text, phase }
+    }
+}
+
 /// The lab's label for a node in a signal.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -113,7 +148,7 @@ pub(crate) type Texts = BTreeMap<String, Text>;
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Words {
-    pub waits: Texts,
+    pub waits: BTreeMap<String, Wait>,
     pub reasons: Texts,
     pub signals: BTreeMap<String, Label>,
     pub hidden_signals: Vec<String>,
@@ -123,7 +158,7 @@ pub struct Words {
     pub votes: Texts,
     pub services: Texts,
     pub actions: Texts,
-    pub parts: BTreeMap<String, Texts>,
+    pub parts: BTreeMap<String, BTreeMap<String, Wait>>,
     pub faults: Texts,
     pub members: Texts,
     pub conditions: Texts,
@@ -165,7 +200,7 @@ pub(crate) fn reason(key: &str) -> Option<&'static Text> {
 }
 
 /// What a service waits for while a timer of a protocol, or of another part of the model, runs.
-pub fn wait(kind: &str, timer: &str) -> Option<&'static Text> {
+pub fn wait(kind: &str, timer: &str) -> Option<&'static Wait> {
     let of_part = || common().parts.get(kind)?.get(timer);
     of(kind).waits.get(timer).or_else(of_part)
 }
@@ -197,7 +232,6 @@ mod tests {
         let mut count = 0;
         for (folder, words) in all() {
             let tables = [
-                &words.waits,
                 &words.reasons,
                 &words.actions,
                 &words.votes,
@@ -209,7 +243,9 @@ mod tests {
                 &words.subjects,
                 &words.phrases,
             ];
-            let texts = tables.into_iter().chain(words.parts.values()).flatten();
+            let waits = words.parts.values().chain([&words.waits]).flatten();
+            let waits = waits.map(|(key, wait)| (key, &wait.text));
+            let texts = tables.into_iter().flatten().chain(waits);
             let texts = texts.map(|(key, text)| (key, &text.en, &text.ko));
             let labels = words.signals.iter();
             for (key, en, ko) in texts.chain(labels.map(|(key, one)| (key, &one.en, &one.ko))) {

@@ -66,8 +66,8 @@ impl WaitWords {
     /// What is waited for while this timer of such a part runs.
     pub fn of(&self, kind: &str, purpose: &str, about: &str) -> Option<String> {
         let text = match &self.0 {
-            Source::English => &words::wait(kind, purpose)?.en,
-            Source::Korean => &words::wait(kind, purpose)?.ko,
+            Source::English => &words::wait(kind, purpose)?.text.en,
+            Source::Korean => &words::wait(kind, purpose)?.text.ko,
             Source::Table(table) => table.get(&(kind.to_owned(), purpose.to_owned()))?,
         };
         Some(text.replace(ABOUT, about))
