@@ -13,7 +13,7 @@ from ._ask import Progress
 from ._backtest import Backtest, RecordedOutage, ReplayedOutage, ReplayedService
 from ._capacity import Bottleneck, Capacity, Headroom, Purchase, capacity
 from ._configuration import Audit, ConfigurationValue, Finding, Import
-from ._decision import Decision, DesignFigures
+from ._decision import Decision, DesignFigures, FailoverTime
 from ._demand import DemandFit, OneOffPeak
 from ._errors import EngineError, QuorateWarning, ScenarioError
 from ._estimate import Estimate, Quantiles
@@ -101,6 +101,7 @@ __all__ = [
     "EngineError",
     "Estimate",
     "Exploration",
+    "FailoverTime",
     "FailureCause",
     "FaultCoverage",
     "Figure",

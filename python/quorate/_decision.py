@@ -10,6 +10,31 @@ from ._result import Diagnostic, read_diagnostics
 
 
 @dataclass(frozen=True)
+class FailoverTime:
+    """Seconds from the crash of the active node until the service works again."""
+
+    p50: float
+    p99: float | None
+    """`None` if too few failovers were simulated."""
+    mean: float
+    phases: dict[str, float]
+    """The mean, split into detection, election, fencing, promotion, redirection and other."""
+    success_rate: float
+    """The share of the crashes of the active node that end in a failover."""
+    count: int
+    """The simulated failovers."""
+
+    @staticmethod
+    def read(raw: dict[str, Any] | None) -> FailoverTime | None:
+        """Convert it from its JSON form; `None` without a failover."""
+        if raw is None or raw.get("mean") is None:
+            return None
+        return FailoverTime(
+            raw["p50"], raw["p99"], raw["mean"], raw["phases"], raw["success_rate"], raw["count"]
+        )
+
+
+@dataclass(frozen=True)
 class DesignFigures:
     """One design in a decision. A figure is `None` where it is unknown or does not apply."""
 
@@ -38,6 +63,8 @@ class DesignFigures:
     """Whether it meets the targets and limits of its scenario."""
     break_even_per_hour: float | None
     """The price of an hour of downtime from which it beats the best cheaper design."""
+    failover_time: FailoverTime | None = None
+    """The failover time with its phases and success rate."""
 
     @staticmethod
     def read(raw: dict[str, Any]) -> DesignFigures:
@@ -60,6 +87,7 @@ class DesignFigures:
             lost_writes_per_year=estimate("lost_writes_per_year"),
             targets=raw["targets"],
             break_even_per_hour=(raw["step"] or {}).get("break_even_per_hour"),
+            failover_time=FailoverTime.read(raw["failover_s"]),
         )
 
 

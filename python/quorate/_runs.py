@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from ._decision import Decision
+from ._decision import Decision, FailoverTime
 from ._estimate import Estimate, Quantiles, optional
 from ._forecast import ForecastBasis, Forecasted, Odds, input_shares, with_forecasts
 from ._latency import Latency, of_run
@@ -151,8 +151,13 @@ class Service(Causes, Forecasted):
         return Quantiles.read(self.raw["outage_s"], self.availability.confidence)
 
     @property
+    def failover_time(self) -> FailoverTime | None:
+        """The failover after a crash of the active node; `None` without one, and in a sweep."""
+        return FailoverTime.read(self.raw.get("failover_time"))
+
+    @property
     def failover(self) -> Quantiles | None:
-        """Seconds from a fault to recovery, for outages that ended without a repair."""
+        """Automatic recovery time: seconds from any fault to recovery without a repair."""
         return Quantiles.read(self.raw["failover_s"], self.availability.confidence)
 
     @property
@@ -162,7 +167,7 @@ class Service(Causes, Forecasted):
 
     @property
     def failover_curve(self) -> tuple[list[float], list[float]]:
-        """The CDF of failover times: seconds, and cumulative shares."""
+        """The CDF of automatic recovery times: seconds, and cumulative shares."""
         return self._curve("failover_s")
 
     def _curve(self, name: str) -> tuple[list[float], list[float]]:
@@ -201,8 +206,9 @@ class Service(Causes, Forecasted):
         return ForecastBasis(raw["engine"], raw["sampling_error"], input_shares(raw))
 
     def _cells(self) -> list[str]:
-        failover = self.failover
-        times = f"{failover.p50.estimate:.3g} s, {failover.p99.estimate:.3g} s" if failover else ""
+        failover = self.failover_time
+        percentiles = (failover.p50, failover.p99) if failover else ()
+        times = ", ".join(f"{seconds:.3g} s" for seconds in percentiles if seconds is not None)
         found = self.availability, self.nines, self.downtime, self.outages
         cells = [str(one).replace("/year", "") for one in found]
         if self.failed_share is not None:

@@ -90,6 +90,15 @@ def test_explain(program, file):
     assert found.raw == bare(told)
 
 
+def test_failover_time(program):
+    design = "@full-copy/3-node"
+    found = quorate.run(design, replications=2)["database_write"].failover_time
+    printed = program("run", design, "--replications", "2")["services"]["database_write"]
+    assert found.phases == printed["failover_time"]["phases"]
+    assert sum(found.phases.values()) == pytest.approx(found.mean)
+    assert found.p50 == pytest.approx(6.2, abs=0.1)
+
+
 def test_decision(program):
     design = "@textbook/two-of-three"
     found = quorate.compare(design, set={"nodes": [3, 4]}, downtime_cost=900, replications=20)

@@ -5,6 +5,7 @@ use super::{SimulationOptions, settings};
 use quorate_analysis::report::text::table;
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::description::Description;
+use quorate_analysis::runner::failover;
 use quorate_analysis::runner::forecaster::Forecaster;
 use quorate_core::diagnostic::Diagnosed;
 use serde::{Deserialize, Serialize};
@@ -71,6 +72,7 @@ pub fn run(design: &Design, options: &RunOptions, progress: &dyn Progress) -> Re
     if let Some(forecaster) = Forecaster::new(&[uncertain], &config) {
         forecaster.complete(&mut outcome, uncertain, progress)?;
     }
+    failover::add(&mut outcome, (scenario, design.files()), progress.stop());
     complete(&mut outcome, diagnostics, config.relative_error);
     Ok(Run {
         outcome,

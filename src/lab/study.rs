@@ -54,8 +54,9 @@ pub(super) fn study(
     let services = outcome.services.iter().map(|(name, found)| {
         let down = found.unavailability;
         let nines = [down.estimate, down.high, down.low].map(|share| rounded(-share.log10()));
-        let failover = found.failover_s.as_ref();
-        let failover = failover.map(|seen| [seen.p50, seen.p95, seen.p99].map(rounded));
+        let steps = found.failover_time_steps();
+        let reached = |share| rounded(steps.iter().find(|step| step.1 >= share)?.0);
+        let failover = (!steps.is_empty()).then(|| [0.5, 0.95, 0.99].map(reached));
         let failovers = Failovers::of(found).map(|seen| {
             let median = seen.p50.and_then(rounded);
             json!({ "faults": seen.faults, "count": seen.count, "p50_s": median })
@@ -68,7 +69,7 @@ pub(super) fn study(
             "downtime_s_per_year": interval(found.downtime_s_per_year),
             "outages_per_year": interval(found.outages_per_year),
             "failover_s": failover,
-            "failover_steps": thinned(&found.failover_steps),
+            "failover_steps": thinned(&steps),
             "failovers": failovers,
             "because": found.attribution.first().map(|first| &first.cause),
             "main_cause": causes::main_cause(&found.causes, language.of_texts()),

@@ -17,6 +17,7 @@ mod exercise_facts;
 mod exercise_grading;
 mod exercises;
 mod explain;
+mod failover_time;
 mod figures;
 mod fit;
 mod fit_demand;

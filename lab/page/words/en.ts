@@ -206,7 +206,7 @@ export const en = {
   half: (time: string): string => `The median is ${time}.`,
   no_failover: "No failover was observed.",
   failover_share: (count: string, faults: string): string =>
-    `Outages that ended in a failover: ${count} of ${faults} caused by a fault.`,
+    `Crashes of the active node that ended in a failover: ${count} of ${faults}.`,
   few_failovers: "Too few to show a distribution of failover times.",
   main_cause: (cause: string): string => `Main cause: ${cause}`,
   durations: { ms: "ms", s: "s", min: "min", h: "h", d: "days", y: "yr" },

@@ -188,7 +188,7 @@ export const ko: Words = {
   half: (time) => `중앙값은 ${time}입니다.`,
   no_failover: "관측된 페일오버가 없습니다.",
   failover_share: (count, faults) =>
-    `장애로 인한 서비스 중단 ${faults}건 중 ${count}건이 페일오버로 복구되었습니다.`,
+    `액티브 노드 장애 ${faults}건 중 ${count}건이 페일오버로 복구되었습니다.`,
   few_failovers: "페일오버 시간 분포를 표시하기에는 너무 적습니다.",
   main_cause: (cause) => `주요 원인: ${cause}`,
   durations: { ms: "밀리초", s: "초", min: "분", h: "시간", d: "일", y: "년" },

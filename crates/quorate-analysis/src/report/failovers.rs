@@ -1,24 +1,12 @@
-//! When failover times and other percentiles may be shown.
-//!
-//! Failover times cover only the faults that ended in a failover. A design that cannot fail over
-//! still has a few, by coincidence, and they are short. So times are always shown with the share of
-//! faults that they cover, and only where a failover is the usual outcome.
+//! The success rate of failovers, and the percentiles that their number supports.
 
+use crate::estimate::{FEWEST, supports};
 use crate::runner::outcome::ServiceOutcome;
 
-/// Fewer values than this give no percentile, no percentage and no curve.
-pub(crate) const FEWEST: u64 = 20;
-
-/// Whether `count` values support this quantile: the largest of them must bound it with 97.5%
-/// confidence. That takes 36 values for p90, 72 for p95 and 368 for p99.
-pub(crate) fn supports(count: u64, quantile: f64) -> bool {
-    count >= FEWEST && libm::pow(quantile, count as f64) <= 0.025
-}
-
-/// What became of the faults that interrupted a service.
+/// What became of the faults that need a failover.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Failovers {
-    /// Outages that began with a fault, at least 1.
+    /// Crashes of the active node, at least 1.
     pub faults: u64,
     /// Those that ended in a failover.
     pub count: u64,
@@ -31,23 +19,19 @@ pub struct Failovers {
 impl Failovers {
     /// Keeps the percentiles that may be shown; none without a fault.
     pub(crate) fn new(faults: u64, count: u64, [p50, p99]: [Option<f64>; 2]) -> Option<Failovers> {
-        let is_usual = count >= faults.div_ceil(2);
         (faults > 0).then(|| Failovers {
             faults,
             count: count.min(faults),
-            p50: p50.filter(|_| is_usual && supports(count, 0.5)),
-            p99: p99.filter(|_| is_usual && supports(count, 0.99)),
+            p50: p50.filter(|_| supports(count, 0.5)),
+            p99: p99.filter(|_| supports(count, 0.99)),
         })
     }
 
-    /// None if the service was not simulated, or no fault interrupted it.
+    /// None if the failover time was not measured.
     pub fn of(service: &ServiceOutcome) -> Option<Failovers> {
-        let times = service.failover_s;
-        Failovers::new(
-            service.outages_after_fault?,
-            times.map_or(0, |times| times.count),
-            [times.map(|times| times.p50), times.map(|times| times.p99)],
-        )
+        let crashes = service.crashes.as_ref()?;
+        let time = crashes.failover;
+        Failovers::new(crashes.count, time.count, [time.p50, time.p99])
     }
 
     /// The share of faults that ended in a failover: `99%`, `1.3%`, or `3/5` if there are few. It
@@ -76,19 +60,10 @@ mod tests {
     }
 
     #[test]
-    fn a_higher_percentile_needs_more_values() {
-        let least = |quantile| (0..).find(|count| supports(*count, quantile));
-        assert_eq!(
-            [0.5, 0.9, 0.95, 0.99].map(least),
-            [20, 36, 72, 368].map(Some)
-        );
-    }
-
-    #[test]
-    fn times_are_shown_only_where_failovers_are_usual_and_many() {
+    fn times_are_shown_where_there_are_enough_failovers() {
         for (faults, count, share, shown) in [
             (27_000, 2, "< 0.1%", [false, false]),
-            (175_000, 2_295, "1.3%", [false, false]),
+            (175_000, 2_295, "1.3%", [true, true]),
             (500, 0, "0%", [false, false]),
             (5, 3, "3/5", [false, false]),
             (25, 19, "76%", [false, false]),

@@ -500,6 +500,7 @@ impl Accumulator {
             mean_outage_s: None,
             mean_time_between_outages_s: None,
             outage_s: outages.quantiles(confidence),
+            crashes: None,
             failover_s: failovers.quantiles(confidence),
             outages_after_fault: with_lengths.then_some(sum.outages_after_fault),
             causes: sum.root_causes.causes(&self.names, total > 0.0),

@@ -18,6 +18,7 @@ mod chain_causes;
 pub mod conditions;
 pub mod data_loss;
 pub mod description;
+pub mod failover;
 mod failure;
 pub mod forecast;
 pub mod forecaster;

@@ -3,6 +3,7 @@
 use super::RunConfig;
 use super::causes::Causes;
 use super::data_loss::{DataLossOutcome, LostWrites};
+use super::failover::Crashes;
 use super::forecast::{Forecast, ForecastBasis};
 use super::incidents::risks::Risk;
 use super::incidents::sample::Sample;
@@ -396,10 +397,14 @@ pub struct ServiceOutcome {
     pub mean_time_between_outages_s: Option<Estimate>,
     /// Lengths of the outages; none if there were none.
     pub outage_s: Option<Quantiles>,
-    /// Time from a fault until the service is restored, for outages that needed no repair.
+    /// What crashes of the active node do; see [`ServiceOutcome::failover_time`].
+    #[serde(rename = "failover_time", skip_serializing_if = "Option::is_none")]
+    pub(crate) crashes: Option<Crashes>,
+    /// Automatic recovery time: from any fault until the service is restored, for outages that
+    /// needed no repair. Unlike [`ServiceOutcome::failover_time`], it includes the loss of a replica.
     pub failover_s: Option<Quantiles>,
     /// Number of simulated outages that began with a fault, unlike those of a failback or a rejoin.
-    /// `failover_s` covers the ones that ended in a failover.
+    /// `failover_s` covers the ones that ended automatically.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outages_after_fault: Option<u64>,
     /// The distribution of yearly downtime, if the horizon is a year or more.
@@ -424,7 +429,7 @@ pub struct ServiceOutcome {
     /// The availability that the scenario claims.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub claimed: Option<f64>,
-    /// Steps of the distribution of failover times, for plots.
+    /// Steps of the distribution of automatic recovery times.
     #[serde(skip)]
     pub failover_steps: Vec<(f64, f64)>,
     /// Steps of the distribution of outage lengths, for plots.

@@ -41,23 +41,30 @@ pub struct TraceReplay<'m, const W: usize> {
     down: Vec<Vec<Interval>>,
 }
 
+/// The timers with this purpose: those of nodes, or those of other components.
+fn timers_for<const W: usize>(model: &Model<W>, purpose: &str, is_of_node: bool) -> Vec<Timer> {
+    let blueprint = model.blueprint();
+    let all = (0..).map(Timer).zip(blueprint.timer_streams());
+    all.filter(|(_, one)| one.purpose == purpose)
+        .filter(|(_, one)| blueprint.node_named(&one.component).is_some() == is_of_node)
+        .map(|(timer, _)| timer)
+        .collect()
+}
+
+/// The timers that let a failover fail.
+pub(super) fn luck_timers<const W: usize>(model: &Model<W>) -> Vec<Timer> {
+    timers_for(model, "luck", false)
+}
+
 impl<'m, const W: usize> TraceReplay<'m, W> {
     pub fn new(model: &'m Model<W>, max_events: u64, stop: &'m AtomicBool) -> Self {
-        let blueprint = model.blueprint();
-        let timers = |purpose: &str, is_of_node: bool| -> Vec<Timer> {
-            let all = (0..).map(Timer).zip(blueprint.timer_streams());
-            all.filter(|(_, one)| one.purpose == purpose)
-                .filter(|(_, one)| blueprint.node_named(&one.component).is_some() == is_of_node)
-                .map(|(timer, _)| timer)
-                .collect()
-        };
         TraceReplay {
             event_loop: EventLoop::new(model, true, max_events)
                 .without_memory()
                 .heeding(stop),
-            fate: timers("fate", true),
-            boot: timers("boot", true),
-            luck: timers("luck", false),
+            fate: timers_for(model, "fate", true),
+            boot: timers_for(model, "boot", true),
+            luck: luck_timers(model),
             down: Vec::new(),
         }
     }

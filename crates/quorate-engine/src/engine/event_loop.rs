@@ -170,6 +170,16 @@ impl<'m, const W: usize> EventLoop<'m, W> {
         self
     }
 
+    /// Lets these random timers run, even under a fault script.
+    pub(super) fn enabling(mut self, timers: &[Timer]) -> Self {
+        for timer in timers {
+            if let Some(disabled) = self.clock.disabled.get_mut(timer.0 as usize) {
+                *disabled = false;
+            }
+        }
+        self
+    }
+
     /// Sets the cancellation flag, which ends a replication with [`SimulationError::Stopped`].
     pub fn heeding(mut self, stop: &'m AtomicBool) -> Self {
         self.watchdog.heed(stop);

@@ -1,8 +1,10 @@
 //! Fault injection without random events: powers nodes off and simulates until the cluster is
 //! quiescent. See `docs/explanation/methods.md`.
 
+use super::backtest::luck_timers;
+use super::critical_path::{CausalTrace, Wait};
 use super::event_loop::{EventLoop, SimulationError};
-use crate::automaton::{Command, Nanos, NodeCommand, NodeSet, State};
+use crate::automaton::{Command, Nanos, Node, NodeCommand, NodeSet, State};
 use crate::engine::budget;
 use crate::model::Model;
 use std::sync::atomic::AtomicBool;
@@ -73,67 +75,119 @@ pub fn after_return<const W: usize>(
     Ok(event_loop.state().clone())
 }
 
-/// Loses nodes again and again, and measures the interruption of one service.
+/// How a service came back after the loss of a node.
+#[derive(Clone, Debug, Default)]
+pub struct Recovery {
+    /// From the loss until the service works for good; zero if it was not interrupted.
+    pub time: Nanos,
+    /// The critical path, which covers that time.
+    pub waits: Vec<Wait>,
+}
+
+/// Loses nodes again and again, and measures the interruption of each service.
 pub struct Injector<'m, const W: usize> {
     event_loop: EventLoop<'m, W>,
-    service: usize,
+    trace: CausalTrace<W>,
     seed: u64,
-    events: u64,
+    work: u64,
 }
 
 impl<'m, const W: usize> Injector<'m, W> {
-    /// `service` is an index into those of the model.
-    pub fn new(model: &'m Model<W>, service: usize, seed: u64, stop: &'m AtomicBool) -> Self {
+    /// An injector in which no failover fails by chance.
+    pub fn new(model: &'m Model<W>, seed: u64, stop: &'m AtomicBool) -> Self {
         let event_loop = EventLoop::new(model, false, MAX_EVENTS / 10).without_queues();
         Injector {
             event_loop: event_loop.remembering().heeding(stop),
-            service,
+            trace: CausalTrace::default(),
             seed,
-            events: 0,
+            work: 0,
         }
     }
 
-    /// The events of all trials so far.
-    pub fn events(&self) -> u64 {
-        self.events
+    /// Lets failovers fail with the probabilities of the scenario. Call it before the first trial.
+    pub fn with_failed_failovers(mut self) -> Self {
+        let luck = luck_timers(self.event_loop.model());
+        self.event_loop = self.event_loop.enabling(&luck);
+        self
     }
 
-    /// Applies `fault` to one set after another. Returns the time from the last loss until the
-    /// service works for good; None if it does not without a repair or an operator. Each `trial` has
-    /// its own offsets of the periodic timers.
-    pub fn interruption(
+    /// The work of all trials so far, in units of the [budget].
+    pub fn work(&self) -> u64 {
+        self.work
+    }
+
+    /// Crashes a node of a healthy cluster. Returns the recovery of each service; None if it takes
+    /// a repair or an operator. Each `trial` has its own offsets of the periodic timers.
+    pub fn crash(
+        &mut self,
+        node: Node,
+        trial: u64,
+    ) -> Result<Vec<Option<Recovery>>, SimulationError> {
+        self.lose(NodeCommand::Crash, &[NodeSet::single(node)], trial, None)
+    }
+
+    /// Whether `service` recovers by itself each time that one of these sets loses power.
+    pub fn survives(
+        &mut self,
+        service: usize,
+        rounds: &[NodeSet<W>],
+        trial: u64,
+    ) -> Result<bool, SimulationError> {
+        let recoveries = self.lose(NodeCommand::PowerOff, rounds, trial, Some(service))?;
+        Ok(recoveries[service].is_some())
+    }
+
+    /// The recoveries from the last round, or from the first after which `needed` stays down.
+    fn lose(
         &mut self,
         fault: NodeCommand,
         rounds: &[NodeSet<W>],
         trial: u64,
-    ) -> Result<Option<Nanos>, SimulationError> {
-        let event_loop = &mut self.event_loop;
-        let service = &event_loop.model().services()[self.service];
-        event_loop.begin(self.seed, trial)?;
-        let mut at = stabilise(event_loop, Nanos::ZERO)?;
-        let mut time = None;
+        needed: Option<usize>,
+    ) -> Result<Vec<Option<Recovery>>, SimulationError> {
+        self.event_loop.begin(self.seed, trial)?;
+        let mut at = stabilise(&mut self.event_loop, Nanos::ZERO)?;
+        let mut recoveries = vec![None; self.event_loop.model().services().len()];
         for nodes in rounds {
-            event_loop.obey(at, &Command::Nodes(fault, *nodes))?;
-            let (end, restorations) = (at + MAX_REACTION_TIME, event_loop.restorations());
-            time = None;
-            loop {
-                time = match service.read(event_loop.state()).is_down() {
-                    true => None,
-                    false if time.is_some() || event_loop.restorations() != restorations => time,
-                    false => Some(event_loop.now().since(at)),
-                };
-                if event_loop.advance(end).is_none() {
-                    break;
-                }
-            }
-            event_loop.failure()?;
-            at = end;
-            if time.is_none() {
+            self.event_loop.obey(at, &Command::Nodes(fault, *nodes))?;
+            at = at + MAX_REACTION_TIME;
+            self.follow(at, &mut recoveries)?;
+            if needed.is_some_and(|service| recoveries[service].is_none()) {
                 break;
             }
         }
-        self.events += event_loop.events();
-        Ok(time)
+        // Starting a replication costs about one transition for each node.
+        let transitions =
+            self.event_loop.events() + self.event_loop.model().blueprint().nodes() as u64;
+        self.work += transitions * budget::of_transition(self.event_loop.state(), 0);
+        Ok(recoveries)
+    }
+
+    /// Simulates from a loss until `end`.
+    fn follow(
+        &mut self,
+        end: Nanos,
+        recoveries: &mut [Option<Recovery>],
+    ) -> Result<(), SimulationError> {
+        let (event_loop, trace) = (&mut self.event_loop, &mut self.trace);
+        let (model, restorations) = (event_loop.model(), event_loop.restorations());
+        recoveries.fill(None);
+        trace.begin(event_loop);
+        loop {
+            for (service, recovery) in model.services().iter().zip(&mut *recoveries) {
+                if service.read(event_loop.state()).is_down() {
+                    *recovery = None;
+                } else if recovery.is_none() && event_loop.restorations() == restorations {
+                    *recovery = Some(Recovery {
+                        time: event_loop.now().since(trace.began()),
+                        waits: trace.waits(model),
+                    });
+                }
+            }
+            if !trace.advance(event_loop, end) {
+                return event_loop.failure();
+            }
+        }
     }
 }
 

@@ -57,6 +57,8 @@ pub use interval::{unseen_share, weighted_total};
 pub use joint::Joint;
 pub use moments::Moments;
 pub use rank::sample_quantile;
+#[doc(hidden)]
+pub use rank::{FEWEST, supports};
 pub use significance::{
     KolmogorovSmirnov, kolmogorov_smirnov_one_sample, kolmogorov_smirnov_two_sample,
 };

@@ -8,6 +8,15 @@ use super::distribution::{normal_upper, tail_of};
 /// any histogram.
 const MANY_OBSERVATIONS: u64 = 1_000_000;
 
+/// Fewer values than this give no percentile, no percentage and no curve.
+pub const FEWEST: u64 = 20;
+
+/// Whether `count` values support this quantile: the largest of them must bound it with 97.5%
+/// confidence. That takes 36 values for p90, 72 for p95 and 368 for p99.
+pub fn supports(count: u64, quantile: f64) -> bool {
+    count >= FEWEST && libm::pow(quantile, count as f64) <= 0.025
+}
+
 /// Ranks (1 is the smallest observation) whose values enclose the `share`-quantile with
 /// probability `1 - 2 tail` or more; `None` where even the extreme observation does not reach far
 /// enough.
@@ -103,6 +112,15 @@ fn run_length(limit: u64, holds: impl Fn(u64) -> bool) -> u64 {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+
+    #[test]
+    fn a_higher_percentile_needs_more_values() {
+        let least = |quantile| (0..).find(|count| supports(*count, quantile));
+        assert_eq!(
+            [0.5, 0.9, 0.95, 0.99].map(least),
+            [20, 36, 72, 368].map(Some)
+        );
+    }
 
     #[test]
     fn known_ranks_of_the_median() {

@@ -225,7 +225,7 @@ fn how(outcome: &RunOutcome) -> String {
         outcome.seed,
     );
     if outcome.engine_kind() == EngineKind::Solve {
-        return format!("solve: {method}; failover times from {simulated}");
+        return format!("solve: {method}; outage durations from {simulated}");
     }
     let intervals = numbers::percent(outcome.confidence);
     let engine = match outcome.engine_kind() {
@@ -276,17 +276,12 @@ fn row(first: &str, service: &ServiceOutcome) -> Vec<Cell> {
         .collect()
 }
 
-/// The median and the 99th percentile of failover times, as far as they may be shown.
+/// The median and the 99th percentile of the failover time, and the success rate.
 pub(crate) fn failover(service: &ServiceOutcome) -> TwoLines {
-    let (median, tail) = numbers::quantiles(service.failover_s.as_ref());
-    match Failovers::of(service).filter(|failovers| failovers.count > 0) {
-        Some(failovers) if failovers.p50.is_none() => (
-            format!("in {} of faults", failovers.share_text()),
-            String::new(),
-        ),
-        Some(failovers) if failovers.p99.is_none() => (median, "too few for p99".to_owned()),
-        _ => (median, tail),
-    }
+    let time = super::decision::table::failover_time(service.failover_time(), Wording::NEUTRAL);
+    let failovers = Failovers::of(service).filter(|failovers| failovers.count > 0);
+    let rate = failovers.map(|failovers| format!("{} succeed", failovers.share_text()));
+    (time, rate.unwrap_or_default())
 }
 
 /// The availability by requests, where it is clearly below that by time.

@@ -279,6 +279,7 @@ impl Sum {
             mean_outage_s: any.then(|| length(&unavailability)),
             mean_time_between_outages_s: any.then(|| length(&unavailability.complement())),
             outage_s: None,
+            crashes: None,
             failover_s: None,
             outages_after_fault: None,
             causes: Causes::default(),

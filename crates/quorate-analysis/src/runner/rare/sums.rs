@@ -158,6 +158,7 @@ impl ServiceSum {
             mean_outage_s: None,
             mean_time_between_outages_s: None,
             outage_s: None,
+            crashes: None,
             failover_s: None,
             outages_after_fault: None,
             causes: self.root_causes.causes(names, self.down.sum() > 0.0),

@@ -119,6 +119,7 @@ impl<const W: usize> Solver<'_, W> {
             mean_outage_s: mean(shares.down),
             mean_time_between_outages_s: mean(1.0 - shares.down),
             outage_s: None,
+            crashes: None,
             failover_s: None,
             outages_after_fault: None,
             causes,

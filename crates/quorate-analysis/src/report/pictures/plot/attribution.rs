@@ -14,7 +14,7 @@ use super::key::{Key, Picture};
 use super::palette::{self, AXIS, Colour, FAINT_INK, GRID, OTHER, PAPER};
 use super::rows::{Row, Rows};
 use super::scene::{Anchor, Label, Scene, TEXT_PX};
-use crate::report::failovers::FEWEST;
+use crate::estimate::FEWEST;
 use crate::report::text::numbers::counted;
 
 /// One cause and the downtime it is charged with.

@@ -9,7 +9,8 @@ use super::duration;
 use super::key::{Key, Picture};
 use super::step_panels::{Curve, Panel, StepPanels};
 use super::style::Style;
-use crate::report::failovers::{FEWEST, Failovers, supports};
+use crate::estimate::{FEWEST, supports};
+use crate::report::failovers::Failovers;
 use crate::report::text::numbers::grouped;
 
 /// Failover times, or outage durations, of one service in one design.
@@ -113,18 +114,14 @@ impl Failover {
             key.add(Picture::Open, format!("p99 {of}"));
         }
         if self.of == DurationsOf::Failovers {
-            let note = "Only faults that interrupt the service count. A curve ends at the share \
+            let note = "Only faults that need a failover count. A curve ends at the share \
                         that fails over; the rest wait for a repair, a restart or an operator.";
             key.add_line(Picture::Note, note);
         }
         if curves().any(|curve| curve.open.is_empty()) {
             let for_p99 = (FEWEST..).find(|count| supports(*count, QUANTILES[1]));
-            let rare = match self.of {
-                DurationsOf::Failovers => "fewer than half of the faults fail over, or ",
-                DurationsOf::Outages => "",
-            };
             let note = format!(
-                "{NOT_SHOWN} not shown: {rare}too few samples ({FEWEST} for a curve or p50, {} for p99).",
+                "{NOT_SHOWN} not shown: too few samples ({FEWEST} for a curve or p50, {} for p99).",
                 for_p99.unwrap_or_default()
             );
             key.add_line(Picture::Note, note);

@@ -8,7 +8,7 @@ use super::duration;
 use super::key::{Key, Picture};
 use super::step_panels::{Curve, Panel, StepPanels};
 use super::style::Style;
-use crate::report::failovers::{FEWEST, supports};
+use crate::estimate::{FEWEST, supports};
 use crate::report::text::numbers::grouped;
 
 const QUANTILES: [f64; 2] = [0.5, 0.99];

@@ -10,7 +10,8 @@ use crate::report::text::forecast::{self, Spread};
 use crate::report::text::layout::listed;
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::analysis::decision::{
-    Decision, DecisionRule, DesignFigures, MATERIAL_S, MATERIAL_SHARE, OtherService, TargetStatus,
+    Decision, DecisionRule, DesignFigures, FailoverTime, MATERIAL_S, MATERIAL_SHARE, OtherService,
+    TargetStatus,
 };
 
 /// The steps that get a sentence each. More get a row.
@@ -257,11 +258,17 @@ impl Table<'_> {
 
 /// `34 s / 36 s`, or why there is no such time.
 pub(crate) fn failover(design: &DesignFigures, wording: Wording) -> String {
+    let is_known = design.failover_s.p50.is_some() || design.failures_tolerated.is_some();
+    failover_time(is_known.then_some(design.failover_s), wording)
+}
+
+/// The same for a time that may not have been measured.
+pub(crate) fn failover_time(found: Option<FailoverTime>, wording: Wording) -> String {
+    let Some(found) = found else {
+        return message("decision-unknown").text(wording);
+    };
     let time = |seconds: f64| digits::duration(&forecast::rough(seconds));
-    match (design.failover_s.p50, design.failover_s.p99) {
-        (None, _) if design.failures_tolerated.is_none() => {
-            message("decision-unknown").text(wording)
-        }
+    match (found.p50, found.p99) {
         (None, _) => message("decision-no-failover").text(wording),
         (_, Some(0.0)) => message("decision-instant").text(wording),
         (Some(p50), p99) => format!("{} / {}", time(p50), p99.map_or("?".to_owned(), time)),

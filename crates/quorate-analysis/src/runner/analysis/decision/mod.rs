@@ -153,7 +153,7 @@ impl DesignFigures {
         stop: &AtomicBool,
     ) {
         let design = (entrant.scenario, entrant.files);
-        let found = node_loss::examine(design, outcome.own_name(service), outcome.seed, stop);
+        let found = node_loss::examine(design, (outcome, service), stop);
         self.failures_tolerated = found.at_once;
         self.failures_tolerated_in_sequence = found.in_sequence;
         self.may_tolerate_more = found.may_tolerate_more;

@@ -109,6 +109,12 @@ pub struct FailoverTime {
     pub p99: Option<f64>,
     /// The simulated failovers behind them.
     pub count: u64,
+    /// The mean.
+    pub mean: Option<f64>,
+    /// The mean, split by what the service waited for.
+    pub phases: Option<crate::runner::failover::FailoverPhases>,
+    /// The share of the crashes of the active node that end in a failover.
+    pub success_rate: Option<f64>,
 }
 
 /// Whether targets are met. The maximum is the status of several.

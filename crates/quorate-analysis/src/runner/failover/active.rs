@@ -1,0 +1,40 @@
+//! Finds the active node of a service from the effect of crashing each node.
+
+/// Each node crashes with this many offsets of the timers.
+pub(super) const PILOT: usize = 4;
+
+/// For each offset, the interruption in seconds; None if the service stays down.
+pub(super) type Pilot = [Option<f64>; PILOT];
+
+/// The node whose loss interrupts the service longest; all candidates if that role moves with the
+/// timers. A group that cannot lose one of its nodes has no failover. `groups` has each node's group.
+pub(super) fn nodes(pilots: &[Pilot], groups: &[usize]) -> Vec<usize> {
+    let nodes = 0..groups.len();
+    let is_fatal = |node: &usize| pilots[*node].iter().all(Option::is_none);
+    let fatal = Vec::from_iter(nodes.clone().filter(is_fatal).map(|node| groups[node]));
+    let viable = Vec::from_iter(nodes.filter(|node| !fatal.contains(&groups[*node])));
+    let time = |node: usize, trial: usize| pilots[node][trial].unwrap_or_default();
+    let longest = |trial| {
+        viable
+            .iter()
+            .map(|node| time(*node, trial))
+            .fold(0.0, f64::max)
+    };
+    let is_long = |node: usize, trial: usize| time(node, trial) >= 0.5 * longest(trial);
+    let trials = || 0..PILOT;
+    // Losing a standby or a witness is no failover.
+    if !fatal.is_empty() && trials().all(|trial| longest(trial) == 0.0) {
+        return Vec::new();
+    }
+    let total = |node: &usize| trials().map(|trial| time(*node, trial)).sum::<f64>();
+    let always = (viable.iter().copied()).filter(|node| trials().all(|t| is_long(*node, t)));
+    if let Some(node) = always.max_by(|a, b| total(a).total_cmp(&total(b))) {
+        return vec![node];
+    }
+    let ever = viable
+        .iter()
+        .filter(|node| trials().any(|t| is_long(**node, t)));
+    let candidates = Vec::from_iter(ever.map(|node| groups[*node]));
+    let is_candidate = |node: &usize| candidates.contains(&groups[*node]);
+    viable.iter().copied().filter(is_candidate).collect()
+}
