@@ -97,10 +97,20 @@ fn is_figure(stem: &str, store: &Store<'_>) -> bool {
 
 /// Draws all points of a sweep in the folder, also those of other runs.
 pub fn sweep(points: &dyn Points, store: &Store<'_>, host: &dyn Host) -> Result<(), Failure> {
+    sweep_assuming(points, store, host, &Assumed::default)
+}
+
+/// The same with what its points assume, which is asked for only if there is a folder.
+pub(crate) fn sweep_assuming(
+    points: &dyn Points,
+    store: &Store<'_>,
+    host: &dyn Host,
+    assumed: &dyn Fn() -> Assumed,
+) -> Result<(), Failure> {
     let Some(folder) = store.folder() else {
         return Ok(());
     };
-    let figures = usual_figures(points, store)?;
+    let figures = pictures::sweep::with_scope(usual_figures(points, store)?, &assumed());
     if figures.is_empty() {
         host.tell(&Diagnostic::note("sweep-no-figure"));
     }
@@ -155,8 +165,10 @@ pub(crate) fn study_assuming(
         }
         figures.extend(drawn);
     }
+    let assumed = assumed();
+    let figures = pictures::sweep::with_scope(figures, &assumed);
     draw(folder, &figures, host)?;
-    let text = page_assuming(&samples, store.finished().count(), &figures, &assumed())
+    let text = page_assuming(&samples, store.finished().count(), &figures, &assumed)
         .map_err(|error| error.to_string())?;
     let path = folder.join(PAGE);
     replace(&path, text.as_bytes()).map_err(|error| unwritten(&path, error))?;

@@ -38,7 +38,7 @@ fn png_size(path: &Path) -> (u32, u32, u32) {
 }
 
 #[test]
-fn a_design_that_cannot_fail_over_shows_its_share_and_no_failover_time() {
+fn a_design_that_cannot_fail_over_says_so_beside_the_phases_of_one_that_can() {
     let out = folder("figures-failover");
     let designs = ["compare", "@full-copy/2-node", "@full-copy/3-node"];
     let more = [&QUICK[..], &["--service", "database_write"]].concat();
@@ -56,13 +56,62 @@ fn a_design_that_cannot_fail_over_shows_its_share_and_no_failover_time() {
     assert!(0.9 * faults < failovers && failovers <= faults && 2.0 * faults < outages);
 
     let texts = texts(&out.join("failover.svg"));
-    let row = |design: &str| {
-        let at = texts.iter().position(|text| text == design).expect(design);
-        &texts[at + 2..at + 5]
-    };
-    assert_eq!(row("2-node"), ["0%", "–", "–"]);
-    // Some 260 failovers support a median, but no 99th percentile.
-    assert_eq!(row("3-node")[1..], ["6.2 s", "–"]);
+    for words in [
+        "no failover",
+        "6.2 s / 6.5 s",
+        "100%",
+        "D 5.2 s",
+        "detection",
+        "election",
+    ] {
+        assert!(texts.iter().any(|text| text == words), "{words}: {texts:?}");
+    }
+    assert!(!texts.iter().any(|text| text == "fencing"), "{texts:?}");
+}
+
+#[test]
+fn the_decision_shows_the_total_cost_only_with_a_price() {
+    let command = [&["compare", PAIR, "--set=nodes=3,5"][..], &QUICK].concat();
+    for price in [&[][..], &["--downtime-cost=900/h"]] {
+        let out = folder(&format!("figures-cost-{}", price.len()));
+        with_out(&command, &out, price);
+        let words = texts(&out.join("decision.svg")).join(" ");
+        assert!(
+            words.contains("10,500 EUR") && words.contains("17,500 EUR"),
+            "{words}"
+        );
+        let has_total = words.contains("Total with downtime at 900 EUR/h");
+        assert_eq!(has_total, !price.is_empty(), "{words}");
+    }
+}
+
+#[test]
+fn a_map_has_its_own_scale_and_shows_the_bounds_of_the_table() {
+    let out = folder("figures-bounds");
+    let path = folder("figures-bounds-design").join("galera.toml");
+    let design = succeeds(&["new", "galera", "--profile=none", "-o", "-"]);
+    std::fs::write(&path, design).expect("written");
+    let path = path.to_str().expect("a path");
+    let sweep = ["sweep", path, "--set=nodes=3,5", "--set=node.db.mttr=1h,8h"];
+    let table = with_out(&sweep, &out, &["--effort=quick"]);
+    let [read, write] = ["read", "write"].map(|name| texts(&out.join(format!("sweep-{name}.svg"))));
+    let bounds = |texts: &[String]| texts.iter().filter(|text| text.starts_with("> ")).count();
+    assert!(bounds(&read) > 0, "{read:?}");
+    assert_eq!(
+        bounds(&read) + bounds(&write),
+        table.matches(" < ").count(),
+        "{table}"
+    );
+    // Writes have about six nines, and reads more than seven.
+    let numbers = write.iter().filter_map(|text| text.parse::<f64>().ok());
+    assert!(numbers.fold(0.0, f64::max) < 7.0, "{write:?}");
+    assert!(write.join(" ").contains("Only machines fail"), "{write:?}");
+
+    let out = folder("figures-profile");
+    let more = [&QUICK[..], &["--profile=data-centre", "--engine=simulate"]].concat();
+    with_out(&sweep[..3], &out, &more);
+    let words = texts(&out.join("sweep.svg")).join(" ");
+    assert!(!words.contains("Only machines fail"), "{words}");
 }
 
 #[test]

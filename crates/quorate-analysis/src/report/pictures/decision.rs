@@ -1,4 +1,4 @@
-//! The figure of a decision: downtime, failover time and load side by side.
+//! The figure of a decision: downtime, failover time, load and cost side by side.
 
 use super::plot::{Caption, Chart, Panel, Reading, Scale, SideBySide, Unit};
 use crate::diagnostic::Wording;
@@ -38,19 +38,23 @@ pub fn chart(decision: &Decision) -> Option<Chart> {
                 readings,
             }
         };
-    let has_ranges = has(|one| one.downtime_range_s.is_some());
-    let (title, bars) = match has_ranges {
-        true => (
-            "Expected downtime a year",
-            "90% of plausible cases".to_owned(),
-        ),
-        false => (
-            "Downtime a year",
-            format!("{}% confidence interval", trimmed_percent(confidence)),
-        ),
+    let interval = format!("{}% confidence interval", trimmed_percent(confidence));
+    let (first, bars) = if decision.is_by_requests {
+        (
+            panel("Failed requests", Unit::Share, None, &failed_requests),
+            interval,
+        )
+    } else if has(|one| one.downtime_range_s.is_some()) {
+        let expected = panel("Expected downtime a year", Unit::Seconds, None, &downtime);
+        (expected, "90% of plausible cases".to_owned())
+    } else {
+        (
+            panel("Downtime a year", Unit::Seconds, None, &downtime),
+            interval,
+        )
     };
     let mut panels = vec![
-        panel(title, Unit::Seconds, None, &downtime),
+        first,
         panel("Failover time, p50 / p99", Unit::Seconds, None, &failover),
         match has(|one| one.utilisation.is_some()) {
             true => panel(
@@ -67,16 +71,37 @@ pub fn chart(decision: &Decision) -> Option<Chart> {
             ),
         },
     ];
-    if decision.is_by_requests {
-        panels[0] = panel("Failed requests", Unit::Share, None, &failed_requests);
-    }
-    let bars = match decision.is_by_requests {
-        true => format!("{}% confidence interval", trimmed_percent(confidence)),
-        false => bars,
+    let money = |value: Option<f64>| Reading {
+        value,
+        ..missing(&value.map_or("unknown".to_owned(), |amount| {
+            digits::money_in(amount, &decision.currency)
+        }))
     };
+    let title = match decision.has_example_prices {
+        true => "Cost a year (example prices)",
+        false => "Cost a year",
+    };
+    panels.push(panel(title, Unit::Number, None, &|one| {
+        money(one.cost_per_year)
+    }));
+    if let Some(price) = decision.downtime_cost_per_hour {
+        let price = digits::money_in(price, &decision.currency);
+        let title = format!("Total with downtime at {price}/h");
+        // Rounded as in the table.
+        let total = |one: &DesignFigures| {
+            money(
+                one.total_cost_per_year
+                    .map(|total| digits::rounded(total, 3)),
+            )
+        };
+        panels.push(panel(&title, Unit::Number, None, &total));
+    }
     let figure = SideBySide {
         caption: Caption {
-            title: format!("Downtime, failover time and load: {}", document.service),
+            title: format!(
+                "Downtime, failover time, load and cost: {}",
+                document.service
+            ),
             subtitle: sentences(&document.verdict, Wording::NEUTRAL),
         },
         chosen: (designs.iter()).position(|one| Some(&one.name) == decision.recommended.as_ref()),

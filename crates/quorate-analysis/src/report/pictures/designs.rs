@@ -1,20 +1,25 @@
 //! The figures that belong to a run or a comparison.
 
-use crate::diagnostic::Language;
+use crate::diagnostic::{Language, Wording};
 use crate::estimate::Estimate;
 use crate::report::causes;
+use crate::report::failovers::Failovers;
 use crate::report::pictures::plot::{
     Attribution, AttributionRow, Availability, AvailabilityRow, Basis, Caption, Cause, Chart,
-    Claim, Designs, Distribution, Downtime, DurationsOf, Failover, FailoverLatency, Planned,
-    PlannedRow, RowMeaning, YearlyDowntime, YearlyDowntimes,
+    Claim, Designs, Distribution, Downtime, DurationsOf, Failover, FailoverLatency, Phases,
+    PhasesRow, Planned, PlannedRow, RowMeaning, Runs, YearlyDowntime, YearlyDowntimes,
 };
 use crate::report::ranking::Experienced;
 use crate::report::text::comparison::is_claim;
+use crate::report::text::decision::table::failover_time;
 use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
+use crate::runner::causes::RootCause;
 use crate::runner::outcome::ServiceOutcome;
+
+const AT_CENTRAL_VALUES: &str = " · inputs at their central values";
 
 /// All figures that there is something to show in, with the names of their files.
 pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
@@ -26,7 +31,7 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
     let caption = |title: &str| {
         let mut caption = caption(title, first, designs);
         if rows(designs).any(|(.., service)| service.has_ranges) {
-            caption.subtitle += " · inputs at their central values";
+            caption.subtitle += AT_CENTRAL_VALUES;
         }
         caption
     };
@@ -51,23 +56,10 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
             "yearly-downtime",
             yearly(designs, all, caption("Distribution of yearly downtime")),
         ),
-        (
-            "failover",
-            durations(
-                designs,
-                all,
-                caption("Failover time and success rate"),
-                DurationsOf::Failovers,
-            ),
-        ),
+        ("failover", failover(designs, first.seed)),
         (
             "outage-length",
-            durations(
-                designs,
-                all,
-                caption("Outage duration"),
-                DurationsOf::Outages,
-            ),
+            outages(designs, all, caption("Outage duration")),
         ),
     ]
     .into_iter()
@@ -76,8 +68,12 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
 }
 
 fn caption(title: &str, first: &RunOutcome, designs: &[RunOutcome]) -> Caption {
-    let caption = Caption::new(title, first.engine, Some(first.seed), first.replications);
-    let mut caption = caption.of_years(first.horizon_years);
+    let runs = Runs {
+        count: first.replications,
+        years: Some(first.horizon_years),
+        is_per_point: false,
+    };
+    let mut caption = Caption::of_runs(title, first.engine, Some(first.seed), runs);
     if designs.iter().any(|design| design.engine != first.engine) {
         caption.subtitle += &format!(" for {}; other designs use another engine", first.scenario);
     }
@@ -148,6 +144,7 @@ fn availability(
         });
         let by_time = (title, service.unavailability, false);
         for (title, share, is_by_requests) in std::iter::once(by_time).chain(by_requests) {
+            let share = super::sweep::resolved(share);
             drawn.push(AvailabilityRow {
                 design: design.scenario.clone(),
                 service: title,
@@ -221,7 +218,7 @@ fn attribution(designs: &[RunOutcome], caption: Caption) -> Option<Chart> {
                     .root_causes
                     .iter()
                     .map(|root| Cause {
-                        name: causes::legend(root, Language::English),
+                        name: cause_name(designs, root),
                         downtime: root.share * service.downtime_s_per_year.estimate,
                     })
                     .collect(),
@@ -229,6 +226,17 @@ fn attribution(designs: &[RunOutcome], caption: Caption) -> Option<Chart> {
             .collect(),
     }
     .chart_on(bases.collect())
+}
+
+/// The name decides the colour, so it says what a cause waits for only if that is so in every row.
+fn cause_name(designs: &[RunOutcome], root: &RootCause) -> String {
+    let legend = causes::legend(root, Language::English);
+    let all = rows(designs).flat_map(|(.., service)| &service.causes.root_causes);
+    let mut same = all.filter(|other| (other.kind, &other.subject) == (root.kind, &root.subject));
+    match same.all(|other| causes::legend(other, Language::English) == legend) {
+        true => legend,
+        false => causes::root(root, Language::English),
+    }
 }
 
 /// Nothing where no design has maintenance.
@@ -281,36 +289,57 @@ fn yearly(designs: &[RunOutcome], all: &Designs, mut caption: Caption) -> Option
     .chart_among(all)
 }
 
-/// Nothing where no design had a failover, or an outage.
-fn durations(
-    designs: &[RunOutcome],
-    all: &Designs,
-    caption: Caption,
-    of: DurationsOf,
-) -> Option<Chart> {
-    let observed = |service: &ServiceOutcome| match of {
-        DurationsOf::Failovers => service.failover_s,
-        DurationsOf::Outages => service.outage_s,
+/// Nothing where no failover takes time.
+fn failover(designs: &[RunOutcome], seed: u64) -> Option<Chart> {
+    let row = |(design, name, service): (&RunOutcome, &String, &ServiceOutcome)| {
+        let time = service.failover_time();
+        let phases = time.and_then(|time| time.phases).unwrap_or_default();
+        let failovers = Failovers::of(service).filter(|failovers| failovers.count > 0);
+        PhasesRow {
+            design: design.scenario.clone(),
+            service: label(designs, name),
+            seconds: [
+                phases.detection,
+                phases.election,
+                phases.fencing,
+                phases.promotion,
+                phases.redirection,
+                phases.other,
+            ],
+            times: failover_time(time, Wording::NEUTRAL),
+            success_rate: failovers.map_or(String::new(), |failovers| failovers.share_text()),
+        }
     };
-    rows(designs).find_map(|(_, _, service)| observed(service))?;
+    let mut subtitle = format!(
+        "from a crash of the active node in a healthy cluster until the service works again · seed {seed}"
+    );
+    if rows(designs).any(|(.., service)| service.has_ranges) {
+        subtitle += AT_CENTRAL_VALUES;
+    }
+    let real = rows(designs).filter(|(design, ..)| !is_claim(design, designs));
+    Phases {
+        caption: Caption {
+            title: "Failover time and success rate".to_owned(),
+            subtitle,
+        },
+        rows: real.map(row).collect(),
+    }
+    .chart()
+}
+
+/// Nothing where no design had an outage.
+fn outages(designs: &[RunOutcome], all: &Designs, caption: Caption) -> Option<Chart> {
     let distribution = |service: &ServiceOutcome| {
-        let times = observed(service);
-        let finite = times.map_or(0, |times| times.count);
-        let (steps, count) = match of {
-            DurationsOf::Failovers => (&service.failover_steps, service.outages_after_fault?),
-            DurationsOf::Outages => (&service.outage_steps, finite),
-        };
+        let times = service.outage_s?;
         // The steps are thinned out, but the percentiles must be those of the tables.
-        let exact = times
-            .iter()
-            .flat_map(|times| [(times.p50, 0.5), (times.p99, 0.99)]);
-        Distribution::from_curve(steps.iter().copied().chain(exact).collect(), finite, count)
+        let exact = [(times.p50, 0.5), (times.p99, 0.99)];
+        let steps = service.outage_steps.iter().copied().chain(exact);
+        Distribution::from_curve(steps.collect(), times.count)
     };
     Failover {
         caption,
-        of,
+        of: DurationsOf::Outages,
         latencies: rows(designs)
-            .filter(|(design, ..)| of == DurationsOf::Outages || !is_claim(design, designs))
             .filter_map(|(design, name, service)| {
                 Some(FailoverLatency {
                     design: design.scenario.clone(),

@@ -1,6 +1,6 @@
 //! The figures that a study asks for, one of each for each service.
 
-use super::sweep::{band, banded, caption, interval, labels, scale, swept, with_basis};
+use super::sweep::{band, banded, caption, interval, labels, resolved, scale, swept, with_basis};
 use crate::automaton::Nanos;
 use crate::diagnostic::Language;
 use crate::estimate::Estimate;
@@ -62,8 +62,8 @@ pub fn described(measure: &str) -> (&str, Unit) {
         "up_at_end" => return ("share of replays that end with the service up", Unit::Share),
         "downtime_s_per_year" => "downtime per year",
         "outages_per_year" => "outages per year",
-        "failover_p50_s" => "median failover time",
-        "failover_p99_s" => "p99 failover time",
+        "failover_p50_s" => "median automatic recovery time",
+        "failover_p99_s" => "p99 automatic recovery time",
         "data_loss_events" => "data loss events per year",
         "lost_seconds" => "lost writes per year",
         "interruption_s" => "mean interruption",
@@ -118,20 +118,32 @@ impl Sample {
         [self.band[1], self.band[2]].map(f64::from)
     }
 
+    /// Its estimate; where nines have none, their bound.
+    fn value(&self, measure: &str) -> f64 {
+        let [value, _, high] = self.band.map(f64::from);
+        match is_nines(measure) {
+            true => -libm::log10(if value == 0.0 { high } else { value }),
+            false => value,
+        }
+    }
+
     fn dot(&self, measure: &str, x: f64) -> Dot {
         let [y, low, high] = self.band.map(f64::from);
+        // A forecast may be wide without being a bound.
+        let is_bound =
+            self.band == self.found && high.is_finite() && digits::is_bound(&self.estimate());
         // An end that is not known is open.
         let (low, high) = (low.max(0.0), high.min(f64::INFINITY));
         if !is_nines(measure) {
             return Dot {
                 x,
-                y,
+                y: if is_bound { high } else { y },
                 low,
                 high,
-                is_bound: false,
+                is_bound,
             };
         }
-        let is_bound = y == 0.0;
+        let is_bound = is_bound || y == 0.0;
         let [y, low, high] =
             [if is_bound { high } else { y }, high, low].map(|share| -libm::log10(share));
         Dot {
@@ -351,7 +363,8 @@ impl View<'_> {
             caption.subtitle += &format!(" · {}", self.all.named(*path, *value as usize));
         }
         if self.spec.measure.starts_with("failover") {
-            caption.subtitle += " · caution: covers only the faults that fail over, however few";
+            caption.subtitle +=
+                " · caution: covers only the outages that end without a repair, however few";
         }
         with_basis(caption, self.first, self.shows_forecast())
     }
@@ -443,6 +456,12 @@ impl View<'_> {
                 .then_with(|| worth(b).total_cmp(&worth(a)))
         });
         front.dedup_by(|dearer, kept| worth(dearer) <= worth(kept));
+        // The axis also holds the error bars of the front.
+        let bars = front.iter().map(dot).filter(|dot| !dot.is_bound);
+        let ys = (self.shown.iter().map(|sample| dot(sample).y))
+            .chain(bars.flat_map(|dot| [dot.low, dot.high]));
+        let (words, counts) = described(self.spec.measure);
+        panels.y = Scale::new(words, counts, &Vec::from_iter(ys))?;
         for sample in &front {
             let paths = 0..self.all.values.len();
             let values: Vec<String> = paths
@@ -502,7 +521,7 @@ impl View<'_> {
     fn mean(&self, samples: &[Sample]) -> f64 {
         samples
             .iter()
-            .map(|one| one.dot(self.spec.measure, 0.0).y)
+            .map(|one| one.value(self.spec.measure))
             .sum::<f64>()
             / samples.len() as f64
     }
@@ -556,14 +575,14 @@ impl View<'_> {
         for sample in &self.shown {
             let value =
                 all.place(sample, Some(y)) * all.values[x].len() + all.place(sample, Some(x));
-            let [unavailability, low, high] = sample.found.map(f64::from);
+            let found = resolved(sample.estimate());
             maps[all.place(sample, self.spec.by)]
                 .points
                 .push(LinePoint {
                     value,
-                    unavailability,
-                    low,
-                    high,
+                    unavailability: found.estimate,
+                    low: found.low,
+                    high: found.high,
                 });
         }
         let scale = scale(&maps);

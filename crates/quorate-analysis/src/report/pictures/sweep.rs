@@ -3,10 +3,14 @@
 use crate::diagnostic::Language;
 use crate::estimate::Estimate;
 use crate::report::files::sweep::Row;
-use crate::report::pictures::plot::{Caption, Chart, Heat, LinePoint, Lines, ServiceLine, Swept};
+use crate::report::pictures::plot::{
+    Caption, Chart, Heat, LinePoint, Lines, Runs, ServiceLine, Swept,
+};
 use crate::report::settings;
+use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
 use crate::report::text::numbers;
+use crate::runner::assumptions::Assumed;
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::units;
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,6 +37,18 @@ pub fn all(paths: &[String], values: &[Vec<String>], rows: &[&Row]) -> Vec<(Stri
         [down, across] => heats(down, across, first, services),
         _ => Vec::new(),
     }
+}
+
+/// Says below each figure that only machines fail, if that is so at every point.
+#[doc(hidden)]
+pub fn with_scope(figures: Vec<(String, Chart)>, assumed: &Assumed) -> Vec<(String, Chart)> {
+    const NOTE: &str = "Only machines fail: failures of power, network and software, maintenance \
+                        and operator errors are not modelled.";
+    if !assumed.only_machines_fail() {
+        return figures;
+    }
+    let noted = |(name, chart): (String, Chart)| (name, chart.with_note(NOTE));
+    figures.into_iter().map(noted).collect()
 }
 
 pub(super) fn swept(path: &str, values: &[String]) -> Swept {
@@ -70,17 +86,12 @@ pub(crate) fn caption(title: String, first: &Row) -> Caption {
         "" => number("replications"),
         _ => 0,
     };
-    let caption = Caption::new(
-        &title,
-        first.made("engine"),
-        (first.made("engine") != "solve").then(|| number("seed")),
-        replications,
-    );
-    let mut caption = caption.of_years(first.made("horizon_years").parse().unwrap_or(0.0));
-    if replications > 0 {
-        caption.subtitle = caption.subtitle.replacen(" · seed", " per point · seed", 1);
-    }
-    caption
+    let runs = Runs {
+        count: replications,
+        years: Some(first.made("horizon_years").parse().unwrap_or(0.0)),
+        is_per_point: true,
+    };
+    Caption::of_runs(&title, first.made("engine"), Some(number("seed")), runs)
 }
 
 /// What was found, by service in the order of their first appearance; points are
@@ -116,11 +127,12 @@ fn by_service(values: &[Vec<String>], rows: &[&Row], has_bands: bool) -> Vec<Ser
             .then(|| (format!("{}-requests", row.service()), failed, true));
         let by_time = (row.service().to_owned(), row.unavailability(), false);
         for (service, share, is_by_requests) in std::iter::once(by_time).chain(by_requests) {
-            let share = if has_bands {
+            let band = if has_bands {
                 banded(row, share, is_by_requests)
             } else {
                 share
             };
+            let share = if band == share { resolved(share) } else { band };
             let found = LinePoint {
                 value,
                 unavailability: share.estimate,
@@ -137,6 +149,15 @@ fn by_service(values: &[Vec<String>], rows: &[&Row], has_bands: bool) -> Vec<Ser
         }
     }
     lines
+}
+
+/// Where tables show only the upper end of an interval, the estimate becomes 0: plots draw that as
+/// a bound.
+pub(super) fn resolved(mut found: Estimate) -> Estimate {
+    if digits::is_bound(&found) {
+        found.estimate = 0.0;
+    }
+    found
 }
 
 /// Whether, at the pessimistic end of its forecast, more requests fail than downtime explains.
@@ -161,7 +182,7 @@ fn lines(axis: &Swept, first: &Row, lines: Vec<ServiceLine>) -> Lines {
 pub(super) fn banded(row: &Row, share: Estimate, is_by_requests: bool) -> Estimate {
     match row.forecast(is_by_requests).map(Spread::from) {
         Some(forecast) if forecast.median > 0.0 => forecast.as_interval(),
-        _ if row.is_among_forecasts() && share.estimate > 0.0 => {
+        _ if row.is_among_forecasts() && resolved(share).estimate > 0.0 => {
             Estimate::exact(share.estimate, share.confidence)
         }
         _ => share,
@@ -197,15 +218,10 @@ pub(super) fn interval(row: &Row) -> String {
     }
 }
 
-/// The fewest and the most nines of all figures: a colour means the same in each.
-pub(super) fn scale(services: &[ServiceLine]) -> (f64, f64) {
-    let nines = services
-        .iter()
-        .flat_map(|line| &line.points)
-        .map(|found| match found.unavailability > 0.0 {
-            true => found.unavailability,
-            false => found.high,
-        })
+/// The fewest and the most nines of these maps. Bounds have no colour, so they do not count.
+pub(super) fn scale(maps: &[ServiceLine]) -> (f64, f64) {
+    let nines = (maps.iter().flat_map(|map| &map.points))
+        .map(|found| found.unavailability)
         .filter(|u| *u > 0.0 && *u <= 1.0)
         .map(|u| -libm::log10(u));
     nines.fold((f64::INFINITY, f64::NEG_INFINITY), |(low, high), n| {
@@ -219,11 +235,12 @@ fn heats(
     first: &Row,
     services: Vec<ServiceLine>,
 ) -> Vec<(String, Chart)> {
-    let scale = scale(&services);
     services
         .into_iter()
         .filter_map(|line| {
             let title = format!("{}: availability of {}", first.scenario(), line.service);
+            // Services can be many nines apart, and a shared scale would flatten each map.
+            let scale = scale(std::slice::from_ref(&line));
             let heat = Heat {
                 caption: with_basis(caption(title, first), first, false),
                 rows: down.clone(),

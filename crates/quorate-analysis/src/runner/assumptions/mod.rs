@@ -92,6 +92,24 @@ impl Assumed {
         (self.not_modelled.iter()).filter(move |one| is_cause(&one.code))
     }
 
+    /// Whether every design lacks the usual causes of downtime other than node failures.
+    #[cfg(feature = "pictures")]
+    pub(crate) fn only_machines_fail(&self) -> bool {
+        const OTHERS: [&str; 9] = [
+            "not-modelled-deploys",
+            "not-modelled-software-crashes",
+            "not-modelled-hangs",
+            "not-modelled-operator-error",
+            "not-modelled-patching",
+            "not-modelled-power-failures",
+            "not-modelled-network-failures",
+            "not-modelled-gray-failures",
+            "not-modelled-external-dependencies",
+        ];
+        let of_all = || (self.not_modelled.iter()).filter(|one| !one.values.contains_key(DESIGNS));
+        OTHERS.iter().all(|code| of_all().any(|one| one.is(code)))
+    }
+
     /// Whether it includes one of the [missing causes](Assumed::missing_causes) of another result.
     #[doc(hidden)]
     pub fn faces(&self, cause: &Diagnostic) -> bool {

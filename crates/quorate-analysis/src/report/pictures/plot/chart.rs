@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::caption::Caption;
 use super::error::PlotError;
-use super::frame::Page;
+use super::frame::{BELOW_KEY, Page};
 use super::key::{Key, Picture};
 use super::scene::{Mark, Scene};
 use super::size::{MOST_PIXELS, Size};
@@ -47,6 +47,22 @@ impl Chart {
     ) -> Self {
         Chart {
             title: caption.title.clone(),
+            scene: lay_out(Page::DEFAULT),
+            lay_out: Arc::new(lay_out),
+        }
+    }
+
+    /// The same chart with a footnote below its key.
+    pub(crate) fn with_note(self, note: &str) -> Self {
+        let mut key = Key::default();
+        key.add_line(Picture::Note, note);
+        let lay_out = move |page: Page| {
+            let scene = (self.lay_out)(page);
+            let top = scene.height - BELOW_KEY;
+            page.finish(scene, &key, top)
+        };
+        Chart {
+            title: self.title,
             scene: lay_out(Page::DEFAULT),
             lay_out: Arc::new(lay_out),
         }
@@ -186,10 +202,15 @@ mod tests {
 
     #[test]
     fn captions_name_the_engine_the_runs_and_the_seed() {
-        let simulated = Caption::new("t", "simulate", Some(7), 1_000_000).of_years(10.0);
+        let runs = super::super::Runs {
+            count: 1_000_000,
+            years: Some(10.0),
+            is_per_point: true,
+        };
+        let simulated = Caption::of_runs("t", "simulate", Some(7), runs);
         assert_eq!(
             simulated.subtitle,
-            "1,000,000 simulation runs of 10 years · seed 7"
+            "1,000,000 simulation runs of 10 years per point · seed 7"
         );
         assert_eq!(
             Caption::new("t", "markov", None, 0).subtitle,

@@ -45,13 +45,11 @@ impl Distribution {
         Some(Distribution { steps, count })
     }
 
-    /// From points of the cumulative curve of `finite` observations, in any order, among `count`
-    /// observations in all. `None` when `count` is 0.
-    pub(crate) fn from_curve(mut points: Vec<(f64, f64)>, finite: u64, count: u64) -> Option<Self> {
-        points.sort_by(|a, b| a.0.total_cmp(&b.0).then(b.1.total_cmp(&a.1)));
-        points.dedup_by(|later, kept| later.1 <= kept.1);
-        let share = finite as f64 / count as f64;
-        let steps = points.into_iter().map(|(s, p)| (s, p * share)).collect();
+    /// From points of the cumulative curve of `count` observations, in any order. `None` when
+    /// `count` is 0.
+    pub(crate) fn from_curve(mut steps: Vec<(f64, f64)>, count: u64) -> Option<Self> {
+        steps.sort_by(|a, b| a.0.total_cmp(&b.0).then(b.1.total_cmp(&a.1)));
+        steps.dedup_by(|later, kept| later.1 <= kept.1);
         (count > 0).then_some(Distribution { steps, count })
     }
 

@@ -6,6 +6,9 @@ use super::key::Key;
 use super::palette::FAINT_INK;
 use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 
+/// Free pixels at the foot of a chart.
+pub(super) const BELOW_KEY: f64 = 16.0;
+
 /// The room in which a chart is laid out. Text has the same size on every page.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Page {
@@ -70,7 +73,7 @@ impl Page {
 
     /// Draws the key from `top` on, and ends the scene below it.
     pub(super) fn finish(self, mut scene: Scene, key: &Key, top: f64) -> Scene {
-        scene.height = (key.draw(&mut scene, top) + 16.0).ceil();
+        scene.height = (key.draw(&mut scene, top) + BELOW_KEY).ceil();
         scene
     }
 }

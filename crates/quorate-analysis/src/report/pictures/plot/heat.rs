@@ -6,9 +6,9 @@ use super::duration;
 use super::font;
 use super::frame::Page;
 use super::key::{Key, Picture};
-use super::lines::LinePoint;
+use super::lines::{BOUND, LinePoint};
 use super::nines::nines;
-use super::palette::{AXIS, Colour, FAINT_GRID, FAINT_INK, ink_on, sequential};
+use super::palette::{AXIS, Colour, FAINT_GRID, FAINT_INK, GRID, ink_on, sequential};
 use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::swept::{Swept, spread};
 
@@ -22,6 +22,9 @@ const WIDEST_LABEL: f64 = 200.0;
 const NUMBER_PX: f64 = 16.0;
 /// More rows or columns than this cannot be told apart on a page.
 const MOST: usize = 120;
+
+/// A bound gets no colour of the scale, which would rank it among the values.
+const UNRESOLVED: Colour = GRID;
 
 /// Input of the chart "two swept values".
 #[derive(Clone, Debug, PartialEq)]
@@ -79,7 +82,13 @@ impl Heat {
             self.draw_cell(&mut scene, &layout, found);
         }
         self.draw_names(&mut scene, &layout);
-        layout.scale.draw(&mut scene, &layout);
+        if self
+            .cells
+            .iter()
+            .any(|found| found.is_sound() && !found.is_bound())
+        {
+            layout.scale.draw(&mut scene, &layout);
+        }
         page.finish(scene, &self.key(), layout.bottom + 60.0)
     }
 
@@ -108,11 +117,20 @@ impl Heat {
         let (row, column) = (found.value / columns, found.value % columns);
         let left = layout.left + layout.width * column as f64;
         let top = layout.top + layout.height * row as f64;
-        let fill = layout.scale.colour(nines(found.marked()));
         // A thin gap lets the eye find the rows.
         let gap = if layout.height > 16.0 { 1.0 } else { 0.0 };
         let corner = (left + layout.width - gap, top + layout.height - gap);
-        scene.rectangle((left + gap, top + gap), corner, fill);
+        let fill = match found.is_bound() {
+            true => {
+                scene.hatched((left + gap, top + gap), corner, UNRESOLVED);
+                UNRESOLVED
+            }
+            false => {
+                let fill = layout.scale.colour(nines(found.unavailability));
+                scene.rectangle((left + gap, top + gap), corner, fill);
+                fill
+            }
+        };
         let middle = (left + layout.width / 2.0, top + layout.height / 2.0);
         draw_numbers(scene, found, middle, (layout.width, layout.height), fill);
     }
@@ -150,11 +168,13 @@ impl Heat {
         if computed < self.rows.labels.len() * self.columns.labels.len() {
             key.add(Picture::Swatch(FAINT_GRID), "not computed");
         }
-        let mut note = "Cells show nines of availability, and downtime per year.".to_owned();
         if self.cells.iter().any(LinePoint::is_bound) {
-            note += " > and < mark bounds: no downtime was observed.";
+            key.add(Picture::Hatched(UNRESOLVED), BOUND);
         }
-        key.add_line(Picture::Note, note);
+        key.add_line(
+            Picture::Note,
+            "Cells show nines of availability, and downtime per year.",
+        );
         key
     }
 }
@@ -185,6 +205,21 @@ fn draw_numbers(
         label.colour(ink_on(fill))
     };
     if height >= 20.0 && fits(&number, NUMBER_PX) {
+        if found.is_bound() {
+            // Stripes would cross the text.
+            let below = if both {
+                font::width(&downtime, TEXT_PX, false)
+            } else {
+                0.0
+            };
+            let half_width = 0.5 * font::width(&number, NUMBER_PX, false).max(below) + 3.0;
+            let half_height = if both { 22.0 } else { 9.0 };
+            scene.rectangle(
+                (x - half_width, y - half_height),
+                (x + half_width, y + half_height),
+                fill,
+            );
+        }
         let baseline = if both { y - 3.0 } else { y + 6.0 };
         scene.text(label(number, baseline).px(NUMBER_PX));
         if both {

@@ -23,7 +23,8 @@ pub(super) struct Area {
 }
 
 /// The key's text for an open marker.
-pub(super) const BOUND: &str = "no downtime observed: lower bound on availability";
+pub(super) const BOUND: &str =
+    "bound, at the worse end of the interval: too few outages were observed";
 const LINE: f64 = 2.5;
 const ARROW: f64 = 30.0;
 /// The least distance between the markers of a line in pixels: more would hide it.

@@ -30,6 +30,7 @@ mod nines;
 mod outlook;
 mod palette;
 mod panels;
+mod phases;
 mod planned;
 mod raster;
 mod rows;
@@ -59,6 +60,7 @@ pub use attribution::{Attribution, AttributionRow, Cause};
 pub(crate) use availability::RowMeaning;
 pub use availability::{Availability, AvailabilityRow, Claim};
 pub use caption::Caption;
+pub(crate) use caption::Runs;
 pub use chart::{Chart, Written};
 pub use designs::Designs;
 pub use distribution::Distribution;
@@ -72,6 +74,7 @@ pub use load::{Load, LoadPanel, LoadPoint};
 #[cfg(feature = "terminal")]
 pub(crate) use outlook::{Delivery, Outlook, Rate};
 pub use panels::{Dot, Panels};
+pub(crate) use phases::{Phases, PhasesRow};
 pub use planned::{Downtime, Planned, PlannedRow};
 pub use scale::{Scale, Unit};
 #[cfg(feature = "terminal")]

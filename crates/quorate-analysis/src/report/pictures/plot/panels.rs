@@ -7,7 +7,7 @@ use super::font;
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::lines::BOUND;
-use super::palette::{FAINT_INK, GRID, INK, PAPER};
+use super::palette::{FAINT_INK, GRID};
 use super::scale::Scale;
 use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
 use super::style::Style;
@@ -19,6 +19,8 @@ const MARKER_PITCH: f64 = 20.0;
 /// Designs of a front that are named, and how far apart they are at least.
 const MOST_NAMED: usize = 10;
 const APART: f64 = 30.0;
+/// Half the width of the cap of an error bar.
+const CAP: f64 = 5.0;
 
 /// An estimate over a value.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -27,7 +29,7 @@ pub struct Dot {
     pub y: f64,
     pub low: f64,
     pub high: f64,
-    /// No downtime was observed, so this is a lower bound.
+    /// Too few outages were observed, so `y` is only a bound.
     pub is_bound: bool,
 }
 
@@ -185,19 +187,19 @@ impl Panels {
         }
     }
 
-    /// Designs of the front at even distances along it. A design counts only if the worse end of
-    /// its interval beats that of all cheaper ones: a lucky estimate is no reason to pay more.
+    /// All designs of a short front, or else some at even distances along it. Of those, one counts
+    /// only if the worse end of its interval beats that of all cheaper ones: a lucky estimate is no
+    /// reason to pay more.
     fn named(&self, ends: Ends) -> Vec<&(Dot, String)> {
+        if self.front.len() <= MOST_NAMED {
+            return self.front.iter().collect();
+        }
         let way = |(dot, _): &(Dot, String)| {
             let (x, y) = self.at(ends, dot.x, dot.y);
             x - y
         };
         let length = self.front.last().map_or(0.0, way) - self.front.first().map_or(0.0, way);
-        let step = if self.front.len() > MOST_NAMED {
-            length / (MOST_NAMED - 1) as f64
-        } else {
-            0.0
-        };
+        let step = length / (MOST_NAMED - 1) as f64;
         let mut pairs = self.front.windows(2);
         let is_falling = pairs.any(|pair| pair[1].0.y < pair[0].0.y);
         let assured = |(dot, _): &(Dot, String)| if is_falling { -dot.high } else { dot.low };
@@ -212,21 +214,23 @@ impl Panels {
     fn draw_front(&self, scene: &mut Scene, ends: Ends, key: &mut Key) {
         for pair in self.front.windows(2) {
             let [from, to] = [pair[0].0, pair[1].0].map(|dot| self.at(ends, dot.x, dot.y));
-            scene.path(vec![from, (to.0, from.1), to], 1.5, INK);
+            // Dashed, so that an error bar on it stays distinct.
+            scene.dashed(&[from, (to.0, from.1), to], &[7.0, 4.0], 1.5, FAINT_INK);
         }
         for (letter, (dot, name)) in ('A'..).zip(self.named(ends)) {
             let (x, y) = self.at(ends, dot.x, dot.y);
-            if !dot.is_bound {
-                scene.path(
-                    [dot.low, dot.high]
-                        .map(|end| self.at(ends, dot.x, end))
-                        .into(),
-                    2.0,
-                    FAINT_INK,
-                );
+            let mut series = self.panels.iter().take(1).flat_map(|panel| &panel.1);
+            let style = Style::of(series.position(|dots| dots.contains(dot)).unwrap_or(0));
+            if dot.is_bound {
+                style.open(scene, (x, y));
+            } else {
+                let bar = [dot.low, dot.high].map(|end| self.at(ends, dot.x, end));
+                scene.path(bar.into(), 2.5, style.colour);
+                for (x, y) in bar {
+                    scene.path(vec![(x - CAP, y), (x + CAP, y)], 2.0, style.colour);
+                }
+                style.filled(scene, (x, y));
             }
-            scene.disc((x, y), 6.5, PAPER);
-            scene.disc((x, y), 5.0, INK);
             let above = Label::new(letter, x - 7.0, y - 7.0).anchor(Anchor::End);
             if !scene.text_if_free(above.bold()) {
                 scene.text_if_free(Label::new(letter, x + 8.0, y + 16.0).bold());
@@ -253,7 +257,7 @@ impl Panels {
         } else if self.front.is_empty() {
             key.add_line(Picture::Note, "Each marker is the estimate of one design.");
         } else {
-            key.add(Picture::Line, "Pareto front of the estimates");
+            key.add(Picture::Dashes, "Pareto front");
             key.add(Picture::Estimate, &self.interval);
         }
         if self

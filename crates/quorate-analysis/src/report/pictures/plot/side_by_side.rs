@@ -10,12 +10,15 @@ use super::scale::Scale;
 use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::style::Style;
 
-/// Pixels between panels, of a row, and of a panel's title and axis.
+/// Pixels between panels, of a row, of a title and each further line of it, and of an axis.
 const GAP: f64 = 30.0;
 const ROW: f64 = 54.0;
 const TITLE: f64 = 26.0;
+const TITLE_LINE: f64 = 18.0;
 const AXIS: f64 = 44.0;
 const WIDEST_NAME: f64 = 220.0;
+/// The least width of a panel in pixels.
+const NARROWEST: f64 = 180.0;
 
 /// One figure of one design.
 #[derive(Clone, Debug, Default)]
@@ -65,16 +68,16 @@ impl SideBySide {
             .fold(0.0, f64::max)
             .min(WIDEST_NAME.min(0.27 * page.width));
         let left = MARGIN + name_room + 24.0;
-        let columns = if page.is_narrow() {
-            1
-        } else {
-            self.panels.len()
-        };
+        let fit = ((page.right() - left + GAP) / (NARROWEST + GAP)).max(1.0) as usize;
+        // Panels that do not fit in one line are spread evenly over several.
+        let columns = self.panels.len().div_ceil(self.panels.len().div_ceil(fit));
         let width = (page.right() - left + GAP) / columns as f64 - GAP;
         let pitch = page.flexible(ROW, 42.0);
-        let height = TITLE + pitch * self.designs.len() as f64 + AXIS;
+        let lines = self.panels.iter().map(|panel| panel.title(width).len());
+        let title = TITLE + TITLE_LINE * (lines.max().unwrap_or(1) - 1) as f64;
+        let height = title + pitch * self.designs.len() as f64 + AXIS;
         for (place, panel) in self.panels.iter().enumerate() {
-            let top = top + (place / columns) as f64 * height + TITLE;
+            let top = top + (place / columns) as f64 * height + title;
             if place % columns == 0 {
                 self.draw_names(&mut scene, page, (top, pitch), name_room);
             }
@@ -119,16 +122,21 @@ impl SideBySide {
 }
 
 impl Panel {
+    /// The lines of its title.
+    fn title(&self, room: f64) -> Vec<String> {
+        let title = self.scale.as_ref().map(|scale| scale.title(f64::INFINITY));
+        font::wrap(title.as_ref().unwrap_or(&self.title), TEXT_PX, true, room)
+    }
+
     fn draw(&self, scene: &mut Scene, across: (f64, f64), (top, pitch): (f64, f64)) {
         let (room, bottom) = (
             across.1 - across.0,
             top + pitch * self.readings.len() as f64,
         );
-        let title = match &self.scale {
-            Some(scale) => scale.title(room),
-            None => font::clip(&self.title, TEXT_PX, true, room),
-        };
-        scene.text(Label::new(title, across.0, top - 10.0).bold());
+        for (above, line) in self.title(room).into_iter().rev().enumerate() {
+            let baseline = top - 10.0 - TITLE_LINE * above as f64;
+            scene.text(Label::new(line, across.0, baseline).bold());
+        }
         if let Some(scale) = &self.scale {
             scale.draw_across(scene, across, bottom, bottom);
         }

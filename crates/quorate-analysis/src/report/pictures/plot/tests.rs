@@ -141,6 +141,24 @@ fn failover(designs: usize, services: usize, spread: f64) -> Failover {
     }
 }
 
+fn phases(designs: usize, services: usize) -> Phases {
+    let row = |(d, s): (usize, usize)| {
+        // The first design cannot fail over.
+        let seconds = |phase: usize| 40.0 * d.min(1) as f64 * noise(53 * d + 7 * s + phase).powi(3);
+        PhasesRow {
+            design: DESIGNS[d].to_owned(),
+            service: SERVICES[s].to_owned(),
+            seconds: std::array::from_fn(seconds),
+            times: ["no failover", "58 s / 1.5 min"][d.min(1)].to_owned(),
+            success_rate: ["", "97%"][d.min(1)].to_owned(),
+        }
+    };
+    Phases {
+        caption: caption("Failover time and success rate"),
+        rows: cells(designs, services).map(row).collect(),
+    }
+}
+
 fn planned(designs: usize, services: usize) -> Planned {
     let row = |(d, s): (usize, usize)| {
         let downtime = |seconds: f64| Downtime {
@@ -435,6 +453,8 @@ fn gallery() -> Vec<(&'static str, Chart)> {
         ("yearly-none", no_year.chart()),
         ("failover", failover(4, 3, 1.6).chart()),
         ("failover-crowded", failover(6, 4, 60.0).chart()),
+        ("phases", phases(3, 2).chart()),
+        ("phases-crowded", phases(6, 4).chart()),
         ("planned", planned(3, 4).chart()),
         ("planned-crowded", planned(6, 4).chart()),
         ("planned-one", planned(1, 1).chart()),

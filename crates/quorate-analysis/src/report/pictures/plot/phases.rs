@@ -1,0 +1,173 @@
+//! Failover time by phase: a stacked bar for each design, with its percentiles and success rate.
+
+use super::caption::Caption;
+use super::chart::Chart;
+use super::designs::Designs;
+use super::duration;
+use super::font;
+use super::frame::Page;
+use super::key::{Key, Picture};
+use super::palette::{self, Colour, FAINT_INK, OTHER, PAPER};
+use super::rows::{Row, Rows};
+use super::scale::{Scale, Unit};
+use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
+
+/// The phases in drawing order. Their letters tell them apart without colour.
+const PHASES: [(char, &str); 6] = [
+    ('D', "detection"),
+    ('E', "election"),
+    ('F', "fencing"),
+    ('P', "promotion"),
+    ('R', "redirection"),
+    ('O', "other"),
+];
+const COLUMNS: [&str; 2] = ["p50 / p99", "success"];
+const COLUMN_GAP: f64 = 16.0;
+
+/// The failover of one service in one design.
+#[derive(Clone, Debug)]
+pub(crate) struct PhasesRow {
+    pub design: String,
+    pub service: String,
+    /// Mean seconds of detection, election, fencing, promotion, redirection and other waits.
+    pub seconds: [f64; 6],
+    /// The percentiles in words, or why there are none.
+    pub times: String,
+    pub success_rate: String,
+}
+
+impl Row for PhasesRow {
+    fn design(&self) -> &str {
+        &self.design
+    }
+
+    fn service(&self) -> &str {
+        &self.service
+    }
+}
+
+impl PhasesRow {
+    fn total(&self) -> f64 {
+        self.seconds.iter().sum()
+    }
+
+    /// A row without a bar has its words in the bar's place.
+    fn cells(&self) -> [&str; 2] {
+        let times = if self.total() > 0.0 { &*self.times } else { "" };
+        [times, &self.success_rate]
+    }
+}
+
+/// Input of the chart "failover time by phase".
+#[derive(Clone, Debug)]
+pub(crate) struct Phases {
+    pub caption: Caption,
+    pub rows: Vec<PhasesRow>,
+}
+
+impl Phases {
+    /// Lays the chart out; `None` unless some failover takes time.
+    pub fn chart(self) -> Option<Chart> {
+        let longest = self.rows.iter().map(PhasesRow::total).fold(0.0, f64::max);
+        (longest > 0.0).then_some(())?;
+        let scale = Scale::new("mean failover time", Unit::Seconds, &[0.0, longest])?;
+        let caption = self.caption.clone();
+        Some(Chart::new(&caption, move |page| self.scene(page, &scale)))
+    }
+
+    fn scene(&self, page: Page, scale: &Scale) -> Scene {
+        let (mut scene, top) = page.begin(&self.caption);
+        let top = top + 12.0;
+        // Colours stand for phases here.
+        let rows = Rows::arrange(&self.rows, page, &Designs::default());
+        let bottom = top + rows.height;
+        rows.draw_names(&mut scene, top, false);
+        let mut right = page.right();
+        for (column, name) in COLUMNS.into_iter().enumerate().rev() {
+            let mut width = font::width(name, TEXT_PX, true);
+            scene.text(
+                Label::new(name, right, top - 6.0)
+                    .bold()
+                    .anchor(Anchor::End),
+            );
+            for place in &rows.places {
+                let cell = place.row.cells()[column];
+                width = width.max(font::width(cell, TEXT_PX, false));
+                if !cell.is_empty() {
+                    scene.text(
+                        Label::new(cell, right, top + place.middle + 5.0).anchor(Anchor::End),
+                    );
+                }
+            }
+            right -= width + COLUMN_GAP;
+        }
+        let across = (rows.data_left(), right);
+        scale.draw_across(&mut scene, across, top, bottom);
+        let title = Label::new(
+            scale.title(page.room()),
+            across.0.midpoint(right),
+            bottom + 44.0,
+        );
+        scene.text(title.anchor(Anchor::Middle));
+        rows.draw_services(&mut scene, top);
+        let x = |seconds: f64| scale.place(seconds, across);
+        for place in &rows.places {
+            let (y, half) = (top + place.middle, (0.43 * rows.pitch).min(12.0));
+            if place.row.total() == 0.0 {
+                scene.text(Label::new(&place.row.times, x(0.0) + 6.0, y + 5.0).colour(FAINT_INK));
+            }
+            let mut before = 0.0;
+            for (phase, seconds) in place.row.seconds.into_iter().enumerate() {
+                let corners = [(x(before), y - half), (x(before + seconds), y + half)];
+                draw_segment(&mut scene, corners, phase, seconds);
+                before += seconds;
+            }
+        }
+        page.finish(scene, &self.key(), bottom + 58.0)
+    }
+
+    fn key(&self) -> Key {
+        let mut key = Key::default();
+        for (phase, (letter, name)) in PHASES.into_iter().enumerate() {
+            if self.rows.iter().any(|row| row.seconds[phase] > 0.0) {
+                key.add(Picture::Lettered(letter, colour(phase)), name);
+            }
+        }
+        let note = "Success is the share of crashes that need no repair or operator. It includes \
+                    failed failovers only if the scenario or its profile gives their probability.";
+        key.add_line(Picture::Note, note);
+        key
+    }
+}
+
+fn colour(phase: usize) -> Colour {
+    match phase + 1 == PHASES.len() {
+        true => OTHER,
+        false => palette::fill(phase),
+    }
+}
+
+fn draw_segment(scene: &mut Scene, [from, to]: [Point; 2], phase: usize, seconds: f64) {
+    let width = to.0 - from.0;
+    if width < 0.25 {
+        return;
+    }
+    scene.rectangle(from, to, colour(phase));
+    if width > 2.0 {
+        scene.path(vec![(to.0, from.1), to], 1.0, PAPER);
+    }
+    let letter = PHASES[phase].0;
+    let texts = [
+        format!("{letter} {}", duration::rough(seconds)),
+        letter.into(),
+    ];
+    let fits = |text: &String| font::width(text, TEXT_PX, false) + 4.0 < width;
+    if let Some(text) = texts.into_iter().find(fits) {
+        let label = Label::new(text, from.0.midpoint(to.0), from.1.midpoint(to.1) + 5.0);
+        scene.text(
+            label
+                .anchor(Anchor::Middle)
+                .colour(palette::ink_on(colour(phase))),
+        );
+    }
+}
