@@ -1,6 +1,7 @@
 //! [`compare`]: several designs on common random numbers.
 
 mod fairness;
+mod names;
 #[cfg(feature = "studies")]
 mod variants;
 
@@ -8,8 +9,10 @@ use super::observer::{Silent, WithRows};
 use super::variants::{check_downtime_cost, price_list};
 use super::{Comparison, Design, DesignOptions, Diagnostic, Error, Progress, RunOutcome, Settings};
 use super::{SimulationOptions, design::find_service, ineffective, quantity, run, settings};
+pub(super) use names::named_scenarios;
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::decision::Document;
+use quorate_analysis::report::text::summary::{Summary, compare as summary};
 use quorate_analysis::report::text::table;
 use quorate_analysis::runner::RunError;
 use quorate_analysis::runner::analysis::decision::{self, Decision, Entrant, Question};
@@ -20,8 +23,8 @@ use quorate_analysis::runner::forecaster::Forecaster;
 use quorate_analysis::runner::main_service;
 use quorate_analysis::runner::share::Shares;
 use quorate_core::diagnostic::{Diagnosed, Wording};
+use quorate_core::scenario::Scenario;
 use quorate_core::scenario::advice::Costs;
-use quorate_core::scenario::{Scenario, name_apart};
 use serde::{Deserialize, Serialize, Serializer, ser};
 use serde_json::{Value, json};
 use std::fmt;
@@ -71,6 +74,8 @@ pub struct Compared {
     assumed_by_design: Vec<(String, Assumed)>,
     /// For each design, the overrides whose values are compared.
     varied: Vec<Vec<(String, String)>>,
+    /// The services that count; empty for all.
+    asked: Vec<String>,
 }
 
 impl Compared {
@@ -82,6 +87,15 @@ impl Compared {
     /// Whether an interval is wider than `rel_err` asked for.
     pub fn is_imprecise(&self) -> bool {
         self.comparison.designs.iter().any(run::is_imprecise)
+    }
+
+    /// The verdict, the table and the cautions that every front end shows.
+    pub(crate) fn summary(&self, wording: Wording) -> Summary {
+        let compared = summary::Compared {
+            designs: &summary::shown(&self.comparison.designs, &self.asked),
+            decision: self.decision.as_ref(),
+        };
+        summary::of(&compared, wording)
     }
 
     /// The diagnostics of all designs, in their order.
@@ -125,6 +139,8 @@ impl Serialize for Compared {
         if let Some(decision) = &self.decision {
             let verdict = Document::of(decision, Wording::NEUTRAL).verdict;
             result["decision"]["verdict"] = json!(verdict);
+            result["decision"]["cautions"] =
+                json!(Vec::from_iter(self.summary(Wording::NEUTRAL).cautions()));
         }
         json::sign(&mut result, &self.settings);
         result.serialize(serializer)
@@ -151,7 +167,7 @@ impl fmt::Display for Compared {
 /// If no service is in all designs, each result repeats its main service under the name `main`.
 ///
 /// Designs from `Design::variants` are named after their values, such as `nodes=3`. Designs of the
-/// same name get their numbers of nodes, or else are numbered. If `progress` stops the comparison,
+/// same name get what differs between them, such as `(3 nodes)`. If `progress` stops the comparison,
 /// the result has the designs that were begun.
 pub fn compare(
     designs: &[Design],
@@ -203,7 +219,10 @@ pub fn compare(
     let sources: Vec<&str> = designs.iter().map(|one| one.source().name()).collect();
     let assumed = |one: &Scenario| (one.name.clone(), Assumed::of(one, Basis::Forecast));
     let assumed_by_design = Vec::from_iter(scenarios.iter().take(outcomes.len()).map(assumed));
-    main_service::add(&mut outcomes, &scenarios);
+    main_service::add(
+        &mut outcomes,
+        descriptions.iter().map(|one| one.main_service.as_deref()),
+    );
     fairness::warn_of_spared_causes(&mut outcomes, &assumed_by_design);
     fairness::warn_of_client_paths(&mut outcomes, &scenarios);
     let stated = scenarios
@@ -219,6 +238,7 @@ pub fn compare(
         decision: decision::decide(&entrants, &outcomes, &question, progress.stop()),
         assumed: Assumed::merged(&assumed_by_design),
         assumed_by_design,
+        asked: options.service.clone(),
         varied: designs.iter().map(|one| one.varied().to_vec()).collect(),
         comparison: Comparison::new(outcomes),
         descriptions,
@@ -260,23 +280,6 @@ fn entrants<'a>(
 
 fn is_one_scenario(designs: &[Design]) -> bool {
     (designs.iter()).all(|one| one.source().name() == designs[0].source().name())
-}
-
-/// The scenarios, named by what differs: variants after their values, and also after their scenario
-/// if there are several.
-pub(super) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
-    let mut scenarios = Vec::from_iter(designs.iter().map(|one| one.scenario().clone()));
-    for (scenario, design) in scenarios.iter_mut().zip(designs) {
-        if design.varied().is_empty() {
-            continue;
-        }
-        let values = design.varied().iter();
-        let values = values.map(|(path, value)| format!("{path}={value}"));
-        let name = (!is_one_scenario(designs)).then(|| scenario.name.clone());
-        scenario.name = Vec::from_iter(name.into_iter().chain(values)).join(" ");
-    }
-    name_apart(scenarios.iter_mut());
-    scenarios
 }
 
 /// Warns if the compared values make no difference at all.

@@ -65,7 +65,7 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     output::print(&match arguments.output.format {
         Format::Human => presentation::human_assuming(
             &report.assumed,
-            |wording| summary::of(&report, design.scenario(), wording),
+            |wording| summary::of(&report, wording),
             Some(next(arguments, &report)),
             |wording| text::human_worded(&report, wording),
         ),

@@ -77,7 +77,7 @@ pub fn capacity(arguments: &CapacityArguments) -> Outcome {
     output::print(&match arguments.format {
         Format::Human => presentation::human_assuming(
             &plan.assumed,
-            |wording| summary::of(&plan, design.scenario(), wording),
+            |wording| summary::of(&plan, wording),
             Some(next(arguments, &plan).without_superseded(design.scenario())),
             |wording| text::human(&plan, wording.in_language(api::Language::English)),
         ),

@@ -6,7 +6,7 @@ use super::output::{self, Output};
 use super::progress::Progress;
 use super::run::ending_of;
 use super::{Outcome, designs, downtime_cost, invocation, presentation, report, say};
-use crate::api::{self, CompareOptions, Comparison, Design, RunOutcome};
+use crate::api::{self, CompareOptions, Comparison, Design};
 use clap::{Arg, Args};
 use quorate_analysis::report::files::{csv, markdown};
 use quorate_analysis::report::pictures;
@@ -71,7 +71,10 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
         let diagnostics = compared.diagnostics();
         (diagnostics.filter(|one| one.is("compare-interrupted"))).for_each(say::diagnostic);
     }
-    let comparison = shown(&compared.comparison, &arguments.services);
+    let comparison = Comparison {
+        designs: summary::shown(&compared.comparison.designs, &options.service),
+        ..compared.comparison.clone()
+    };
     let rows = || csv::replications(&compared.comparison.designs);
     let decision = compared.decision.as_ref();
     let document = |wording| decision.map(|decision| Document::of(decision, wording));
@@ -83,7 +86,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
             };
             presentation::human_assuming(
                 &compared.assumed,
-                |wording| summary::of(&shown, wording),
+                |wording| compared.summary(wording),
                 next(arguments, &designs, &shown),
                 |wording| {
                     let decision = document(wording).map(|one| one.plain(wording));
@@ -95,7 +98,8 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
         Format::Csv => rows(),
         Format::Md => {
             let wording = presentation::wording();
-            let decision = document(wording).map(|one| one.markdown(wording));
+            let cautions = compared.summary(wording).parts().cautions;
+            let decision = document(wording).map(|one| one.markdown(&cautions, wording));
             decision.unwrap_or_default() + &markdown::designs_worded(&comparison.designs, wording)
         }
     })?;
@@ -155,19 +159,4 @@ fn next(
         }
     };
     Some(next.keeping(&["lang"]))
-}
-
-/// The comparison with the services that are to be shown.
-fn shown(comparison: &Comparison, services: &ServiceOptions) -> Comparison {
-    let designs = comparison.designs.iter();
-    let is_by_main =
-        services.only.is_empty() && designs.clone().any(|one| one.repeated_service().is_some());
-    let shown = |design: &RunOutcome| match is_by_main {
-        true => design.only_main(),
-        false => services.shown(design),
-    };
-    Comparison {
-        designs: designs.map(shown).collect(),
-        ..comparison.clone()
-    }
 }

@@ -78,7 +78,7 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
     output::print(&match arguments.format {
         Format::Human => presentation::human_assuming(
             &capacity.assumed,
-            |wording| summary::of(&capacity, design.scenario(), wording),
+            |wording| summary::of(&capacity, wording),
             Some(next(arguments, &capacity, design.scenario())),
             |_| text::human(&capacity),
         ),
@@ -112,10 +112,9 @@ fn side_by_side(
             let assumed = analyses
                 .iter()
                 .map(|one| (one.scenario.clone(), one.assumed.clone()));
-            let shown = Vec::from_iter(analyses.iter().zip(designs.iter().map(Design::scenario)));
             presentation::human_assuming(
                 &Assumed::merged(&Vec::from_iter(assumed)),
-                |wording| loads::of(&shown, wording),
+                |wording| loads::of(&analyses, wording),
                 arguments.scenarios.split_last().map(|(last, others)| {
                     let next = others
                         .iter()

@@ -106,7 +106,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     output::print(&match arguments.output.format {
         Format::Human => presentation::human_assuming(
             &report.assumed,
-            |wording| summary::of(&report, design.scenario(), wording),
+            |wording| summary::of(&report, wording),
             next(arguments, &report).map(|next| next.without_superseded(design.scenario())),
             |wording| text::human_worded(&report, wording),
         ),

@@ -67,20 +67,12 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
 
     let json = output::json(&report);
     report.reword(presentation::wording());
-    let lines = text::by_risk(&report, design.scenario(), target.is_some());
+    let lines = text::by_risk(&report);
     let next = lines.first().map(|line| next(arguments, &report, line));
     output::print(&match arguments.output.format {
         Format::Human => presentation::human_assuming(
             &report.assumed,
-            |wording| {
-                summary::of(
-                    &report,
-                    &lines,
-                    design.scenario(),
-                    target.is_some(),
-                    wording,
-                )
-            },
+            |wording| summary::of(&report, wording),
             next,
             |_| text::human(&report),
         ),

@@ -72,7 +72,7 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
     output::print(&match arguments.output.format {
         Format::Human => presentation::human_assuming(
             &report.assumed,
-            |wording| summary::of(&report, design.scenario(), date.as_deref(), wording),
+            |wording| summary::of(&report, date.as_deref(), wording),
             Some(
                 next(arguments, &report, options.latency.as_deref())
                     .without_superseded(design.scenario()),

@@ -57,8 +57,8 @@ enum Question {
         subject: Subject,
         stage: design::Stage,
     },
-    /// Which of two estimated designs is better.
-    Compare { designs: Box<[design::Side; 2]> },
+    /// Which of several designs to choose.
+    Compare { designs: Vec<design::Side> },
     /// What an exercise asks.
     Exercise(quiz::Request),
     /// Is this the answer, and if not, what is?
@@ -112,7 +112,7 @@ fn find(
         Question::Estimate { subject, stage } => {
             design::estimate(&open(subject)?, *stage, language)
         }
-        Question::Compare { designs } => Ok(design::compare(designs, language)),
+        Question::Compare { designs } => design::compare(designs, language, opened),
         Question::Study(request) => study::study(request, language, opened),
         Question::Exercise(request) => quiz::ask(request, language, opened),
         Question::Answer(request) => quiz::judge(request, language, opened),

@@ -1,6 +1,5 @@
 //! The response to `estimate`: a short simulation for an immediate result, or a full run.
 
-use super::compare::{Causes, Root};
 use super::cost::Cost;
 use super::{figures, say};
 use crate::api::{self, Design, NoProgress, RunOptions, RunOutcome, SimulationOptions};
@@ -10,12 +9,13 @@ use crate::lab::failed::Failed;
 use crate::lab::language::Language;
 use crate::lab::rounding::{rounded, rounded_json};
 use quorate_analysis::report::causes::main_cause;
+use quorate_analysis::report::text::summary;
 use quorate_analysis::runner::assumptions::{Assumed, Basis, readable};
 use quorate_analysis::runner::causes::UNKNOWN;
 use quorate_analysis::runner::outcome::ServiceOutcome;
 use quorate_analysis::runner::{self, select};
 use quorate_core::automaton::Nanos;
-use quorate_core::diagnostic::{Diagnostic, message};
+use quorate_core::diagnostic::{Diagnostic, Wording, message};
 use quorate_core::scenario::{ComponentKind, Scenario};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -72,18 +72,13 @@ pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Resu
             "downtime_s_per_year": downtime,
             "shown": figures::shown(found, language.of_texts()),
             "main_cause": cause,
-            "causes": rounded_json(json!(causes(found, &omitted))),
+            "causes": rounded_json(causes(found, &omitted)),
         })
     });
-    let mut scope = vec![scope(scenario, &assumed, &omitted)];
-    for (name, found) in &outcome.services {
-        let failed = found.failures_beyond_downtime();
-        scope.extend(failed.map(|failed| {
-            message("board-requests-fail")
-                .value("name", name)
-                .value("share", failed.estimate)
-        }));
-    }
+    // A first estimate leaves out requests and lost writes, so it gives no verdict.
+    let wording = Wording::neutral(language.of_texts());
+    let summary = (stage == Stage::Refined)
+        .then(|| summary::run::of(&outcome, wording).without_causes().parts());
     let texts = |entries: &[Diagnostic]| -> Vec<String> {
         entries
             .iter()
@@ -96,7 +91,9 @@ pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Resu
         "confidence": outcome.confidence,
         "services": services.collect::<Value>(),
         "cost": Cost::of(scenario)?.json(language),
-        "scope": texts(&scope).join(" "),
+        "subject": { "name": design.source().name(), "text": design.text() },
+        "summary": summary,
+        "scope": say(&readable(&scope(scenario, &assumed, &omitted)), language),
         "range_means": say(&range_meaning(design, &outcome), language),
         "assumptions": texts(&assumed.assumptions),
         "not_modelled": texts(&assumed.not_modelled),
@@ -138,7 +135,7 @@ fn first(design: &Design) -> Result<RunOutcome, Failed> {
 fn unavailability(found: &ServiceOutcome) -> [f64; 3] {
     let down = found.unavailability;
     match &found.forecast {
-        Some(forecast) => [forecast.median, forecast.low, forecast.high],
+        Some(forecast) => [forecast.mean, forecast.low, forecast.high],
         None => [down.estimate, down.low, down.high],
     }
 }
@@ -183,23 +180,19 @@ fn omitted(scenario: &Scenario, assumed: &Assumed) -> Vec<String> {
     codes
 }
 
-fn causes(found: &ServiceOutcome, omitted: &[String]) -> Causes {
+fn causes(found: &ServiceOutcome, omitted: &[String]) -> Value {
     let roots = found
         .causes
         .root_causes
         .iter()
         .filter(|root| root.kind != UNKNOWN);
-    Causes {
-        roots: roots
-            .map(|root| Root {
-                kind: root.kind.to_owned(),
-                text: root.text(),
-                share: root.share,
-            })
-            .collect(),
-        omitted: omitted.to_vec(),
-        requests_fail: found.failures_beyond_downtime().is_some(),
-    }
+    let roots =
+        roots.map(|root| json!({ "kind": root.kind, "text": root.text(), "share": root.share }));
+    json!({
+        "roots": roots.collect::<Value>(),
+        "omitted": omitted,
+        "requests_fail": found.failures_beyond_downtime().is_some(),
+    })
 }
 
 /// What fails in the estimate, and what does not.

@@ -9,10 +9,16 @@ use serde_json::{Value, json};
 
 /// Each figure with its range, which is empty for an exact result or a bound.
 pub(super) fn shown(found: &ServiceOutcome, language: Language) -> Value {
-    let (nines, downtime) = match found.forecast.as_ref().map(Spread::from) {
-        Some(spread) => (
-            [forecast::nines(spread.median), spread.nines(language)],
-            [forecast::downtime(spread.median), spread.downtime(language)],
+    let (nines, downtime) = match &found.forecast {
+        Some(found) => (
+            [
+                forecast::nines(found.mean),
+                Spread::from(found).nines(language),
+            ],
+            [
+                forecast::downtime(found.mean),
+                Spread::from(found).downtime(language),
+            ],
         ),
         None => sampled(found, language),
     };
@@ -44,13 +50,8 @@ fn sampled(found: &ServiceOutcome, language: Language) -> ([String; 2], [String;
     )
 }
 
-/// A length of time with two digits.
-pub(super) fn about(seconds: f64) -> Text {
-    with_units(&digits::duration(&forecast::rough(seconds)))
-}
-
 /// Lengths of time in both languages. The page spells out Korean units.
-pub(super) fn with_units(times: &str) -> Text {
+fn with_units(times: &str) -> Text {
     let units = [
         (" us", "마이크로초"),
         (" ms", "밀리초"),

@@ -1,11 +1,8 @@
 //! Root causes, failed conditions and mechanisms in words, in English and Korean.
 
-pub(crate) mod saved;
-
 use crate::data::words::{Text, phrase};
 use crate::diagnostic::Language;
 use crate::diagnostic::numbers::percent;
-#[cfg(feature = "terminal")]
 use crate::runner::causes::MechanismShare;
 use crate::runner::causes::{Causes, RootCause, UNKNOWN};
 use crate::runner::conditions;
@@ -28,7 +25,6 @@ pub(crate) fn root(root: &RootCause, language: Language) -> String {
 }
 
 /// A mechanism. It completes "waiting for".
-#[cfg(feature = "terminal")]
 pub(crate) fn wait(wait: &MechanismShare, language: Language) -> String {
     wait.text().get(language).to_owned()
 }

@@ -4,7 +4,6 @@
 
 use crate::estimate::Estimate;
 use crate::runner::analysis::target::{TOLERANCE, TargetStatus};
-use crate::runner::main_service::MAIN;
 use crate::runner::outcome::ServiceOutcome;
 
 /// A design in a comparison.
@@ -27,9 +26,7 @@ impl Candidate<'_> {
 /// Designs ranked for each service. Numbers are indices of candidates.
 #[derive(Clone, Debug)]
 pub(crate) struct Ranking {
-    /// The designs that are ranked.
-    pub competing: Vec<usize>,
-    /// Their services, in order of first appearance.
+    /// The services of the competing designs, in order of first appearance.
     pub services: Vec<ServiceRanking>,
 }
 
@@ -48,25 +45,6 @@ impl ServiceRanking {
     pub fn is_decided(&self) -> bool {
         !self.worse.is_empty()
     }
-
-    fn is_shared(&self) -> bool {
-        self.best.len() + self.worse.len() > 1
-    }
-}
-
-/// The answer over all services that at least two designs have.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
-    /// These designs are best, or tied for best, for every service.
-    Best(Vec<usize>),
-    /// Every design is significantly worse than another for some service.
-    Disagree,
-    /// No difference is statistically significant.
-    NoDifference,
-    /// The designs have too few services in common.
-    Incomparable,
-    /// Fewer than two designs compete.
-    Alone,
 }
 
 impl Ranking {
@@ -89,43 +67,11 @@ impl Ranking {
                 services.push(rank(name, candidates, &competing, &difference));
             }
         }
-        Ranking {
-            competing,
-            services,
-        }
+        Ranking { services }
     }
 
     pub fn service(&self, name: &str) -> Option<&ServiceRanking> {
         self.services.iter().find(|ranked| ranked.service == name)
-    }
-
-    pub fn verdict(&self) -> Verdict {
-        if self.competing.len() < 2 {
-            return Verdict::Alone;
-        }
-        let is_common =
-            |one: &&ServiceRanking| one.best.len() + one.worse.len() == self.competing.len();
-        // Designs whose services have different names have only their main service in common.
-        let common = Vec::from_iter(self.services.iter().filter(is_common));
-        let is_by_main = matches!(common[..], [only] if only.service == MAIN);
-        let counts = |one: &&ServiceRanking| one.is_shared() && (!is_by_main || is_common(one));
-        let shared = || self.services.iter().filter(counts);
-        if shared().next().is_none() {
-            return Verdict::Incomparable;
-        }
-        if !shared().any(ServiceRanking::is_decided) {
-            return Verdict::NoDifference;
-        }
-        let designs = || self.competing.iter().copied();
-        let best: Vec<usize> = designs()
-            .filter(|design| shared().all(|ranked| ranked.best.contains(design)))
-            .collect();
-        let is_beaten = |design: usize| shared().any(|ranked| ranked.worse.contains(&design));
-        match (best.is_empty(), designs().all(is_beaten)) {
-            (false, _) => Verdict::Best(best),
-            (true, true) => Verdict::Disagree,
-            (true, false) => Verdict::Incomparable,
-        }
     }
 }
 
@@ -233,61 +179,41 @@ mod tests {
         }
     }
 
-    fn verdict(designs: &[&[(&'static str, f64)]]) -> Verdict {
-        let designs: Vec<_> = designs.iter().map(|services| design(services)).collect();
-        Ranking::new(&designs, |_, _, _| None).verdict()
+    /// The best and the significantly worse designs for a service.
+    fn places(ranking: &Ranking, service: &str) -> (Vec<usize>, Vec<usize>) {
+        let ranked = ranking.service(service).unwrap();
+        (ranked.best.clone(), ranked.worse.clone())
     }
 
     #[test]
-    fn the_verdict_covers_every_service() {
-        let first: &[_] = &[("read", 10.0), ("write", 10.0)];
-        assert_eq!(verdict(&[first]), Verdict::Alone);
-        assert_eq!(
-            verdict(&[first, &[("read", 11.0), ("write", 9.0)]]),
-            Verdict::NoDifference
-        );
-        assert_eq!(
-            verdict(&[first, &[("read", 11.0), ("write", 5.0)]]),
-            Verdict::Best(vec![1])
-        );
-        assert_eq!(
-            verdict(&[first, &[("read", 15.0), ("write", 5.0)]]),
-            Verdict::Disagree
-        );
-        assert_eq!(verdict(&[first, &[("login", 2.0)]]), Verdict::Incomparable);
-    }
-
-    #[test]
-    fn a_design_does_not_win_by_lacking_a_service() {
-        let designs: [&[_]; 3] = [
-            &[("read", 10.0), ("write", 10.0)],
-            &[("read", 10.0), ("write", 20.0)],
-            &[("read", 10.0)],
+    fn each_service_is_ranked_among_the_designs_that_have_it() {
+        let designs = [
+            design(&[("read", 10.0), ("write", 10.0)]),
+            design(&[("read", 15.0), ("write", 5.0)]),
+            design(&[("read", 11.0)]),
         ];
-        assert_eq!(verdict(&designs), Verdict::Best(vec![0]));
-        assert_eq!(
-            verdict(&[designs[0], designs[1], &[("read", 2.0)]]),
-            Verdict::Incomparable
-        );
+        let ranking = Ranking::new(&designs, |_, _, _| None);
+        assert_eq!(places(&ranking, "read"), (vec![0, 2], vec![1]));
+        assert_eq!(places(&ranking, "write"), (vec![1], vec![0]));
     }
 
     #[test]
     fn paired_differences_decide_where_intervals_overlap() {
         let designs = [design(&[("web", 10.0)]), design(&[("web", 10.5)])];
         let ranking = Ranking::new(&designs, |a, b, _| (a < b).then(|| about(-0.5, 0.1)));
-        assert_eq!(ranking.verdict(), Verdict::Best(vec![0]));
+        assert_eq!(places(&ranking, "web"), (vec![0], vec![1]));
     }
 
     #[test]
     fn a_static_model_competes_only_with_its_like() {
         let mut designs = [2.0, 10.0, 20.0].map(|value| design(&[("web", value)]));
-        let verdict = |designs: &[Candidate<'_>]| Ranking::new(designs, |_, _, _| None).verdict();
+        let ranked = |all: &[Candidate<'_>]| places(&Ranking::new(all, |_, _, _| None), "web");
         designs[0].is_static = true;
-        assert_eq!(verdict(&designs), Verdict::Best(vec![1]));
+        assert_eq!(ranked(&designs), (vec![1], vec![2]));
         designs
             .iter_mut()
             .for_each(|design| design.is_static = true);
-        assert_eq!(verdict(&designs), Verdict::Best(vec![0]));
+        assert_eq!(ranked(&designs), (vec![0], vec![1, 2]));
     }
 
     #[test]

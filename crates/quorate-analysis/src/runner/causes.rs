@@ -9,9 +9,10 @@ use crate::data::words::{self, Text};
 use crate::engine::causes::{CauseTimes, Kind, Manner, Mechanism, Root, Source, Sources};
 use crate::model::Model;
 use crate::protocol::SOMEBODY;
+use crate::runner::saved::{self, Word};
 use crate::scenario::Scenario;
 use crate::scenario::waits::WaitWords;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
@@ -26,7 +27,8 @@ const ANY_SERVER: f64 = 0.5;
 const BEYOND_COINCIDENCE: f64 = 2.0;
 
 /// Why a service is down.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Causes {
     /// The largest root cause as a sentence, with the condition that fails and the mechanism.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -39,12 +41,14 @@ pub struct Causes {
 }
 
 /// A root cause and its share of the downtime.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct RootCause {
     /// In words, e.g. `failure of rack1`.
     pub cause: String,
     /// What happened, e.g. `component` or `primary_crash`; docs/explanation/causes.md lists them.
-    pub kind: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub kind: Word,
     /// The name in the scenario of what failed or acted; may be empty.
     pub subject: String,
     /// Its share of the downtime, 0 to 1.
@@ -54,7 +58,8 @@ pub struct RootCause {
 }
 
 /// What a service waited for, and for which share of its downtime.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct MechanismShare {
     /// Completes "waiting for", e.g. `a node to boot`.
     pub mechanism: String,

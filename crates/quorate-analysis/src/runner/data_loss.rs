@@ -9,10 +9,10 @@ use crate::diagnostic::Diagnostic;
 use crate::engine::replication_lag::{Flapping, LagRecord};
 use crate::estimate::{Durations, Estimate, Moments, Quantiles, open_total, rare_total};
 use crate::model::Model;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// Acknowledged writes that are lost in a year of 8766 h.
-#[derive(Clone, Copy, Debug, Serialize)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct LostWrites {
     /// Events per year that lose writes.
     pub data_loss_events: Estimate,
@@ -21,7 +21,7 @@ pub struct LostWrites {
 }
 
 /// What was found about one replicated system.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DataLossOutcome {
     #[serde(flatten)]
     pub per_year: LostWrites,

@@ -1,12 +1,16 @@
 //! A compact description of a design, saved with its results: what a report needs for a diagram,
 //! a cost and the failure assumptions. Its size does not grow with the number of nodes.
 
+use super::outcome::is_static_model;
 use crate::automaton::Distribution;
+use crate::data::words::Text;
+use crate::diagnostic::Language;
 use crate::protocol::{self, CATALOGUE};
 use crate::scenario::advice::Costs;
 use crate::scenario::defaults::presets;
 use crate::scenario::{ComponentKind, ProtocolSpec, Scenario};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// With more sites than this, nodes are not listed by site.
 const MAX_SITES: usize = 6;
@@ -35,6 +39,18 @@ pub struct Description {
     pub operator_response_s: Vec<f64>,
     /// Further sources of downtime that the scenario has, e.g. `maintenance`.
     pub includes: Vec<String>,
+    /// The display names of the services that have one.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub labels: BTreeMap<String, Text>,
+    /// The availability targets of the services that have one.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub targets: BTreeMap<String, f64>,
+    /// The service that is marked as the main one, or the only one.
+    pub main_service: Option<String>,
+    /// The number of services with a demand.
+    pub demands: usize,
+    /// Whether it is a static k-of-n model.
+    pub is_static: bool,
 }
 
 /// Nodes that are alike.
@@ -108,7 +124,31 @@ impl Description {
                 .map(rounded)
                 .collect(),
             includes: includes(scenario),
+            labels: scenario.labels.clone(),
+            targets: scenario.targets.clone(),
+            main_service: scenario.main_service().map(|main| main.name.clone()),
+            demands: scenario.behaviours().count(),
+            is_static: scenario
+                .arithmetic
+                .unwrap_or_else(|| is_static_model(scenario)),
         }
+    }
+
+    /// The display name of a service, or else its identifier.
+    pub(crate) fn label<'a>(&'a self, service: &'a str, language: Language) -> &'a str {
+        self.labels
+            .get(service)
+            .map_or(service, |label| label.get(language))
+    }
+
+    /// The size of each group.
+    pub(crate) fn sizes(&self) -> Vec<(String, u64)> {
+        let mut groups = Vec::from_iter(self.nodes.iter().map(|one| &one.group));
+        groups.dedup();
+        groups
+            .into_iter()
+            .map(|group| (group.clone(), self.size_of(group)))
+            .collect()
     }
 
     /// The number of nodes in a group.

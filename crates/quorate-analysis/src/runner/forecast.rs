@@ -6,8 +6,9 @@
 use crate::automaton::special::normal_quantile;
 use crate::estimate::Estimate;
 use crate::estimate::surface::{REPLICATES, Surface};
+use crate::runner::saved::{self, Word};
 use crate::scenario::range::{Range, UPPER_SCORE};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 /// The percentiles of a forecast.
@@ -31,7 +32,8 @@ const MIN_MEAN_MARGIN: f64 = 1.1;
 const KEPT_PAIRS: usize = 4;
 
 /// The 5th, 50th and 95th percentile of an expected unavailability over the uncertain inputs.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(from = "SavedForecast")]
 pub struct Forecast {
     /// The 5th percentile: the optimistic end.
     pub low: f64,
@@ -45,20 +47,53 @@ pub struct Forecast {
     response: Arc<Response>,
 }
 
+/// A [`Forecast`] in JSON. Earlier releases did not save the mean.
+#[derive(Deserialize)]
+struct SavedForecast {
+    low: f64,
+    median: f64,
+    high: f64,
+    mean: Option<f64>,
+}
+
+/// It has no cases, so it pairs with no other and names no input.
+impl From<SavedForecast> for Forecast {
+    fn from(
+        SavedForecast {
+            low,
+            median,
+            high,
+            mean,
+        }: SavedForecast,
+    ) -> Forecast {
+        let sigma = libm::log(high / median) / UPPER_SCORE;
+        let of_lognormal = (median * libm::exp(0.5 * sigma * sigma)).min(high);
+        Forecast {
+            low,
+            median,
+            high,
+            mean: mean.unwrap_or(of_lognormal),
+            response: Arc::default(),
+        }
+    }
+}
+
 /// How a forecast was computed, and which inputs make it wide.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ForecastBasis {
     /// The engine that evaluated the design at sampled inputs: `solve`, `simulate` or `rare`.
-    pub engine: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub engine: Word,
     /// The relative error of the forecast's ends, at about 95% confidence.
+    #[serde(deserialize_with = "saved::unbounded")]
     pub sampling_error: f64,
     /// The inputs that contribute to the range, the largest share first.
     pub inputs: Vec<InputShare>,
 }
 
 /// The contribution of one uncertain input to a forecast.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct InputShare {
     /// The path or name of the range.
@@ -72,7 +107,7 @@ pub struct InputShare {
 }
 
 /// The value of one input at which a decision flips, with all others at their central values.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct BreakEven {
     /// The path or name of the range.
@@ -86,7 +121,7 @@ pub struct BreakEven {
 }
 
 /// The uncertain inputs of one design, and their values in the cases that all designs share.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Cases {
     pub ranges: Vec<Range>,
     /// For each range, its dimension in the space that the designs share.
@@ -114,6 +149,7 @@ impl Cases {
     }
 }
 
+#[derive(Default)]
 struct Response {
     cases: Arc<Cases>,
     surface: Surface,

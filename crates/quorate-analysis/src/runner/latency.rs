@@ -5,12 +5,12 @@
 //! interval cross its level (Woodruff 1952).
 
 use super::months::Months;
-use crate::engine::load::latency::Route;
+use crate::engine::load::latency::{Percentiles, Route};
 use crate::engine::load::served::{Profile, Served, Waits};
 use crate::engine::memo::Fingerprint;
 use crate::estimate::response::{Response, exceeded_by};
 use crate::estimate::{Estimate, Moments, mean};
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
@@ -64,7 +64,7 @@ pub struct LatencyIntervals {
 }
 
 /// A latency objective, and the requests that miss it because they fail or are slow.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct LatencyObjectiveOutcome {
     /// The time within which a request should be answered, in seconds.
@@ -148,6 +148,26 @@ impl LatencyDistribution {
 impl Serialize for LatencyDistribution {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.quantiles().serialize(serializer)
+    }
+}
+
+/// A saved distribution has its percentiles, without their intervals.
+impl<'de> Deserialize<'de> for LatencyDistribution {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let quantiles = |Percentiles { p50, p95, p99, .. }| LatencyQuantiles {
+            p50,
+            p95,
+            p99,
+            intervals: LatencyIntervals {
+                p50: [p50; 2],
+                p95: [p95; 2],
+                p99: [p99; 2],
+            },
+        };
+        let saved = ServedSum::default().distribution(0.0, f64::NAN);
+        let found = Option::deserialize(from)?.map(quantiles);
+        saved.0.quantiles.get_or_init(|| found);
+        Ok(saved)
     }
 }
 

@@ -3,7 +3,6 @@
 
 use super::RunOutcome;
 use crate::diagnostic::{Diagnosed, Diagnostic};
-use crate::scenario::Scenario;
 
 /// The name under which each design repeats its main service.
 pub const MAIN: &str = "main";
@@ -21,17 +20,18 @@ pub(crate) fn least_available(mut downtimes: impl Iterator<Item = f64> + Clone) 
     downtimes.position(|downtime| downtime >= AS_BAD * worst)
 }
 
-/// Repeats the main service of each design as `main`, unless all designs share a service.
-pub fn add(outcomes: &mut [RunOutcome], scenarios: &[Scenario]) {
+/// Repeats the main service of each design as `main`, unless all designs share a service. `stated`
+/// has the one that each scenario marks.
+pub fn add<'a>(outcomes: &mut [RunOutcome], stated: impl Iterator<Item = Option<&'a str>>) {
     let has_services = outcomes.iter().all(|one| !one.services.is_empty());
     let is_shared = |name: &String| outcomes.iter().all(|one| one.service(name).is_some());
     let mut names = outcomes.iter().take(1).flat_map(|one| &one.services);
     if !has_services || names.any(|(name, _)| is_shared(name)) {
         return;
     }
-    for (outcome, scenario) in outcomes.iter_mut().zip(scenarios) {
+    for (outcome, stated) in outcomes.iter_mut().zip(stated) {
         if outcome.service(MAIN).is_none() {
-            outcome.repeat_as_main(scenario.main_service().map(|one| one.name.as_str()));
+            outcome.repeat_as_main(stated);
         }
     }
 }

@@ -36,6 +36,7 @@ pub mod rare;
 mod refine;
 pub mod request;
 pub(crate) mod requests;
+pub(crate) mod saved;
 pub mod select;
 pub mod share;
 pub mod solve;

@@ -13,8 +13,9 @@ use crate::data::words::Text;
 use crate::diagnostic::{Diagnosed, Diagnostic, Language, Severity};
 use crate::engine::streams;
 use crate::estimate::{Estimate, Quantiles};
+use crate::runner::saved::{self, Word};
 use crate::scenario::Scenario;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -47,12 +48,13 @@ impl EngineKind {
 }
 
 /// The result of one run.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct RunOutcome {
     /// Version of this format.
     pub schema: u32,
     /// Version of the program.
-    pub version: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub version: Word,
     /// The name of the scenario.
     pub scenario: String,
     /// Number of nodes.
@@ -62,7 +64,8 @@ pub struct RunOutcome {
     /// Hash of everything that the result depends on besides the seed.
     pub fingerprint: String,
     /// The engine that made the numbers.
-    pub engine: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub engine: Word,
     /// How it made them, where there is more than one way.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub method: Option<String>,
@@ -70,7 +73,8 @@ pub struct RunOutcome {
     #[serde(skip)]
     pub exact: bool,
     /// The random number generator.
-    pub generator: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub generator: Word,
     /// The seed of all streams.
     pub seed: u64,
     /// Replications that count.
@@ -87,24 +91,30 @@ pub struct RunOutcome {
     pub interrupted: bool,
     /// The services by name, in the order of the scenario.
     #[serde(serialize_with = "in_order")]
+    #[serde(default, deserialize_with = "saved::in_order")]
     pub services: Vec<(String, ServiceOutcome)>,
     /// The rounds of each maintenance by its name.
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
+    #[serde(skip_deserializing)]
     pub maintenance: Vec<(String, RoundsOutcome)>,
     /// What each replicated system loses, by its name; only a simulation tells.
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
+    #[serde(default, deserialize_with = "saved::in_order")]
     pub data_loss: Vec<(String, DataLossOutcome)>,
     /// How busy nodes are; where there are demands.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub load: Option<NodesOutcome>,
     /// The tallies by name.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(skip_deserializing)]
     pub tallies: BTreeMap<String, Vec<TallyLevel>>,
     /// The means of the tallies by name.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(skip_deserializing)]
     pub tally_means: BTreeMap<String, TallyMean>,
     /// How the numbers were computed, in English; derived from `diagnostics`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub notes: Vec<String>,
     /// Caveats about the numbers, in English; derived from `diagnostics`.
     pub warnings: Vec<String>,
@@ -179,7 +189,6 @@ impl RunOutcome {
     }
 
     /// The number of incidents from which its means come, if they do.
-    #[cfg(feature = "terminal")]
     pub(crate) fn incidents(&self) -> Option<u64> {
         let note = (self.diagnostics.iter()).find(|one| one.is("refined-by-incidents"))?;
         note.values.get("incidents")?.as_u64()
@@ -205,7 +214,7 @@ impl RunOutcome {
         self.remarks().filter(applies).cloned().collect()
     }
 
-    pub(super) fn service_mut(&mut self, name: &str) -> Option<&mut ServiceOutcome> {
+    pub(crate) fn service_mut(&mut self, name: &str) -> Option<&mut ServiceOutcome> {
         let named = self.services.iter_mut().find(|(known, _)| known == name);
         named.map(|(_, service)| service)
     }
@@ -324,7 +333,7 @@ pub struct RoundsOutcome {
 
 /// Downtime and outages that were planned, and those that were not; together they
 /// are all.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PlannedOutcome {
     /// Seconds of planned downtime per year.
     pub planned_downtime_s_per_year: Estimate,
@@ -337,13 +346,13 @@ pub struct PlannedOutcome {
 }
 
 /// The result of one service.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ServiceOutcome {
     /// The display name, if the scenario gives one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) label: Option<Text>,
     /// Whether it is known to have no `success` share, which fails requests at any load.
-    #[serde(skip)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) fails_only_by_load: bool,
     /// Share of time in which the service is up.
     pub availability: Estimate,
@@ -409,12 +418,14 @@ pub struct ServiceOutcome {
     pub outages_after_fault: Option<u64>,
     /// The distribution of yearly downtime, if the horizon is a year or more.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(skip_deserializing)]
     pub year: Option<YearOutcome>,
     /// Downtime by root cause and by mechanism.
     #[serde(flatten)]
     pub causes: Causes,
     /// The risk table, largest downtime first; empty unless incidents were sampled.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub risks: Vec<Risk>,
     /// The replications behind the means, if those come from incidents.
     #[serde(skip)]
@@ -422,6 +433,7 @@ pub struct ServiceOutcome {
     /// Downtime by the part of the service's expression that was false, largest share first.
     pub attribution: Vec<CauseShare>,
     /// Downtime by the number of nodes that were down when its outage began.
+    #[serde(skip_deserializing)]
     pub nodes_down: Vec<NodesDown>,
     /// Requests, where the scenario says how many there are.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -461,7 +473,7 @@ pub struct YearOutcome {
 }
 
 /// A cause and its share of the downtime.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CauseShare {
     /// The part of the service's expression that was false.
     pub cause: String,
@@ -482,7 +494,7 @@ pub struct NodesDown {
 }
 
 /// What happens to the requests of a service.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DemandOutcome {
     /// Requests per second that come, the mean of a day.
     pub requests_per_s: f64,
@@ -499,16 +511,19 @@ pub struct DemandOutcome {
     pub mean_wait_s: Option<Estimate>,
     /// Requests that failed in one disruption: from when the service is not fully up, or one of its
     /// nodes is overloaded, until it has recovered and the backlog is gone.
+    #[serde(skip_deserializing)]
     pub failed_per_outage: Option<Quantiles>,
     /// Requests that one disruption delayed.
+    #[serde(skip_deserializing)]
     pub delayed_per_outage: Option<Quantiles>,
     /// The largest backlog in one disruption.
+    #[serde(skip_deserializing)]
     pub queued_per_outage: Option<Quantiles>,
     /// Has the demand neither a timeout nor a queue limit? Then a request that waits in an
     /// overload counts as served, however late.
     pub waits_without_limit: bool,
     /// The share of requests that fail on a server while the service is up, whatever the load.
-    #[serde(skip)]
+    #[serde(default)]
     pub(crate) failed_while_up: f64,
     /// Failed requests of each simulated month, as seconds of full outage.
     #[serde(skip)]
@@ -521,6 +536,7 @@ pub struct DemandOutcome {
     pub latency_objective: Option<LatencyObjectiveOutcome>,
     /// Why the latency may be far off, such as a service time that the scenario does not state.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub latency_cautions: Vec<Diagnostic>,
 }
 
@@ -533,7 +549,7 @@ impl DemandOutcome {
 }
 
 /// How busy the nodes are.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct NodesOutcome {
     /// The utilisation that should not be exceeded.
     pub limit: f64,
@@ -543,6 +559,7 @@ pub struct NodesOutcome {
     pub overload: Estimate,
     /// The serving nodes, in the order of the scenario.
     #[serde(serialize_with = "in_order")]
+    #[serde(skip_deserializing)]
     pub nodes: Vec<(String, NodeLoad)>,
 }
 

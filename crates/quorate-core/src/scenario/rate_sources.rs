@@ -2,7 +2,7 @@
 
 use super::error::Origin;
 use super::{Group, Scenario, library};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The source of one value, over all nodes. Overrides are part of the scenario.
@@ -33,7 +33,7 @@ impl std::fmt::Debug for RateSources {
 }
 
 /// What the rate of a cause rests on.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum RateBasis {

@@ -1,7 +1,7 @@
 //! How long things last: quantiles of outage and failover durations.
 
 use hdrhistogram::Histogram;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::distribution::{student_upper, tail_of};
 use super::exact_sums::ExactSums;
@@ -42,7 +42,7 @@ enum Store {
 /// Quantiles of a collection of durations, in seconds.
 ///
 /// Serialises as `{"p50", "p95", "p99", "max", "mean", "count", "intervals"}`.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Quantiles {
     /// Median, seconds.
     pub p50: f64,
@@ -66,7 +66,7 @@ pub struct Quantiles {
 /// the shortest and the longest duration seen; where the sample is too small to enclose a
 /// quantile (fewer than 368 durations for p99 at 95%), the interval ends at the extreme and
 /// covers less than the confidence level says. Durations are taken as independent.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct QuantileIntervals {
     /// Interval of the median.
     pub p50: [f64; 2],

@@ -69,6 +69,7 @@ pub use unseen::Unseen;
 /// Serialises as `{"estimate", "low", "high", "confidence"}`; a bound that is not finite ("no
 /// data, no bound") becomes `null` in JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, serde::Deserialize)]
+#[serde(from = "SavedEstimate")]
 pub struct Estimate {
     /// The point estimate; NaN when there was nothing to estimate from.
     pub estimate: f64,
@@ -78,6 +79,26 @@ pub struct Estimate {
     pub high: f64,
     /// Two-sided confidence level of the interval, strictly between 0 and 1.
     pub confidence: f64,
+}
+
+/// An [`Estimate`] in JSON, where a number that is not finite is `null`.
+#[derive(serde::Deserialize)]
+struct SavedEstimate {
+    estimate: Option<f64>,
+    low: Option<f64>,
+    high: Option<f64>,
+    confidence: Option<f64>,
+}
+
+impl From<SavedEstimate> for Estimate {
+    fn from(saved: SavedEstimate) -> Estimate {
+        Estimate {
+            estimate: saved.estimate.unwrap_or(f64::NAN),
+            low: saved.low.unwrap_or(f64::NEG_INFINITY),
+            high: saved.high.unwrap_or(f64::INFINITY),
+            confidence: saved.confidence.unwrap_or(f64::NAN),
+        }
+    }
 }
 
 impl Estimate {

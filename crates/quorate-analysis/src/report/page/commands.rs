@@ -1,46 +1,40 @@
 //! The command that makes a result again, ready for a shell.
 
+use super::saved::{Body, Header};
 use crate::report::escape::shell_word;
-use crate::report::files::json::{FILES, SETTINGS, Settings};
+use crate::report::files::json::{FILES, Settings};
 use serde_json::{Value, json};
 
-/// The command behind a result of this kind.
-pub fn command(kind: &str, result: &Value) -> String {
+/// The command behind a result of this kind. A comparison has a header for each design.
+pub fn command(kind: &str, headers: &[&Header], body: &Body) -> String {
     let name = match kind {
         "reasons" => "explain",
         other => other,
     };
     let mut words = vec!["quorate".to_owned(), name.to_owned()];
-    let designs = result["designs"].as_array();
-    let designs: Vec<&Value> = designs.into_iter().flatten().collect();
-    let first = result
-        .get(SETTINGS)
-        .or(designs.first().and_then(|run| run.get(SETTINGS)));
-    match first.and_then(Value::as_object) {
+    match headers.first().and_then(|first| first.settings.as_ref()) {
         Some(settings) => {
-            let runs = if result.get(SETTINGS).is_some() {
-                vec![result]
-            } else {
-                designs
-            };
-            let files = runs.iter().flat_map(|run| run[SETTINGS][FILES].as_array());
-            words.extend(files.flatten().map(file));
+            words.extend(headers.iter().flat_map(|one| one.option(FILES)).map(file));
             words.extend(options(settings));
         }
-        None => words.extend(guessed(kind, result)),
+        None => words.extend(guessed(headers, body)),
     }
     let words: Vec<_> = words.iter().map(|word| shell_word(word)).collect();
     words.join(" ")
 }
 
 /// The command that looks for improvements of the design of a run.
-pub fn advise_command(run: &Value) -> String {
-    let mut settings = run[SETTINGS].as_object().cloned().unwrap_or_default();
+pub fn advise_command(run: &Header) -> String {
+    let mut settings = run.settings.clone().unwrap_or_default();
     settings.retain(|name, _| [FILES, "set", "profile"].contains(&name.as_str()));
-    let file = format!("{}.toml", text(&run["scenario"]));
+    let file = format!("{}.toml", run.scenario.as_deref().unwrap_or_default());
     settings.entry(FILES).or_insert(json!([file]));
     settings.insert("out".to_owned(), json!("advice"));
-    command("advise", &json!({ SETTINGS: settings }))
+    let header = Header {
+        settings: Some(settings),
+        ..Header::default()
+    };
+    command("advise", &[&header], &Body::Other)
 }
 
 fn text(value: &Value) -> String {
@@ -50,11 +44,10 @@ fn text(value: &Value) -> String {
 }
 
 /// A file, which no name makes an option.
-fn file(name: &Value) -> String {
-    let name = text(name);
+fn file(name: &str) -> String {
     match name.starts_with('-') {
         true => format!("./{name}"),
-        false => name,
+        false => name.to_owned(),
     }
 }
 
@@ -83,30 +76,45 @@ fn options(settings: &Settings) -> Vec<String> {
 
 /// For old results, which do not say how they were asked for: names of scenarios stand for
 /// their files, and what was changed is not there.
-fn guessed(kind: &str, result: &Value) -> Vec<String> {
-    let designs = result["designs"].as_array().filter(|_| kind == "compare");
-    let runs: Vec<&Value> = designs.map_or(vec![result], |designs| designs.iter().collect());
-    let names = runs.iter().filter_map(|run| run["scenario"].as_str());
-    let mut words: Vec<String> = names.map(|name| format!("{name}.toml")).collect();
-    let mut option = |name: &str, value: &Value| {
-        if !value.is_null() {
-            words.extend([format!("--{name}"), text(value)]);
-        }
+fn guessed(headers: &[&Header], body: &Body) -> Vec<String> {
+    let (service, outage) = match body {
+        Body::Claims(_) => return vec![".".to_owned()],
+        Body::Reasons(found) => (Some(found.service.clone()), None),
+        Body::Outage(found) => (
+            Some(found.service.clone()),
+            found.outage.as_ref().and_then(|one| one.number),
+        ),
+        _ => (None, None),
     };
-    match kind {
-        "claims" => return vec![".".to_owned()],
-        "reasons" | "explain" => option("service", &result["service"]),
-        _ => {}
-    }
-    option("outage", &result["outage"]["number"]);
-    option("replications", &runs[0]["replications"]);
-    option("seed", &runs[0]["seed"]);
-    words
+    let (first, text) = (headers.first(), |number: u64| number.to_string());
+    let options = [
+        ("service", service),
+        ("outage", outage.map(text)),
+        (
+            "replications",
+            first.and_then(|one| one.replications).map(text),
+        ),
+        ("seed", first.and_then(|one| one.seed).map(text)),
+    ];
+    let options = options
+        .into_iter()
+        .filter_map(|(name, value)| Some([format!("--{name}"), value?]));
+    let names = headers.iter().filter_map(|one| one.scenario.as_ref());
+    names
+        .map(|name| format!("{name}.toml"))
+        .chain(options.flatten())
+        .collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn command(kind: &str, result: &Value) -> String {
+        let headers = result.get("designs").cloned().unwrap_or(json!([result]));
+        let headers: Vec<Header> = serde_json::from_value(headers).expect("results");
+        super::command(kind, &Vec::from_iter(&headers), &Body::Other)
+    }
 
     #[test]
     fn a_command_is_as_it_was_given_and_safe_in_a_shell() {

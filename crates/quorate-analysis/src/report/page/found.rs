@@ -2,10 +2,11 @@
 
 use super::commands::command;
 use super::names::{Subject, names};
-use super::saved::{entries, experienced};
-use crate::diagnostic::saved;
-use crate::report::files::json::SETTINGS;
-use crate::runner::outcome::{SCHEMA, marks_static_model};
+use super::saved::others::Reasons;
+use super::saved::{self, Body, Header, Pair, Run};
+use crate::runner::analysis::decision::{Decision, DesignFigures};
+use crate::runner::outcome::{SCHEMA, ServiceOutcome};
+use crate::scenario::advice::Costs;
 use serde_json::{Map, Value, json};
 
 /// The kinds of results, by the names of their files. `plan`, `load`, `solve-for` and `capacity` are
@@ -33,7 +34,10 @@ pub struct Results {
 struct Document {
     kind: &'static str,
     folder: String,
+    /// As it was saved, for the later pages.
     value: Value,
+    header: Header,
+    body: Body,
 }
 
 /// A design on the page, and where its numbers are.
@@ -42,30 +46,57 @@ pub(super) struct Design<'a> {
     pub document: usize,
     /// Its place in a comparison.
     place: Option<usize>,
-    pub run: &'a Value,
-    /// The paired differences of its comparison.
-    pub differences: &'a Value,
-    /// Whether it is a static k-of-n model.
-    pub is_static: bool,
+    pub run: &'a Run,
+    /// The paired differences and the decision of its comparison.
+    pub pairs: &'a [Pair],
+    pub decision: Option<&'a Decision>,
 }
 
-impl Design<'_> {
+impl<'a> Design<'a> {
+    pub fn service(&self, name: &str) -> Option<&'a ServiceOutcome> {
+        self.run.outcome.service(name)
+    }
+
+    /// Whether it is a static k-of-n model.
+    pub fn is_static(&self) -> bool {
+        self.run.outcome.is_arithmetic()
+    }
+
+    /// Its figures in the decision of its comparison, and the service that they are about.
+    pub fn figures(&self) -> Option<(&'a DesignFigures, &'a str)> {
+        let decision = self.decision?;
+        Some((decision.designs.get(self.place?)?, &decision.service))
+    }
+
+    /// The yearly cost of its machines. Earlier releases recorded only their number.
+    pub fn cost(&self, costs: &Costs) -> Option<f64> {
+        let cost = match &self.run.header.design {
+            Some(described) => described.cost_per_year(costs),
+            None => costs.per_year(&[("node".to_owned(), self.run.header.nodes? as f64)]),
+        };
+        cost.ok()
+    }
+
     /// Whether both are results of one design. A comparison keeps all that it was asked to compare.
     fn repeats(&self, other: &Design<'_>) -> bool {
-        let fingerprint = &self.run["fingerprint"];
-        let is_same = fingerprint.is_string() && *fingerprint == other.run["fingerprint"];
-        self.run == other.run || (is_same && self.document != other.document)
+        let (own, others) = (&self.run.header, &other.run.header);
+        let is_same = own.fingerprint.is_some() && own.fingerprint == others.fingerprint;
+        (is_same || own == others) && self.document != other.document
     }
 
     /// Which result of a design is shown: a complete one, then one with paired differences, then
     /// the most precise.
     fn merit(&self) -> (bool, bool, f64) {
-        let services = entries(&self.run["services"]).filter_map(|(_, one)| experienced(one));
-        let width: f64 = services.map(|one| one.share.high - one.share.low).sum();
+        let services = self.run.outcome.services.iter();
+        let widths = services.map(|(_, one)| {
+            one.failures_beyond_downtime()
+                .unwrap_or(one.unavailability)
+                .half_width()
+        });
         (
-            self.run["interrupted"] != true,
+            !self.run.outcome.interrupted,
             self.place.is_some(),
-            -width,
+            -widths.sum::<f64>(),
         )
     }
 }
@@ -94,16 +125,32 @@ impl Results {
             let known = kinds().collect::<Vec<_>>().join(", ");
             return Err(format!("a report cannot show `{kind}`; it shows {known}"));
         };
-        let is_new = |old: &Document| old.kind != kind || old.value != value;
-        if self.documents.iter().all(is_new) {
+        // `load` saves several designs in one file.
+        let several = value["designs"]
+            .as_array()
+            .filter(|_| kind == "load")
+            .cloned();
+        for value in several.unwrap_or_else(|| vec![value]) {
+            if self
+                .documents
+                .iter()
+                .any(|old| old.kind == kind && old.value == value)
+            {
+                continue;
+            }
+            let (header, body) = saved::read(kind, &value).map_err(|error| {
+                format!("it is no result of `{kind}`: {error}; run the command again")
+            })?;
             let before = |old: &Document| kinds().position(|k| k == old.kind) <= Some(rank);
-            let at = self.documents.partition_point(before);
             let document = Document {
                 kind,
                 folder: folder.to_owned(),
                 value,
+                header,
+                body,
             };
-            self.documents.insert(at, document);
+            self.documents
+                .insert(self.documents.partition_point(before), document);
         }
         Ok(())
     }
@@ -134,16 +181,15 @@ impl Results {
                 data.insert(document.kind.to_owned(), document.value.clone());
             }
         }
-        let competes = designs.iter().any(|design| !design.is_static);
+        let competes = designs.iter().any(|design| !design.is_static());
         let designs = designs.iter().map(|design| {
-            let by_requests: Vec<&str> = entries(&design.run["services"])
-                .filter(|(_, service)| experienced(service).is_some_and(|one| one.is_by_requests))
-                .map(|(name, _)| name)
-                .collect();
+            let services = design.run.outcome.services.iter();
+            let hiding = services.filter(|(_, service)| service.hides_failures());
+            let by_requests = Vec::from_iter(hiding.map(|(name, _)| name));
             json!({
                 "name": design.name,
                 "by_requests": by_requests,
-                "claim": competes && design.is_static,
+                "claim": competes && design.is_static(),
                 "kind": self.documents[design.document].kind,
                 "result": at(design.document),
                 "place": design.place,
@@ -169,16 +215,38 @@ impl Results {
     }
 
     /// Every result with the name of its design: the runs, then the results of other commands.
-    pub(super) fn all(&self) -> impl Iterator<Item = (String, &Value)> {
-        let runs = self.runs().into_iter().map(|design| design.run);
-        let others = self.others().map(|(_, document)| &document.value);
+    pub(super) fn all(&self) -> impl Iterator<Item = (String, &Header)> {
+        let runs = self.runs().into_iter().map(|design| &design.run.header);
+        let others = self.others().map(|(_, document)| &document.header);
         self.names().into_iter().zip(runs.chain(others))
     }
 
+    pub(super) fn bodies(&self) -> impl Iterator<Item = &Body> {
+        self.documents.iter().map(|document| &document.body)
+    }
+
     /// The results of a command other than `run` and `compare`, with the names of their designs.
-    pub(super) fn of_kind(&self, kind: &'static str) -> impl Iterator<Item = (String, &Value)> {
-        let named = self.all().skip(self.runs().len()).zip(self.others());
-        named.filter_map(move |(named, (_, document))| (document.kind == kind).then_some(named))
+    pub(super) fn of_kind(
+        &self,
+        kind: &'static str,
+    ) -> impl Iterator<Item = (String, &Header, &Body)> {
+        let named = self
+            .names()
+            .into_iter()
+            .skip(self.runs().len())
+            .zip(self.others());
+        named.filter_map(move |(name, (_, one))| {
+            (one.kind == kind).then_some((name, &one.header, &one.body))
+        })
+    }
+
+    /// The results of `explain` about a whole service.
+    pub(super) fn reasons(&self) -> impl Iterator<Item = (String, &Reasons)> {
+        self.of_kind("reasons")
+            .filter_map(|(name, _, body)| match body {
+                Body::Reasons(reasons) => Some((name, &**reasons)),
+                _ => None,
+            })
     }
 
     /// The services of all designs.
@@ -186,32 +254,31 @@ impl Results {
     #[doc(hidden)]
     pub fn services(&self) -> Vec<&str> {
         let runs = self.runs().into_iter();
-        let services = runs.flat_map(|design| entries(&design.run["services"]));
-        let names: std::collections::BTreeSet<&str> = services.map(|(name, _)| name).collect();
+        let services = runs.flat_map(|design| &design.run.outcome.services);
+        let names = std::collections::BTreeSet::from_iter(services.map(|(name, _)| name.as_str()));
         names.into_iter().collect()
     }
 
     /// The designs under the names of their scenarios, each once.
     fn runs(&self) -> Vec<Design<'_>> {
         let mut found: Vec<Design<'_>> = Vec::new();
-        for (document, Document { kind, value, .. }) in self.documents.iter().enumerate() {
-            let compared = value["designs"].as_array().into_iter().flatten();
-            let runs: Vec<(Option<usize>, &Value)> = match *kind {
-                "run" => vec![(None, value)],
-                "compare" => compared
-                    .enumerate()
-                    .map(|(i, run)| (Some(i), run))
-                    .collect(),
-                _ => Vec::new(),
+        for (document, Document { kind, body, .. }) in self.documents.iter().enumerate() {
+            let Body::Runs {
+                runs,
+                pairs,
+                decision,
+            } = body
+            else {
+                continue;
             };
-            for (place, run) in runs {
+            for (place, run) in runs.iter().enumerate() {
                 let design = Design {
-                    name: run["scenario"].as_str().unwrap_or_default().to_owned(),
+                    name: run.outcome.scenario.clone(),
                     document,
-                    place,
+                    place: (*kind == "compare").then_some(place),
                     run,
-                    differences: &value["differences"],
-                    is_static: is_arithmetic(run),
+                    pairs,
+                    decision: decision.as_deref(),
                 };
                 let mut repeated = found.iter().filter(|known| design.repeats(known));
                 if repeated.all(|known| design.merit() > known.merit()) {
@@ -228,11 +295,11 @@ impl Results {
         let folder = |document: usize| self.documents[document].folder.as_str();
         let designs = self.runs();
         let designs = designs.iter().map(|design| Subject {
-            result: design.run,
+            result: &design.run.header,
             folder: Some(folder(design.document)),
         });
         let others = self.others().map(|(_, document)| Subject {
-            result: &document.value,
+            result: &document.header,
             folder: None,
         });
         names(&designs.chain(others).collect::<Vec<_>>())
@@ -257,11 +324,13 @@ impl Results {
     }
 
     pub(super) fn title(&self) -> String {
-        let document = self
-            .get("claims")
-            .and_then(|value| value["claims"][0]["document"].as_str());
-        if let Some(document) = document {
-            return document.to_owned();
+        if let Some((_, _, Body::Claims(found))) = self.of_kind("claims").next()
+            && let Some(document) = found
+                .claims
+                .first()
+                .and_then(|claim| claim.document.as_ref())
+        {
+            return document.clone();
         }
         let mut names = self.names();
         match self.runs().len() {
@@ -277,50 +346,38 @@ impl Results {
     /// The commands that make these results again.
     pub(super) fn commands(&self) -> Vec<String> {
         let documents = self.documents.iter();
-        let mut all: Vec<String> = documents.map(|d| command(d.kind, &d.value)).collect();
+        let mut all: Vec<String> = documents
+            .map(|d| command(d.kind, &d.headers(), &d.body))
+            .collect();
         all.dedup();
         all
     }
 
     /// Are there results that do not say with which settings they were made?
     pub(super) fn has_old(&self) -> bool {
-        let mut documents = self.documents.iter();
-        documents.any(|document| {
-            let first = document.value["designs"][0].get(SETTINGS);
-            document.value.get(SETTINGS).or(first).is_none()
-        })
+        let mut headers = self.documents.iter().flat_map(Document::headers);
+        headers.any(|header| header.settings.is_none())
     }
 }
 
-/// Whether a run is of a static k-of-n model.
-fn is_arithmetic(run: &Value) -> bool {
-    let is_noted = saved::diagnostics(run).iter().any(marks_static_model);
-    is_noted || (run.get(SETTINGS).is_none() && looks_arithmetic(run))
+impl Document {
+    /// Those of its designs, or else its own.
+    fn headers(&self) -> Vec<&Header> {
+        match &self.body {
+            Body::Runs { runs, .. } => runs.iter().map(|run| &run.header).collect(),
+            _ => vec![&self.header],
+        }
+    }
 }
 
-/// The same for a result that does not say so: all its downtime is attributed to nodes, and it has
-/// no failover.
-fn looks_arithmetic(run: &Value) -> bool {
-    let services = run["services"].as_object();
-    let services: Vec<&Value> = services.into_iter().flat_map(|all| all.values()).collect();
-    let causes = services
-        .iter()
-        .flat_map(|service| service["attribution"].as_array());
-    let mut causes = causes.flatten().filter_map(|one| one["cause"].as_str());
-    let has_no_failover = services
-        .iter()
-        .all(|service| service["failover_s"].is_null());
-    !services.is_empty() && has_no_failover && causes.all(speaks_of_nodes)
-}
-
-fn speaks_of_nodes(cause: &str) -> bool {
-    const WORDS: [&str; 6] = ["any", "all", "count", "majority", "and", "or"];
-    let is_part = |c: char| c.is_alphanumeric() || c == '_' || c == '.';
-    cause == "every node down"
-        || cause
-            .split(|c| !is_part(c))
-            .filter(|word| word.starts_with(char::is_alphabetic))
-            .all(|word| word.starts_with("node.") || WORDS.contains(&word))
+/// The saved results of a kind in the data of a page.
+#[cfg(feature = "terminal")]
+pub(super) fn results_in<'a>(data: &'a Value, kind: &'a str) -> impl Iterator<Item = &'a Value> {
+    let more = data["more"].as_array().into_iter().flatten();
+    let more = more
+        .filter(move |one| one["kind"] == kind)
+        .map(|one| &one["result"]);
+    data.get(kind).into_iter().chain(more)
 }
 
 #[cfg(test)]

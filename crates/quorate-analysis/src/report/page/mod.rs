@@ -68,8 +68,7 @@ pub fn data_with(
     data.insert("service".to_owned(), json!(settings.service));
     data.insert("figure".to_owned(), json!(figure));
     for (key, language) in [("english", Language::English), ("korean", Language::Korean)] {
-        let results = found.all().map(|(_, result)| result);
-        let phrases = phrases::of(results, language);
+        let phrases = phrases::of(found.bodies(), language);
         data.insert(key.to_owned(), Value::Object(phrases));
     }
     let sheets = sheet::in_each_language(wording, |words| {
@@ -100,11 +99,7 @@ pub fn html(data: &Value, language: &str, date: Option<&str>) -> String {
 /// markup of saved files out of the page.
 #[cfg(feature = "terminal")]
 fn figures(data: &Value) -> Vec<String> {
-    let more = saved::list(&data["more"]).filter(|one| one["kind"] == "capacity");
-    let results = [&data["capacity"]]
-        .into_iter()
-        .chain(more.map(|one| &one["result"]));
-    let drawn = results.filter_map(|result| {
+    let drawn = found::results_in(data, "capacity").filter_map(|result| {
         let plan = serde_json::from_value(result.clone()).ok()?;
         crate::report::pictures::capacity::chart(&plan)?.svg().ok()
     });
@@ -118,5 +113,7 @@ fn figures(_: &Value) -> Vec<String> {
 
 /// The first sentence of the page with these data.
 pub fn headline<'a>(data: &'a Value, language: &str) -> &'a str {
-    saved::text(&data["summary"][language]["answers"][0]["text"])
+    data["summary"][language]["answers"][0]["text"]
+        .as_str()
+        .unwrap_or_default()
 }

@@ -1,7 +1,7 @@
 //! Names that tell results of one scenario apart, by what differs between them.
 
-use crate::report::files::json::{FILES, SETTINGS};
-use serde_json::Value;
+use super::saved::Header;
+use crate::report::files::json::FILES;
 
 /// Longer values in a name are cut.
 const LONGEST: usize = 60;
@@ -9,7 +9,7 @@ const LONGEST: usize = 60;
 /// A result that needs a name.
 pub struct Subject<'a> {
     /// What a command has found about one scenario.
-    pub result: &'a Value,
+    pub result: &'a Header,
     /// Where it lies, if it has to have a name of its own.
     pub folder: Option<&'a str>,
 }
@@ -31,7 +31,7 @@ pub fn names(subjects: &[Subject<'_>]) -> Vec<String> {
     });
     // A file that was edited between two commands differs in nothing else.
     tell_apart(subjects, &mut labels, |subject| {
-        let fingerprint = subject.folder.and(subject.result["fingerprint"].as_str())?;
+        let fingerprint = subject.folder.and(subject.result.fingerprint.as_ref())?;
         Some(vec![format!("fingerprint {fingerprint:.8}")])
     });
     let name = |(subject, labels): (&Subject<'_>, Vec<String>)| match labels.is_empty() {
@@ -42,7 +42,7 @@ pub fn names(subjects: &[Subject<'_>]) -> Vec<String> {
 }
 
 fn scenario<'a>(subject: &Subject<'a>) -> &'a str {
-    subject.result["scenario"].as_str().unwrap_or_default()
+    subject.result.scenario.as_deref().unwrap_or_default()
 }
 
 /// Adds to the labels of subjects that are still called the same what not all of them have.
@@ -69,45 +69,43 @@ fn tell_apart(
 }
 
 /// What makes it another design than the file alone.
-fn design(result: &Value) -> Vec<String> {
-    let mut parts = Vec::new();
-    match result.get(SETTINGS) {
-        Some(settings) => {
-            let set = settings["set"].as_array().into_iter().flatten();
-            parts.extend(set.filter_map(Value::as_str).map(short));
-            let profile = settings["profile"].as_str();
-            parts.extend(profile.map(|name| format!("profile {}", short(name))));
-        }
+fn design(result: &Header) -> Vec<String> {
+    let profile = |name: &str| format!("profile {}", short(name));
+    if result.settings.is_none() {
         // Old results do not say how they were asked for; this much they show.
-        None => {
-            let profile = result["profile"].as_str();
-            parts.extend(profile.map(|name| format!("profile {}", short(name))));
-            let nodes = result["nodes"].as_u64();
-            parts.extend(nodes.map(|nodes| format!("{nodes} nodes")));
-        }
+        let nodes = result.nodes.map(|nodes| format!("{nodes} nodes"));
+        return result
+            .profile
+            .as_deref()
+            .map(profile)
+            .into_iter()
+            .chain(nodes)
+            .collect();
     }
-    parts
+    let set = result.option("set").into_iter().map(short);
+    set.chain(result.option("profile").into_iter().map(profile))
+        .collect()
 }
 
-fn file(result: &Value) -> Vec<String> {
-    let file = result[SETTINGS][FILES][0].as_str();
-    file.map(str::to_owned).into_iter().collect()
+fn file(result: &Header) -> Vec<String> {
+    result
+        .option(FILES)
+        .into_iter()
+        .take(1)
+        .map(str::to_owned)
+        .collect()
 }
 
-fn effort(result: &Value) -> Vec<String> {
-    let engine = result["engine"].as_str().map(str::to_owned);
-    let number = |key: &str, name: &str| result[key].as_f64().map(|n| format!("{name}{n}"));
-    let replications = result["replications"].as_u64();
-    let replications = replications.map(|count| format!("{count} replications"));
-    [
-        engine,
-        number("seed", "seed "),
-        replications,
-        number("horizon_years", "years "),
-    ]
-    .into_iter()
-    .flatten()
-    .collect()
+fn effort(result: &Header) -> Vec<String> {
+    let parts = [
+        result.engine.clone(),
+        result.seed.map(|seed| format!("seed {seed}")),
+        result
+            .replications
+            .map(|count| format!("{count} replications")),
+        result.horizon_years.map(|years| format!("years {years}")),
+    ];
+    parts.into_iter().flatten().collect()
 }
 
 fn short(text: &str) -> String {
@@ -120,9 +118,10 @@ fn short(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use serde_json::{Value, json};
 
     fn named(results: &[Value]) -> Vec<String> {
+        let results: Vec<Header> = serde_json::from_value(json!(results)).expect("results");
         let subject = |(index, result)| Subject {
             result,
             folder: Some(["a", "b", "c"][index]),

@@ -1,60 +1,89 @@
 //! The texts inside saved results in one language, by their saved English form. The pages after
 //! the first look them up.
 
-use super::saved::{entries, list, text, texts};
+use super::saved::Body;
 use crate::diagnostic::Language;
-use crate::report::causes::saved as causes;
-use crate::report::{changes, settings};
-use crate::runner::incidents::risks;
+use crate::report::{causes, changes, settings};
+use crate::runner::causes::Causes;
+use crate::runner::incidents::risks::Risk;
+use crate::runner::outcome::CauseShare;
 use serde_json::{Map, Value};
 
-pub fn of<'a>(results: impl Iterator<Item = &'a Value>, language: Language) -> Map<String, Value> {
-    let mut phrases = Map::new();
-    let mut add = |saved: &str, phrase: String| {
-        if saved != phrase && !saved.is_empty() && !phrase.is_empty() {
-            phrases.insert(saved.to_owned(), phrase.into());
-        }
+pub fn of<'a>(results: impl Iterator<Item = &'a Body>, language: Language) -> Map<String, Value> {
+    let mut phrases = Phrases {
+        all: Map::new(),
+        language,
     };
-    for result in results {
-        let services = entries(&result["services"]).map(|(_, service)| service);
-        for service in services.chain([result]) {
-            for root in list(&service["root_causes"]) {
-                add(text(&root["cause"]), causes::root(root, language));
-            }
-            for risk in list(&service["risks"]) {
-                let (kind, subject) = (text(&risk["kind"]), text(&risk["subject"]));
-                let cause = risks::text(kind, subject, risk["with_second_fault"] == true);
-                add(text(&risk["cause"]), cause.get(language).to_owned());
-            }
-            for wait in list(&service["mechanisms"]) {
-                add(text(&wait["mechanism"]), causes::wait(wait, language));
-            }
-            for share in list(&service["attribution"]) {
-                add(text(&share["cause"]), causes::condition(share, language));
-            }
-        }
-        let root = &result["root_cause"];
-        if root.is_object() {
-            add(text(&root["cause"]), causes::root(root, language));
-        }
-        for wait in list(&result["waited_for"]) {
-            add(text(&wait["words"]), causes::wait(wait, language));
-        }
-        for change in list(&result["changes"]) {
-            add(text(&change["text"]), change_title(change, language));
-        }
-        for setting in list(&result["sensitivity"]).chain(list(&result["flips"])) {
-            let path = text(&setting["parameter"]);
-            add(path, settings::name(path, language));
-        }
-    }
-    phrases
+    results.for_each(|result| phrases.add_result(result));
+    phrases.all
 }
 
-/// An entry of the changes of `advise`, in words.
-pub fn change_title(change: &Value, language: Language) -> String {
-    // An entry without a cost is a whole design, whose name may equal the id of a change.
-    let id = Some(text(&change["id"])).filter(|_| change["cost_per_year"].is_number());
-    let title = id.and_then(|id| changes::title(id, &texts(&change["set"]), language));
-    title.unwrap_or_else(|| text(&change["text"]).to_owned())
+struct Phrases {
+    all: Map<String, Value>,
+    language: Language,
+}
+
+impl Phrases {
+    fn add(&mut self, saved: &str, phrase: String) {
+        if saved != phrase && !saved.is_empty() && !phrase.is_empty() {
+            self.all.insert(saved.to_owned(), phrase.into());
+        }
+    }
+
+    fn add_result(&mut self, result: &Body) {
+        let language = self.language;
+        match result {
+            Body::Runs { runs, .. } => {
+                for (_, service) in runs.iter().flat_map(|run| &run.outcome.services) {
+                    self.add_causes(&service.causes, &service.risks, &service.attribution);
+                }
+            }
+            Body::Reasons(found) => {
+                self.add_causes(&found.causes, &found.risks, &found.attribution);
+                for setting in found.sensitivity.iter().chain(&found.flips) {
+                    self.add(
+                        &setting.parameter,
+                        settings::name(&setting.parameter, language),
+                    );
+                }
+            }
+            Body::Outage(found) => {
+                if let Some(root) = &found.root_cause {
+                    self.add(&root.cause, causes::root(root, language));
+                }
+                for wait in &found.waited_for {
+                    let saved = wait.words.as_deref().unwrap_or_default();
+                    self.add(saved, causes::wait(&wait.mechanism, language));
+                }
+            }
+            // An entry without a cost is a whole design, whose name may equal the id of a change.
+            Body::Advice(found) => {
+                for change in found
+                    .changes
+                    .iter()
+                    .filter(|one| one.cost_per_year.is_some())
+                {
+                    let title = changes::title(&change.id, &change.set, language);
+                    self.add(&change.text, title.unwrap_or_default());
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn add_causes(&mut self, found: &Causes, risks: &[Risk], attribution: &[CauseShare]) {
+        let language = self.language;
+        for root in &found.root_causes {
+            self.add(&root.cause, causes::root(root, language));
+        }
+        for risk in risks {
+            self.add(&risk.cause, risk.text().get(language).to_owned());
+        }
+        for wait in &found.mechanisms {
+            self.add(&wait.mechanism, causes::wait(wait, language));
+        }
+        for share in attribution {
+            self.add(&share.cause, causes::condition(share, language));
+        }
+    }
 }

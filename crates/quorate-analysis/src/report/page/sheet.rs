@@ -4,6 +4,8 @@
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
+use crate::report::ranking::ClaimStatus;
+use crate::report::text::decision::sentences;
 use crate::report::text::{digits, numbers};
 use crate::runner::description::Nodes;
 use serde::Serialize;
@@ -20,6 +22,16 @@ pub enum Tone {
     Open,
     /// The best cell of its row, or tied for it.
     Best,
+}
+
+impl From<ClaimStatus> for Tone {
+    fn from(status: ClaimStatus) -> Tone {
+        match status {
+            ClaimStatus::Holds => Tone::Good,
+            ClaimStatus::Undecided => Tone::Open,
+            ClaimStatus::Fails => Tone::Bad,
+        }
+    }
 }
 
 /// A sentence or a cell, with a smaller remark beside it.
@@ -131,7 +143,7 @@ impl Words {
     }
 
     pub fn sentence(self, message: Diagnostic) -> String {
-        format!("{}.", self.text(message).trim_end_matches('.'))
+        sentences(&[message], self.0)
     }
 
     /// English starts with a capital. In Korean, a leading Latin letter belongs to a name.

@@ -1,40 +1,10 @@
-//! Saved forecasts and uncertain inputs, in the words of a page.
+//! Forecasts and uncertain inputs, in the words of a page.
 
-use super::saved::text;
-use super::sheet::{Tone, Words};
+use super::sheet::Words;
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::ranking::ClaimStatus;
 use crate::report::settings;
-use crate::report::text::forecast::{self, DECISIVE, Spread};
-use serde::Deserialize;
-use serde_json::Value;
-
-pub fn spread(value: &Value) -> Option<Spread> {
-    Spread::deserialize(value).ok()
-}
-
-/// The forecast of a service or a planned design: of its failed requests if they are asked for and
-/// it has them, else of its unavailability.
-pub fn judged_forecast(result: &Value, by_requests: bool) -> Option<Spread> {
-    let failed = spread(&result["request_forecast"]).filter(|_| by_requests);
-    failed.or(spread(&result["forecast"]))
-}
-
-pub fn status(probability: f64) -> ClaimStatus {
-    match probability {
-        p if p >= DECISIVE => ClaimStatus::Holds,
-        p if 1.0 - p >= DECISIVE => ClaimStatus::Fails,
-        _ => ClaimStatus::Undecided,
-    }
-}
-
-pub fn tone(probability: f64) -> Tone {
-    match status(probability) {
-        ClaimStatus::Holds => Tone::Good,
-        ClaimStatus::Undecided => Tone::Open,
-        ClaimStatus::Fails => Tone::Bad,
-    }
-}
+use crate::report::text::forecast::{self, Spread};
+use crate::runner::forecast::{BreakEven, InputShare};
 
 /// Downtime per year from one unavailability to another.
 pub fn downtime_between(low: f64, high: f64, words: Words) -> String {
@@ -67,20 +37,19 @@ pub fn input_value(value: &str, words: Words) -> String {
     words.with_unit(settings::value(value))
 }
 
-/// The range of an entry of `inputs`.
-pub fn input_range(input: &Value, words: Words) -> String {
-    let [low, high] = [0, 1].map(|end| settings::value(text(&input["between"][end])));
+/// The range of an input.
+pub fn input_range(input: &InputShare, words: Words) -> String {
+    let [low, high] = input.between.each_ref().map(|end| settings::value(end));
     between(low, high, words)
 }
 
 /// The value of one input at which a decision flips.
-pub fn break_even(found: &Value, words: Words) -> Option<Diagnostic> {
-    let condition = match found["above"].as_bool()? {
+pub fn break_even(found: &BreakEven, words: Words) -> Diagnostic {
+    let condition = match found.above {
         true => message("report-input-above"),
         false => message("report-input-below"),
     };
-    let probability = forecast::probability(found["probability"].as_f64()?);
-    let condition = (condition.value("input", input_name(found["input"].as_str()?, words)))
-        .value("value", input_value(found["value"].as_str()?, words));
-    Some(condition.value("probability", probability))
+    (condition.value("input", input_name(&found.input, words)))
+        .value("value", input_value(&found.value, words))
+        .value("probability", forecast::probability(found.probability))
 }

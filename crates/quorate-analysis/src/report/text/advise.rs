@@ -14,7 +14,7 @@ use crate::report::files::json::Settings;
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::numbers;
 use crate::report::text::target::{self, Meaning};
-use crate::report::text::{digits, layout};
+use crate::report::text::{layout, summary};
 use crate::runner::analysis::advise::over_ranges::ChangeForecast;
 use crate::runner::analysis::advise::ranking::{Alternative, Ranking};
 use crate::runner::analysis::advise::{Advice, Tried, Worth, worst};
@@ -24,22 +24,25 @@ use crate::runner::causes::Causes;
 use crate::runner::description::Description;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
 use crate::runner::requests::ExcessFailures;
-use serde::Serialize;
+use crate::runner::saved::{self, Word};
+use serde::{Deserialize, Serialize};
 use std::fmt::{self, Write};
 
 const MINUTES: f64 = Nanos::SECONDS_PER_YEAR / 60.0;
 
 /// Single changes of a design, ranked by what they save. `Display` gives the text for people.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AdviceReport {
     /// Version of this format.
     pub schema: u32,
     /// Version of the program.
-    pub version: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub version: Word,
     /// The name of the scenario.
     pub scenario: String,
     /// The engine that made the numbers.
-    pub engine: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub engine: Word,
     /// The seed of all streams.
     pub seed: u64,
     /// Replications of each run.
@@ -69,6 +72,7 @@ pub struct AdviceReport {
     pub notes: Vec<String>,
     /// The services of the design as it is.
     #[serde(serialize_with = "in_order")]
+    #[serde(default, deserialize_with = "saved::in_order")]
     pub baseline: Vec<(String, Now)>,
     /// The changes, the most worth first; then those that could not be tried.
     pub changes: Vec<ChangeReport>,
@@ -86,6 +90,7 @@ pub struct AdviceReport {
     pub design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Settings::is_empty")]
+    #[serde(default)]
     pub settings: Settings,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]
@@ -95,7 +100,7 @@ pub struct AdviceReport {
 diagnosed!(AdviceReport, notes);
 
 /// A service of the design as it is.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Now {
     /// Minutes down in a year.
     pub downtime_minutes_per_year: Estimate,
@@ -107,7 +112,7 @@ pub struct Now {
 }
 
 /// One change.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ChangeReport {
     /// A short name.
     pub id: String,
@@ -147,6 +152,7 @@ pub struct ChangeReport {
     pub cost_per_minute: Option<f64>,
     /// What it saves of each service.
     #[serde(serialize_with = "in_order")]
+    #[serde(default, deserialize_with = "saved::in_order")]
     pub services: Vec<(String, ServiceChange)>,
     /// What it is ranked by: minutes of downtime, or of requests, that it saves in a year.
     #[serde(skip)]
@@ -157,7 +163,7 @@ pub struct ChangeReport {
 }
 
 /// What a change does to one service.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ServiceChange {
     /// Minutes down in a year, with the change.
     pub downtime_minutes_per_year: Estimate,
@@ -300,16 +306,25 @@ impl fmt::Display for AdviceReport {
     }
 }
 
+/// What a change is ranked by, in minutes a year.
+pub(crate) fn gain(
+    ranked_by: Meaning,
+    minutes: Option<Estimate>,
+    share: Option<Estimate>,
+) -> Option<Estimate> {
+    match ranked_by {
+        Meaning::Time => minutes,
+        Meaning::Requests => share.map(|share| share.scaled(MINUTES)),
+    }
+}
+
 impl ChangeReport {
     fn of(tried: &Tried, service: &str, ranked_by: Meaning) -> ChangeReport {
         let worth: &[Worth] = tried.found.as_deref().unwrap_or_default();
         let asked = worth.iter().find(|worth| worth.service == service);
         let saved = asked.map(|worth| worth.saved_minutes);
         let saved_failed_share = tried.requests.map(|requests| requests.saved_share);
-        let gain = match ranked_by {
-            Meaning::Time => saved,
-            Meaning::Requests => saved_failed_share.map(|share| share.scaled(MINUTES)),
-        };
+        let gain = gain(ranked_by, saved, saved_failed_share);
         let per_minute = gain
             .filter(|saved| saved.low > 0.0)
             .zip(tried.cost_per_year);
@@ -408,10 +423,10 @@ pub fn human_worded(report: &AdviceReport, wording: Wording) -> String {
     text
 }
 
-/// The downtime, its root causes, and the change with the largest saving.
+/// The downtime, its root causes, and the verdict.
 fn lead(report: &AdviceReport) -> String {
     let name = &report.service;
-    let mut text = format!("{}: {}", report.scenario, over_ranges::lead(report));
+    let mut text = format!("{}: ", report.scenario);
     if report.forecast.is_some() {
         text.push_str("At the central values, ");
     }
@@ -436,38 +451,8 @@ fn lead(report: &AdviceReport) -> String {
             }
         });
     }
-    let untried = report
-        .changes
-        .iter()
-        .filter(|change| !change.applies)
-        .count();
-    match report.recommended() {
-        Some(best) if let Some(net) = best.net_saving_per_year => {
-            let net = digits::money_in(digits::rounded(net, 2), &report.currency);
-            let _ = writeln!(text, " Largest net saving: {} ({net} per year).", best.text);
-        }
-        None if report.downtime_cost_per_hour.is_some() => {
-            text.push_str(" No single change that was tried pays for itself.\n");
-        }
-        Some(best) => {
-            let saved = best.gain.map_or(0.0, |saved| saved.estimate);
-            let _ = writeln!(
-                text,
-                " Largest saving: {} ({} per year).",
-                best.text,
-                minutes(saved)
-            );
-        }
-        None if untried > 0 => {
-            let _ = writeln!(
-                text,
-                " None of the evaluated changes improves it; {} could not be evaluated.",
-                numbers::counted(untried, "change")
-            );
-        }
-        None => text.push_str(" No single change that was tried improves it.\n"),
-    }
-    text
+    let summary = summary::advise::of(report, Wording::NEUTRAL);
+    format!("{text} {}\n", summary.lead())
 }
 
 /// The heading of what is left with a change.

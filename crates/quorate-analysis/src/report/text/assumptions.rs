@@ -67,7 +67,6 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
 
 /// One line each for the date of the demand and the failure rates, if they matter, and one for the
 /// causes that are left out.
-#[cfg(feature = "terminal")]
 pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
     let lines = dates_of_demand(assumed).chain(rates(assumed));
     let lines = lines.map(|text| line(&text, wording));
@@ -75,7 +74,6 @@ pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
 }
 
 /// The same with the source of the rates and the omitted causes on one line.
-#[cfg(feature = "terminal")]
 pub(crate) fn one_line(assumed: &Assumed, wording: Wording) -> Vec<String> {
     let Some(source) = source_of_rates(assumed) else {
         return brief(assumed, wording);
@@ -89,13 +87,11 @@ pub(crate) fn one_line(assumed: &Assumed, wording: Wording) -> Vec<String> {
     dates.chain(both.or(Some(rates))).collect()
 }
 
-#[cfg(feature = "terminal")]
 fn line(text: &Diagnostic, wording: Wording) -> String {
     format!("{}.", escape::terminal(&text.text(wording)))
 }
 
 /// As many of the causes that are left out as fit on a line after `start`.
-#[cfg(feature = "terminal")]
 fn omitted(assumed: &Assumed, start: &str, wording: Wording) -> Option<String> {
     use super::layout::{WIDTH, display_width};
     // Causes that only some designs lack come last.
@@ -120,7 +116,6 @@ fn omitted(assumed: &Assumed, start: &str, wording: Wording) -> Option<String> {
 }
 
 /// The date of a growing demand, and a peak beyond the planning year, if all designs share them.
-#[cfg(feature = "terminal")]
 fn dates_of_demand(assumed: &Assumed) -> impl Iterator<Item = Diagnostic> {
     let entries = assumed.assumptions.iter();
     let common = entries.filter(|one| !one.values.contains_key(DESIGNS));
@@ -135,7 +130,6 @@ fn dates_of_demand(assumed: &Assumed) -> impl Iterator<Item = Diagnostic> {
 }
 
 /// Where the failure rates come from, if anything fails at random.
-#[cfg(feature = "terminal")]
 fn source_of_rates(assumed: &Assumed) -> Option<Diagnostic> {
     let with = |code: &'static str| assumed.assumptions.iter().filter(move |one| one.is(code));
     let has = |code| with(code).next().is_some();
@@ -158,7 +152,6 @@ fn source_of_rates(assumed: &Assumed) -> Option<Diagnostic> {
 }
 
 /// The same, and what the intervals cover.
-#[cfg(feature = "terminal")]
 fn rates(assumed: &Assumed) -> Option<Diagnostic> {
     let with = |code: &'static str| assumed.assumptions.iter().filter(move |one| one.is(code));
     let has = |code| with(code).next().is_some();

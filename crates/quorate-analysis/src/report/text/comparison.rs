@@ -9,7 +9,7 @@ use crate::estimate::Estimate;
 use crate::runner::RunOutcome;
 use crate::runner::forecast::{BreakEven, Forecast};
 use crate::runner::paired::{failed_share, unavailability};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// Several designs and their paired differences.
 #[derive(Clone, Debug, Serialize)]
@@ -23,7 +23,7 @@ pub struct Comparison {
 }
 
 /// What one design has more of than another.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Difference {
     /// The first design.
     pub a: String,
@@ -39,7 +39,7 @@ pub struct Difference {
 }
 
 /// How a design `a` fares against a design `b` when both have the same inputs in each plausible case.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Odds {
     /// The share of cases in which `a` is better; a tie counts as half.
     pub probability_a_better: f64,

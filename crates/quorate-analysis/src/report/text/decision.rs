@@ -96,7 +96,7 @@ impl Document {
         parts.concat() + "\n"
     }
 
-    pub fn markdown(&self, wording: Wording) -> String {
+    pub fn markdown(&self, cautions: &[String], wording: Wording) -> String {
         let line = |title: &str, cells: &[String]| {
             escape::table_row([title].into_iter().chain(cells.iter().map(String::as_str)))
         };
@@ -106,6 +106,11 @@ impl Document {
         let _ = writeln!(text, "|{}", " --- |".repeat(1 + self.designs.len()));
         text.extend(self.rows.iter().map(|row| line(&row.title, &row.cells)));
         let _ = writeln!(text, "\n{}\n", paragraph(&self.legend));
+        text.extend(
+            cautions
+                .iter()
+                .map(|one| format!("{}\n\n", escape::markdown_cell(one))),
+        );
         text
     }
 }

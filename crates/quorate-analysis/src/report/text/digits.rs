@@ -138,8 +138,13 @@ pub fn nines(unavailability: &Estimate) -> String {
         return format!("> {}", MAX_DECIMALS + 2);
     }
     let above = if is_bound(unavailability) { "> " } else { "" };
-    let tenths = (ALLOWANCE - 10.0 * shown.min(1.0).log10()).floor();
-    format!("{above}{:.1}", tenths / 10.0)
+    format!("{above}{}", rounded_nines(shown))
+}
+
+/// The nines of an unavailability above zero, rounded down.
+pub(super) fn rounded_nines(unavailability: f64) -> String {
+    let tenths = (ALLOWANCE - 10.0 * unavailability.min(1.0).log10()).floor();
+    format!("{:.1}", tenths / 10.0)
 }
 
 /// How often something happens: `43 times a year`, `once in 360 years`.

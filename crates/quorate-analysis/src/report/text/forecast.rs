@@ -178,14 +178,22 @@ pub(crate) fn break_even(found: &BreakEven) -> Diagnostic {
         .value("probability", probability(found.probability))
 }
 
+/// The status of a statement that holds in this share of the plausible cases.
+pub(crate) fn status_by_probability(probability: f64) -> ClaimStatus {
+    match probability {
+        p if p >= DECISIVE => ClaimStatus::Holds,
+        p if p <= 1.0 - DECISIVE => ClaimStatus::Fails,
+        _ => ClaimStatus::Undecided,
+    }
+}
+
 /// The status of a service's claim. With uncertain inputs, only its probability decides it.
 pub(crate) fn claim_status(service: &ServiceOutcome) -> Option<ClaimStatus> {
     let claimed = service.claimed?;
     Some(match service.claim_probability {
-        Some(p) if p >= DECISIVE => ClaimStatus::Holds,
-        Some(p) if p <= 1.0 - DECISIVE => ClaimStatus::Fails,
-        _ if service.has_ranges => ClaimStatus::Undecided,
-        _ => ClaimStatus::of(&Experienced::of(service).share, claimed),
+        Some(probability) => status_by_probability(probability),
+        None if service.has_ranges => ClaimStatus::Undecided,
+        None => ClaimStatus::of(&Experienced::of(service).share, claimed),
     })
 }
 

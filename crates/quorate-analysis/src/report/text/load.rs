@@ -34,10 +34,18 @@ pub fn human(survey: &CapacityAnalysis) -> String {
     let _ = writeln!(text, "{}", services(survey));
     text.push_str(&latency::of_losses(survey));
     text.push_str(&folded(&remarks(survey)));
-    if let Some(sentence) = super::recovery::sentence(survey) {
-        text.push_str(&folded(&format!("{sentence}.\n")));
-    }
-    text
+    let recovery = super::recovery::sentence(survey).map(|sentence| format!("{sentence}."));
+    let verdict = verdict(survey);
+    text.extend(
+        recovery
+            .filter(|one| !verdict.contains(one))
+            .map(|one| folded(&(one + "\n"))),
+    );
+    text + &folded(&(verdict + "\n"))
+}
+
+fn verdict(survey: &CapacityAnalysis) -> String {
+    super::summary::load::of(survey, crate::diagnostic::Wording::NEUTRAL).lead()
 }
 
 impl fmt::Display for CapacityAnalysis {
@@ -460,5 +468,5 @@ pub fn markdown(survey: &CapacityAnalysis) -> String {
         }
         let _ = writeln!(text, " {} |", markdown_cell(&capacity(row)));
     }
-    text
+    format!("{text}\n{}\n", markdown_cell(&verdict(survey)))
 }

@@ -38,7 +38,6 @@ pub(crate) mod risks;
 pub mod sentence;
 pub mod slo;
 pub mod solve_for;
-#[cfg(feature = "terminal")]
 pub mod summary;
 pub mod sweep;
 pub mod table;

@@ -65,15 +65,11 @@ fn percent_digits(unavailability: &Estimate) -> usize {
     digits.clamp(1, MAX_DECIMALS as i64) as usize
 }
 
-/// The number of nines: -log10 of the unavailability.
+/// The number of nines: -log10 of the unavailability, rounded down.
 pub fn nines(unavailability: &Estimate) -> TwoLines {
-    let of = |u: f64| {
-        if u > 0.0 {
-            // Not `-u.log10()`, which would be -0.0 where all is possible.
-            format!("{:.1}", 0.0 - u.log10())
-        } else {
-            "-".to_owned()
-        }
+    let of = |u: f64| match u > 0.0 {
+        true => super::digits::rounded_nines(u),
+        false => "-".to_owned(),
     };
     if unavailability.high == 0.0 {
         return (of(0.0), String::new());

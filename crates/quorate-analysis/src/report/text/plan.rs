@@ -27,7 +27,8 @@ use crate::runner::analysis::uncertain::TargetForecast;
 use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
 use crate::runner::outcome::{SCHEMA, in_order};
-use serde::Serialize;
+use crate::runner::saved::{self, Word};
+use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
 
@@ -38,16 +39,18 @@ const TARGET_UNKNOWN: &str = "plan-target-unknown";
 
 /// The designs that were tried, and the cheapest that meets the targets. `Display` gives the text
 /// for people.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PlanReport {
     /// Version of this format.
     pub schema: u32,
     /// Version of the program.
-    pub version: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub version: Word,
     /// The name of the scenario.
     pub scenario: String,
     /// The engine that made the numbers.
-    pub engine: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub engine: Word,
     /// The seed of all streams.
     pub seed: u64,
     /// Replications of each run.
@@ -70,6 +73,7 @@ pub struct PlanReport {
     /// For N+0, N+1 and N+2, the index in `designs` of the cheapest that meets the targets and has
     /// that many spare nodes. Empty unless the busiest hour was examined.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub best_with_spares: Vec<Option<usize>>,
     /// The zone or region without which the utilisation limit and that objective have to hold.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -114,6 +118,7 @@ pub struct PlanReport {
     pub design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Settings::is_empty")]
+    #[serde(default)]
     pub settings: Settings,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]
@@ -121,7 +126,7 @@ pub struct PlanReport {
 }
 
 /// What was asked for.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct TargetReport {
     /// The service.
     pub service: String,
@@ -138,12 +143,13 @@ pub struct TargetReport {
 }
 
 /// One design.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DesignReport {
     /// Nodes of the first group.
     pub nodes: u64,
     /// The size of every group.
     #[serde(serialize_with = "in_order")]
+    #[serde(default, deserialize_with = "saved::in_order")]
     pub groups: Vec<(String, u64)>,
     /// The overrides, as `PATH=VALUE`, that produce this design from the scenario file.
     pub set: Vec<String>,
@@ -175,6 +181,7 @@ pub struct DesignReport {
     pub latency_p99_s: Option<f64>,
     /// Likewise, the busiest hour with 0, 1 and 2 nodes lost.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub busiest_hour: Vec<BusiestHour>,
     /// The k of N+k: the most of those losses that it bears. None if not even with all nodes up.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -208,12 +215,13 @@ pub struct DesignReport {
     #[serde(skip)]
     brief_misses: Vec<String>,
     /// The targets that it is known to miss.
-    #[serde(skip)]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub(crate) missed: Vec<TargetKind>,
 }
 
 /// What became of a design.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
     /// It meets every target.
@@ -368,7 +376,6 @@ impl PlanReport {
     }
 
     /// The designs worth comparing, the cheapest first.
-    #[cfg(feature = "terminal")]
     pub(crate) fn shown(&self) -> Vec<&DesignReport> {
         table::shown(self)
     }

@@ -3,7 +3,6 @@
 mod lines;
 
 pub use lines::Line;
-#[cfg(feature = "terminal")]
 pub use lines::by_risk;
 
 use crate::diagnostic::Language;
@@ -232,7 +231,8 @@ pub fn markdown(report: &SloReport) -> String {
     for row in rows(report) {
         text += &table_row(row);
     }
-    for line in measures(report).lines() {
+    let verdict = super::summary::slo::of(report, crate::diagnostic::Wording::NEUTRAL).lead();
+    for line in measures(report).lines().chain([&*verdict]) {
         let _ = writeln!(text, "\n{}", crate::report::escape::markdown_cell(line));
     }
     text

@@ -9,7 +9,6 @@ use crate::report::files::json::Settings;
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::target::{self, LatencyGoal, Meaning};
 use crate::report::text::{digits, numbers};
-#[cfg(feature = "terminal")]
 use crate::runner::analysis::latency_target::{self, Missed};
 use crate::runner::analysis::plan::TargetKind;
 use crate::runner::analysis::solve_for::answer::{Answer, Trial};
@@ -18,8 +17,9 @@ use crate::runner::analysis::solve_for::{Solved, Tried, meets};
 use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
 use crate::runner::outcome::SCHEMA;
+use crate::runner::saved::{self, Word};
 use serde::ser::Error as _;
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::fmt::{self, Write};
 
 /// What was asked, and how it was answered.
@@ -49,13 +49,14 @@ pub struct About<'a> {
 }
 
 /// The value of a setting that just reaches a target. `Display` gives the text for people.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(remote = "Self")]
 pub struct SolveForReport {
     /// Version of this format.
     pub schema: u32,
     /// Version of the program.
-    pub version: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub version: Word,
     /// The name of the scenario.
     pub scenario: String,
     /// The service that is to reach the target.
@@ -98,7 +99,7 @@ pub struct SolveForReport {
     #[serde(skip)]
     pub tried_missed_shares: Vec<Estimate>,
     /// Whether numbers of the load were varied.
-    #[serde(skip)]
+    #[serde(default)]
     #[doc(hidden)]
     pub is_of_load: bool,
     /// The seed of all streams.
@@ -117,6 +118,7 @@ pub struct SolveForReport {
     pub design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Settings::is_empty")]
+    #[serde(default)]
     pub settings: Settings,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]
@@ -138,8 +140,23 @@ impl Serialize for SolveForReport {
     }
 }
 
+impl<'de> Deserialize<'de> for SolveForReport {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<SolveForReport, D::Error> {
+        let whole = serde_json::Value::deserialize(from)?;
+        let mut report = SolveForReport::deserialize(&whole).map_err(de::Error::custom)?;
+        let tried = whole["tried"].as_array().into_iter().flatten();
+        let missed = tried
+            .filter_map(|tried| tried.get("missed_share"))
+            .map(Estimate::deserialize);
+        report.tried_missed_shares = missed
+            .collect::<Result<_, _>>()
+            .map_err(de::Error::custom)?;
+        Ok(report)
+    }
+}
+
 /// A setting that was varied.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Turned {
     /// Its override path.
     pub path: String,
@@ -150,7 +167,7 @@ pub struct Turned {
 }
 
 /// A value that was tried.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct TriedReport {
     /// The factor on the present value, or a count.
     pub at: f64,
@@ -284,7 +301,6 @@ impl SolveForReport {
 
     /// One unavailability for all targets, from that of the availability target and the requests
     /// that miss the latency objective.
-    #[cfg(feature = "terminal")]
     pub(crate) fn judged(&self, down: Estimate, missed: Option<Estimate>) -> Estimate {
         let missed = self.latency.zip(missed).map(|(goal, share)| Missed {
             target: goal.objective,
@@ -300,7 +316,6 @@ impl SolveForReport {
     }
 
     /// The trial that comes closest to the targets.
-    #[cfg(feature = "terminal")]
     pub(crate) fn closest(&self) -> Option<(&TriedReport, Option<Estimate>)> {
         let down = |(one, missed): &(&TriedReport, _)| self.judged(one.judged(), *missed).estimate;
         self.trials().min_by(|a, b| down(a).total_cmp(&down(b)))
@@ -321,7 +336,6 @@ impl fmt::Display for SolveForReport {
 
 impl TriedReport {
     /// The unavailability that the target is about.
-    #[cfg(feature = "terminal")]
     pub(crate) fn judged(&self) -> Estimate {
         self.failed_share.unwrap_or(self.unavailability)
     }

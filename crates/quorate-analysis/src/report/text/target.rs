@@ -5,13 +5,13 @@ use crate::estimate::Estimate;
 use crate::report::text::numbers;
 use crate::report::text::{digits, forecast};
 use crate::runner::analysis::latency_target::LatencyTarget;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The CSV columns of the requests that miss a latency objective.
 pub(crate) const MISSED_COLUMNS: [&str; 3] = ["missed_share", "missed_low", "missed_high"];
 
 /// What an availability is a share of.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Meaning {
     /// The time in which the service is up.
@@ -37,7 +37,7 @@ impl Meaning {
 }
 
 /// The latency objective among the targets of a search.
-#[derive(Clone, Copy, Debug, Serialize)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct LatencyGoal {
     /// The objective.
@@ -86,7 +86,6 @@ pub(crate) fn sentence(
 ) -> String {
     let availability = format!("{}% {}", numbers::trimmed_percent(target), means.name());
     let targets = match latency {
-        None if target == 0.0 => "the lowest total cost".to_owned(),
         None => availability,
         Some(goal) if goal.is_only_target => goal.objective.phrase().to_string(),
         Some(goal) => format!("{availability} and {}", goal.objective.phrase()),

@@ -4,10 +4,10 @@
 use crate::estimate::Estimate;
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::Scenario;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// A latency objective, such as "99% under 300 ms".
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct LatencyTarget {
     /// The share of all requests that have to succeed in time.

@@ -26,9 +26,10 @@ use crate::runner::analysis::planning_year::BusiestDay;
 use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
 use crate::runner::parallel;
+use crate::runner::saved::{self, Word};
 use crate::scenario::{Files, Group, Scenario};
 use crate::world::load::{Burden, Load, Resource};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -81,7 +82,7 @@ impl Reach {
 }
 
 /// The losses on the busiest day of the planning year.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct PlanningYear {
     /// That day.
@@ -92,14 +93,15 @@ pub struct PlanningYear {
 }
 
 /// The result of a capacity analysis.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CapacityAnalysis {
     /// Version of this format.
     pub schema: u32,
     /// The name of the scenario.
     pub scenario: String,
     /// How nodes are lost: `at once` or `in sequence`.
-    pub how: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub how: Word,
     /// The utilisation that should not be exceeded.
     pub limit: f64,
     /// Demand of the busiest hour over the mean of the day.
@@ -119,10 +121,12 @@ pub struct CapacityAnalysis {
     pub diagnostics: Vec<Diagnostic>,
     /// Why the latency may be far off.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub(crate) latency_cautions: Vec<Diagnostic>,
     /// The utilisation at the ends of each range that affects it, the largest effect first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]
+    #[serde(default)]
     pub over_ranges: Vec<OverRange>,
     /// The nodes that the capacity analysis loses, where these are not all.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -134,6 +138,7 @@ pub struct CapacityAnalysis {
     pub design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Map::is_empty")]
+    #[serde(default)]
     pub settings: Map<String, Value>,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]
@@ -141,7 +146,7 @@ pub struct CapacityAnalysis {
 }
 
 /// The effect of one uncertain input, with all others at their central values.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct OverRange {
     pub input: String,
     pub between: [String; 2],
@@ -150,7 +155,7 @@ pub struct OverRange {
 }
 
 /// The load after the loss of a given number of nodes.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Row {
     /// How many nodes are lost.
     pub lost: usize,
@@ -175,7 +180,7 @@ pub struct Row {
 }
 
 /// The highest demand from which the system recovers without an operator.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct RecoveryLimit {
     /// As a multiple of the demand in the busiest hour.
@@ -187,22 +192,26 @@ pub struct RecoveryLimit {
 }
 
 /// Utilisation of the nodes that are left.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Busy {
     /// Mean over the nodes that run and over the choices, at the mean demand.
+    #[serde(deserialize_with = "saved::unbounded")]
     pub mean: f64,
     /// The worst node in the worst choice, at the mean demand.
+    #[serde(deserialize_with = "saved::unbounded")]
     pub worst: f64,
     /// Mean over the nodes, in the busiest hour.
+    #[serde(deserialize_with = "saved::unbounded")]
     pub peak_mean: f64,
     /// The worst node, in the busiest hour.
+    #[serde(deserialize_with = "saved::unbounded")]
     pub peak_worst: f64,
     /// The utilisation that the scenario documents for this row, for comparison.
     pub documented: Option<f64>,
 }
 
 /// One service after a loss.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ServiceRow {
     /// Its name.
     pub service: String,
@@ -226,16 +235,18 @@ pub struct ServiceRow {
 }
 
 /// The demand that the surviving nodes can serve.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Capacity {
     /// The largest demand, as a multiple of the scenario's, that keeps every node below the limit
     /// in the busiest hour after every loss. It is 0 if some loss leaves a service without a
     /// serving node.
+    #[serde(deserialize_with = "saved::unbounded")]
     pub factor: f64,
     /// The node that is the first to reach the limit.
     pub node: Option<String>,
     /// `cpu` or `memory`, whichever it is.
-    pub resource: Option<&'static str>,
+    #[serde(deserialize_with = "saved::optional_word")]
+    pub resource: Option<Word>,
     /// Services with a demand that are not up after some choice.
     pub not_up: Vec<String>,
 }

@@ -3,7 +3,7 @@
 use crate::engine::load::latency::{Percentiles, Route};
 use crate::engine::memo::digest;
 use crate::scenario::traffic::LatencyObjective;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Of more distinct cases, only so many are evaluated: the slowest on average, and as many of
@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 const MAX_CASES: usize = 16;
 
 /// A latency objective after a loss of nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct LatencyAfterLoss {
     /// The time within which a request should be answered, in seconds.

@@ -32,7 +32,7 @@ use crate::runner::{
 use crate::scenario::{Files, Scenario};
 use peak::{BusiestHour, PeakGoal};
 use probability::{CentralRun, Requirement};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -211,7 +211,7 @@ impl Measured {
 }
 
 /// The quantity that a target limits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum TargetKind {
@@ -238,7 +238,7 @@ impl fmt::Display for TargetKind {
 }
 
 /// A target that could not be evaluated.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Unknown {
     /// The target.
@@ -463,7 +463,7 @@ impl<'a> Search<'a> {
         let extra: f64 = changes.iter().map(|change| change.cost_per_year).sum();
         let cost_per_year = size.cost_per_year + extra;
         // Forecasts are too dear to spend on changes that cannot win.
-        if self.further.needs_probability() && base.is_some() && cost_per_year > self.best_cost() {
+        if self.further.required.is_some() && base.is_some() && cost_per_year > self.best_cost() {
             return None;
         }
         if base.is_some() && self.prunes(cost_per_year) {

@@ -22,11 +22,12 @@ use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
 pub use crate::runner::months::Months;
 use crate::runner::outcome::{SCHEMA, in_order};
+use crate::runner::saved::{self, Word};
 use crate::runner::select::{self, Budget};
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 use serde::ser::Error as _;
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use serde_json::{Map, Value};
 
 const REQUESTS: &str = "requests";
@@ -47,7 +48,7 @@ pub struct Question<'a> {
 }
 
 /// The availability target of a service, or else the availability that it claims.
-pub(crate) fn own_target(scenario: &Scenario, service: &str) -> Option<f64> {
+fn own_target(scenario: &Scenario, service: &str) -> Option<f64> {
     let spec = scenario.services.iter().find(|spec| spec.name == service)?;
     scenario.targets.get(service).copied().or(spec.claimed)
 }
@@ -65,10 +66,12 @@ pub fn run(
     let is_refined = |name: &str| question.refine && is_selected(name);
     let budget = &Budget::ALONE;
     let outcome = select::simulate_refined(scenario, files, config, &is_refined, budget, progress)?;
+    let stated = |name: &str| question.target.or_else(|| own_target(scenario, name));
     let mut report = report(&outcome, |name| {
-        let stated = question.target.or_else(|| own_target(scenario, name));
-        is_selected(name).then(|| stated.unwrap_or(DEFAULT_TARGET))
+        is_selected(name).then(|| stated(name).unwrap_or(DEFAULT_TARGET))
     });
+    let names = report.services.iter().map(|(name, _)| name.clone());
+    report.stated_targets = names.filter(|name| stated(name).is_some()).collect();
     if !outcome.interrupted {
         let added = over_ranges::add(&mut report, (scenario, files), &outcome, config, progress);
         if unless_interrupted(added)?.is_none() {
@@ -80,17 +83,19 @@ pub fn run(
 }
 
 /// The services of a design measured against their objectives.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(remote = "Self")]
 pub struct SloReport {
     /// Version of this format.
     pub schema: u32,
     /// Version of the program.
-    pub version: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub version: Word,
     /// The name of the scenario.
     pub scenario: String,
     /// The engine that made the numbers.
-    pub engine: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub engine: Word,
     /// The seed of all streams.
     pub seed: u64,
     /// Replications.
@@ -105,6 +110,7 @@ pub struct SloReport {
     pub notes: Vec<String>,
     /// The services by name.
     #[serde(serialize_with = "in_order")]
+    #[serde(default, deserialize_with = "saved::in_order")]
     pub services: Vec<(String, Objective)>,
     /// The same over the ranges of the inputs; empty without ranges. JSON has them in `services`.
     #[serde(skip)]
@@ -112,6 +118,10 @@ pub struct SloReport {
     /// The services that have a latency objective. JSON has them in `services`, as `latency`.
     #[serde(skip)]
     pub latency: Vec<(String, LatencyBudget)>,
+    /// The services whose availability target was stated, rather than the default.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
+    pub(crate) stated_targets: Vec<String>,
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
     /// The structure and failure model of the design, for reports.
@@ -120,6 +130,7 @@ pub struct SloReport {
     pub design: Option<Description>,
     /// The inputs and options that produced it.
     #[serde(skip_serializing_if = "Map::is_empty")]
+    #[serde(default)]
     pub settings: Map<String, Value>,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]
@@ -163,14 +174,37 @@ impl Serialize for SloReport {
     }
 }
 
+impl<'de> Deserialize<'de> for SloReport {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<SloReport, D::Error> {
+        /// What [`Serialize`] adds to each service.
+        #[derive(Deserialize)]
+        struct Added {
+            #[serde(flatten)]
+            forecast: Option<ObjectiveForecast>,
+            latency: Option<LatencyBudget>,
+        }
+        let whole = Value::deserialize(from)?;
+        let mut report = SloReport::deserialize(&whole).map_err(de::Error::custom)?;
+        for (name, added) in saved::in_order(&whole["services"]).map_err(de::Error::custom)? {
+            let Added { forecast, latency } = added;
+            report
+                .forecasts
+                .extend(forecast.map(|one| (name.clone(), one)));
+            report.latency.extend(latency.map(|one| (name, one)));
+        }
+        Ok(report)
+    }
+}
+
 /// One service and its objective.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Objective {
     /// The availability that is to be reached, in each month or year.
     pub target: f64,
     /// What the target is a share of: `requests` where the service has a demand, else `time`.
     /// Failed requests are given as the seconds of full outage that fail as many.
-    pub measure: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub measure: Word,
     /// Share of time in which the service is up.
     pub availability: Estimate,
     /// Share of requests that succeed.
@@ -182,13 +216,15 @@ pub struct Objective {
     /// Mean downtime over the budget: what a target for time would have used.
     pub time_budget_used: Estimate,
     /// Outages in a year.
+    #[serde(skip_deserializing)]
     pub outages_in_year: Option<Counts>,
     /// Lengths of outages; none if there were none.
+    #[serde(skip_deserializing)]
     pub outage_s: Option<Quantiles>,
 }
 
 /// The months or the years of one service, measured against its objective.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Period {
     /// Downtime that the objective allows, in seconds.
     pub budget_s: f64,
@@ -261,6 +297,7 @@ pub fn report(outcome: &RunOutcome, target: impl Fn(&str) -> Option<f64>) -> Slo
         notes: Vec::new(),
         services: services.collect(),
         forecasts: Vec::new(),
+        stated_targets: Vec::new(),
         latency: latency.collect(),
         diagnostics: Vec::new(),
         design: None,

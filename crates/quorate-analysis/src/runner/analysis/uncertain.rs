@@ -8,14 +8,14 @@ use crate::runner::forecaster::{Design, Forecaster, Forecasts};
 use crate::runner::incidents::Sample;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// However many forecasts share a budget, each gets the requested replications divided by this.
 const SMALLEST_SHARE: u64 = 8;
 
 /// The forecasts of one service of one design.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DesignForecast {
     /// The share of time in which the service is not up.
@@ -29,7 +29,7 @@ pub struct DesignForecast {
 }
 
 /// The forecast of the share of requests that miss a latency objective.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct LatencyForecast {
     /// Its percentiles.
@@ -42,7 +42,7 @@ pub struct LatencyForecast {
 }
 
 /// A forecast measured against an availability target.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct TargetForecast {
     /// The forecasts of time and of requests.

@@ -15,7 +15,7 @@ use crate::diagnostic::numbers::significant;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::scenario::Scenario;
 use crate::scenario::faults::FaultScript;
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Value, json};
 
 /// The key of the names of the designs for which an entry holds, if it does not hold for all.
@@ -24,14 +24,15 @@ pub(crate) const DESIGNS: &str = "designs";
 /// The assumptions of a result, and the causes of downtime that it does not include.
 ///
 /// An entry that holds for only some of a result's designs names them in the value `designs`.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
 #[non_exhaustive]
 pub struct Assumed {
     /// The failure and repair times, ranges and simplifications. Codes begin with `assumed-`.
-    #[serde(serialize_with = "with_texts")]
+    #[serde(serialize_with = "with_texts", deserialize_with = "without_texts")]
     pub assumptions: Vec<Diagnostic>,
     /// The causes of downtime that are left out. Codes begin with `not-modelled-`.
-    #[serde(serialize_with = "with_texts")]
+    #[serde(serialize_with = "with_texts", deserialize_with = "without_texts")]
     pub not_modelled: Vec<Diagnostic>,
 }
 
@@ -83,6 +84,11 @@ impl Assumed {
             assumptions: stated::all(scenario, Basis::Search),
             not_modelled: omitted::all(scenario, Basis::Search),
         }
+    }
+
+    /// Whether some input is a range.
+    pub(crate) fn has_ranges(&self) -> bool {
+        self.assumptions.iter().any(|one| one.is("assumed-range"))
     }
 
     /// The causes of downtime that it leaves out and that a failure profile could add.
@@ -155,20 +161,6 @@ impl Assumed {
             not_modelled: merge::lists(designs, |one| &one.not_modelled),
         }
     }
-
-    /// The lists of a saved result; none if its release did not record them.
-    pub(crate) fn saved(result: &Value) -> Option<Assumed> {
-        let entry = |saved: &Value| {
-            let mut entry = Diagnostic::note(saved["code"].as_str()?);
-            entry.values.extend(saved["values"].as_object()?.clone());
-            Some(entry)
-        };
-        let list = |key: &str| Some(result[key].as_array()?.iter().filter_map(entry).collect());
-        Some(Assumed {
-            assumptions: list("assumptions")?,
-            not_modelled: list("not_modelled")?,
-        })
-    }
 }
 
 /// An entry as it is shown: an infinite time reads "never", a long one is in years, and its designs
@@ -207,6 +199,20 @@ pub(crate) fn abridged(names: &[Value]) -> Value {
                 .value("count", count - LISTED)
         ),
     }
+}
+
+fn without_texts<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Diagnostic>, D::Error> {
+    #[derive(Deserialize)]
+    struct Entry {
+        code: String,
+        values: serde_json::Map<String, Value>,
+    }
+    let note = |Entry { code, values }| {
+        let mut note = Diagnostic::note(&code);
+        note.values.extend(values);
+        note
+    };
+    Ok(Vec::deserialize(from)?.into_iter().map(note).collect())
 }
 
 fn with_texts<S: Serializer>(entries: &[Diagnostic], serializer: S) -> Result<S::Ok, S::Error> {

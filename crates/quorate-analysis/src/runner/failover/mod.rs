@@ -17,7 +17,7 @@ use crate::model::{Model, build, with_width};
 use crate::scenario::{Files, Scenario};
 use active::{PILOT, Pilot};
 pub use phases::FailoverPhases;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::sync::atomic::AtomicBool;
 
@@ -31,7 +31,7 @@ const MAX_NODES: usize = 400;
 const MAX_WORK: u64 = 300_000_000;
 
 /// What crashes of single nodes do to one service.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Crashes {
     #[serde(flatten)]
     pub failover: FailoverTime,

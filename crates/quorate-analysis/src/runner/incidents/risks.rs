@@ -7,10 +7,11 @@ use crate::engine::causes::{Manner, Root};
 use crate::engine::incidents::{Course, Stratum, StratumTotals};
 use crate::estimate::Estimate;
 use crate::runner::causes::{Names, RootName, root_text, with_subject};
+use crate::runner::saved::{self, Word};
 use crate::scenario::Scenario;
 use crate::scenario::maintenance::MaintenanceSpec;
 use crate::scenario::rate_sources::RateBasis;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A deviation has its own row if it makes an incident this many times as costly. Otherwise the row
@@ -18,13 +19,14 @@ use std::collections::{BTreeMap, BTreeSet};
 const COSTLY: f64 = 3.0;
 
 /// One row of the risk table.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Risk {
     /// What happens, in English.
     pub cause: String,
     /// The same as an identifier, e.g. `component` or `failed_failover`.
-    pub kind: &'static str,
+    #[serde(default, deserialize_with = "saved::word")]
+    pub kind: Word,
     /// The name in the scenario of what fails or acts; may be empty.
     pub subject: String,
     /// Whether the row counts only incidents during which a second fault occurs.

@@ -13,7 +13,8 @@ const NEGLIGIBLE: f64 = 1e-10;
 
 /// Percentiles of the response time of served requests, in seconds. One that is unbounded is
 /// infinite, and `null` in JSON.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, serde::Deserialize)]
+#[serde(from = "SavedPercentiles")]
 #[non_exhaustive]
 pub struct Percentiles {
     /// The median.
@@ -22,6 +23,20 @@ pub struct Percentiles {
     pub p95: f64,
     /// The 99th percentile.
     pub p99: f64,
+}
+
+#[derive(serde::Deserialize)]
+struct SavedPercentiles {
+    p50: Option<f64>,
+    p95: Option<f64>,
+    p99: Option<f64>,
+}
+
+impl From<SavedPercentiles> for Percentiles {
+    fn from(SavedPercentiles { p50, p95, p99 }: SavedPercentiles) -> Percentiles {
+        let [p50, p95, p99] = [p50, p95, p99].map(|time| time.unwrap_or(f64::INFINITY));
+        Percentiles { p50, p95, p99 }
+    }
 }
 
 impl Percentiles {

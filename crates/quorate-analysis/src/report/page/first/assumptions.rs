@@ -4,11 +4,10 @@ use super::Composer;
 use super::designs::Designs;
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::assumed;
-use crate::report::page::saved::{description, entries};
+use crate::report::page::saved::{Body, Header};
 use crate::report::page::sheet::{Sheet, Words, money, quoted};
 use crate::runner::assumptions::{Assumed, readable};
 use crate::runner::description::{Description, Recurring};
-use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// Entries of one list; a count stands for the rest.
@@ -29,7 +28,7 @@ pub fn add(
     sheet: &mut Sheet,
     page: &Composer<'_>,
     designs: &Designs<'_>,
-    subjects: &[(String, &Value)],
+    subjects: &[(String, &Header)],
 ) {
     let words = page.words;
     let described = subjects.iter().map(|(name, one)| (name, with_sources(one)));
@@ -65,8 +64,8 @@ pub fn add(
     let row = |term, text: String| (!text.is_empty()).then(|| (words.text(term), text));
     let recorded = recorded(page, subjects);
     let (unrecorded, profiles): (Vec<&String>, BTreeSet<Option<&str>>) = (subjects.iter())
-        .filter(|(_, result)| result.get("design").or(result.get("assumptions")).is_none())
-        .map(|(name, result)| (name, result["profile"].as_str()))
+        .filter(|(_, result)| result.design.is_none() && result.assumed.is_none())
+        .map(|(name, result)| (name, result.profile.as_deref()))
         .unzip();
     let unrecorded = (!unrecorded.is_empty()).then(|| {
         let text = message("report-not-recorded").value("designs", unrecorded);
@@ -75,20 +74,13 @@ pub fn add(
             _ => text,
         })
     });
-    let has_forecast = page.found.all().any(|(_, result)| {
-        let mut parts = entries(&result["services"])
-            .map(|(_, one)| one)
-            .chain([result]);
-        parts.any(|one| one["forecast"].is_object())
-    });
+    let has_forecast = designs.has_forecasts() || page.found.bodies().any(has_forecast);
     let uncertainty = match has_forecast {
         true => message("report-uncertainty-of-forecasts"),
         false => message("report-uncertainty"),
     };
     // Earlier releases recorded only which causes a design has.
-    let is_recorded = subjects
-        .iter()
-        .all(|(_, one)| one.get("not_modelled").is_some());
+    let is_recorded = subjects.iter().all(|(_, one)| one.assumed.is_some());
     let excluded = match is_recorded {
         true => assumed::omitted(&recorded, words),
         false => row(
@@ -138,6 +130,16 @@ pub fn add(
     assumed::add_details(sheet, &recorded, words);
 }
 
+fn has_forecast(result: &Body) -> bool {
+    match result {
+        Body::Plan(report) => report.forecast.is_some(),
+        Body::Advice(report) => report.forecast.is_some(),
+        Body::Slo(report) => !report.forecasts.is_empty(),
+        Body::Reasons(found) => found.forecast.is_some(),
+        _ => false,
+    }
+}
+
 /// The date for which a growing demand was evaluated.
 fn date_of_demand(recorded: &Assumed, words: Words) -> String {
     let is_date = |one: &&Diagnostic| one.code.starts_with("assumed-demand-");
@@ -146,19 +148,19 @@ fn date_of_demand(recorded: &Assumed, words: Words) -> String {
 }
 
 /// The lists of the designs on the page, or else those of the claims.
-fn recorded(page: &Composer<'_>, subjects: &[(String, &Value)]) -> Assumed {
+fn recorded(page: &Composer<'_>, subjects: &[(String, &Header)]) -> Assumed {
     let results = match subjects.is_empty() {
         true => page.found.all().collect(),
         false => subjects.to_vec(),
     };
-    let lists = |(name, result)| Some((name, Assumed::saved(result)?));
+    let lists = |(name, result): (String, &Header)| Some((name, result.assumed.clone()?));
     Assumed::merged(&Vec::from_iter(results.into_iter().filter_map(lists)))
 }
 
 /// The description of a result, which credits a profile only with the rates that come from it.
-fn with_sources(result: &Value) -> Option<Description> {
-    let mut design = description(result)?;
-    for entry in Assumed::saved(result).unwrap_or_default().assumptions {
+fn with_sources(result: &Header) -> Option<Description> {
+    let mut design = result.design.clone()?;
+    for entry in result.assumed.iter().flat_map(|all| &all.assumptions) {
         if entry.is("assumed-scenario-rates") {
             design.profile = None;
         } else if entry.is("assumed-mixed-rates") {
@@ -299,11 +301,11 @@ fn sources(design: &Description, included: bool) -> Vec<Diagnostic> {
 
 fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
     let mut sentences = Vec::new();
-    let is_priced = designs.all.iter().any(|one| designs.cost(one).is_some());
+    let is_priced = (0..designs.all.len()).any(|index| designs.cost(index).is_some());
     if let Some(costs) = designs.costs.as_ref().filter(|_| is_priced) {
         let price = |is_witness| costs.per_year(&[(costs.machine_item("", is_witness), 1.0)]);
-        let is_own =
-            (designs.decision.as_ref()).map_or(page.costs.is_some(), |one| !one.has_example_prices);
+        let is_own = (designs.decision.as_ref())
+            .map_or(designs.has_own_prices, |one| !one.has_example_prices);
         sentences.push(match (is_own, price(false), price(true)) {
             (false, Ok(node), Ok(witness)) => message("report-built-in-prices")
                 .value("cost", money(node, &costs.currency))
@@ -312,7 +314,7 @@ fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
         });
     }
     let mut priced = (page.found.of_kind("plan")).chain(page.found.of_kind("advise"));
-    if priced.any(|(_, result)| result["settings"]["cost"].is_null()) {
+    if priced.any(|(_, header, _)| header.option("cost").is_empty()) {
         sentences.push(message("report-built-in-change-prices"));
     }
     let sentences = sentences.into_iter().map(|one| page.words.sentence(one));

@@ -1,28 +1,30 @@
 //! The verdicts of `claims` on the statements of a document.
 
 use super::Composer;
-use crate::diagnostic::{Language, message};
-use crate::report::page::saved::{list, text};
+use crate::diagnostic::message;
+use crate::report::page::saved::Body;
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone};
-use serde_json::Value;
+use crate::runner::analysis::claims::Verdict;
 
 /// Claims that are quoted where the first page has no other table, the refuted ones first.
 const MAX_QUOTED: usize = 6;
 
 pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
     let words = page.words;
-    let results = page.found.of_kind("claims");
-    let claims: Vec<&Value> = results.flat_map(|(_, one)| list(&one["claims"])).collect();
+    let claims = Vec::from_iter(page.found.bodies().flat_map(|result| match result {
+        Body::Claims(found) => &found.claims[..],
+        _ => &[],
+    }));
     if claims.is_empty() {
         return;
     }
-    let with = |verdict: &'static str| claims.iter().filter(move |one| one["verdict"] == verdict);
+    let with = |verdict: Verdict| claims.iter().filter(move |one| one.verdict == verdict);
     let verdicts = [
-        ("refuted", message("report-claims-refuted")),
-        ("supported", message("report-claims-supported")),
-        ("depends", message("report-claims-conditional")),
-        ("undecided", message("report-claims-undecided")),
-        ("unbound", message("report-claims-not-testable")),
+        (Verdict::Refuted, message("report-claims-refuted")),
+        (Verdict::Supported, message("report-claims-supported")),
+        (Verdict::Depends, message("report-claims-conditional")),
+        (Verdict::Undecided, message("report-claims-undecided")),
+        (Verdict::Unbound, message("report-claims-not-testable")),
     ];
     let counts = verdicts.map(|(verdict, text)| (with(verdict).count(), text));
     let tone = match (counts[0].0, counts[1].0) {
@@ -36,19 +38,27 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
     (sheet.answers).push(words.answer(tone, answer.value("parts", parts)));
     if sheet.tables.is_empty() {
         let labels = [
-            ("refuted", message("report-refuted"), Tone::Bad),
-            ("depends", message("report-conditional"), Tone::Open),
-            ("undecided", message("report-undecided"), Tone::Open),
-            ("supported", message("report-supported"), Tone::Good),
-            ("unbound", message("report-not-testable"), Tone::Plain),
+            (Verdict::Refuted, message("report-refuted"), Tone::Bad),
+            (Verdict::Depends, message("report-conditional"), Tone::Open),
+            (Verdict::Undecided, message("report-undecided"), Tone::Open),
+            (Verdict::Supported, message("report-supported"), Tone::Good),
+            (
+                Verdict::Unbound,
+                message("report-not-testable"),
+                Tone::Plain,
+            ),
         ];
         let mut rows = Vec::new();
         for (verdict, label, tone) in labels {
             let label = words.cell(label).tone(tone);
             for claim in with(verdict) {
-                let statement = Cell::new(text(&claim["text"]));
-                let reason = Cell::new(claim_reason(claim, words.language()));
-                rows.push(vec![statement, label.clone(), reason]);
+                let reason = claim.reason.as_ref().map(|text| text.get(words.language()));
+                let reason = reason.or(claim.because.as_deref()).unwrap_or_default();
+                rows.push(vec![
+                    Cell::new(&claim.text),
+                    label.clone(),
+                    Cell::new(reason),
+                ]);
             }
         }
         let hidden = rows.len().saturating_sub(MAX_QUOTED);
@@ -68,13 +78,4 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
             legend: more.into_iter().map(|one| words.sentence(one)).collect(),
         });
     }
-}
-
-/// Why a claim has its verdict.
-fn claim_reason(claim: &Value, language: Language) -> String {
-    let reason = match language {
-        Language::Korean => &claim["reason"]["ko"],
-        _ => &claim["reason"]["en"],
-    };
-    (reason.as_str().unwrap_or(text(&claim["because"]))).to_owned()
 }

@@ -1,26 +1,55 @@
-//! The decision of a comparison on the first page, in the words of the terminal.
+//! The verdict on the designs that were run or compared, and the table of the decision among them.
 
-use super::Composer;
 use super::designs::Designs;
+use super::{Composer, summaries};
 use crate::diagnostic::message;
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone};
-use crate::report::text::decision::{Document, Row, Standing, Weight};
+use crate::report::text::decision::{Document, Row, Weight};
+use crate::report::text::summary::compare::{self, Compared};
 use crate::runner::analysis::decision::Decision;
 
 /// Rows of the table that fit on the first page.
 const MAX_ROWS: usize = 12;
 
-pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) {
+/// Adds what `run` or `compare` says of these designs.
+pub fn add_verdict(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
+    let (words, decision) = (page.words, designs.decision.as_ref());
+    if designs.all.is_empty() {
+        return;
+    }
+    if decision.is_none() && designs.all.len() > 1 {
+        return sheet
+            .answers
+            .push(words.answer(Tone::Open, message("compare-incomparable")));
+    }
+    let shown = compare::shown(&designs.outcomes, &designs.asked);
+    let summary = compare::of(
+        &Compared {
+            designs: &shown,
+            decision,
+        },
+        words.0,
+    );
+    sheet.answers.extend(summaries::verdict(&summary, words));
+    let findings = summary.findings.iter().cloned();
+    sheet
+        .answers
+        .extend(findings.map(|one| words.answer(Tone::Plain, one)));
+    sheet
+        .cautions
+        .extend(summary.cautions().map(|one| words.sentence(one.clone())));
+    let has_several_sources = designs
+        .all
+        .iter()
+        .any(|one| one.document != designs.all[0].document);
+    sheet
+        .cautions
+        .extend(has_several_sources.then(|| words.sentence(message("report-not-paired"))));
+}
+
+pub fn table(page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) -> Table {
     let words = page.words;
     let document = Document::of(decision, words.0);
-    let tone = match document.standing {
-        Standing::Clear => Tone::Good,
-        Standing::Open => Tone::Open,
-        Standing::Missed => Tone::Bad,
-    };
-    let tones = [tone].into_iter().chain(std::iter::repeat(Tone::Plain));
-    let answers = tones.zip(document.verdict.iter().cloned());
-    (sheet.answers).extend(answers.map(|(tone, text)| words.answer(tone, text)));
     let shown = &designs.shown;
     let line = |title: &str, cells: &[String]| {
         let cells = shown.iter().map(|design| Cell::new(&cells[*design]));
@@ -47,12 +76,12 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>, decisi
     let more = more.into_iter().filter(|(count, _)| *count > 0);
     let more = more.map(|(count, text)| text.value("count", count));
     let legend = document.legend.iter().cloned().chain(more);
-    sheet.tables.push(Table {
+    Table {
         title: words.text(message("decision-table-title")),
         header: line(&document.service, &document.designs),
         text_columns: 1,
         rows: document.rows.iter().take(MAX_ROWS).map(row).collect(),
         foot: Vec::new(),
         legend: legend.map(|text| words.sentence(text)).collect(),
-    });
+    }
 }

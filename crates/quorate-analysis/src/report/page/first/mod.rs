@@ -1,23 +1,20 @@
 //! Composes the first page of a report from saved results. Each kind of result adds its answer.
 
 mod assumptions;
-mod capacity;
 mod claims;
 mod decision;
 mod designs;
 mod findings;
 mod forecasts;
 mod latency;
-mod purchases;
-mod solutions;
-mod targets;
-mod verdict;
+mod services;
+mod summaries;
 
 use super::found::Results;
-use super::saved::{description, entries, texts};
+use super::saved::Header;
 use super::sheet::{Diagram, Sheet, Tone, Words, quoted};
-use crate::diagnostic::{Diagnostic, Severity, message, saved};
-use crate::report::causes;
+use crate::data::words::Text;
+use crate::diagnostic::{Diagnostic, Severity, message};
 use crate::runner::description::Description;
 use crate::scenario::advice::Costs;
 use designs::Designs;
@@ -28,7 +25,7 @@ const MAX_RESULTS: usize = 3;
 
 /// Designs side by side on the first page.
 const MAX_DESIGNS: usize = 6;
-const MAX_CAUTIONS: usize = 3;
+const MAX_CAUTIONS: usize = 4;
 
 /// What the parts of the first page share.
 pub struct Composer<'a> {
@@ -47,23 +44,21 @@ impl<'a> Composer<'a> {
         // One design is not a recommendation, so the answer to a target comes before it.
         let compares = designs.all.len() > 1;
         if let Some(decision) = &designs.decision {
-            decision::add(&mut sheet, self, &designs, decision);
-            verdict::add_claim(&mut sheet, self, &designs);
+            sheet.tables.push(decision::table(self, &designs, decision));
             sheet.appendix.extend(designs.table(self));
         } else {
-            if compares {
-                verdict::add(&mut sheet, self, &designs);
-            }
             sheet.tables.extend(designs.table(self));
         }
-        purchases::add(&mut sheet, self);
-        targets::add_plans(&mut sheet, self);
-        solutions::add(&mut sheet, self);
-        capacity::add(&mut sheet, self);
-        targets::add_objectives(&mut sheet, self);
-        if !compares {
-            verdict::add(&mut sheet, self, &designs);
+        if compares {
+            decision::add_verdict(&mut sheet, self, &designs);
         }
+        for kind in ["capacity", "plan", "solve-for", "load", "slo"] {
+            summaries::add(&mut sheet, self, kind);
+        }
+        if !compares {
+            decision::add_verdict(&mut sheet, self, &designs);
+        }
+        summaries::add(&mut sheet, self, "advise");
         latency::add(&mut sheet, self, &designs);
         claims::add(&mut sheet, self);
         findings::add(&mut sheet, self, &designs);
@@ -72,46 +67,71 @@ impl<'a> Composer<'a> {
             let none = message("report-no-estimate");
             sheet.answers.push(self.words.answer(Tone::Plain, none));
         }
-        if (self.found.all()).any(|(_, result)| result["interrupted"] == true) {
+        if (self.found.all()).any(|(_, result)| result.interrupted) {
             let partial = message("report-interrupted").value("answer", &sheet.answers[0].text);
             sheet.answers[0] = self.words.answer(Tone::Open, partial);
         }
         let subjects = self.subjects(&designs);
         if sheet.diagrams.is_empty() || !designs.all.is_empty() {
             let drawn = subjects.iter().filter_map(|(name, result)| {
-                Some(self.diagram(name.clone(), description(result)?))
+                Some(self.diagram(name.clone(), result.design.clone()?))
             });
             sheet.diagrams.splice(0..0, drawn);
         }
         sheet.diagrams.truncate(MAX_DESIGNS);
         assumptions::add(&mut sheet, self, &designs, &subjects);
-        let is_note = |one: &Diagnostic| one.severity == Severity::Note;
-        let of_kind = |notes: bool| move |one: Diagnostic| (is_note(&one) == notes).then_some(one);
-        sheet.cautions = self.cautions();
-        sheet.notes = self.remarks("warnings", &of_kind(false));
-        sheet.notes.extend(self.remarks("notes", &of_kind(true)));
+        sheet.cautions = self.cautions(std::mem::take(&mut sheet.cautions));
+        sheet.notes = [false, true]
+            .map(|notes| self.remarks(notes, &|_| true))
+            .concat();
         sheet.labels = self.labels();
         sheet
     }
 
-    /// The display names of all services that have one.
+    /// The display names of services, as far as any result has them.
+    fn all_labels(&self) -> impl Iterator<Item = (&'a String, &'a Text)> {
+        let services = self
+            .found
+            .designs()
+            .into_iter()
+            .flat_map(|design| &design.run.outcome.services);
+        let of_runs = services.filter_map(|(name, service)| Some((name, service.label.as_ref()?)));
+        let described = self
+            .found
+            .all()
+            .filter_map(|(_, result)| result.design.as_ref());
+        of_runs.chain(described.flat_map(|design| &design.labels))
+    }
+
     fn labels(&self) -> Map<String, Value> {
-        let services = (self.found.all()).flat_map(|(_, result)| entries(&result["services"]));
         let mut labels = Map::new();
-        for (name, service) in services {
-            let label = causes::saved::label(name, service, self.words.language());
-            if label != name {
-                labels.entry(name).or_insert(label.into());
-            }
+        for (name, label) in self.all_labels() {
+            labels
+                .entry(name)
+                .or_insert(label.get(self.words.language()).into());
         }
         labels
     }
 
     fn label(&self, service: &str) -> String {
-        let mut results = self.found.all().map(|(_, one)| &one["services"][service]);
-        let labelled = results.find(|one| !one["label"].is_null());
-        let labelled = labelled.unwrap_or(&Value::Null);
-        causes::saved::label(service, labelled, self.words.language())
+        let label = self.all_labels().find(|(name, _)| *name == service);
+        label
+            .map_or(service, |(_, label)| label.get(self.words.language()))
+            .to_owned()
+    }
+
+    /// A text about one design, with its name if the page has others.
+    fn about(&self, design: &str, text: &str) -> String {
+        let has_others = self
+            .found
+            .all()
+            .any(|(name, _)| !name.is_empty() && name != design);
+        let designs = Vec::from_iter(has_others.then_some(design));
+        self.words.text(
+            message("report-about")
+                .value("designs", designs)
+                .value("text", text),
+        )
     }
 
     /// A service within a sentence.
@@ -120,18 +140,19 @@ impl<'a> Composer<'a> {
     }
 
     /// The designs that the page is about, each once, with a result that describes it.
-    fn subjects(&self, designs: &Designs<'a>) -> Vec<(String, &'a Value)> {
+    fn subjects(&self, designs: &Designs<'a>) -> Vec<(String, &'a Header)> {
         let shown = designs.shown.iter().map(|&index| &designs.all[index]);
-        let mut subjects: Vec<_> = shown.map(|one| (one.name.clone(), one.run)).collect();
+        let mut subjects: Vec<_> = shown
+            .map(|one| (one.name.clone(), &one.run.header))
+            .collect();
         for (name, result) in self.found.all() {
-            let is_same = |known: &Value| {
-                let is_described = result.get("design").is_some();
-                known["scenario"] == result["scenario"]
-                    && (!is_described || known["design"] == result["design"])
+            let is_same = |known: &Header| {
+                known.scenario == result.scenario
+                    && (result.design.is_none() || known.design == result.design)
             };
-            let runs = designs.all.iter().map(|design| design.run);
+            let runs = designs.all.iter().map(|design| &design.run.header);
             let mut known = runs.chain(subjects.iter().map(|(_, result)| *result));
-            if result["scenario"].is_string() && !known.any(is_same) {
+            if result.scenario.is_some() && !known.any(is_same) {
                 subjects.push((name, result));
             }
         }
@@ -159,16 +180,18 @@ impl<'a> Composer<'a> {
         }
     }
 
-    /// The diagnostics of all results that `shown` keeps, or the texts under `key` in results that
-    /// have none. One that several designs share appears once.
-    fn remarks(&self, key: &str, shown: &dyn Fn(Diagnostic) -> Option<Diagnostic>) -> Vec<String> {
+    /// The notes or the warnings of all results, as far as they are `shown`. One that several designs
+    /// share appears once.
+    fn remarks(&self, notes: bool, shown: &dyn Fn(&Diagnostic) -> bool) -> Vec<String> {
         let mut remarks: Vec<(String, Vec<String>)> = Vec::new();
         for (name, result) in self.found.all() {
-            let texts: Vec<String> = match result.get("diagnostics") {
-                Some(_) => (saved::diagnostics(result).into_iter().filter_map(shown))
-                    .map(|one| self.words.text(one))
+            let texts: Vec<String> = match &result.diagnostics {
+                Some(all) => (all.iter())
+                    .filter(|one| (one.severity == Severity::Note) == notes && shown(one))
+                    .map(|one| self.words.text(one.clone()))
                     .collect(),
-                None => texts(&result[key]),
+                None if notes => result.notes.clone(),
+                None => result.warnings.clone(),
             };
             for text in texts {
                 match remarks.iter_mut().find(|(known, _)| *known == text) {
@@ -189,25 +212,32 @@ impl<'a> Composer<'a> {
         sentences.collect()
     }
 
-    /// The warnings, with those about precision merged.
-    fn cautions(&self) -> Vec<String> {
-        // `claims` also warns about variants that it invented, which are not on this page.
-        let of_claims = self.found.of_kind("claims");
-        let of_claims: Vec<_> = (of_claims.flat_map(|(_, one)| saved::diagnostics(one))).collect();
-        let warnings = self.remarks("warnings", &|one| match one.code.as_str() {
-            _ if one.severity == Severity::Note => None,
-            _ if one.is_about_input() && of_claims.contains(&one) => None,
-            "no-downtime-seen" | "no-downtime-in-cycles" => Some(message("report-no-downtime")),
-            "downtime-concentrated" | "downtime-concentrated-in-cycles" => {
-                Some(message("report-few-outages"))
-            }
-            _ => Some(one),
-        });
-        if warnings.len() <= MAX_CAUTIONS {
-            return warnings;
+    /// The cautions of the summaries, then the warnings that none of them has.
+    fn cautions(&self, mut all: Vec<String>) -> Vec<String> {
+        let unsummarised = ["reasons", "explain", "explore", "claims"]
+            .map(|kind| (kind, self.found.of_kind(kind)));
+        let mut kinds = Vec::new();
+        for (kind, results) in unsummarised {
+            let diagnostics =
+                results.flat_map(|(_, header, _)| header.diagnostics.iter().flatten());
+            kinds.extend(diagnostics.map(|one| (kind, one)));
         }
-        let (shown, hidden) = warnings.split_at(MAX_CAUTIONS - 1);
-        let more = message("report-more-warnings").value("count", hidden.len());
-        [shown, &[self.words.sentence(more)]].concat()
+        let is_left_out = |one: &Diagnostic| match kinds.iter().find(|(_, own)| *own == one) {
+            // `claims` also warns about variants that it invented, which are not on this page.
+            Some(("claims", _)) => !one.is_about_input(),
+            Some(_) => true,
+            None => one.is_about_input(),
+        };
+        for warning in self.remarks(false, &is_left_out) {
+            if !all.contains(&warning) {
+                all.push(warning);
+            }
+        }
+        if all.len() > MAX_CAUTIONS {
+            let more = message("report-more-warnings").value("count", all.len() - MAX_CAUTIONS + 1);
+            all.truncate(MAX_CAUTIONS - 1);
+            all.push(self.words.sentence(more));
+        }
+        all
     }
 }

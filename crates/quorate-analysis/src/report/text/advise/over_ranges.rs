@@ -59,19 +59,6 @@ pub(crate) fn when_it_helps(effect: &ChangeForecast, language: Language) -> Diag
     )
 }
 
-/// The sentence with which the details begin; empty without a forecast.
-pub(super) fn lead(report: &AdviceReport) -> String {
-    let Some(now) = &report.forecast else {
-        return String::new();
-    };
-    let now = now.of(report.ranked_by == Meaning::Requests);
-    let sentence = message("advise-forecast-lead")
-        .value("service", &report.service)
-        .value("is_time", report.ranked_by == Meaning::Time)
-        .value("range", amount(now, report.ranked_by, Language::English));
-    format!("{sentence} ")
-}
-
 pub(super) const HEADER: [&str; 3] = ["change", "saving (90% range)", "over the ranges"];
 
 /// A row for each change that has a forecast.

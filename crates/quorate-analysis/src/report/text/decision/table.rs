@@ -141,8 +141,11 @@ impl Table<'_> {
 
     fn add_node_loss(&mut self) {
         let wording = self.wording;
+        let designs = || self.decision.designs.iter();
+        let has_counts = designs().any(|one| one.failures_tolerated.is_some());
+        let has_times = has_counts || designs().any(|one| one.failover_s.p50.is_some());
         let count = |one: &DesignFigures, count: Option<u64>| match count {
-            _ if !one.is_ranked => None,
+            _ if !one.is_ranked || !has_counts => None,
             None => Some(message("decision-unknown").text(wording)),
             Some(count) if one.may_tolerate_more => Some(
                 message("decision-at-least")
@@ -151,9 +154,8 @@ impl Table<'_> {
             ),
             Some(count) => Some(count.to_string()),
         };
-        let mut designs = self.decision.designs.iter();
         let differs =
-            designs.any(|one| one.failures_tolerated != one.failures_tolerated_in_sequence);
+            designs().any(|one| one.failures_tolerated != one.failures_tolerated_in_sequence);
         let title = message("decision-tolerated").value("at_once", differs);
         let brief = message("decision-tolerated-brief");
         self.add(Plain, [title, brief], |one| {
@@ -168,7 +170,7 @@ impl Table<'_> {
         });
         let brief = message("decision-failover-brief");
         self.add(Plain, [message("decision-failover"), brief], |one| {
-            one.is_ranked.then(|| failover(one, wording))
+            (one.is_ranked && has_times).then(|| failover(one, wording))
         });
     }
 

@@ -8,6 +8,7 @@ use crate::report::text::digits;
 use crate::report::text::layout::{folded, plain_table};
 use crate::runner::RunOutcome;
 use crate::runner::analysis::load::{CapacityAnalysis, ServiceRow};
+use crate::runner::analysis::target::TargetStatus;
 use crate::runner::latency::LatencyObjectiveOutcome;
 use std::fmt::Write;
 
@@ -45,9 +46,8 @@ pub(crate) fn objective(share: f64, under_s: f64) -> Diagnostic {
 
 /// Whether an objective is met; `None` if the interval leaves it open.
 pub(crate) fn is_met(found: &LatencyObjectiveOutcome) -> Option<bool> {
-    let allowed = 1.0 - found.share;
-    let is_met = found.missed_share.high <= allowed;
-    (is_met || found.missed_share.low > allowed).then_some(is_met)
+    let status = TargetStatus::of(&found.missed_share, found.share);
+    (status != TargetStatus::Undecided).then_some(status == TargetStatus::Met)
 }
 
 /// Whether a service meets its objective, in a sentence.

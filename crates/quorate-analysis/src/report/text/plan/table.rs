@@ -6,7 +6,7 @@ use crate::report::escape::table_row;
 use crate::report::escape::{markdown_cell, shell_word};
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::numbers;
-use crate::report::text::{digits, forecast, layout, target};
+use crate::report::text::{forecast, layout, summary, target};
 use crate::runner::analysis::plan::peak::SPARES;
 use std::fmt::Write;
 
@@ -23,7 +23,7 @@ const AT_CENTRAL_VALUES: &str = "With every input at its central value:";
 
 /// The recommendation and a table, for people.
 pub fn human_worded(report: &PlanReport, wording: Wording) -> String {
-    let mut text = folded(&lead(report));
+    let mut text = folded(&lead(report, wording));
     let mut table = plain_table();
     table.set_header(header(report));
     for design in shown(report) {
@@ -79,7 +79,7 @@ pub fn markdown_worded(report: &PlanReport, wording: Wording) -> String {
         let _ = writeln!(text, "\n{}|{rule}", table_row(header));
         text.extend(latency_rows(report).into_iter().map(table_row));
     }
-    for line in std::iter::once(lead(report)).chain(notes(report, wording)) {
+    for line in std::iter::once(lead(report, wording)).chain(notes(report, wording)) {
         let _ = writeln!(text, "\n{}", markdown_cell(line.trim_end()));
     }
     text
@@ -203,69 +203,9 @@ fn row(report: &PlanReport, design: &DesignReport) -> Vec<String> {
     row
 }
 
-fn lead(report: &PlanReport) -> String {
-    let asked = &report.target;
-    let sentence = target::sentence(
-        &asked.service,
-        (asked.availability, asked.means),
-        report.latency,
-    );
-    let mut text = format!("{}: {sentence}", report.scenario);
-    match report.required_probability {
-        Some(least) => {
-            let least = numbers::trimmed_percent(least);
-            let _ = write!(text, " with at least {least}% probability");
-        }
-        None if report.has_ranges && asked.availability > 0.0 => {
-            text.push_str(" in the mean over the ranges")
-        }
-        None => {}
-    }
-    if let Some(lost) = report.latency_lost {
-        let _ = write!(text, ", also in the busiest hour with {lost} lost");
-    }
-    if let Some(limit) = asked.failover_p99_s {
-        let _ = write!(text, ", failover within {}", numbers::length(limit));
-    }
-    if let (Some(limit), Some(lost)) = (asked.utilisation, asked.lost) {
-        let limit = numbers::percent(limit);
-        let _ = match report.lost_area {
-            Some(area) => write!(
-                text,
-                ", no node above {limit} at peak demand with a {area} lost"
-            ),
-            None => write!(
-                text,
-                ", N+{lost} capacity with no node above {limit} at peak demand"
-            ),
-        };
-    }
-    let any = |verdict| report.designs.iter().any(|one| one.verdict == verdict);
-    let undecided = report
-        .featured()
-        .filter(|one| one.verdict == Verdict::Unknown);
-    let answer = match (best(report), any(Verdict::Error), undecided) {
-        (Some(best), ..) if let Some(total) = best.total_cost_per_year => format!(
-            "The design with the lowest expected total cost: {}, {} per year with its downtime",
-            best.name(),
-            digits::money_in(digits::rounded(total, 3), &report.currency),
-        ),
-        (Some(best), ..) => format!(
-            "The cheapest design that meets it: {}, {} {} per year",
-            best.name(),
-            numbers::significant(best.cost_per_year, 4),
-            report.currency
-        ),
-        (None, false, None) => "No design that was tried meets it".to_owned(),
-        (None, false, Some(design)) => format!(
-            "No design is confirmed to meet it: the result for {} is undecided",
-            design.name()
-        ),
-        (None, true, _) => "The answer is unknown: a design could not be evaluated".to_owned(),
-    };
-    let odds = best(report).filter(|_| report.has_ranges && asked.availability > 0.0);
-    let odds = odds.map_or(String::new(), |best| format!(" {}.", best.odds()));
-    format!("{text}. {answer}.{odds}\n")
+fn lead(report: &PlanReport, wording: Wording) -> String {
+    let summary = summary::plan::of(report, wording.in_language(Language::English));
+    format!("{}: {}\n", report.scenario, summary.lead())
 }
 
 /// The options that make the recommended design of the scenario file.

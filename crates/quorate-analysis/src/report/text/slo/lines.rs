@@ -7,8 +7,6 @@ use crate::report::text::numbers::trimmed_percent;
 use crate::runner::analysis::latency_target::LatencyTarget;
 use crate::runner::analysis::slo::{BreachRisk, Period, SloReport};
 use crate::runner::forecast::Forecast;
-#[cfg(feature = "terminal")]
-use crate::{runner::analysis::slo::own_target, scenario::Scenario};
 
 /// One SLO of one service.
 pub struct Line<'a> {
@@ -98,13 +96,15 @@ pub(super) fn all(report: &SloReport) -> Vec<Line<'_>> {
 }
 
 /// The SLOs, the one most at risk first. Beside a latency objective, an availability target that
-/// neither an option (`has_target`) nor the scenario states comes last.
-#[cfg(feature = "terminal")]
-pub fn by_risk<'a>(report: &'a SloReport, scenario: &Scenario, has_target: bool) -> Vec<Line<'a>> {
+/// nobody stated comes last.
+pub fn by_risk(report: &SloReport) -> Vec<Line<'_>> {
     let mut lines = all(report);
     let risk = |line: &Line<'_>| {
-        let is_stated =
-            has_target || line.latency.is_some() || own_target(scenario, line.service).is_some();
+        let is_stated = line.latency.is_some()
+            || report
+                .stated_targets
+                .iter()
+                .any(|name| name == line.service);
         [
             f64::from(is_stated || report.latency.is_empty()),
             line.risks()[0].map_or(0.0, |risk| risk.estimate),

@@ -12,18 +12,19 @@ use crate::report::text::forecast;
 use crate::report::text::target::Meaning;
 use crate::report::{causes, changes};
 use crate::runner::analysis::advise::over_ranges::Helps;
-use crate::scenario::Scenario;
+use crate::runner::description::Description;
 
 /// Changes in the table at most.
 const ROWS: usize = 8;
 /// Changes that get a sentence on the input that decides whether they help, at most.
 const CONDITIONAL: usize = 2;
 
-pub fn of(report: &AdviceReport, scenario: &Scenario, wording: Wording) -> Summary {
+pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
+    let design = &report.design.clone().unwrap_or_default();
     let language = wording.language();
     let advice = Advice {
         report,
-        scenario,
+        design,
         language,
         helpful: report
             .changes
@@ -38,11 +39,11 @@ pub fn of(report: &AdviceReport, scenario: &Scenario, wording: Wording) -> Summa
     advice.add_conditional(&mut summary);
     if let Some(excess) = report.excess_failures {
         let cause = request_cause(excess, advice.service());
-        summary.finding(&message("advise-main-cause").value("cause", cause));
+        summary.cause(&message("advise-main-cause").value("cause", cause));
     }
     let now = advice.now().filter(|_| report.ranked_by == Meaning::Time);
     if let Some(cause) = now.and_then(|now| causes::main_cause(&now.causes, language)) {
-        summary.finding(&message("advise-main-cause").value("cause", cause));
+        summary.cause(&message("advise-main-cause").value("cause", cause));
     }
     if let Some(omitted) = advice.omitted() {
         summary.finding(&omitted);
@@ -56,14 +57,14 @@ pub fn of(report: &AdviceReport, scenario: &Scenario, wording: Wording) -> Summa
             summary.caution(&message("advise-first-change").value("effects", effects));
         }
     }
-    targets::caution_if_static(&mut summary, scenario);
-    targets::add_cautions(&mut summary, &report.diagnostics, scenario, language);
+    targets::caution_if_static(&mut summary, design);
+    targets::add_cautions(&mut summary, &report.diagnostics, design, language);
     summary
 }
 
 struct Advice<'a> {
     report: &'a AdviceReport,
-    scenario: &'a Scenario,
+    design: &'a Description,
     language: Language,
     /// The changes with a statistically significant saving or a net saving, the best first.
     helpful: Vec<&'a ChangeReport>,
@@ -81,7 +82,7 @@ fn saving(minutes: &Estimate) -> String {
 
 impl Advice<'_> {
     fn service(&self) -> &str {
-        self.scenario.label(&self.report.service, self.language)
+        self.design.label(&self.report.service, self.language)
     }
 
     fn now(&self) -> Option<&Now> {
@@ -248,7 +249,7 @@ impl Advice<'_> {
     fn side_effects(&self, change: &ChangeReport, summary: &Summary) -> Vec<String> {
         let mut effects = Vec::new();
         let harmed = change.names(|saved| saved.high < 0.0).into_iter();
-        let harmed = Vec::from_iter(harmed.map(|name| self.scenario.label(name, self.language)));
+        let harmed = Vec::from_iter(harmed.map(|name| self.design.label(name, self.language)));
         if !harmed.is_empty() {
             effects.push(summary.text(&message("advise-harms").value("services", listed(&harmed))));
         }

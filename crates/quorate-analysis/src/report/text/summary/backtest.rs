@@ -11,6 +11,7 @@ use crate::report::text::forecast::Spread;
 use crate::runner::analysis::backtest::{
     Backtest, BacktestMethod, BacktestService, BacktestVerdict,
 };
+use crate::runner::description::Description;
 use crate::scenario::Scenario;
 
 /// The outages of named nodes that are listed.
@@ -43,8 +44,9 @@ pub fn of(result: &Backtest, scenario: &Scenario, wording: Wording) -> Summary {
     // Which rows count as outages decides every figure, and there is room for few cautions.
     let mut diagnostics = Vec::from_iter(diagnostics);
     diagnostics.sort_by_key(|one| !one.code.starts_with("record-severities"));
-    targets::add_cautions(&mut summary, diagnostics, scenario, language);
-    targets::caution_if_static(&mut summary, scenario);
+    let design = Description::of(scenario);
+    targets::add_cautions(&mut summary, diagnostics, &design, language);
+    targets::caution_if_static(&mut summary, &design);
     summary
 }
 

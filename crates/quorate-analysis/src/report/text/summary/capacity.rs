@@ -4,20 +4,23 @@ use super::targets::{self, LINES};
 use super::{Summary, SummaryTable, Tone};
 use crate::diagnostic::Wording;
 use crate::report::text::capacity as text;
+use crate::report::text::forecast::DECISIVE;
 use crate::runner::analysis::capacity::result::CapacityPlan;
-use crate::scenario::Scenario;
 
-/// A less likely shortfall lies outside the 90% range.
-const NOTABLE: f64 = 0.05;
-
-pub fn of(plan: &CapacityPlan, scenario: &Scenario, wording: Wording) -> Summary {
+pub fn of(plan: &CapacityPlan, wording: Wording) -> Summary {
+    let design = &plan.design.clone().unwrap_or_default();
     let mut summary = Summary::new(wording, LINES);
     let is_sampled = plan.planned_loss().is_some_and(|row| row.is_sampled);
     let is_late = plan.purchases.iter().any(|one| one.order_days < 0.0);
     let tone = match plan.first_shortfall_days {
         Some(days) if days == 0.0 || is_late => Tone::Bad,
         _ if is_sampled => Tone::Undecided,
-        None if plan.shortfall_probability.is_some_and(|one| one > NOTABLE) => Tone::Undecided,
+        None if plan
+            .shortfall_probability
+            .is_some_and(|one| one > 1.0 - DECISIVE) =>
+        {
+            Tone::Undecided
+        }
         None if plan.growth_per_year.is_none() => Tone::Undecided,
         Some(_) => Tone::Neutral,
         None => Tone::Good,
@@ -36,8 +39,8 @@ pub fn of(plan: &CapacityPlan, scenario: &Scenario, wording: Wording) -> Summary
     for finding in text::findings(plan) {
         summary.finding(&finding);
     }
-    targets::caution_if_demand_unplaced(&mut summary, scenario);
+    targets::caution_if_demand_unplaced(&mut summary, &plan.diagnostics);
     let language = wording.language();
-    targets::add_cautions(&mut summary, &plan.diagnostics, scenario, language);
+    targets::add_cautions(&mut summary, &plan.diagnostics, design, language);
     summary
 }

@@ -59,7 +59,7 @@ pub(super) fn status_text(status: ClaimStatus) -> Diagnostic {
 pub(crate) struct Claim<'a> {
     pub design: &'a RunOutcome,
     pub status: ClaimStatus,
-    availability: f64,
+    pub availability: f64,
 }
 
 impl<'a> Claim<'a> {

@@ -82,6 +82,21 @@ impl<'a> Compared<'a> {
     }
 }
 
+/// The results with the services that were `asked` for; without any, all of them, or `main` alone if
+/// that is all they share.
+pub fn shown(designs: &[RunOutcome], asked: &[String]) -> Vec<RunOutcome> {
+    if asked.is_empty() && designs.iter().any(|one| one.repeated_service().is_some()) {
+        return designs.iter().map(RunOutcome::only_main).collect();
+    }
+    let mut shown = designs.to_vec();
+    for design in &mut shown {
+        design
+            .services
+            .retain(|(name, _)| asked.is_empty() || asked.contains(name));
+    }
+    shown
+}
+
 pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
     let (designs, language) = (compared.designs, wording.language());
     let Some(decision) = compared.decision.filter(|_| designs.len() > 1) else {
@@ -194,11 +209,11 @@ fn main_cause(summary: &mut Summary, compared: &Compared<'_>, language: Language
     let mut finding = message("compare-main-cause").value("design", compared.name(index));
     if let Some(excess) = focus.excess_failures(name) {
         let cause = design::request_cause(excess, focus.label(name, language));
-        summary.finding(&finding.value("cause", cause));
+        summary.cause(&finding.value("cause", cause));
         finding = message("run-main-cause-of-downtime");
     }
     if let Some(cause) = causes::main_cause(&service.causes, language) {
-        summary.finding(&finding.value("cause", cause));
+        summary.cause(&finding.value("cause", cause));
     }
 }
 

@@ -293,7 +293,7 @@ pub(super) fn short_form(warning: &Diagnostic) -> Option<Diagnostic> {
 }
 
 /// What fails most requests of a service, where that is not its downtime.
-pub(super) fn request_cause(excess: ExcessFailures, service: &str) -> Diagnostic {
+pub(crate) fn request_cause(excess: ExcessFailures, service: &str) -> Diagnostic {
     let cause = match excess.is_overload {
         true => message("requests-fail-by-overload"),
         false => message("requests-fail-while-up"),

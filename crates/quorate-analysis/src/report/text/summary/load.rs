@@ -8,7 +8,7 @@ use crate::report::text::digits::exact_percent as percent;
 use crate::report::text::forecast;
 use crate::runner::analysis::load::{CapacityAnalysis, OverRange, Row};
 use crate::runner::analysis::load_state::{State, exceeds, first_problem};
-use crate::scenario::Scenario;
+use crate::runner::description::Description;
 
 pub(super) fn label(state: State) -> Diagnostic {
     message(match state {
@@ -52,7 +52,8 @@ fn bottleneck(row: &Row) -> Option<Diagnostic> {
     Some(resource.value("is_cpu", row.capacity.resource? == "cpu"))
 }
 
-pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) -> Summary {
+pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
+    let design = &analysis.design.clone().unwrap_or_default();
     let language = wording.language();
     let mut summary = Summary::new(wording, LINES);
     let problem = first_problem(&analysis.rows, analysis.limit);
@@ -74,12 +75,12 @@ pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) ->
     };
     let why = |row: &Row, state| {
         let slow = too_slow(row).filter(|_| state == State::TooSlow);
-        slow.unwrap_or_else(|| shortfall(row, analysis.limit, scenario, language))
+        slow.unwrap_or_else(|| shortfall(row, analysis.limit, design, language))
     };
-    if let Some(year) = &analysis.planning_year
-        && let Some((row, state)) = first_problem(&year.rows, analysis.limit)
-        && row.lost < carried
-    {
+    let year = analysis.planning_year.as_ref();
+    let in_year = year.and_then(|year| first_problem(&year.rows, analysis.limit));
+    let in_year = in_year.filter(|(row, _)| row.lost < carried);
+    if let Some((year, (row, state))) = year.zip(in_year) {
         let lacks = about(
             if row.lost == 0 {
                 "load-lacks-capacity"
@@ -106,7 +107,8 @@ pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) ->
         (Some(row), None) => summary.verdict(Tone::Neutral, &about("load-all-up-only", row)),
         _ => {}
     }
-    if let Some((row, state)) = problem {
+    // After a shortfall within the year, the next larger loss of day 0 is of no interest.
+    if let Some((row, state)) = problem.filter(|_| in_year.is_none()) {
         let (tone, code) = match (state, row.lost) {
             (State::NoWork, _) => (Tone::Undecided, "load-no-work"),
             (State::Sampled, _) => (Tone::Undecided, "load-unconfirmed"),
@@ -165,7 +167,7 @@ pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) ->
     if let Some(range) = last.and(analysis.over_ranges.iter().find(crosses)) {
         summary.caution(&message("load-depends-on-range").value("input", &range.input));
     }
-    targets::caution_if_demand_unplaced(&mut summary, scenario);
+    targets::caution_if_demand_unplaced(&mut summary, &analysis.diagnostics);
     if let Some(scope) = &analysis.loss_scope {
         summary.caution(&scope.caution());
     }
@@ -175,16 +177,16 @@ pub fn of(analysis: &CapacityAnalysis, scenario: &Scenario, wording: Wording) ->
     for caution in latency::legend(&analysis.latency_cautions).1 {
         summary.caution(caution);
     }
-    targets::add_cautions(&mut summary, &analysis.diagnostics, scenario, language);
+    targets::add_cautions(&mut summary, &analysis.diagnostics, design, language);
     summary
 }
 
 /// What goes wrong after a loss.
-fn shortfall(row: &Row, limit: f64, scenario: &Scenario, language: Language) -> Diagnostic {
+fn shortfall(row: &Row, limit: f64, design: &Description, language: Language) -> Diagnostic {
     let down = Vec::from_iter(
         row.down()
             .into_iter()
-            .map(|name| scenario.label(name, language)),
+            .map(|name| design.label(name, language)),
     );
     match down.is_empty() {
         true => message("load-too-busy")

@@ -6,20 +6,18 @@ use super::{Summary, SummaryTable, Tone, digits, load};
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::runner::analysis::load::{CapacityAnalysis, Row};
 use crate::runner::analysis::load_state::State;
-use crate::scenario::Scenario;
 
-/// Each analysis with the scenario that it is of.
-pub fn of(designs: &[(&CapacityAnalysis, &Scenario)], wording: Wording) -> Summary {
+pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, LINES);
-    let analyses = Vec::from_iter(designs.iter().map(|(analysis, _)| *analysis));
-    let (tone, verdict) = verdict(&analyses);
+    let (tone, verdict) = verdict(analyses);
     summary.verdict(tone, &verdict);
-    summary.table(table(&analyses, &summary));
+    summary.table(table(analyses, &summary));
     if let Some(year) = analyses.iter().find_map(|one| one.planning_year.as_ref()) {
         summary.finding(&targets::busiest_day(year.busiest));
     }
-    for (analysis, scenario) in designs {
-        targets::caution_if_demand_unplaced(&mut summary, scenario);
+    for analysis in analyses {
+        let design = &analysis.design.clone().unwrap_or_default();
+        targets::caution_if_demand_unplaced(&mut summary, &analysis.diagnostics);
         if let Some(scope) = &analysis.loss_scope {
             summary.caution(&scope.caution());
         }
@@ -30,14 +28,14 @@ pub fn of(designs: &[(&CapacityAnalysis, &Scenario)], wording: Wording) -> Summa
         targets::add_cautions(
             &mut summary,
             &analysis.diagnostics,
-            scenario,
+            design,
             wording.language(),
         );
     }
     summary
 }
 
-fn verdict(analyses: &[&CapacityAnalysis]) -> (Tone, Diagnostic) {
+fn verdict(analyses: &[CapacityAnalysis]) -> (Tone, Diagnostic) {
     let with_spare = analyses.iter().filter(|one| one.spares >= Some(1));
     let names = Vec::from_iter(with_spare.map(|one| one.scenario.as_str()));
     match names.len() {
@@ -52,7 +50,7 @@ fn verdict(analyses: &[&CapacityAnalysis]) -> (Tone, Diagnostic) {
 }
 
 /// A row for each design, with as many losses as fit.
-fn table(analyses: &[&CapacityAnalysis], summary: &Summary) -> SummaryTable {
+fn table(analyses: &[CapacityAnalysis], summary: &Summary) -> SummaryTable {
     let losses = analyses
         .iter()
         .map(|one| one.rows.len())
@@ -66,7 +64,7 @@ fn table(analyses: &[&CapacityAnalysis], summary: &Summary) -> SummaryTable {
     ];
     let titles = (0..losses).map(|lost| message("loads-column-lost").value("lost", lost));
     let titles = first.into_iter().flatten().chain(titles);
-    let line = |analysis: &&CapacityAnalysis| {
+    let line = |analysis: &CapacityAnalysis| {
         let cell = |row: Option<&Row>| {
             row.map_or(NONE.to_owned(), |row| cell(row, analysis.limit, summary))
         };

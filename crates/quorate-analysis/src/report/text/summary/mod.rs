@@ -1,34 +1,48 @@
-//! The one-screen answer of a command: verdict, one table, findings, cautions and the next command.
+//! The answer of a command as one document: verdict, one table, findings and cautions. The terminal,
+//! the report and the lab only lay it out.
 //!
 //! Each command builds a [`Summary`] in a file of this folder. Its texts are in
 //! `assets/diagnostics/summary-*.toml`.
 
 pub mod advise;
+#[cfg(feature = "terminal")]
 pub mod backtest;
 pub mod capacity;
 pub mod claim;
+#[cfg(feature = "terminal")]
 pub mod claims;
 pub mod compare;
 pub mod design;
+#[cfg(feature = "terminal")]
 pub mod explain;
+#[cfg(feature = "terminal")]
 pub mod explore;
+#[cfg(feature = "terminal")]
 pub mod fit;
+#[cfg(feature = "terminal")]
 pub mod fit_demand;
+#[cfg(feature = "terminal")]
 pub mod gate;
 mod latency;
 pub mod load;
+#[cfg(feature = "terminal")]
 pub mod loads;
+#[cfg(feature = "terminal")]
 pub mod outage;
 pub mod plan;
+#[cfg(feature = "terminal")]
 pub mod replay;
 pub mod run;
+#[cfg(feature = "terminal")]
 pub mod scores;
 mod screen;
 pub mod slo;
 pub mod solve_for;
-mod targets;
+pub(crate) mod targets;
+#[cfg(feature = "terminal")]
 pub mod timeline;
+#[cfg(feature = "terminal")]
 pub mod verify;
 
 pub use super::digits;
-pub use screen::{Summary, SummaryTable, Tone};
+pub use screen::{Parts, Summary, SummaryTable, Tone};

@@ -11,9 +11,8 @@ use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict};
 use crate::report::text::target::{self, LatencyGoal};
 use crate::runner::analysis::capacity::result::Lost;
-use crate::runner::analysis::modification::group_sizes;
 use crate::runner::analysis::plan::TargetKind;
-use crate::scenario::Scenario;
+use crate::runner::description::Description;
 
 /// Designs of the Pareto front with changes that are shown beside the featured one.
 const ALTERNATIVES: usize = 2;
@@ -24,10 +23,11 @@ const SEARCH_LIMITS: [&str; 3] = [
     "plan-sizes-not-refined",
 ];
 
-pub fn of(report: &PlanReport, scenario: &Scenario, wording: Wording) -> Summary {
+pub fn of(report: &PlanReport, wording: Wording) -> Summary {
+    let design = &report.design.clone().unwrap_or_default();
     let language = wording.language();
-    let plan = Plan::new(report, scenario, wording);
-    let service = scenario.label(&report.target.service, language);
+    let plan = Plan::new(report, design, wording);
+    let service = design.label(&report.target.service, language);
     let mut summary = Summary::new(wording, LINES);
     targets::note_interruption(&mut summary, report.interrupted);
     if let Some(reason) = targets::unreachable(&report.diagnostics) {
@@ -51,15 +51,15 @@ pub fn of(report: &PlanReport, scenario: &Scenario, wording: Wording) -> Summary
     if report.why_service.is_some() {
         summary.finding(&message("target-chosen-service").value("service", service));
     }
-    targets::caution_if_demand_unplaced(&mut summary, scenario);
+    targets::caution_if_demand_unplaced(&mut summary, &report.diagnostics);
     if let Some(scope) = &report.loss_scope {
         summary.caution(&scope.caution());
     }
     plan.add_cautions(&mut summary);
-    targets::caution_if_static(&mut summary, scenario);
+    targets::caution_if_static(&mut summary, design);
     let of_design = plan.featured.into_iter().flat_map(|one| &one.diagnostics);
     let of_plan = (report.diagnostics.iter()).filter(|one| !one.is("plan-target-unknown"));
-    targets::add_cautions(&mut summary, of_design.chain(of_plan), scenario, language);
+    targets::add_cautions(&mut summary, of_design.chain(of_plan), design, language);
     summary
 }
 
@@ -89,13 +89,13 @@ fn target_name(kind: TargetKind) -> Diagnostic {
 }
 
 impl<'a> Plan<'a> {
-    fn new(report: &'a PlanReport, scenario: &Scenario, wording: Wording) -> Plan<'a> {
+    fn new(report: &'a PlanReport, design: &Description, wording: Wording) -> Plan<'a> {
         let featured = report.featured();
         let is_featured = |one: &DesignReport| featured.is_some_and(|it| std::ptr::eq(it, one));
         let budget = featured.map_or(0.0, |one| one.cost_per_year);
         let (mut rows, changed): (Vec<_>, Vec<_>) =
             (report.shown().into_iter()).partition(|one| one.changes.is_empty());
-        let sizes = group_sizes(scenario);
+        let sizes = design.sizes();
         let is_current = |one: &&DesignReport| one.changes.is_empty() && one.groups == sizes;
         if !rows.iter().any(is_current) {
             rows.extend(report.designs.iter().find(is_current));
@@ -160,19 +160,37 @@ impl<'a> Plan<'a> {
 
     /// A design by name: `3 nodes with changes A and B`.
     fn name(&self, design: &DesignReport) -> String {
-        let letters = self.letters(design);
-        match letters.is_empty() {
-            true => self.size(design),
-            false => message("plan-with-changes")
-                .value("size", self.size(design))
-                .value("changes", letters)
-                .text(self.wording),
+        self.with_changes(design, self.letters(design))
+    }
+
+    /// The same with the titles of its changes, for a sentence that may stand without the table.
+    fn full_name(&self, design: &DesignReport) -> String {
+        let all = self.changes.iter().enumerate();
+        let own = all.filter(|(_, (id, _))| design.changes.iter().any(|own| own == id));
+        let titles =
+            Vec::from_iter(own.map(|(place, (_, title))| format!("{} ({title})", letter(place))));
+        self.with_changes(design, titles)
+    }
+
+    fn with_changes(&self, design: &DesignReport, changes: Vec<String>) -> String {
+        if changes.is_empty() {
+            return self.size(design);
         }
+        let name = message("plan-with-changes").value("size", self.size(design));
+        name.value("changes", changes).text(self.wording)
     }
 
     /// Whether an availability target or a latency objective was given.
     fn has_target(&self) -> bool {
         self.report.target.availability > 0.0
+    }
+
+    /// Earlier releases judged designs with ranges at the central values.
+    fn is_judged_centrally(&self, design: &DesignReport) -> bool {
+        let report = self.report;
+        report.has_ranges
+            && report.required_probability.is_none()
+            && design.expected_share.is_none()
     }
 
     /// The availability by which a design is judged.
@@ -327,7 +345,7 @@ impl<'a> Plan<'a> {
         };
         let describe = |sentence: Diagnostic| {
             about(sentence)
-                .value("design", self.name(design))
+                .value("design", self.full_name(design))
                 .value("cost", money(design.cost_per_year))
                 .value("currency", &report.currency)
                 .value("reached", reached.clone())
@@ -343,6 +361,9 @@ impl<'a> Plan<'a> {
                 true => (Tone::Good, "plan-lowest-total", reaches),
                 false => (Tone::Good, "plan-lowest-total-of", reaches),
             },
+            Verdict::Met if self.is_judged_centrally(design) => {
+                (Tone::Undecided, "plan-cheapest-central", reaches)
+            }
             Verdict::Met => (Tone::Good, "plan-cheapest", reaches),
             Verdict::Unknown => (Tone::Undecided, "plan-none-known", "plan-may-meet"),
             _ if is_complete => (Tone::Bad, "plan-none", "plan-closest"),
@@ -372,8 +393,8 @@ impl<'a> Plan<'a> {
         let (latency, shows_peak) = (self.report.latency, self.report.shows_peak());
         let (has_availability, lost) =
             (targets::has_availability(latency), self.report.lost_shown());
-        // Forecasts leave no room for all columns.
-        let has_p99 = shows_peak && !has_ranges;
+        // Forecasts and limits leave no room for all columns.
+        let has_p99 = shows_peak && !has_ranges && asked.utilisation.is_none();
         let (has_odds, is_priced) = (
             has_ranges && self.has_target(),
             self.report.downtime_cost_per_hour.is_some(),
@@ -465,7 +486,9 @@ impl<'a> Plan<'a> {
                 message("decision-named").value("name", NONE)
             }
             Verdict::Met => message("target-met"),
-            Verdict::Missed if self.targets().len() == 1 || is_crowded => message("target-not-met"),
+            Verdict::Missed if self.targets().len() == 1 || is_crowded || missed.is_empty() => {
+                message("target-not-met")
+            }
             Verdict::Missed => message("plan-not-met").value("targets", missed),
             Verdict::Unknown => message("target-undecided"),
             Verdict::Impossible => message("plan-impossible"),

@@ -32,14 +32,14 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
             summary.table(services(&summary, outcome, language));
             if let Some(excess) = outcome.excess_failures(explained_name) {
                 let cause = design::request_cause(excess, outcome.label(explained_name, language));
-                summary.finding(&message("run-main-cause").value("cause", cause));
+                summary.cause(&message("run-main-cause").value("cause", cause));
             }
             if let Some(cause) = causes::main_cause(&explained.causes, language) {
                 let finding = match explained.failures_beyond_downtime() {
                     Some(_) => message("run-main-cause-of-downtime"),
                     None => message("run-main-cause"),
                 };
-                summary.finding(&finding.value("cause", cause));
+                summary.cause(&finding.value("cause", cause));
             }
             let break_even = claim.and_then(|claim| claim.break_even());
             for finding in design::largest_uncertainty(worst).iter().chain(&break_even) {

@@ -1,19 +1,22 @@
-//! The parts of a summary, and their layout within a limit of lines.
+//! The parts of a summary, and their layout on a screen. The report and the lab lay out the same parts.
 
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::escape;
 use crate::report::text::assumptions;
+use crate::report::text::decision::sentences;
 use crate::report::text::layout::{WIDTH, fit, folded};
 use crate::runner::assumptions::Assumed;
 use anstyle::{AnsiColor, Style};
 use comfy_table::{CellAlignment, Table, TableStyle};
+use serde::Serialize;
 
 /// Lines for cautions, including the one that counts those left out.
 const CAUTION_LINES: usize = 3;
 const GRAVE_CAUTIONS: usize = 3;
 
 /// What a verdict means for the user. It chooses the colour, so the words must say the same.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Tone {
     /// A figure without a target.
     #[default]
@@ -39,7 +42,7 @@ impl Tone {
 }
 
 /// The table of a summary. Rows that do not fit are cut from the end, so put important ones first.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct SummaryTable {
     pub header: Vec<String>,
     pub rows: Vec<Vec<String>>,
@@ -50,7 +53,12 @@ pub struct SummaryTable {
 }
 
 impl SummaryTable {
-    /// The header and `count` rows: the first ones, but in any case the one that is `kept`.
+    /// The indices of `count` rows: the first ones, but in any case the one that is `kept`.
+    pub(crate) fn first_rows(count: usize, kept: Option<usize>) -> impl Iterator<Item = usize> {
+        (0..count - 1).chain([kept.unwrap_or_default().max(count - 1)])
+    }
+
+    /// The header and `count` rows.
     fn lines(&self, count: usize, kept: Option<usize>) -> Vec<String> {
         let cells = |row: &Vec<String>| -> Vec<String> {
             row.iter()
@@ -60,7 +68,7 @@ impl SummaryTable {
         let mut table = Table::new();
         table.load_style(TableStyle::new());
         table.set_header(cells(&self.header));
-        let shown = (0..count - 1).chain([kept.unwrap_or_default().max(count - 1)]);
+        let shown = SummaryTable::first_rows(count, kept);
         table.add_rows(shown.map(|row| cells(&self.rows[row])));
         let last = self.header.len().saturating_sub(1);
         for (index, column) in table.column_iter_mut().enumerate() {
@@ -75,19 +83,30 @@ impl SummaryTable {
     }
 }
 
-/// The answer of a command on one screen.
+/// A [`Summary`] in one language, for a page that only lays it out.
+#[derive(Clone, Debug, Serialize)]
+pub struct Parts {
+    pub tone: Tone,
+    pub verdict: Vec<String>,
+    pub table: Option<SummaryTable>,
+    pub findings: Vec<String>,
+    pub cautions: Vec<String>,
+}
+
+/// The answer of a command: its verdict, one table, findings and cautions.
 #[derive(Clone, Debug)]
 pub struct Summary {
     wording: Wording,
     /// Lines in all, at 100 columns. The table is cut to keep it.
     max_lines: usize,
-    tone: Tone,
-    verdict: Vec<String>,
-    table: Option<SummaryTable>,
-    kept_row: Option<usize>,
-    findings: Vec<String>,
-    grave_cautions: Vec<String>,
-    cautions: Vec<String>,
+    /// Each sentence with its tone. That of the first is the tone of the whole.
+    pub(crate) verdict: Vec<(Tone, Diagnostic)>,
+    pub(crate) table: Option<SummaryTable>,
+    pub(crate) kept_row: Option<usize>,
+    causes: Vec<Diagnostic>,
+    pub(crate) findings: Vec<Diagnostic>,
+    grave_cautions: Vec<Diagnostic>,
+    cautions: Vec<Diagnostic>,
     assumptions: Vec<String>,
     has_brief_assumptions: bool,
 }
@@ -97,10 +116,10 @@ impl Summary {
         Summary {
             wording,
             max_lines,
-            tone: Tone::Neutral,
             verdict: Vec::new(),
             table: None,
             kept_row: None,
+            causes: Vec::new(),
             findings: Vec::new(),
             grave_cautions: Vec::new(),
             cautions: Vec::new(),
@@ -122,10 +141,7 @@ impl Summary {
 
     /// Adds a sentence to the answer. The first sets the tone.
     pub fn verdict(&mut self, tone: Tone, sentence: &Diagnostic) {
-        if self.verdict.is_empty() {
-            self.tone = tone;
-        }
-        self.verdict.push(self.sentence(sentence));
+        self.verdict.push((tone, sentence.clone()));
     }
 
     pub fn table(&mut self, table: SummaryTable) {
@@ -137,16 +153,21 @@ impl Summary {
         self.kept_row = row;
     }
 
-    /// Adds a sentence below the table, such as the main cause.
+    /// Adds a main cause of downtime or of failed requests, directly below the table.
+    pub(super) fn cause(&mut self, sentence: &Diagnostic) {
+        self.causes.push(sentence.clone());
+    }
+
+    /// Adds a sentence below the table.
     pub fn finding(&mut self, sentence: &Diagnostic) {
-        self.findings.push(self.sentence(sentence));
+        self.findings.push(sentence.clone());
     }
 
     /// Adds a reason to distrust the answer, most important first. Those that do not fit are counted.
     pub fn caution(&mut self, caution: &Diagnostic) {
-        let caution = self.sentence(&message("summary-caution").value("text", caution));
-        if !self.cautions.contains(&caution) {
-            self.cautions.push(caution);
+        let text = self.text(caution);
+        if self.cautions.iter().all(|known| self.text(known) != text) {
+            self.cautions.push(caution.clone());
         }
     }
 
@@ -155,8 +176,44 @@ impl Summary {
         if self.grave_cautions.len() == GRAVE_CAUTIONS {
             return self.caution(caution);
         }
-        let caution = self.sentence(&message("summary-caution").value("text", caution));
-        self.grave_cautions.push(caution);
+        self.grave_cautions.push(caution.clone());
+    }
+
+    /// For a page that shows the causes elsewhere.
+    pub fn without_causes(mut self) -> Summary {
+        self.causes.clear();
+        self
+    }
+
+    /// All cautions, the most important first.
+    pub fn cautions(&self) -> impl Iterator<Item = &Diagnostic> {
+        self.grave_cautions.iter().chain(&self.cautions)
+    }
+
+    pub(crate) fn tone(&self) -> Tone {
+        self.verdict
+            .first()
+            .map_or(Tone::Neutral, |(tone, _)| *tone)
+    }
+
+    fn verdict_sentences(&self) -> Vec<String> {
+        self.sentences(self.verdict.iter().map(|(_, sentence)| sentence))
+    }
+
+    /// The verdict as one paragraph, for details and Markdown.
+    pub(crate) fn lead(&self) -> String {
+        self.verdict_sentences().join(" ")
+    }
+
+    /// All of it as finished text.
+    pub fn parts(&self) -> Parts {
+        Parts {
+            tone: self.tone(),
+            verdict: self.verdict_sentences(),
+            table: self.table.clone(),
+            findings: self.sentences(self.causes.iter().chain(&self.findings)),
+            cautions: self.caution_sentences(self.cautions()),
+        }
     }
 
     /// Adds what the result assumes and leaves out, in brief.
@@ -171,15 +228,25 @@ impl Summary {
     }
 
     fn sentence(&self, sentence: &Diagnostic) -> String {
-        let text = self.text(sentence);
-        format!("{}.", escape::terminal(text.trim_end_matches('.')))
+        escape::terminal(&sentences(std::slice::from_ref(sentence), self.wording)).into_owned()
+    }
+
+    fn sentences<'a>(&self, all: impl IntoIterator<Item = &'a Diagnostic>) -> Vec<String> {
+        all.into_iter().map(|one| self.sentence(one)).collect()
+    }
+
+    fn caution_sentences<'a>(&self, all: impl IntoIterator<Item = &'a Diagnostic>) -> Vec<String> {
+        let sentence = |one| self.sentence(&message("summary-caution").value("text", one));
+        all.into_iter().map(sentence).collect()
     }
 
     /// The whole screen. `next` is a command line, which is never wrapped.
     pub fn render(&self, next: Option<&str>, has_colour: bool) -> String {
-        let verdict = styled(self.tone.style(), &self.verdict);
-        let mut foot = styled(Style::new(), &self.findings);
-        foot.extend(styled(AnsiColor::Yellow.on_default(), &self.grave_cautions));
+        let parts = self.parts();
+        let verdict = styled(parts.tone.style(), &parts.verdict);
+        let mut foot = styled(Style::new(), &parts.findings);
+        let grave = self.caution_sentences(&self.grave_cautions);
+        foot.extend(styled(AnsiColor::Yellow.on_default(), &grave));
         foot.extend(self.caution_lines());
         foot.extend(styled(Style::new().dimmed(), &self.assumptions));
         if let Some(command) = next {
@@ -238,7 +305,7 @@ impl Summary {
     fn caution_lines(&self) -> Vec<Line> {
         let yellow = AnsiColor::Yellow.on_default();
         let first = |count: usize| {
-            let mut shown = self.cautions[..count].to_vec();
+            let mut shown = self.caution_sentences(&self.cautions[..count]);
             let hidden = self.cautions.len() - count;
             if hidden > 0 {
                 shown.push(self.sentence(&message("summary-more-cautions").value("count", hidden)));

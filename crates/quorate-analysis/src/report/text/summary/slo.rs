@@ -7,13 +7,12 @@ use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::forecast;
 use crate::report::text::numbers::trimmed_percent;
-use crate::report::text::slo::Line;
+use crate::report::text::slo::{Line, by_risk};
 use crate::report::text::target::{Meaning, latency};
 use crate::runner::analysis::plan::TargetKind;
 use crate::runner::analysis::slo::SloReport;
-use crate::runner::analysis::slo::own_target;
 use crate::runner::analysis::target::TargetStatus;
-use crate::scenario::Scenario;
+use crate::runner::description::Description;
 use std::collections::BTreeSet;
 
 /// From this many error budgets on, a multiple is easier to read than a percentage.
@@ -21,21 +20,17 @@ const MANY_BUDGETS: f64 = 3.0;
 /// The measure of an SLO that does not count requests.
 const TIME: &str = "time";
 
-/// `lines` are ordered by risk. `has_target` says whether the user gave the availability target.
-pub fn of(
-    report: &SloReport,
-    lines: &[Line<'_>],
-    scenario: &Scenario,
-    has_target: bool,
-    wording: Wording,
-) -> Summary {
+pub fn of(report: &SloReport, wording: Wording) -> Summary {
+    let design = &report.design.clone().unwrap_or_default();
+    let lines = &by_risk(report);
+    let has_target = report.settings.contains_key("target");
     let language = wording.language();
     let mut summary = Summary::new(wording, LINES);
     targets::note_interruption(&mut summary, report.interrupted);
     let has_ranges = !report.forecasts.is_empty();
     let (header, rows) = match has_ranges {
-        true => over_ranges(&mut summary, lines, scenario, language),
-        false => at_central_values(&mut summary, lines, scenario, language),
+        true => over_ranges(&mut summary, lines, design, language),
+        false => at_central_values(&mut summary, lines, design, language),
     };
     if let Some(reason) = targets::unreachable(&report.diagnostics) {
         summary.verdict(Tone::Bad, reason);
@@ -54,7 +49,7 @@ pub fn of(
                 .value("p99", latency(budget.p99_s))
                 .value("is_central", has_ranges),
         );
-        if has_target || own_target(scenario, service).is_some() {
+        if report.stated_targets.iter().any(|name| name == service) {
             summary.finding(&targets::binding(match budget.binds {
                 true => TargetKind::Latency,
                 false => TargetKind::RequestAvailability,
@@ -87,12 +82,12 @@ pub fn of(
     for note in diagnostics().filter(|one| one.is("horizon-below-month")) {
         summary.caution(note);
     }
-    targets::caution_if_static(&mut summary, scenario);
+    targets::caution_if_static(&mut summary, design);
     let applies = |one: &&Diagnostic| lines.iter().any(|line| one.concerns(line.service));
     targets::add_cautions(
         &mut summary,
         diagnostics().filter(applies),
-        scenario,
+        design,
         language,
     );
     summary
@@ -105,7 +100,7 @@ type Table = ([&'static str; 6], Vec<Vec<String>>);
 fn at_central_values(
     summary: &mut Summary,
     lines: &[Line<'_>],
-    scenario: &Scenario,
+    design: &Description,
     language: Language,
 ) -> Table {
     if let Some(objective) = lines.first() {
@@ -127,7 +122,7 @@ fn at_central_values(
         } else {
             "slo-breach-unknown"
         })
-        .value("service", scenario.label(name, language))
+        .value("service", design.label(name, language))
         .value("target", target)
         .value(
             "probability",
@@ -156,7 +151,7 @@ fn at_central_values(
             .year
             .map(|year| digits::percent(&year.breach_probability));
         vec![
-            shortened(scenario.label(name, language)),
+            shortened(design.label(name, language)),
             target_cell(objective),
             digits::duration(&digits::exact(month.budget_s)),
             match is_many(used) {
@@ -182,11 +177,11 @@ fn at_central_values(
 fn over_ranges(
     summary: &mut Summary,
     lines: &[Line<'_>],
-    scenario: &Scenario,
+    design: &Description,
     language: Language,
 ) -> Table {
     if let Some(objective) = lines.first() {
-        let label = scenario.label(objective.service, language);
+        let label = design.label(objective.service, language);
         let mean = |line: &Line<'_>| line.mean(line.month.budget_used.confidence);
         let status = |line: &Line<'_>| {
             mean(line).map_or(TargetStatus::Undecided, |share| {
@@ -238,7 +233,7 @@ fn over_ranges(
         let (range, odds) = objective.expected(language).unzip();
         let [month, _, year] = objective.risks().map(|it| it.as_ref().map(digits::percent));
         let cells = [
-            Some(shortened(scenario.label(name, language))),
+            Some(shortened(design.label(name, language))),
             Some(target_cell(objective)),
             range,
             odds.map(forecast::probability_cell),

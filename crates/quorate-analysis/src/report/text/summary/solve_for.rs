@@ -7,7 +7,7 @@ use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::settings;
 use crate::report::text::solve_for::{self, SolveForReport, TriedReport};
-use crate::scenario::Scenario;
+use crate::runner::analysis::target::TargetStatus;
 use crate::scenario::read::settings::LOAD_SCALE;
 
 /// Tried values in the table at most.
@@ -16,14 +16,10 @@ const ROWS: usize = 7;
 const NAMED: usize = 4;
 
 /// `date` is the day on which growth reaches the highest demand.
-pub fn of(
-    report: &SolveForReport,
-    scenario: &Scenario,
-    date: Option<&str>,
-    wording: Wording,
-) -> Summary {
+pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summary {
     let language = wording.language();
-    let service = scenario.label(&report.service, language);
+    let design = &report.design.clone().unwrap_or_default();
+    let service = design.label(&report.service, language);
     let has = |code: &str| report.diagnostics.iter().any(|one| one.is(code));
     let about = |code: &str| {
         message(code)
@@ -87,19 +83,22 @@ pub fn of(
     {
         summary.finding(&targets::binding(kind));
     }
-    if report.demand.is_some() && scenario.behaviours().count() > 1 {
+    if report.demand.is_some() && design.demands > 1 {
         summary.finding(&message("solve-demand-of-all"));
     }
     if has("solve-for-default-service") {
         summary.finding(&message("target-chosen-service").value("service", service));
     }
-    targets::add_cautions(&mut summary, &report.diagnostics, scenario, language);
+    targets::add_cautions(&mut summary, &report.diagnostics, design, language);
     for note in &report.diagnostics {
         if note.is("solve-for-over-budget") || note.is("solve-for-placement") {
             summary.caution(note);
         }
     }
-    targets::caution_if_static(&mut summary, scenario);
+    if report.assumed.has_ranges() {
+        summary.caution(&message("solve-at-central-values"));
+    }
+    targets::caution_if_static(&mut summary, design);
     summary
 }
 
@@ -199,15 +198,14 @@ fn applied_factors(report: &SolveForReport) -> Option<(f64, f64)> {
 }
 
 fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> SummaryTable {
-    let allowed = 1.0 - report.target;
     let has_availability = targets::has_availability(report.latency);
     let row =
         |value: String, [bad, down]: [Estimate; 2], missed: Option<Estimate>, is_answer: bool| {
-            let judged = report.judged(bad, missed);
+            let status = TargetStatus::of(&report.judged(bad, missed), report.target);
             let result = match () {
                 () if is_answer => message("solve-met-answer"),
-                () if judged.high <= allowed => message("target-met"),
-                () if judged.low > allowed => message("target-not-met"),
+                () if status == TargetStatus::Met => message("target-met"),
+                () if status == TargetStatus::Missed => message("target-not-met"),
                 () => message("target-undecided"),
             };
             let in_time = report.latency.zip(missed);

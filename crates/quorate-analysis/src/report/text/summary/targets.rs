@@ -9,8 +9,7 @@ use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::target::{self, LatencyGoal, Meaning};
 use crate::runner::analysis::plan::TargetKind;
 use crate::runner::analysis::planning_year::BusiestDay;
-use crate::runner::outcome::is_static_model;
-use crate::scenario::Scenario;
+use crate::runner::description::Description;
 
 /// Lines of each of these summaries at most.
 pub(super) const LINES: usize = 30;
@@ -87,7 +86,7 @@ pub(super) fn availability_header(means: Meaning) -> Diagnostic {
 }
 
 /// An availability, with more digits where rounding would put it below a target that it meets.
-pub(super) fn availability(down: &Estimate, goal: f64) -> String {
+pub(crate) fn availability(down: &Estimate, goal: f64) -> String {
     let text = digits::availability(down);
     match down.high <= 1.0 - goal {
         true => target::not_below(text, down, goal),
@@ -106,7 +105,7 @@ pub(super) fn note_interruption(summary: &mut Summary, is_interrupted: bool) {
 pub(super) fn add_cautions<'a>(
     summary: &mut Summary,
     diagnostics: impl IntoIterator<Item = &'a Diagnostic>,
-    scenario: &Scenario,
+    design: &Description,
     language: Language,
 ) {
     let matters = |one: &&Diagnostic| {
@@ -127,7 +126,7 @@ pub(super) fn add_cautions<'a>(
     merged.sort_by_key(|one| one.is_about_input() && !is_unplaced_demand(one));
     for warning in merged {
         let names = warning.services.iter();
-        let mut labels: Vec<&str> = names.map(|name| scenario.label(name, language)).collect();
+        let mut labels: Vec<&str> = names.map(|name| design.label(name, language)).collect();
         labels.dedup();
         match short_form(&warning).filter(|_| !labels.is_empty()) {
             Some(short) => summary.caution(&short.value("subject", listed(&labels))),
@@ -137,17 +136,14 @@ pub(super) fn add_cautions<'a>(
 }
 
 /// Says that the load may be on the wrong nodes, ahead of what follows from that.
-pub(super) fn caution_if_demand_unplaced(summary: &mut Summary, scenario: &Scenario) {
-    let warnings = scenario
-        .diagnostics
-        .iter()
-        .filter(|one| is_unplaced_demand(one));
+pub(super) fn caution_if_demand_unplaced(summary: &mut Summary, diagnostics: &[Diagnostic]) {
+    let warnings = diagnostics.iter().filter(|one| is_unplaced_demand(one));
     warnings.for_each(|one| summary.caution(one));
 }
 
 /// Says that the figures of a static k-of-n model are no basis for a decision.
-pub(super) fn caution_if_static(summary: &mut Summary, scenario: &Scenario) {
-    if (scenario.arithmetic).unwrap_or_else(|| is_static_model(scenario)) {
+pub(super) fn caution_if_static(summary: &mut Summary, design: &Description) {
+    if design.is_static {
         summary.caution(&message("target-static-model"));
     }
 }

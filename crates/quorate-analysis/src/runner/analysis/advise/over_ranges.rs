@@ -10,7 +10,7 @@ use crate::runner::incidents::Sample;
 use crate::runner::share::Shares;
 use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::scenario::Scenario;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// The changes that get a forecast, at most.
@@ -19,7 +19,7 @@ const MAX_CHANGES: usize = 12;
 const EXCEPTIONS: f64 = 0.01;
 
 /// What a change does over the ranges of the inputs, to the measure by which changes are ranked.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ChangeForecast {
     /// The share of plausible cases in which it helps.
@@ -34,12 +34,11 @@ pub struct ChangeForecast {
     /// If it depends on the inputs: the values of single inputs at which the effect is reversed.
     pub break_evens: Vec<BreakEven>,
     /// Whether it helps at the central values, which `break_evens` reverse.
-    #[serde(skip)]
     pub(crate) helps_centrally: bool,
 }
 
 /// In which plausible cases a change helps.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum Helps {
@@ -54,7 +53,7 @@ pub enum Helps {
 }
 
 /// The 5th, 50th and 95th percentile of a saving over the uncertain inputs.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SavingRange {
     /// The 5th percentile: the smallest saving to expect.
@@ -64,6 +63,7 @@ pub struct SavingRange {
     /// The 95th percentile.
     pub high: f64,
     /// The mean, by which a saving is priced.
+    #[serde(default)]
     pub mean: f64,
 }
 

@@ -11,7 +11,9 @@ use crate::scenario::claims::language::{Asked, Compared, LossOrder, Quantity, Wh
 use serde::Serialize;
 
 /// The verdict on a claim.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, serde::Deserialize,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
     /// It holds in every case.

@@ -4,15 +4,19 @@ use super::DesignFigures;
 use crate::automaton::Nanos;
 use crate::data::words::Text;
 use crate::estimate::{Estimate, independent_difference};
+use crate::runner::RunOutcome;
 use crate::runner::forecast::Forecast;
 use crate::runner::outcome::ServiceOutcome;
-use crate::runner::{RunOutcome, paired};
 
 /// An error of scale cannot change the sign of a difference.
 const MAX_FORECAST_ERROR: f64 = 0.5;
 
+/// Gives the paired difference between two designs in a service, by requests or by time.
+pub(crate) type Paired<'a> = dyn Fn(usize, usize, &str, bool) -> Option<Estimate> + 'a;
+
 pub(super) struct Downtimes<'a> {
     outcomes: &'a [RunOutcome],
+    paired: &'a Paired<'a>,
     pub service: &'a str,
     /// Whether designs are judged by their failed requests.
     pub is_by_requests: bool,
@@ -36,7 +40,11 @@ pub(super) fn measured(
 }
 
 impl<'a> Downtimes<'a> {
-    pub fn of(outcomes: &'a [RunOutcome], service: &'a str) -> Downtimes<'a> {
+    pub fn of(
+        outcomes: &'a [RunOutcome],
+        service: &'a str,
+        paired: &'a Paired<'a>,
+    ) -> Downtimes<'a> {
         let results = || outcomes.iter().map(|one| one.service(service));
         let expected = |by_requests: bool| {
             let all = || results().map(|one| Some(measured(one?, by_requests)));
@@ -54,6 +62,7 @@ impl<'a> Downtimes<'a> {
         let is_by_requests = hides_failures || results().flatten().any(|one| one.load.is_some());
         Downtimes {
             outcomes,
+            paired,
             service,
             is_by_requests,
             hides_failures,
@@ -86,6 +95,7 @@ impl<'a> Downtimes<'a> {
     /// at the central values.
     pub fn excess(&self, a: usize, b: usize) -> Estimate {
         let (of_a, of_b) = (&self.outcomes[a], &self.outcomes[b]);
+        let paired = (self.paired)(a, b, self.service, self.is_by_requests);
         let central = |outcome: &RunOutcome| {
             Some(measured(outcome.service(self.service)?, self.is_by_requests).0)
         };
@@ -93,10 +103,6 @@ impl<'a> Downtimes<'a> {
         let Some(((central_a, central_b), (a, b))) = known.zip(self.judged(a).zip(self.judged(b)))
         else {
             return Estimate::exact(0.0, of_a.confidence);
-        };
-        let paired = match self.is_by_requests {
-            true => paired::failed_share(of_a, of_b, self.service),
-            false => paired::unavailability(of_a, of_b, self.service),
         };
         let paired = paired.unwrap_or_else(|| independent_difference(&central_a, &central_b));
         let scale = (a.estimate + b.estimate) / (central_a.estimate + central_b.estimate);

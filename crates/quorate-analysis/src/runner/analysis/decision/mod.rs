@@ -6,20 +6,22 @@ mod downtime;
 mod node_loss;
 mod result;
 mod rule;
+mod saved;
 mod targets;
 
 use super::load::{self, Question as LoadQuestion, Reach};
 use super::planning_year::YearLoad;
 pub use super::target::TargetStatus;
-use crate::runner::RunOutcome;
 use crate::runner::description::Description;
 use crate::runner::main_service::{MAIN, least_available};
+use crate::runner::{RunOutcome, paired};
 use crate::scenario::advice::Costs;
 use crate::scenario::{Files, Scenario};
 pub(crate) use choice::downtime_cost;
-use downtime::Downtimes;
+use downtime::{Downtimes, Paired};
 pub use result::{Decision, DecisionRule, DesignFigures, FailoverTime, OtherService, Step};
 pub(crate) use rule::{MATERIAL_S, MATERIAL_SHARE};
+pub(crate) use saved::{SavedEntrant, decide_again};
 use std::sync::atomic::AtomicBool;
 use targets::Required;
 
@@ -49,8 +51,43 @@ pub fn decide(
     question: &Question<'_>,
     stop: &AtomicBool,
 ) -> Option<Decision> {
-    let (services, is_named) = services(entrants, outcomes, question.services);
-    let mut all = Vec::from_iter(services.iter().map(|name| Downtimes::of(outcomes, name)));
+    let descriptions = Vec::from_iter(entrants.iter().map(|one| Some(one.description)));
+    let paired = |a: usize, b: usize, service: &str, by_requests: bool| match by_requests {
+        true => paired::failed_share(&outcomes[a], &outcomes[b], service),
+        false => paired::unavailability(&outcomes[a], &outcomes[b], service),
+    };
+    let complete = |index: usize, figures: &mut DesignFigures| {
+        let (entrant, seed) = (&entrants[index], outcomes[index].seed);
+        figures.cost_per_year = Some(entrant.cost_per_year);
+        figures.add_load(entrant, seed, stop);
+        let year = YearLoad::of((entrant.scenario, entrant.files), seed, stop);
+        figures.utilisation_in_planning_year = year.as_ref().and_then(|year| year.utilisation);
+        figures.targets =
+            targets::in_planning_year(figures.targets, entrant.scenario, year.as_ref());
+    };
+    let mut decision = among((&descriptions, outcomes), question, &paired, &complete)?;
+    for ((figures, entrant), outcome) in decision.designs.iter_mut().zip(entrants).zip(outcomes) {
+        figures.size = entrant.size;
+        if figures.is_ranked {
+            figures.add_node_loss(entrant, (outcome, &decision.service), stop);
+        }
+    }
+    Some(decision)
+}
+
+/// The decision from what the results say. `complete` adds the other figures of each ranked design.
+fn among(
+    (descriptions, outcomes): (&[Option<&Description>], &[RunOutcome]),
+    question: &Question<'_>,
+    paired: &Paired<'_>,
+    complete: &dyn Fn(usize, &mut DesignFigures),
+) -> Option<Decision> {
+    let (services, is_named) = services(descriptions, outcomes, question.services);
+    let mut all = Vec::from_iter(
+        services
+            .iter()
+            .map(|name| Downtimes::of(outcomes, name, paired)),
+    );
     if !is_named && let Some(worst) = least_available(all.iter().map(Downtimes::least)) {
         all[..=worst].rotate_right(1);
     }
@@ -58,27 +95,23 @@ pub fn decide(
     let required = Vec::from_iter(
         services
             .iter()
-            .map(|name| Required::of(name, entrants, outcomes)),
+            .map(|name| Required::of(name, descriptions, outcomes)),
     );
     let rule = match question.downtime_cost_per_hour {
         Some(_) => DecisionRule::TotalCost,
         None if required.iter().any(Required::limits_downtime) => DecisionRule::Targets,
         None => DecisionRule::Value,
     };
-    let figures = |(index, (entrant, outcome)): (usize, (&Entrant<'_>, &RunOutcome))| {
+    let figures = |(index, outcome): (usize, &RunOutcome)| {
         let mut figures = DesignFigures {
             name: outcome.scenario.clone(),
-            size: entrant.size,
             is_ranked: first.is_ranked(index),
             ..DesignFigures::default()
         };
         if figures.is_ranked {
-            figures.cost_per_year = Some(entrant.cost_per_year);
-            figures.add_load(entrant, outcome.seed, stop);
-            let year = YearLoad::of((entrant.scenario, entrant.files), outcome.seed, stop);
-            figures.utilisation_in_planning_year = year.as_ref().and_then(|year| year.utilisation);
             figures.add_lost_writes(outcome, &services);
-            figures.add_targets((entrant.scenario, year.as_ref()), outcome, &required);
+            figures.targets = targets::of_services(&required, descriptions[index], outcome);
+            complete(index, &mut figures);
         }
         figures
     };
@@ -94,27 +127,17 @@ pub fn decide(
         currency: question.costs.currency.clone(),
         has_example_prices: question.has_example_prices,
         downtime_cost_per_hour: question.downtime_cost_per_hour,
-        designs: entrants
-            .iter()
-            .zip(outcomes)
-            .enumerate()
-            .map(figures)
-            .collect(),
+        designs: outcomes.iter().enumerate().map(figures).collect(),
         other_services: Vec::new(),
     };
     // A price is that of one service, so it must not move to another.
     decision.choose(all, is_named || rule == DecisionRule::TotalCost);
-    for ((figures, entrant), outcome) in decision.designs.iter_mut().zip(entrants).zip(outcomes) {
-        if figures.is_ranked {
-            figures.add_node_loss(entrant, (outcome, &decision.service), stop);
-        }
-    }
     Some(decision)
 }
 
 /// The services that count, and whether the user has named the first as the one that decides.
 fn services<'a>(
-    entrants: &[Entrant<'a>],
+    designs: &[Option<&Description>],
     outcomes: &'a [RunOutcome],
     asked: &'a [String],
 ) -> (Vec<&'a str>, bool) {
@@ -127,10 +150,11 @@ fn services<'a>(
     let names = outcomes.iter().take(1).flat_map(|one| &one.services);
     let mut shared = Vec::from_iter(names.map(|(name, _)| &**name));
     shared.retain(|name| outcomes.iter().all(|one| one.service(name).is_some()));
-    let mut mains = entrants
+    let mut mains = designs
         .iter()
-        .filter_map(|one| one.scenario.main_service());
-    let main = mains.find_map(|main| shared.iter().position(|name| *name == main.name));
+        .flatten()
+        .filter_map(|one| one.main_service.as_ref());
+    let main = mains.find_map(|main| shared.iter().position(|name| name == main));
     if let Some(main) = main {
         shared[..=main].rotate_right(1);
     }

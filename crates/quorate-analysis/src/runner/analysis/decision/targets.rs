@@ -1,11 +1,12 @@
 //! Whether a design meets the targets and limits that its scenario states.
 
+use super::TargetStatus;
 use super::downtime::measured;
-use super::{DesignFigures, Entrant, TargetStatus};
 use crate::estimate::Estimate;
 use crate::runner::RunOutcome;
-use crate::runner::analysis::latency_target::{LatencyTarget, Missed};
+use crate::runner::analysis::latency_target::Missed;
 use crate::runner::analysis::planning_year::{self, YearLoad};
+use crate::runner::description::Description;
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::Scenario;
 
@@ -18,16 +19,18 @@ pub(super) struct Required<'a> {
 }
 
 impl<'a> Required<'a> {
-    pub fn of(service: &'a str, entrants: &[Entrant<'_>], outcomes: &[RunOutcome]) -> Required<'a> {
-        let all = entrants.iter().zip(outcomes);
-        let mut all = all.map(|(entrant, outcome)| (entrant.scenario, outcome.own_name(service)));
-        let targets = all
-            .clone()
-            .filter_map(|(one, name)| one.targets.get(name).copied());
+    pub fn of(
+        service: &'a str,
+        designs: &[Option<&Description>],
+        outcomes: &[RunOutcome],
+    ) -> Required<'a> {
+        let all = designs.iter().zip(outcomes);
+        let targets = all.filter_map(|(design, outcome)| own_target(*design, outcome, service));
+        let mut results = outcomes.iter().filter_map(|one| one.service(service));
         Required {
             service,
             target: targets.reduce(f64::max),
-            has_latency_objective: all.any(|(one, name)| LatencyTarget::of(one, name).is_some()),
+            has_latency_objective: results.any(|one| Missed::of(one).is_some()),
         }
     }
 
@@ -37,11 +40,8 @@ impl<'a> Required<'a> {
         self.target.is_some()
     }
 
-    fn status(&self, scenario: &Scenario, outcome: &RunOutcome) -> Option<TargetStatus> {
-        let own = scenario
-            .targets
-            .get(outcome.own_name(self.service))
-            .copied();
+    fn status(&self, design: Option<&Description>, outcome: &RunOutcome) -> Option<TargetStatus> {
+        let own = own_target(design, outcome, self.service);
         let [availability, latency] = match outcome.service(self.service) {
             Some(service) => statuses(service, own.or(self.target)),
             None => [self.target.map(|_| TargetStatus::Undecided), None],
@@ -53,24 +53,34 @@ impl<'a> Required<'a> {
     }
 }
 
-impl DesignFigures {
-    pub(super) fn add_targets(
-        &mut self,
-        (scenario, year): (&Scenario, Option<&YearLoad>),
-        outcome: &RunOutcome,
-        required: &[Required<'_>],
-    ) {
-        let limit = planning_year::stated_limit(scenario)
-            .map(|limit| year.map_or(TargetStatus::Undecided, |year| year.status(limit)));
-        let least = match year.and_then(|year| year.outgrown.as_ref()) {
-            Some(_) => TargetStatus::Undecided,
-            None => TargetStatus::Met,
-        };
-        let statuses = required
-            .iter()
-            .filter_map(|one| one.status(scenario, outcome));
-        self.targets = statuses.map(|status| status.max(least)).chain(limit).max();
-    }
+fn own_target(design: Option<&Description>, outcome: &RunOutcome, service: &str) -> Option<f64> {
+    design?.targets.get(outcome.own_name(service)).copied()
+}
+
+/// The status of all that is `required` of the services of a design, if anything is.
+pub(super) fn of_services(
+    required: &[Required<'_>],
+    design: Option<&Description>,
+    outcome: &RunOutcome,
+) -> Option<TargetStatus> {
+    required
+        .iter()
+        .filter_map(|one| one.status(design, outcome))
+        .max()
+}
+
+/// That status together with what the planning year adds: a utilisation limit, and growth.
+pub(super) fn in_planning_year(
+    status: Option<TargetStatus>,
+    scenario: &Scenario,
+    year: Option<&YearLoad>,
+) -> Option<TargetStatus> {
+    let limit = planning_year::stated_limit(scenario)
+        .map(|limit| year.map_or(TargetStatus::Undecided, |year| year.status(limit)));
+    let outgrown = year.and_then(|year| year.outgrown.as_ref()).and(status);
+    status
+        .max(limit)
+        .max(outgrown.map(|_| TargetStatus::Undecided))
 }
 
 /// The status of the availability target and of the latency objective.

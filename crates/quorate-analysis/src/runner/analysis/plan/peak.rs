@@ -8,15 +8,16 @@ use crate::runner::analysis::latency_target::LatencyTarget;
 use crate::runner::analysis::load::{self, Question, Reach, Row};
 use crate::runner::analysis::load_state::{State, exceeds};
 use crate::runner::analysis::planning_year;
+use crate::runner::saved;
 use crate::scenario::{Files, Scenario};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::sync::atomic::AtomicBool;
 
 /// The busiest hour is examined with up to this many nodes lost, unless a target needs more.
 pub(crate) const SPARES: usize = 2;
 
 /// The busiest hour of the planning year after the worst loss of some serving nodes, once the failover is over.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct BusiestHour {
     /// The number of lost nodes.
@@ -24,6 +25,7 @@ pub struct BusiestHour {
     /// Whether the service is up after every such loss.
     pub is_up: bool,
     /// The utilisation of the busiest node.
+    #[serde(deserialize_with = "saved::unbounded")]
     pub utilisation: f64,
     /// The 99th percentile of the latency in seconds; infinite (`null`) if it has no bound.
     pub latency_p99_s: Option<f64>,

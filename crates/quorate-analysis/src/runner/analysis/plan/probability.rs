@@ -2,7 +2,7 @@
 //! the probability that it meets the target. See docs/explanation/methods.md#decisions-over-ranges.
 
 use super::verdict::{Judgement, Verdict};
-use super::{Simulated, Targets};
+use super::{NEGLIGIBLE, Simulated, Targets};
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
 use crate::runner::analysis::latency_target::{self, Missed};
@@ -60,8 +60,8 @@ impl Requirement<'_> {
         if let Some((base, saved)) = change
             && let Some(before) = &base.judgement
             && has_one_target
-            && saved.low <= 0.0
-            && before.verdict != Verdict::Met
+            && (saved.low <= 0.0 || saved.estimate < NEGLIGIBLE * base.judged.estimate)
+            && (before.verdict != Verdict::Met || saved.high >= 0.0 || allowed == 1.0)
         {
             return Ok(Judgement::without_forecast(before.verdict.clone()));
         }

@@ -5,11 +5,11 @@ use crate::estimate::Estimate;
 use crate::runner::RunOutcome;
 use crate::runner::analysis::latency_target::{self, LatencyTarget, Missed};
 use crate::runner::outcome::ServiceOutcome;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// One service and its latency objective. Requests that miss it are given as the seconds of full
 /// outage that fail as many.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct LatencyBudget {
     /// The objective.

@@ -13,7 +13,7 @@ use crate::runner::analysis::uncertain::{DesignForecast, TargetForecast};
 use crate::runner::forecaster::{Design, Forecaster};
 use crate::runner::share::Shares;
 use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome, parallel};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The plausible designs that are simulated, at least and at most.
 const POINTS: (u64, u64) = (32, 128);
@@ -23,7 +23,7 @@ const DIVISOR: u64 = 2;
 const PERIODS: [usize; 3] = [1, 3, MONTHS];
 
 /// One service and its objective, over the ranges of the inputs.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ObjectiveForecast {
     /// The expected unavailability; none if the service was never seen down.
@@ -35,7 +35,7 @@ pub struct ObjectiveForecast {
 
 /// The probability that one period exceeds its error budget, whatever the inputs turn out to be.
 /// None for a period that is longer than the horizon.
-#[derive(Clone, Copy, Debug, Serialize)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct BreachRisk {
     /// Of a month.

@@ -1,0 +1,269 @@
+//! The table of the services of one design or of several, with their claims and costs.
+
+use super::Composer;
+use super::designs::Designs;
+use crate::automaton::Nanos;
+use crate::diagnostic::message;
+use crate::report::page::found::Design;
+use crate::report::page::sheet::{Cell, Table, Tone, money, target};
+use crate::report::page::uncertain;
+use crate::report::ranking::ClaimStatus;
+use crate::report::text::digits;
+use crate::report::text::forecast::{self, Spread};
+use crate::report::text::summary::claim::Claim;
+
+const MAX_SERVICES: usize = 8;
+/// More designs leave no room for the confidence interval under a forecast.
+const MAX_WITH_INTERVALS: usize = 3;
+
+impl<'a> Designs<'a> {
+    pub fn table(&self, page: &Composer<'_>) -> Option<Table> {
+        let words = page.words;
+        let (services, hidden) = self.listed_services(page.service);
+        let mut table = match self.all.as_slice() {
+            [] => return None,
+            [only] if self.has_forecasts() => self.forecasts_of_one(page, only, &services),
+            [only] => self.table_of_one(page, only, &services),
+            _ => self.table_of_several(page, &services),
+        };
+        table.foot = self.foot(page);
+        if self.has_forecasts() {
+            (table.legend).insert(0, words.sentence(message("report-legend-forecast")));
+        }
+        let more_designs = self.all.len() - self.shown.len();
+        let omitted = [
+            (hidden, message("report-more-services")),
+            (more_designs, message("report-more-designs")),
+        ];
+        for (count, text) in omitted.into_iter().filter(|(count, _)| *count > 0) {
+            table
+                .legend
+                .push(words.sentence(text.value("count", count)));
+        }
+        Some(table)
+    }
+
+    /// The services with the most downtime in their own order, and the number of the others.
+    fn listed_services(&self, chosen: Option<&str>) -> (Vec<&'a str>, usize) {
+        let worst = |name: &str| {
+            let all = self.all.iter().filter_map(|one| self.measure(one, name));
+            let bonus = f64::from(u8::from(chosen == Some(name)));
+            bonus + all.map(|down| down.estimate).fold(0.0, f64::max)
+        };
+        let mut kept = self.services.clone();
+        kept.sort_by(|a, b| worst(b).total_cmp(&worst(a)));
+        kept.truncate(MAX_SERVICES);
+        let mut listed = self.services.clone();
+        listed.retain(|name| kept.contains(name));
+        (listed, self.services.len() - kept.len())
+    }
+
+    fn table_of_one(&self, page: &Composer<'_>, design: &Design<'_>, services: &[&str]) -> Table {
+        let words = page.words;
+        let row = |name: &&str| {
+            let found = design.service(name)?;
+            let down = found.unavailability;
+            Some(vec![
+                Cell::new(page.label(name)),
+                match self.cell(page, design, name) {
+                    cell if self.by_requests.contains(name) => cell,
+                    cell => cell.note(""),
+                },
+                Cell::new(words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR))),
+                Cell::new(digits::availability(&down)),
+                words.cell(digits::frequency(&found.outages_per_year)),
+            ])
+        };
+        let confidence = design.run.outcome.confidence;
+        let header = [
+            message("report-service"),
+            message("report-downtime"),
+            message("report-interval").value("level", target(confidence)),
+            message("report-availability"),
+            message("report-outages"),
+        ];
+        Table {
+            title: words.text(message("report-table-of-one").value("design", &design.name)),
+            header: header.map(|label| words.cell(label)).to_vec(),
+            text_columns: 1,
+            rows: services.iter().filter_map(row).collect(),
+            ..Table::default()
+        }
+    }
+
+    fn forecasts_of_one(
+        &self,
+        page: &Composer<'_>,
+        design: &Design<'_>,
+        services: &[&str],
+    ) -> Table {
+        let words = page.words;
+        let row = |name: &&str| {
+            let found = design.service(name)?;
+            let down = found.unavailability;
+            let (downtime, availability) = match found.forecast.as_ref().map(Spread::from) {
+                Some(forecast) => (
+                    uncertain::downtime(forecast, words),
+                    forecast.availability(words.language()),
+                ),
+                None => (words.text(message("report-no-forecast")), String::new()),
+            };
+            let failed = self.failed_requests(page, design, name);
+            Some(vec![
+                Cell::new(page.label(name)),
+                Cell::new(downtime).note(failed.unwrap_or_default()),
+                Cell::new(availability),
+                Cell::new(words.downtime(&down))
+                    .note(words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR))),
+                words.cell(digits::frequency(&found.outages_per_year)),
+            ])
+        };
+        let confidence = design.run.outcome.confidence;
+        let level = message("report-interval").value("level", target(confidence));
+        let label = |text, note| words.cell(text).note(words.text(note));
+        Table {
+            title: words.text(message("report-table-of-one").value("design", &design.name)),
+            header: vec![
+                words.cell(message("report-service")),
+                label(message("report-downtime"), message("report-forecast")),
+                label(message("report-availability"), message("report-forecast")),
+                label(message("report-central-estimate"), level),
+                label(message("report-outages"), message("report-central-values")),
+            ],
+            text_columns: 1,
+            rows: services.iter().filter_map(row).collect(),
+            ..Table::default()
+        }
+    }
+
+    fn table_of_several(&self, page: &Composer<'_>, services: &[&str]) -> Table {
+        let (words, ranking) = (page.words, self.ranking());
+        let row = |name: &&str| {
+            let ranked = ranking.service(name).filter(|one| one.is_decided());
+            let cell = |index: &usize| {
+                let cell = self.cell(page, &self.all[*index], name);
+                match ranked.is_some_and(|one| one.best.contains(index)) {
+                    true => cell.tone(Tone::Best),
+                    false => cell,
+                }
+            };
+            let label = [Cell::new(page.label(name))].into_iter();
+            label.chain(self.shown.iter().map(cell)).collect()
+        };
+        let heading = |index: &usize| match &self.all[*index] {
+            one if one.is_static() => {
+                Cell::new(&one.name).note(words.text(message("report-static")))
+            }
+            one => Cell::new(&one.name),
+        };
+        let first = [words.cell(message("report-service"))].into_iter();
+        let is_marked = ranking.services.iter().any(|one| one.is_decided());
+        let (title, legend) = match self.has_forecasts() {
+            true => (
+                message("report-table-of-forecasts"),
+                message("report-legend-likely-best"),
+            ),
+            false => (
+                message("report-table-of-several"),
+                message("report-legend-best"),
+            ),
+        };
+        let legend = is_marked.then(|| words.sentence(legend));
+        Table {
+            title: words.text(title),
+            header: first.chain(self.shown.iter().map(heading)).collect(),
+            text_columns: 1,
+            rows: services.iter().map(row).collect(),
+            foot: Vec::new(),
+            legend: legend.into_iter().collect(),
+        }
+    }
+
+    fn cell(&self, page: &Composer<'_>, design: &Design<'_>, service: &str) -> Cell {
+        let Some(found) = design.service(service) else {
+            return Cell::new("\u{2013}");
+        };
+        let down = found.unavailability;
+        let (words, failed) = (page.words, self.failed_requests(page, design, service));
+        let Some(forecast) = found.forecast.as_ref().map(Spread::from) else {
+            let cell = Cell::new(words.downtime(&down));
+            return cell.note(failed.unwrap_or(digits::availability(&down)));
+        };
+        let interval = words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR));
+        let central = match interval.is_empty() || self.shown.len() > MAX_WITH_INTERVALS {
+            true => message("report-central"),
+            false => message("report-central-with-interval").value("interval", interval),
+        };
+        let central = words.text(central.value("downtime", words.downtime(&down)));
+        Cell::new(uncertain::downtime(forecast, words)).note(failed.unwrap_or(central))
+    }
+
+    /// The share of failed requests, where the service is ranked by it.
+    fn failed_requests(
+        &self,
+        page: &Composer<'_>,
+        design: &Design<'_>,
+        service: &str,
+    ) -> Option<String> {
+        self.by_requests.contains(&service).then_some(())?;
+        let found = design.service(service)?;
+        let share = match &found.request_forecast {
+            Some(forecast) => Spread::from(forecast).percent(page.words.language()),
+            None => digits::percent(&found.load.as_ref()?.failed_share),
+        };
+        Some(
+            page.words
+                .text(message("report-failed").value("share", share)),
+        )
+    }
+
+    /// The rows of claims and costs.
+    fn foot(&self, page: &Composer<'_>) -> Vec<Vec<Cell>> {
+        let words = page.words;
+        let claim_of = |index: &usize| {
+            Claim::of(&self.outcomes[*index]).filter(|_| !self.all[*index].is_static())
+        };
+        let claim = |index: &usize| {
+            let Some(claim) = claim_of(index) else {
+                return Cell::new("\u{2013}");
+            };
+            let verdict = match (claim.deciding().1.claim_probability, claim.status) {
+                (Some(least), _) => {
+                    message("report-likely").value("probability", forecast::probability_cell(least))
+                }
+                (None, ClaimStatus::Holds) => message("report-holds"),
+                (None, ClaimStatus::Undecided) => message("report-undecided"),
+                (None, ClaimStatus::Fails) => message("report-fails"),
+            };
+            let mut claimed = claim
+                .design
+                .services
+                .iter()
+                .filter_map(|(_, one)| one.claimed);
+            let cell = match claimed.all(|own| own == claim.availability) {
+                true => Cell::new(target(claim.availability)).note(words.text(verdict)),
+                false => words.cell(verdict),
+            };
+            cell.tone(claim.status.into())
+        };
+        let cost = |index: &usize| {
+            let design = &self.all[*index];
+            let cost = match self.cost(*index) {
+                Some((cost, currency)) => Cell::new(money(cost, currency)),
+                None if design.is_static() => Cell::new("\u{2013}"),
+                None => words.cell(message("report-unknown")),
+            };
+            cost.note(
+                words.text(message("report-servers").value("count", design.run.outcome.nodes)),
+            )
+        };
+        let mut rows: Vec<Vec<Cell>> = Vec::new();
+        if self.shown.iter().any(|index| claim_of(index).is_some()) {
+            let label = [words.cell(message("report-claim"))].into_iter();
+            rows.push(label.chain(self.shown.iter().map(claim)).collect());
+        }
+        let label = [words.cell(message("report-cost-assumed"))].into_iter();
+        rows.push(label.chain(self.shown.iter().map(cost)).collect());
+        rows
+    }
+}

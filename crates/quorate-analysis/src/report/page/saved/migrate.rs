@@ -1,0 +1,258 @@
+//! Brings the results of earlier releases to the present format.
+
+use super::Header;
+use crate::data::words::{Text, phrase};
+use crate::diagnostic::Diagnostic;
+use crate::runner::RunOutcome;
+use crate::runner::causes::{Causes, UNKNOWN};
+use crate::runner::conditions;
+use crate::runner::main_cause::{Evidence, whole_percent};
+use crate::runner::outcome::CauseShare;
+use serde_json::{Value, json};
+
+/// The result with the keys that its release did not write.
+pub(super) fn filled(kind: &str, saved: &Value) -> Value {
+    // An estimate without figures is unknown, and `*` stands for every entry of a list or table.
+    let defaults = match kind {
+        "run" => json!({
+            "nodes": 0, "fingerprint": "", "seed": 0, "replications": 0, "horizon_years": 0,
+            "simulated_years": 0, "events": 0, "confidence": 0.95, "interrupted": false, "warnings": [],
+            "services": { "*": {
+                "availability": {}, "unavailability": {}, "request_availability": {},
+                "downtime_s_per_year": {}, "outages_per_year": {}, "up_at_end": {}, "mttf_s": {},
+                "mttf_assumes_constant_rate": false, "no_outage": {}, "attribution": [],
+            } },
+        }),
+        "plan" => json!({
+            "notes": [],
+            "target": { "means": "time" },
+            "designs": { "*": {
+                "groups": {}, "set": [], "placement": [], "change_texts": [], "has_effect": true,
+                "unknown": [], "remarks": [], "diagnostics": [], "verdict": "missed",
+            } },
+        }),
+        "load" => json!({ "rows": { "*": { "unserved": [] } } }),
+        "slo" => json!({
+            "notes": [],
+            "services": { "*": {
+                "measure": "time", "availability": {}, "request_availability": {}, "time_budget_used": {},
+            } },
+        }),
+        "solve-for" => json!({ "target_means": "time", "tried": { "*": { "set": [] } } }),
+        "advise" => json!({
+            "ranked_by": "time", "notes": [],
+            "changes": { "*": { "set": [], "placement": [], "replications": 0 } },
+        }),
+        _ => json!({}),
+    };
+    let mut result = saved.clone();
+    fill(&mut result, &json!({ "diagnostics": [] }));
+    fill(&mut result, &defaults);
+    match kind {
+        "run" => entries(result.get_mut("services")).for_each(|service| {
+            fill_within(
+                service,
+                "load",
+                &json!({ "waits_without_limit": false, "latency_s": null }),
+            );
+        }),
+        "plan" => entries(result.get_mut("designs")).for_each(planned_design),
+        "advise" => entries(result.get_mut("changes")).for_each(|change| {
+            let helps = change["saved_minutes_per_year"]["estimate"].as_f64() > Some(0.0);
+            fill_within(change, "over_ranges", &json!({ "helps_centrally": helps }));
+        }),
+        _ => {}
+    }
+    result
+}
+
+fn entries(all: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {
+    let entries: Vec<&mut Value> = match all {
+        Some(Value::Array(list)) => list.iter_mut().collect(),
+        Some(Value::Object(table)) => table.values_mut().collect(),
+        _ => Vec::new(),
+    };
+    entries.into_iter().filter(|entry| entry.is_object())
+}
+
+fn fill(value: &mut Value, defaults: &Value) {
+    if let Some(each) = defaults.get("*") {
+        return entries(Some(value)).for_each(|entry| fill(entry, each));
+    }
+    let (Value::Object(table), Value::Object(defaults)) = (value, defaults) else {
+        return;
+    };
+    for (key, default) in defaults {
+        match table.get_mut(key) {
+            Some(value) => fill(value, default),
+            None if default.get("*").is_some() => {}
+            None => drop(table.insert(key.clone(), default.clone())),
+        }
+    }
+}
+
+/// Fills in a part that is optional, if it is there.
+fn fill_within(value: &mut Value, key: &str, defaults: &Value) {
+    if let Some(part) = value.get_mut(key) {
+        fill(part, defaults);
+    }
+}
+
+fn planned_design(design: &mut Value) {
+    if design["meets"] == true {
+        design["verdict"] = "met".into();
+    }
+    if design["change_texts"] == json!([]) {
+        design["change_texts"] = design["changes"].clone();
+    }
+    entries(design.get_mut("busiest_hour")).for_each(|hour| {
+        let holds = hour["holds"] == true;
+        fill(hour, &json!({ "has_capacity": holds }));
+    });
+}
+
+/// Derives what an earlier release did not say of a run: its main causes, and that it is of a static
+/// k-of-n model.
+pub(super) fn complete_run(outcome: &mut RunOutcome, header: &Header) {
+    for (name, service) in &mut outcome.services {
+        let label = service.label.clone().unwrap_or_else(|| Text::same(name));
+        add_main_cause(&mut service.causes, &service.attribution, label);
+    }
+    if header.settings.is_none() && !outcome.is_arithmetic() && looks_arithmetic(outcome) {
+        outcome.diagnostics.push(Diagnostic::note("static-model"));
+    }
+}
+
+pub(super) fn add_main_cause(causes: &mut Causes, attribution: &[CauseShare], service: Text) {
+    if causes.main_cause.is_some() {
+        return;
+    }
+    let condition = attribution.first().map(|one| {
+        (
+            one.text
+                .clone()
+                .unwrap_or_else(|| conditions::infer(&one.cause)),
+            one.share,
+        )
+    });
+    let Some(root) = causes
+        .root_causes
+        .first()
+        .filter(|root| root.kind != UNKNOWN)
+    else {
+        causes.main_cause = condition.map(|(condition, share)| {
+            let share = Text::same(&whole_percent(share));
+            let values = [
+                ("service", &service),
+                ("share", &share),
+                ("condition", &condition),
+            ];
+            phrase("main_without_root", &values)
+        });
+        return;
+    };
+    let wait = root.mechanisms.first().filter(|wait| wait.kind != UNKNOWN);
+    let evidence = Evidence {
+        service,
+        kind: root.kind,
+        subject: &root.subject,
+        share: root.share,
+        wait: wait.map(|wait| (wait.text(), wait.share)),
+        condition,
+    };
+    causes.main_cause = evidence.sentence();
+}
+
+/// Whether all its downtime is attributed to nodes, and it has no failover.
+fn looks_arithmetic(outcome: &RunOutcome) -> bool {
+    let mut services = outcome.services.iter().map(|(_, service)| service);
+    !outcome.services.is_empty()
+        && services.all(|one| {
+            one.failover_s.is_none()
+                && one
+                    .attribution
+                    .iter()
+                    .all(|share| speaks_of_nodes(&share.cause))
+        })
+}
+
+fn speaks_of_nodes(cause: &str) -> bool {
+    const WORDS: [&str; 6] = ["any", "all", "count", "majority", "and", "or"];
+    let is_part = |c: char| c.is_alphanumeric() || c == '_' || c == '.';
+    cause == "every node down"
+        || cause
+            .split(|c| !is_part(c))
+            .filter(|word| word.starts_with(char::is_alphabetic))
+            .all(|word| word.starts_with("node.") || WORDS.contains(&word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::Run;
+    use crate::diagnostic::Language;
+    use crate::report::causes;
+    use serde_json::{Value, json};
+
+    fn read(service: Value) -> crate::runner::causes::Causes {
+        let run = json!({ "schema": 1, "scenario": "old", "services": { "sessions": service } });
+        Run::read(&run)
+            .expect("a run")
+            .outcome
+            .services
+            .remove(0)
+            .1
+            .causes
+    }
+
+    #[test]
+    fn a_result_without_root_causes_is_explained_by_its_attribution() {
+        let found = read(json!({ "attribution": [{ "cause": "redis.whole", "share": 0.97 }] }));
+        assert_eq!(
+            causes::main_cause(&found, Language::English).as_deref(),
+            Some(
+                "For 97% of the downtime of sessions, Redis Cluster does not serve all hash slots"
+            )
+        );
+        assert_eq!(read(json!({})).main_cause, None);
+    }
+
+    #[test]
+    fn stored_texts_of_earlier_releases_are_replaced() {
+        let waited = json!({
+            "mechanism": "the take-over", "kind": "coverage", "timer": "switching", "share": 0.6,
+        });
+        let shock = json!({
+            "cause": "shock flood", "kind": "shock", "subject": "flood", "share": 0.7,
+            "mechanisms": [waited],
+        });
+        let found =
+            read(json!({ "label": { "en": "Shop", "ko": "상점" }, "root_causes": [shock] }));
+        let root = &found.root_causes[0];
+        assert_eq!(
+            causes::root(root, Language::English),
+            "correlated failure flood"
+        );
+        assert_eq!(
+            causes::wait(&root.mechanisms[0], Language::Korean),
+            "페일오버 완료"
+        );
+        assert_eq!(
+            causes::main_cause(&found, Language::English).as_deref(),
+            Some(
+                "A correlated failure (flood) causes about 70% of the Shop service's downtime. \
+                 Most of that time is spent waiting for the failover to complete"
+            )
+        );
+    }
+
+    #[test]
+    fn kinds_of_later_releases_keep_their_stored_text() {
+        let later = json!({ "cause": "meteor", "mechanism": "dust", "kind": "space" });
+        let found = read(json!({ "root_causes": [later], "mechanisms": [later] }));
+        assert_eq!(
+            causes::root(&found.root_causes[0], Language::Korean),
+            "meteor"
+        );
+        assert_eq!(causes::wait(&found.mechanisms[0], Language::Korean), "dust");
+    }
+}

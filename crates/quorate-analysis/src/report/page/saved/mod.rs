@@ -1,0 +1,192 @@
+//! Reads saved results into the types that their commands return, whichever release wrote them.
+
+mod migrate;
+pub mod others;
+
+use crate::diagnostic::{Diagnostic, saved};
+use crate::report::files::json::Settings;
+use crate::report::text::advise::{AdviceReport, gain};
+use crate::report::text::comparison::{Difference, Odds};
+use crate::report::text::plan::PlanReport;
+use crate::report::text::solve_for::SolveForReport;
+use crate::runner::RunOutcome;
+use crate::runner::analysis::capacity::result::CapacityPlan;
+use crate::runner::analysis::decision::Decision;
+use crate::runner::analysis::load::CapacityAnalysis;
+use crate::runner::analysis::slo::SloReport;
+use crate::runner::assumptions::Assumed;
+use crate::runner::description::Description;
+use others::{Claims, Outage, Reasons};
+use serde::Deserialize;
+use serde_json::{Error, Value};
+
+/// What results of all kinds may record. What an earlier release did not is none, never zero.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[serde(default)]
+pub struct Header {
+    pub scenario: Option<String>,
+    pub settings: Option<Settings>,
+    pub design: Option<Description>,
+    pub profile: Option<String>,
+    pub nodes: Option<u64>,
+    pub engine: Option<String>,
+    pub seed: Option<u64>,
+    pub replications: Option<u64>,
+    pub horizon_years: Option<f64>,
+    pub fingerprint: Option<String>,
+    pub interrupted: bool,
+    pub notes: Vec<String>,
+    pub warnings: Vec<String>,
+    /// Without them, there are only `notes` and `warnings`.
+    pub diagnostics: Option<Vec<Diagnostic>>,
+    #[serde(skip)]
+    pub assumed: Option<Assumed>,
+}
+
+impl Header {
+    fn read(result: &Value) -> Result<Header, Error> {
+        let assumed = result
+            .get("assumptions")
+            .map(|_| Assumed::deserialize(result));
+        Ok(Header {
+            assumed: assumed.transpose()?,
+            ..Header::deserialize(result)?
+        })
+    }
+
+    /// The values of an option that was given, such as `set`.
+    pub fn option(&self, name: &str) -> Vec<&str> {
+        match self
+            .settings
+            .as_ref()
+            .and_then(|settings| settings.get(name))
+        {
+            Some(Value::Array(values)) => values.iter().filter_map(Value::as_str).collect(),
+            value => Vec::from_iter(value.and_then(Value::as_str)),
+        }
+    }
+}
+
+/// The result of `run`, or of one design of a comparison.
+#[derive(Clone, Debug)]
+pub struct Run {
+    pub header: Header,
+    pub outcome: RunOutcome,
+}
+
+impl Run {
+    fn read(saved: &Value) -> Result<Run, Error> {
+        let header = Header::read(saved)?;
+        let mut outcome = RunOutcome::deserialize(migrate::filled("run", saved))?;
+        outcome.diagnostics = saved::diagnostics(saved);
+        let has_ranges = header.assumed.as_ref().is_some_and(Assumed::has_ranges);
+        (outcome.services.iter_mut()).for_each(|(_, service)| service.has_ranges = has_ranges);
+        migrate::complete_run(&mut outcome, &header);
+        Ok(Run { header, outcome })
+    }
+}
+
+/// The difference between two compared designs in one service.
+#[derive(Clone, Debug, Deserialize)]
+pub struct Pair {
+    #[serde(flatten)]
+    pub difference: Difference,
+    #[serde(flatten)]
+    pub by_time: Option<Odds>,
+    pub requests: Option<Odds>,
+}
+
+/// The result of one command.
+#[derive(Clone, Debug)]
+pub enum Body {
+    Runs {
+        runs: Vec<Run>,
+        pairs: Vec<Pair>,
+        decision: Option<Box<Decision>>,
+    },
+    Plan(Box<PlanReport>),
+    Load(Box<CapacityAnalysis>),
+    Capacity(Box<CapacityPlan>),
+    Slo(Box<SloReport>),
+    SolveFor(Box<SolveForReport>),
+    Advice(Box<AdviceReport>),
+    Claims(Claims),
+    Reasons(Box<Reasons>),
+    Outage(Box<Outage>),
+    /// Only the later pages show it.
+    Other,
+}
+
+/// Reads the content of a file `KIND.json`.
+pub fn read(kind: &str, saved: &Value) -> Result<(Header, Body), Error> {
+    #[derive(Deserialize)]
+    struct Compared {
+        designs: Vec<Value>,
+        #[serde(default)]
+        differences: Vec<Pair>,
+        decision: Option<Box<Decision>>,
+    }
+    let header = Header::read(saved)?;
+    let result = migrate::filled(kind, saved);
+    let body = match kind {
+        "run" => Body::Runs {
+            runs: vec![Run::read(saved)?],
+            pairs: Vec::new(),
+            decision: None,
+        },
+        "compare" => {
+            let compared = Compared::deserialize(result)?;
+            Body::Runs {
+                runs: compared
+                    .designs
+                    .iter()
+                    .map(Run::read)
+                    .collect::<Result<_, _>>()?,
+                pairs: compared.differences,
+                decision: compared.decision,
+            }
+        }
+        "plan" => Body::Plan(plan(result)?),
+        "load" => Body::Load(Deserialize::deserialize(result)?),
+        "capacity" => Body::Capacity(Deserialize::deserialize(result)?),
+        "slo" => Body::Slo(Deserialize::deserialize(result)?),
+        "solve-for" => Body::SolveFor(Deserialize::deserialize(result)?),
+        "advise" => Body::Advice(advice(result)?),
+        "claims" => Body::Claims(Deserialize::deserialize(result)?),
+        "reasons" => Body::Reasons(Deserialize::deserialize(result)?),
+        "explain" => Body::Outage(Deserialize::deserialize(result)?),
+        _ => Body::Other,
+    };
+    Ok((header, body))
+}
+
+fn plan(result: Value) -> Result<Box<PlanReport>, Error> {
+    let mut report = Box::<PlanReport>::deserialize(result)?;
+    report.has_ranges = report.assumed.has_ranges();
+    let mut places = report.best_with_spares.iter().flatten().chain(&report.best);
+    match places.all(|place| *place < report.designs.len()) {
+        true => Ok(report),
+        false => Err(serde::de::Error::custom(
+            "it recommends a design that it does not list",
+        )),
+    }
+}
+
+fn advice(result: Value) -> Result<Box<AdviceReport>, Error> {
+    let mut report = Box::<AdviceReport>::deserialize(result)?;
+    for change in &mut report.changes {
+        change.gain = gain(
+            report.ranked_by,
+            change.saved_minutes_per_year,
+            change.saved_failed_share,
+        );
+    }
+    for (service, now) in &mut report.baseline {
+        migrate::add_main_cause(
+            &mut now.causes,
+            &now.attribution,
+            crate::data::words::Text::same(service),
+        );
+    }
+    Ok(report)
+}

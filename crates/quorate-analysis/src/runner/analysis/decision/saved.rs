@@ -1,0 +1,85 @@
+//! Decides among saved results: for other prices, for another service, or among the results of
+//! several commands.
+
+use super::downtime::Paired;
+use super::{Decision, DesignFigures, Question, among};
+use crate::automaton::Nanos;
+use crate::estimate::Estimate;
+use crate::runner::RunOutcome;
+use crate::runner::description::Description;
+
+/// What is known of a design besides its result.
+pub(crate) struct SavedEntrant<'a> {
+    pub description: Option<&'a Description>,
+    /// Its figures in the comparison that it is from, and the service that they are about.
+    pub figures: Option<(&'a DesignFigures, &'a str)>,
+    pub cost_per_year: Option<f64>,
+}
+
+/// Like [`super::decide`]. `saved` is the earlier decision among exactly these designs, if any.
+pub(crate) fn decide_again(
+    entrants: &[SavedEntrant<'_>],
+    outcomes: &[RunOutcome],
+    (question, saved): (&Question<'_>, Option<&Decision>),
+    paired: &Paired<'_>,
+) -> Option<Decision> {
+    let mut outcomes = outcomes.to_vec();
+    saved.inspect(|saved| adopt_means(&mut outcomes, saved));
+    let descriptions = Vec::from_iter(entrants.iter().map(|one| one.description));
+    let complete = |index: usize, figures: &mut DesignFigures| {
+        figures.cost_per_year = entrants[index].cost_per_year;
+        if let Some((earlier, _)) = entrants[index].figures {
+            figures.utilisation = earlier.utilisation;
+            figures.utilisation_one_lost = earlier.utilisation_one_lost;
+            figures.utilisation_in_planning_year = earlier.utilisation_in_planning_year;
+            figures.load_factor_one_lost = earlier.load_factor_one_lost;
+            figures.targets = figures.targets.max(earlier.targets);
+        }
+    };
+    let mut decision = among((&descriptions, &outcomes), question, paired, &complete)?;
+    for ((figures, entrant), outcome) in decision.designs.iter_mut().zip(entrants).zip(&outcomes) {
+        let result = outcome.service(&decision.service);
+        figures.failover_s = result
+            .and_then(|one| one.failover_time())
+            .unwrap_or_default();
+        figures.size = saved
+            .and(entrant.figures)
+            .and_then(|(earlier, _)| earlier.size);
+        if let Some((earlier, _)) = entrant.figures.filter(|(_, of)| *of == decision.service) {
+            figures.failures_tolerated = earlier.failures_tolerated;
+            figures.failures_tolerated_in_sequence = earlier.failures_tolerated_in_sequence;
+            figures.may_tolerate_more = earlier.may_tolerate_more;
+        }
+    }
+    Some(decision)
+}
+
+/// Saved forecasts cannot be paired again, so they take the paired means of the earlier decision.
+fn adopt_means(outcomes: &mut [RunOutcome], saved: &Decision) {
+    let share = |yearly: Option<Estimate>| Some(yearly?.estimate / Nanos::SECONDS_PER_YEAR);
+    for (index, (outcome, figures)) in outcomes.iter_mut().zip(&saved.designs).enumerate() {
+        let others = saved.other_services.iter().map(|other| {
+            let mean = share(other.downtime_s_per_year.get(index).copied().flatten());
+            (&other.service, other.is_by_requests, mean)
+        });
+        let deciding = [
+            (&saved.service, false, share(figures.downtime_s_per_year)),
+            (
+                &saved.service,
+                true,
+                figures.failed_share.map(|one| one.estimate),
+            ),
+        ];
+        for (name, by_requests, mean) in others.chain(deciding) {
+            let forecast = outcome
+                .service_mut(name)
+                .and_then(|service| match by_requests {
+                    true => service.request_forecast.as_mut(),
+                    false => service.forecast.as_mut(),
+                });
+            if let Some((forecast, mean)) = forecast.zip(mean) {
+                forecast.mean = mean;
+            }
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! Names designs that stand side by side by what differs between them.
+
+use super::is_one_scenario;
+use crate::api::Design;
+use quorate_analysis::report::text::numbers::counted;
+use quorate_analysis::runner::description::Description;
+use quorate_core::scenario::document::{Item, Value};
+use quorate_core::scenario::{Scenario, name_apart};
+use std::collections::BTreeSet;
+
+/// A name has at most this many parts, each of at most so many characters. Designs that these do not
+/// tell apart are numbered.
+const MAX_PARTS: usize = 3;
+const LONGEST: usize = 40;
+
+/// The scenarios under distinct names: variants after their values, and also after their scenario if
+/// there are several; namesakes after their machines, sites or settings.
+pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
+    let mut scenarios = Vec::from_iter(designs.iter().map(|one| one.scenario().clone()));
+    for (scenario, design) in scenarios.iter_mut().zip(designs) {
+        if design.varied().is_empty() {
+            continue;
+        }
+        let values = design.varied().iter();
+        let values = values.map(|(path, value)| format!("{path}={value}"));
+        let name = (!is_one_scenario(designs)).then(|| scenario.name.clone());
+        scenario.name = Vec::from_iter(name.into_iter().chain(values)).join(" ");
+    }
+    let mut labels: Vec<Vec<String>> = vec![Vec::new(); designs.len()];
+    for parts in [machines, sites, settings] {
+        let all = Vec::from_iter(designs.iter().map(parts));
+        let before = labels.clone();
+        for (index, label) in labels.iter_mut().enumerate() {
+            let is_rival = |other: &usize| {
+                scenarios[*other].name == scenarios[index].name && before[*other] == before[index]
+            };
+            let rivals = Vec::from_iter((0..designs.len()).filter(is_rival));
+            let differs = |part: &&String| !rivals.iter().all(|rival| all[*rival].contains(*part));
+            let own = all[index]
+                .iter()
+                .filter(differs)
+                .filter(|part| part.chars().count() <= LONGEST);
+            label.extend(own.take(MAX_PARTS - label.len()).cloned());
+        }
+    }
+    for (scenario, label) in scenarios.iter_mut().zip(labels) {
+        if !label.is_empty() {
+            scenario.name = format!("{} ({})", scenario.name, label.join(", "));
+        }
+    }
+    name_apart(scenarios.iter_mut());
+    scenarios
+}
+
+/// `2 nodes + witness`.
+fn machines(design: &Design) -> BTreeSet<String> {
+    let (scenario, described) = (design.scenario(), Description::of(design.scenario()));
+    let witnesses = scenario
+        .groups
+        .iter()
+        .filter(|group| described.is_witness(&group.name))
+        .count();
+    let servers = counted(scenario.nodes.len() - witnesses, "node");
+    BTreeSet::from([match witnesses {
+        0 => servers,
+        1 => format!("{servers} + witness"),
+        _ => format!("{servers} + {witnesses} witnesses"),
+    }])
+}
+
+fn sites(design: &Design) -> BTreeSet<String> {
+    let count = design.scenario().zones().len();
+    BTreeSet::from_iter((count > 0).then(|| counted(count, "site")))
+}
+
+/// Each value as `PATH=VALUE`.
+fn settings(design: &Design) -> BTreeSet<String> {
+    let mut all = BTreeSet::new();
+    if let Ok(document) = design.variant().document() {
+        add_leaves(&document, "", &mut all);
+    }
+    all.retain(|setting| !setting.starts_with("description="));
+    all
+}
+
+fn add_leaves(item: &Item, path: &str, all: &mut BTreeSet<String>) {
+    let children: Option<Vec<(&str, &Item)>> = match &item.value {
+        Value::Table(table) => Some(
+            table
+                .entries
+                .iter()
+                .map(|one| (&*one.key, &one.item))
+                .collect(),
+        ),
+        Value::Array(items) => items.iter().map(|one| Some((one.name()?, one))).collect(),
+        _ => None,
+    };
+    let Some(children) = children else {
+        all.insert(format!("{path}={}", item.toml().trim_matches('"')));
+        return;
+    };
+    for (key, child) in children {
+        add_leaves(child, format!("{path}.{key}").trim_start_matches('.'), all);
+    }
+}
