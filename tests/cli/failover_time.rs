@@ -114,5 +114,8 @@ fn every_output_of_a_comparison_has_the_same_failover_time() {
     for cell in ["no failover", "22 s / 22 s"] {
         assert_eq!(text.matches(cell).count(), 2, "{cell}: {text}");
     }
-    assert_eq!(text.matches("% succeed").count(), 1, "{text}");
+    let rates = text
+        .lines()
+        .filter(|line| line.trim_end().ends_with("% succeed"));
+    assert_eq!(rates.count(), 1, "{text}");
 }

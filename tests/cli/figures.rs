@@ -59,7 +59,7 @@ fn a_design_that_cannot_fail_over_says_so_beside_the_phases_of_one_that_can() {
     for words in [
         "no failover",
         "6.2 s / 6.5 s",
-        "100%",
+        "400/400",
         "D 5.2 s",
         "detection",
         "election",

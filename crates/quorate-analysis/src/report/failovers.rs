@@ -34,14 +34,13 @@ impl Failovers {
         Failovers::new(crashes.count, time.count, [time.p50, time.p99])
     }
 
-    /// The share of faults that ended in a failover: `99%`, `1.3%`, or `3/5` if there are few. It
-    /// is `0%` or `100%` only if it is exactly that.
+    /// The share of faults that ended in a failover: `99%`, `1.3%`, or `3/5` if there are few. If all
+    /// did, it is `400/400`: a sample cannot show that none ever fails.
     pub(crate) fn share_text(&self) -> String {
         let Failovers { count, faults, .. } = *self;
         match 100.0 * count as f64 / faults as f64 {
-            _ if faults < FEWEST => format!("{count}/{faults}"),
+            _ if faults < FEWEST || count == faults => format!("{count}/{faults}"),
             _ if count == 0 => "0%".to_owned(),
-            _ if count == faults => "100%".to_owned(),
             ..0.1 => "< 0.1%".to_owned(),
             percent @ ..9.95 if faults >= 1000 => format!("{percent:.1}%"),
             ..1.0 => "< 1%".to_owned(),
@@ -69,7 +68,7 @@ mod tests {
             (25, 19, "76%", [false, false]),
             (100, 99, "99%", [true, false]),
             (1_000, 999, "> 99%", [true, true]),
-            (1_000, 1_000, "100%", [true, true]),
+            (400, 400, "400/400", [true, true]),
         ] {
             let found = failovers(faults, count);
             assert_eq!(found.share_text(), share);

@@ -133,7 +133,8 @@ impl Panel {
             across.1 - across.0,
             top + pitch * self.readings.len() as f64,
         );
-        for (above, line) in self.title(room).into_iter().rev().enumerate() {
+        let lines = self.title(room);
+        for (above, line) in (0..lines.len()).rev().zip(lines) {
             let baseline = top - 10.0 - TITLE_LINE * above as f64;
             scene.text(Label::new(line, across.0, baseline).bold());
         }
