@@ -97,7 +97,7 @@ pub use quorate_analysis::runner::analysis::load_latency::LatencyAfterLoss;
 pub use quorate_analysis::runner::analysis::slo::Months;
 pub use quorate_analysis::runner::causes::{Causes, MechanismShare, RootCause};
 pub use quorate_analysis::runner::data_loss::{DataLossOutcome, LostWrites};
-pub use quorate_analysis::runner::failover::FailoverPhases;
+pub use quorate_analysis::runner::failover_time::FailoverPhases;
 pub use quorate_analysis::runner::incidents::risks::Risk;
 pub use quorate_analysis::runner::latency::{
     LatencyDistribution, LatencyIntervals, LatencyObjectiveOutcome, LatencyQuantiles,

@@ -19,6 +19,7 @@ pub mod conditions;
 pub mod data_loss;
 pub mod description;
 pub mod failover;
+pub mod failover_time;
 mod failure;
 pub mod forecast;
 pub mod forecaster;

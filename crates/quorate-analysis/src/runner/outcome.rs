@@ -3,7 +3,7 @@
 use super::RunConfig;
 use super::causes::Causes;
 use super::data_loss::{DataLossOutcome, LostWrites};
-use super::failover::Crashes;
+use super::failover_time::Crashes;
 use super::forecast::{Forecast, ForecastBasis};
 use super::incidents::risks::Risk;
 use super::incidents::sample::Sample;

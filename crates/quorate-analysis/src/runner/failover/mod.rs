@@ -8,7 +8,7 @@ mod active;
 mod phases;
 
 use super::RunOutcome;
-use super::analysis::decision::FailoverTime;
+use super::failover_time::{Crashes, FailoverTime};
 use super::outcome::ServiceOutcome;
 use crate::automaton::Node;
 use crate::engine::loss::{Injector, Recovery};
@@ -16,8 +16,6 @@ use crate::estimate::{sample_quantile, supports};
 use crate::model::{Model, build, with_width};
 use crate::scenario::{Files, Scenario};
 use active::{PILOT, Pilot};
-pub use phases::FailoverPhases;
-use serde::Serialize;
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::sync::atomic::AtomicBool;
 
@@ -29,22 +27,6 @@ const MAX_CRASHES: u64 = 2_000;
 const MAX_NODES: usize = 400;
 /// The work after which no further trial begins: in finding the active nodes, and again in timing.
 const MAX_WORK: u64 = 300_000_000;
-
-/// What crashes of single nodes do to one service.
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct Crashes {
-    #[serde(flatten)]
-    pub failover: FailoverTime,
-    /// The crashes of the active node; 0 if no node can be replaced.
-    #[serde(skip)]
-    pub count: u64,
-    /// Whether the service can stay down after a crash although no failover failed by chance.
-    #[serde(skip)]
-    pub is_any_fatal: bool,
-    /// The failover times in seconds, ascending.
-    #[serde(skip)]
-    times_s: Vec<f64>,
-}
 
 impl ServiceOutcome {
     /// The time from the crash of the active node until the service works again, as `run` and
@@ -163,7 +145,7 @@ impl Sample {
             p99: supports(count, 0.99).then(|| quantile(0.99)),
             count,
             mean: Some(times_s.iter().sum::<f64>() / count as f64),
-            phases: Some(FailoverPhases::mean(&self.recoveries, model, scenario)),
+            phases: Some(phases::mean(&self.recoveries, model, scenario)),
             success_rate: Some(count as f64 / self.crashes as f64),
         });
         Crashes {

@@ -2,6 +2,7 @@
 
 use crate::data::words::Text;
 use crate::estimate::Estimate;
+pub use crate::runner::failover_time::FailoverTime;
 use serde::{Deserialize, Serialize};
 
 /// Which design to choose, and why.
@@ -97,24 +98,6 @@ impl DesignFigures {
     pub(crate) fn is_overloaded(&self) -> bool {
         self.utilisation.is_some_and(|share| share > 1.0)
     }
-}
-
-/// Percentiles in seconds. Both are None if the design cannot fail over.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct FailoverTime {
-    /// The median.
-    pub p50: Option<f64>,
-    /// The 99th percentile, if enough failovers were simulated.
-    pub p99: Option<f64>,
-    /// The simulated failovers behind them.
-    pub count: u64,
-    /// The mean.
-    pub mean: Option<f64>,
-    /// The mean, split by what the service waited for.
-    pub phases: Option<crate::runner::failover::FailoverPhases>,
-    /// The share of the crashes of the active node that end in a failover.
-    pub success_rate: Option<f64>,
 }
 
 /// Whether targets are met. The maximum is the status of several.
