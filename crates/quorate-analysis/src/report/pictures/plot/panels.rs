@@ -187,37 +187,40 @@ impl Panels {
         }
     }
 
-    /// All designs of a short front, or else some at even distances along it. Of those, one counts
-    /// only if the worse end of its interval beats that of all cheaper ones: a lucky estimate is no
-    /// reason to pay more.
-    fn named(&self, ends: Ends) -> Vec<&(Dot, String)> {
-        if self.front.len() <= MOST_NAMED {
-            return self.front.iter().collect();
-        }
+    /// The designs of the front that beat all cheaper ones at the worse end of their intervals: a
+    /// lucky estimate is no reason to pay more.
+    fn assured_front(&self) -> Vec<&(Dot, String)> {
+        let mut pairs = self.front.windows(2);
+        let is_falling = pairs.any(|pair| pair[1].0.y < pair[0].0.y);
+        let assured = |(dot, _): &(Dot, String)| if is_falling { -dot.high } else { dot.low };
+        let mut front: Vec<_> = self.front.iter().collect();
+        front.dedup_by(|dearer, kept| assured(dearer) <= assured(kept));
+        front
+    }
+
+    /// All designs of a short front, or else some at even distances along it.
+    fn named<'a>(&self, mut front: Vec<&'a (Dot, String)>, ends: Ends) -> Vec<&'a (Dot, String)> {
         let way = |(dot, _): &(Dot, String)| {
             let (x, y) = self.at(ends, dot.x, dot.y);
             x - y
         };
-        let length = self.front.last().map_or(0.0, way) - self.front.first().map_or(0.0, way);
-        let step = length / (MOST_NAMED - 1) as f64;
-        let mut pairs = self.front.windows(2);
-        let is_falling = pairs.any(|pair| pair[1].0.y < pair[0].0.y);
-        let assured = |(dot, _): &(Dot, String)| if is_falling { -dot.high } else { dot.low };
-        let mut named: Vec<_> = self.front.iter().collect();
-        named.dedup_by(|dearer, kept| assured(dearer) <= assured(kept));
-        named.reverse();
-        named.dedup_by(|next, kept| way(kept) - way(next) < step.max(APART));
-        named.reverse();
-        named
+        if front.len() > MOST_NAMED {
+            let step = (way(front[front.len() - 1]) - way(front[0])) / (MOST_NAMED - 1) as f64;
+            front.reverse();
+            front.dedup_by(|next, kept| way(kept) - way(next) < step.max(APART));
+            front.reverse();
+        }
+        front
     }
 
     fn draw_front(&self, scene: &mut Scene, ends: Ends, key: &mut Key) {
-        for pair in self.front.windows(2) {
+        let front = self.assured_front();
+        for pair in front.windows(2) {
             let [from, to] = [pair[0].0, pair[1].0].map(|dot| self.at(ends, dot.x, dot.y));
             // Dashed, so that an error bar on it stays distinct.
             scene.dashed(&[from, (to.0, from.1), to], &[7.0, 4.0], 1.5, FAINT_INK);
         }
-        for (letter, (dot, name)) in ('A'..).zip(self.named(ends)) {
+        for (letter, (dot, name)) in ('A'..).zip(self.named(front, ends)) {
             let (x, y) = self.at(ends, dot.x, dot.y);
             let mut series = self.panels.iter().take(1).flat_map(|panel| &panel.1);
             let style = Style::of(series.position(|dots| dots.contains(dot)).unwrap_or(0));
