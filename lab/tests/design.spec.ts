@@ -36,8 +36,13 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   await expect(page.locator(".comparison [data-stage=refined]")).toHaveCount(2, {
     timeout: 120_000,
   });
-  await expect(page.locator(".sentence")).toContainText("“Current design” has less downtime");
-  await expect(page.locator(".sentence")).toContainText("site");
+  const decision = page.locator(".decision");
+  await expect(decision.locator(".sentence")).toContainText("Choose", { timeout: 120_000 });
+  await expect(decision.getByRole("row", { name: /^Cost per year/ })).toContainText("14,300 EUR");
+  await expect(decision.getByRole("row", { name: /^Lost writes/ })).toBeVisible();
+  const names = await decision.getByRole("columnheader").allTextContents();
+  expect(names[1]).toContain("3 sites");
+  await expect(page.locator(".comparison h3")).toHaveText(names);
   await expect(estimate(page)).toContainText("Cost: 14,300 EUR");
   await expect(estimate(page)).toContainText("Main cause: ");
 

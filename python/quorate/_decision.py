@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Literal
 
 from ._estimate import Estimate
@@ -106,13 +106,16 @@ class Decision:
     """The figures of each design, by its name."""
     verdict: list[Diagnostic]
     """The sentences with which the command line begins."""
+    cautions: list[Diagnostic] = field(default_factory=list)
+    """What could change the decision, as the command line prints it below the table."""
 
     @staticmethod
     def read(raw: dict[str, Any]) -> Decision:
         """Convert it from its JSON form."""
         designs = {one["name"]: DesignFigures.read(one) for one in raw["designs"]}
         heading = raw["recommended"], raw["close_rival"], raw["service"], raw["currency"]
-        return Decision(*heading, designs, read_diagnostics(raw["verdict"]))
+        texts = read_diagnostics(raw["verdict"]), read_diagnostics(raw.get("cautions", []))
+        return Decision(*heading, designs, *texts)
 
     def __str__(self) -> str:
         return " ".join(f"{sentence}." for sentence in self.verdict)

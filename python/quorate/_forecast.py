@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Literal
 
 from ._estimate import YEAR_S, duration, nines_of
@@ -34,11 +34,14 @@ class Forecast:
     """The 95th percentile."""
     unit: str = "share"
     """As in `Estimate`. The forecast of a service is a `share`: its unavailability."""
+    mean: float | None = field(default=None, compare=False)
+    """The expected value over the ranges, by which targets are judged; `None` in nines."""
 
     @classmethod
     def read(cls, raw: dict[str, Any], unit: str = "share", scale: float = 1.0) -> Forecast:
         """Read a forecast from the engine's JSON."""
-        return cls(scale * raw["low"], scale * raw["median"], scale * raw["high"], unit)
+        mean = None if raw.get("mean") is None else scale * raw["mean"]
+        return cls(scale * raw["low"], scale * raw["median"], scale * raw["high"], unit, mean)
 
     @property
     def errors(self) -> tuple[float, float]:
@@ -53,7 +56,7 @@ class Forecast:
     def downtime(self) -> Forecast:
         """Convert an unavailability to seconds per year."""
         self._require_share()
-        return Forecast(self.low * YEAR_S, self.median * YEAR_S, self.high * YEAR_S, "s/year")
+        return Forecast.read(vars(self), "s/year", YEAR_S)
 
     def _require_share(self) -> None:
         if self.unit != "share":

@@ -27,10 +27,10 @@ class GateCheck:
     kind: str
     """`target`, `regression`, or `presence` for a service that is gone."""
     measure: str
-    """`time`, `requests` or `latency`."""
+    """`time`, `requests`, `latency` or `utilisation`."""
     verdict: Verdict
     method: str | None
-    """`identical`, `solve`, `simulate`, `incidents`, `rare` or `forecast`."""
+    """`identical`, `solve`, `simulate`, `incidents`, `rare`, `forecast` or `capacity`."""
     target: float | None
     """The good share that the target or the latency objective requires."""
     latency_s: float | None

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from ._ask import Progress, ask
+from ._capacity import Lost
 from ._options import (
     Duration,
     Effort,
@@ -29,6 +30,7 @@ def advise(
     *,
     changes: str | Iterable[str] = (),
     designs: FilePath | Iterable[FilePath] = (),
+    downtime_cost: float | str | None = None,
     cost: FilePath | None = None,
     set: Settings = None,
     profile: FilePath | None = None,
@@ -48,8 +50,8 @@ def advise(
 
     Changes are ranked by the downtime of `service` (default: the service with the most downtime).
     `changes` restricts the search to these ids, `designs` adds other scenario files as
-    alternatives, and `cost` replaces the built-in price list. The other arguments are those of
-    `run`.
+    alternatives, and `cost` replaces the built-in price list. With `downtime_cost`, as in
+    `compare`, they are ranked by their net saving. The other arguments are those of `run`.
     """
     how = simulation(
         replications=replications,
@@ -64,7 +66,12 @@ def advise(
         states=states,
     )
     options = given(
-        service=service, change=listed(changes), designs=listed(designs), cost=cost, simulation=how
+        service=service,
+        change=listed(changes),
+        designs=listed(designs),
+        downtime_cost=downtime_cost,
+        cost=cost,
+        simulation=how,
     )
     return Advice(*ask("advise", progress, design=design(scenario, set, profile), options=options))
 
@@ -78,10 +85,11 @@ def plan(
     probability: Share | None = None,
     failover: Duration | None = None,
     utilisation: Share | None = None,
-    lost: int | None = None,
+    lost: Lost | None = None,
     load: Share | None = None,
     after: Duration | None = None,
     nodes: int | Iterable[int] | Mapping[str, int | Iterable[int]] | None = None,
+    downtime_cost: float | str | None = None,
     cost: FilePath | None = None,
     set: Settings = None,
     profile: FilePath | None = None,
@@ -100,16 +108,17 @@ def plan(
     """Find the cheapest design that meets the targets, varying node counts and other changes.
 
     `target` is the availability target, e.g. `"99.99%"`, for `service` (default: the scenario's
-    main or last service). It is request availability if the service has a demand, else time-based.
+    main or least available service). It is by requests if the service has a demand, else by time.
     `latency`, or `target` itself, is a latency objective such as `"99% under 300ms"`. Both default
-    to those of the scenario. With ranges, `probability` is the share of plausible cases in which a
-    design has to meet them. `failover` limits the 99th percentile of the failover time.
-    `utilisation` limits the load of every node at the daily peak after `lost` nodes (default 1)
-    fail at once; with either of the two, the latency objective has to hold then too. `load`
-    multiplies all demands, and `after` lets them grow for that time. `nodes` gives the sizes to
-    try, for the first group (`range(2, 6)`) or by group (`{"db": [1, 3]}`); the default is each
-    group's size plus or minus one, or what its demand needs. `cost` replaces the built-in price
-    list. The other arguments are those of `run`.
+    to those of the scenario. With ranges, the expected value has to meet them, or else the share
+    `probability` of the plausible cases. With `downtime_cost`, as in `compare`, the lowest expected
+    total cost wins and a target is optional. `failover` limits the 99th percentile of the failover
+    time. `utilisation` limits the load of every node in the busiest hour after `lost` nodes
+    (default 1), a `"zone"` or a `"region"` fail; with either argument, the latency objective has to
+    hold then too. `load` multiplies all demands, and `after` lets them grow for that time. `nodes`
+    gives the sizes to try, for the first group (`range(2, 6)`) or by group (`{"db": [1, 3]}`); the
+    default is each group's size plus or minus one, or what its demand needs. `cost` replaces the
+    built-in price list. The other arguments are those of `run`.
     """
     how = simulation(
         replications=replications,
@@ -123,14 +132,18 @@ def plan(
         method=method,
         states=states,
     )
+    area = lost if lost in ("zone", "region") else None
+    count = None if area else whole("lost", lost)
     options = targets(target, latency) | given(
         service=service,
         after=after,
-        latency_lost=1 if lost is None and utilisation is not None else whole("lost", lost),
+        latency_lost=1 if lost is None and utilisation is not None else count,
         probability=probability,
         failover=failover,
         utilisation=utilisation,
-        lost=None if utilisation is None else whole("lost", lost),
+        lost=None if utilisation is None else count,
+        lost_area=area,
+        downtime_cost=downtime_cost,
         load=None if load is None else argument(load, "load"),
         nodes=None if nodes is None else _sizes(nodes),
         cost=cost,

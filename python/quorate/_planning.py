@@ -40,6 +40,8 @@ class Change:
     """Cost of each minute saved; `None` unless the saving is statistically significant."""
     over_ranges: Effect | None = None
     """With ranges: its effect in the plausible cases."""
+    net_saving_per_year: float | None = None
+    """With a price of downtime: the value of the downtime that it saves, less its cost."""
 
 
 class Advice(Result, Forecasted, Table):
@@ -82,6 +84,7 @@ class Advice(Result, Forecasted, Table):
                 one["cost_per_year"],
                 one["cost_per_minute"],
                 Effect.read(one["over_ranges"]) if "over_ranges" in one else None,
+                one.get("net_saving_per_year"),
             )
             for one in self.raw["changes"]
         ]
@@ -89,13 +92,14 @@ class Advice(Result, Forecasted, Table):
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
         plain = ("id", "text", "service", "applies", "because", "cost_per_year", "cost_per_minute")
+        priced = ("net_saving_per_year",) if "downtime_cost_per_hour" in self.raw else ()
         estimates = (
             "downtime_minutes_per_year",
             "saved_minutes_per_year",
             "failed_share",
             "saved_failed_share",
         )
-        rows = [row_of(one, plain, estimates) for one in self.raw["changes"]]
+        rows = [row_of(one, plain + priced, estimates) for one in self.raw["changes"]]
         effects = [one.get("over_ranges", {}) for one in self.raw["changes"]]
         odds = ("probability_helps", "helps") if any(effects) else ()
         pairs = ((row | row_of(one, odds), one) for row, one in zip(rows, effects, strict=True))
@@ -118,6 +122,8 @@ class BusiestHour:
     """Share of requests that miss the latency objective, if there is one."""
     holds: bool | None
     """Whether that objective holds, or else the utilisation limit; `None` if unconfirmed."""
+    has_capacity: bool = False
+    """Whether it counts for N+k: both hold, and every service is up."""
 
 
 @dataclass(frozen=True)
@@ -137,9 +143,10 @@ class Candidate:
     failed_share: Estimate | None
     """Share of requests that fail, if the service has a demand."""
     failover_p99_s: float | None
-    """99th percentile of the failover time, in seconds."""
+    """99th percentile in seconds: of the failover time with `failover`, else of the automatic
+    recovery time."""
     utilisation: float | None
-    """Utilisation of the busiest node at the daily peak, after the target's node losses."""
+    """Utilisation of the busiest node in the busiest hour, after the target's node losses."""
     meets: bool
     """Whether it meets every target."""
     verdict: str
@@ -162,6 +169,11 @@ class Candidate:
     """Likewise, the busiest hour with 0, 1 and 2 nodes lost."""
     spares: int | None = None
     """The k of N+k in the busiest hour; `None` if that is too much even with all nodes up."""
+    expected_share: Estimate | None = None
+    """The unavailability or share of failed requests by which it is judged: with ranges, the mean
+    over the plausible cases, and `None` without a forecast."""
+    total_cost_per_year: float | None = None
+    """With a price of downtime: its cost with that of its expected downtime."""
 
 
 class Plan(Result, Forecasted, Table):
@@ -213,13 +225,15 @@ class Plan(Result, Forecasted, Table):
                 one.get("latency_p99_s"),
                 tuple(BusiestHour(**hour) for hour in one.get("busiest_hour", ())),
                 one.get("spares"),
+                optional(one.get("expected_share"), "share"),
+                one.get("total_cost_per_year"),
             )
             for one in self.raw["designs"]
         ]
 
     @property
     def best(self) -> Candidate | None:
-        """The cheapest design that meets every target, if there is one."""
+        """The design with the lowest cost, or total cost, that meets every target, if any does."""
         index: int | None = self.raw["best"]
         return None if index is None else self.designs[index]
 
@@ -252,6 +266,7 @@ class Plan(Result, Forecasted, Table):
         designs = self.raw["designs"]
         more = ["target_probability"] if any("forecast" in one for one in designs) else []
         more += ["latency_p99_s", "spares"] if "best_with_spares" in self.raw else []
+        more += ["total_cost_per_year"] if "downtime_cost_per_hour" in self.raw else []
         missed = ("missed_share",) if "latency" in self.raw else ()
         rows = ((row_of(one, plain, estimates) | row_of(one, more, missed), one) for one in designs)
         return columns_of(with_forecasts(rows))

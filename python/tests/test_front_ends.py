@@ -123,3 +123,52 @@ def test_caveats_are_listed_by_a_run_and_raised_by_a_search():
     raised = [one.message.diagnostic for one in caught]
     assert raised == [one for one in objective.diagnostics if one.severity == "warning"]
     assert caveat.code in {one.code for one in raised}
+
+
+WEB = """
+schema = 1
+name = "web"
+node = [{{ name = "web", count = {nodes}, mtbf = "30d", mttr = "8h" }}]
+process.app = {{ restart = "always" }}
+run = {{ replications = 20, horizon = "1y" }}
+[service.site]
+up = "any(proc.app)"
+demand = {{ rate = "{rate}/s", per_server = "100/s", time = "20ms", timeout = "1s" }}
+"""
+
+
+@pytest.mark.filterwarnings("ignore::quorate.QuorateWarning")
+@pytest.mark.parametrize(
+    ("text", "rate", "says"),
+    [(WEB, 50, "pays off"), (WEB, 350, "overloads"), (None, 0, "writes are lost")],
+    ids=["sound", "overloaded", "loses writes"],
+)
+def test_all_three_give_the_same_decision(tmp_path, executable, text, rate, says):
+    def run(*arguments):
+        done = subprocess.run([executable, *arguments], capture_output=True, text=True, check=True)
+        return done.stdout
+
+    def design(nodes):
+        if text:
+            return text.format(nodes=nodes, rate=rate)
+        return run("new", "patroni", "--profile=none", f"--nodes={nodes}", "-o", "-")
+
+    texts = {tmp_path / f"{nodes}.toml": design(nodes) for nodes in (3, 4)}
+    for path, scenario in texts.items():
+        path.write_text(scenario)
+    terminal = " ".join(run("compare", *texts).split())
+    decision = quorate.compare(list(texts)).decision
+    designs = [{"subject": {"name": str(path), "text": one}} for path, one in texts.items()]
+    lab = json.loads(run("lab", "--ask", json.dumps({"ask": "compare", "designs": designs})))
+
+    assert says in str(decision)
+    assert str(decision) == lab["says"]
+    assert terminal.startswith(lab["says"])
+    assert list(decision.designs) == lab["names"]
+    cautions = [f"Caution: {caution}." for caution in decision.cautions]
+    assert cautions == lab["summary"]["cautions"]
+    assert all(caution in terminal for caution in cautions)
+    rows = {row[0]: row[1:] for row in lab["summary"]["table"]["rows"]}
+    assert all(" ".join(" ".join([title, *row]).split()) in terminal for title, row in rows.items())
+    prices = [f"{one.cost_per_year:,.0f} EUR" for one in decision.designs.values()]
+    assert rows["Cost per year (example prices)"] == prices

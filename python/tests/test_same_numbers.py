@@ -2,7 +2,7 @@
 
 import pytest
 import quorate
-from conftest import bare
+from conftest import ROOT, bare
 
 DESIGN = "@full-copy/2-node"
 
@@ -111,3 +111,24 @@ def test_decision(program):
     assert four.total_cost_per_year == pytest.approx(14_000 + four.downtime.estimate / 4)
     assert str(found.decision).startswith("Choose ")
     assert str(found.decision) in " ".join(str(found).split())
+
+
+def test_downtime_cost(file, program):
+    plan = quorate.plan(file, downtime_cost=1000, nodes=[1, 2], replications=20)
+    arguments = ("--downtime-cost", "1000/h", "--replications", 20)
+    printed = program("plan", file, "--nodes", "1,2", *arguments)
+    best = printed["designs"][printed["best"]]
+    assert plan.best.total_cost_per_year == best["total_cost_per_year"]
+    hours = plan.best.expected_share.estimate * 8766
+    assert plan.best.total_cost_per_year == pytest.approx(plan.best.cost_per_year + 1000 * hours)
+    assert "total_cost_per_year" in plan.columns()
+    advice = quorate.advise(file, downtime_cost="1000/h", replications=20)
+    savings = [one.get("net_saving_per_year") for one in program("advise", file, *arguments)["changes"]]
+    assert [one.net_saving_per_year for one in advice.changes] == savings
+    assert any(savings)
+
+
+@pytest.mark.filterwarnings("ignore::quorate.QuorateWarning")
+def test_plan_for_a_lost_zone():
+    plan = quorate.plan(ROOT / "tests/data/plan/sale.toml", lost="zone", replications=10)
+    assert plan.best.groups == {"web": 23}

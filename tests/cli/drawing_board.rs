@@ -320,39 +320,28 @@ fn refined_estimates_equal_a_run_and_are_compared_fairly() {
 
     let better = compare(&one, &two, "en");
     assert_eq!(better["better"], 1);
-    contains(&better["says"], "largest difference");
-    contains(&better["says"], "“B” cost 3,500 EUR more");
-    contains(
-        &compare(&two, &one, "ko")["says"],
-        "“A”의 다운타임이 “B”보다 짧습니다",
-    );
-    contains(&compare(&two, &one, "ko")["says"], "약 4.0시간");
+    // The second server costs 3,500 EUR a year and saves 4 hours.
+    contains(&better["says"], "Choose B.");
+    contains(&better["says"], "more than 880 EUR");
+    contains(&compare(&two, &one, "ko")["says"], "880 EUR");
     // 6.68 nines are rounded down.
     assert_eq!(two["services"][0]["shown"]["nines"][0], "6.6");
-    let mut partly_gray = two.clone();
-    partly_gray["services"][0]["causes"]["omitted"] = json!(["not-modelled-gray-process-faults"]);
-    assert_eq!(compare(&one, &partly_gray, "en")["verdict"], "better");
-    assert_eq!(compare(&two, &two, "en")["verdict"], "undecided");
     contains(&housed["scope"], "Only machines and sites fail");
-    contains(
-        &compare(&housed, &spread, "en")["says"],
-        "downtime from failure of site1",
-    );
+    assert_eq!(compare(&housed, &spread, "en")["better"], 1);
     assert_eq!(compare(&two, &spread, "en")["verdict"], "incomparable");
     let unfair = compare(&two, &housed, "en");
     assert_eq!(unfair["verdict"], "incomparable");
-    contains(&unfair["says"], "site failures");
+    contains(&unfair["summary"]["cautions"][0], "site failures");
 
-    let both = |web: &Value, mail: &Value| {
-        let mut both = web.clone();
-        both["services"] = json!([web["services"][0], mail["services"][0]]);
-        both["services"][1]["name"] = "mail".into();
-        both
+    let pair = |web: &str, mail: &str| {
+        let text = format!(
+            "schema = 1\nname = 'pair'\nnode = [{{ name = 'n', count = 2, mtbf = '1y', mttr = '4h' }}]\n\
+             service = {{ web.up = '{web}(node.up)', mail.up = '{mail}(node.up)' }}\n"
+        );
+        estimate(&written(&text), "first")
     };
-    assert_eq!(
-        compare(&both(&one, &two), &both(&two, &one), "en")["verdict"],
-        "mixed"
-    );
+    let opposed = compare(&pair("any", "all"), &pair("all", "any"), "en");
+    assert_eq!(opposed["verdict"], "mixed");
 }
 
 #[test]

@@ -25,6 +25,7 @@ mod gate;
 mod general;
 mod import;
 mod interruption;
+mod judgements;
 mod lab;
 mod lab_votes;
 mod library;

@@ -1,10 +1,10 @@
-// Pinned designs side by side, each compared with the first in a sentence.
+// Pinned designs side by side, below the recommendation and the table of `quorate compare`.
 
-import { useLayoutEffect, useState } from "preact/hooks";
-import { ask, latest } from "../engine";
+import { Problem } from "../problem";
 import { duration, useTexts, useWords } from "../words";
-import type { Outcome } from "./estimates";
+import { type Outcome, useComparison } from "./estimates";
 import { Result } from "./result";
+import { Remarks, Table, Verdict } from "./summary";
 import type { Drawing, Source } from "./types";
 import { TEXTS } from "./words";
 
@@ -29,7 +29,9 @@ interface Props {
 export function Comparison({ columns, open, remove }: Props) {
   const words = useWords();
   const texts = useTexts(TEXTS);
-  const [first, ...others] = columns;
+  const sound = columns.filter(({ outcome }) => !outcome.problem).map(({ pin }) => pin);
+  const { compared, problem } = useComparison(sound);
+  const title = (pin: Pin) => compared?.names[sound.indexOf(pin)] ?? pin.title;
   const sliders = columns.flatMap(({ pin }) => pin.drawing.sliders);
   const differing = ({ drawing }: Pin) =>
     drawing.sliders.filter((own) =>
@@ -38,13 +40,22 @@ export function Comparison({ columns, open, remove }: Props) {
   return (
     <section class="comparison" id="comparison">
       <h2>{words.side_by_side}</h2>
-      {others.length === 0 && <p>{texts.change_it}</p>}
-      {first && others.map((other) => <Sentence key={other.pin.title} pair={[first, other]} />)}
+      {columns.length === 1 && <p>{texts.change_it}</p>}
+      {problem && <Problem problem={problem} />}
+      {sound.length > 1 && !compared && !problem && <p role="status">{words.studying}</p>}
+      {compared && (
+        <div class="decision">
+          <Verdict summary={compared.summary} />
+          <Table summary={compared.summary} />
+          <Remarks summary={compared.summary} />
+        </div>
+      )}
       <div class="columns">
         {columns.map(({ pin, outcome, isPinned }) => (
           <article key={pin.title}>
             <header class="buttons">
-              <h3>{pin.title}</h3>
+              <h3>{title(pin)}</h3>
+              {!isPinned && compared && <span class="soft">{pin.title}</span>}
               {isPinned && (
                 <>
                   <button type="button" onClick={() => open(pin)}>
@@ -52,7 +63,7 @@ export function Comparison({ columns, open, remove }: Props) {
                   </button>
                   <button
                     type="button"
-                    aria-label={words.remove(pin.title)}
+                    aria-label={words.remove(title(pin))}
                     onClick={() => remove(pin)}
                   >
                     ✕
@@ -87,30 +98,5 @@ function Placement({ drawing: { machines } }: { drawing: Drawing }) {
         </span>
       ))}
     </p>
-  );
-}
-
-function Sentence({ pair }: { pair: [Column, Column] }) {
-  const words = useWords();
-  const [says, setSays] = useState<string>();
-  useLayoutEffect(
-    () => {
-      setSays(undefined);
-      const designs = pair.flatMap(({ pin, outcome: { estimate } }) =>
-        estimate ? [{ name: pin.title, estimate }] : [],
-      );
-      if (designs.length < 2) {
-        return;
-      }
-      return latest(
-        ask<{ says: string }>({ ask: "compare", language: words.code, designs }),
-        ({ says }) => setSays(says),
-        ({ message }) => setSays(message),
-      );
-    },
-    pair.map(({ outcome }) => outcome.estimate),
-  );
-  return pair.some(({ outcome }) => outcome.problem) ? null : (
-    <p class="sentence">{says ?? words.studying}</p>
   );
 }

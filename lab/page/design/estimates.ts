@@ -1,10 +1,11 @@
 // Estimates of the current and the pinned designs: a quick one at once, then the refined one.
+// Their comparison is made beside them.
 
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Problem } from "../answers";
 import { ask, askCancellable, problemOf } from "../engine";
 import { useWords } from "../words";
-import type { Estimated, Source } from "./types";
+import type { Compared, Estimated, Source } from "./types";
 
 /** Refinement starts once the design has been left alone for this long. */
 const IDLE_MS = 400;
@@ -16,8 +17,12 @@ export interface Outcome {
 }
 
 const cache = new Map<string, Outcome>();
-/** One request of each stage at a time, so that those for outdated texts are never sent. */
-const queues = { first: Promise.resolve(), refined: Promise.resolve() };
+/** One request of each kind at a time, so that those for outdated texts are never sent. */
+const queues = {
+  first: Promise.resolve(),
+  refined: Promise.resolve(),
+  compared: Promise.resolve(),
+};
 
 /** Returns the outcome so far for each source. */
 export function useEstimates(sources: Source[]): Outcome[] {
@@ -65,4 +70,41 @@ export function useEstimates(sources: Source[]): Outcome[] {
   }, [[...new Set(keys)].join()]);
 
   return keys.map((key) => cache.get(key) ?? {});
+}
+
+interface Decided {
+  compared?: Compared;
+  problem?: Problem;
+}
+
+/** Returns nothing until two or more sources have been compared. */
+export function useComparison(sources: Source[]): Decided {
+  const language = useWords().code;
+  const designs = sources.map(({ name, text }) => ({ subject: { name, text } }));
+  const key = JSON.stringify([language, designs]);
+  const [known, setKnown] = useState<Decided & { key: string }>();
+
+  useLayoutEffect(() => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    const compare = async () => {
+      if (signal.aborted || designs.length < 2) {
+        return;
+      }
+      const answer = askCancellable<Compared>({ ask: "compare", language, designs }, signal);
+      const decided = await answer.then(
+        (compared) => ({ compared }),
+        (error) => ({ problem: problemOf(error) }),
+      );
+      if (!signal.aborted) {
+        setKnown({ key, ...decided });
+      }
+    };
+    setTimeout(() => {
+      queues.compared = queues.compared.then(compare);
+    }, IDLE_MS);
+    return () => controller.abort();
+  }, [key]);
+
+  return known?.key === key ? known : {};
 }

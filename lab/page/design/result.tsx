@@ -5,6 +5,7 @@ import { Diagnostics } from "../diagnostics";
 import { Problem } from "../problem";
 import { useTexts, useWords } from "../words";
 import type { Outcome } from "./estimates";
+import { Remarks, Verdict } from "./summary";
 import type { Estimated } from "./types";
 import { TEXTS } from "./words";
 
@@ -23,7 +24,7 @@ export function Result({ outcome }: { outcome: Outcome }) {
   if (!last.current) {
     return <p class="estimate">{words.studying}</p>;
   }
-  const { services, cost, scope, range_means, assumptions, not_modelled, diagnostics } =
+  const { services, summary, cost, scope, range_means, assumptions, not_modelled, diagnostics } =
     last.current;
   const stage = outcome.estimate?.stage ?? "stale";
   const money = (amount: number) => `${amount.toLocaleString(words.code)} ${cost.currency}`;
@@ -32,9 +33,11 @@ export function Result({ outcome }: { outcome: Outcome }) {
       <p class="progress-note" role="status">
         {texts.stages[stage]}
       </p>
+      {summary && summary.tone !== "neutral" && <Verdict summary={summary} />}
       {services.map((service) => (
         <Service key={service.name} service={service} />
       ))}
+      {summary && <Remarks summary={summary} />}
       <p class="cost">{texts.cost(money(cost.per_year))}</p>
       <p class="soft">{scope}</p>
       <details>
@@ -52,7 +55,7 @@ export function Result({ outcome }: { outcome: Outcome }) {
         ))}
         <p>{cost.says}</p>
       </details>
-      <Diagnostics all={diagnostics} />
+      <Diagnostics all={diagnostics} isFolded={summary !== null} />
     </div>
   );
 }

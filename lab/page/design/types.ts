@@ -6,7 +6,7 @@ export type DesignQuestion =
   | { ask: "design"; subject: Subject }
   | { ask: "edit"; subject: Subject; edit: Edit }
   | { ask: "estimate"; subject: Subject; stage: Estimated["stage"] }
-  | { ask: "compare"; designs: { name: string; estimate: Estimated }[] };
+  | { ask: "compare"; designs: { subject: Subject }[] };
 
 /** A scenario's text. The engine finds the files that it refers to by `name`. */
 export interface Source {
@@ -66,8 +66,25 @@ export interface Drawing {
   changes: string[];
 }
 
+/** What the command line prints for a result. */
+export interface Summary {
+  tone: "neutral" | "good" | "bad" | "undecided";
+  verdict: string[];
+  table: { header: string[]; rows: string[][]; numeric: number[]; legend: string[] } | null;
+  findings: string[];
+  cautions: string[];
+}
+
+export interface Compared {
+  /** The designs, named by what differs. */
+  names: string[];
+  summary: Summary;
+}
+
 export interface Estimated {
   stage: "first" | "refined";
+  /** Only a refined estimate has one. */
+  summary: Summary | null;
   services: {
     name: string;
     label: string;

@@ -236,6 +236,19 @@ fn a_witness_costs_less_than_a_server_and_namesakes_get_their_sizes() {
     assert!(name.ends_with(" nodes)"), "{name}");
 }
 
+/// The drawing board's summary for the scenario with 2 and 3 nodes.
+fn in_lab(path: &str) -> Value {
+    let text = std::fs::read_to_string(path).unwrap();
+    let designs = [2, 3].map(|nodes| {
+        let text = text.replacen("count = 3", &format!("count = {nodes}"), 1);
+        json!({ "name": format!("{nodes} nodes"), "subject": { "name": "design", "text": text } })
+    });
+    let question = json!({ "ask": "compare", "designs": designs }).to_string();
+    let mut answer: Value =
+        serde_json::from_str(&quorate::lab::request::answer(&question)).unwrap();
+    answer["summary"].take()
+}
+
 #[test]
 fn every_presentation_has_the_same_verdict_and_figures() {
     let web = |rate: u32| {
@@ -256,7 +269,7 @@ fn every_presentation_has_the_same_verdict_and_figures() {
     ] {
         let out = std::path::Path::new(&path).with_file_name("out");
         let out = out.to_str().unwrap();
-        let arguments = ["compare", &path, "--set=nodes=2,3", "--replications=20"];
+        let arguments = ["compare", &path, "--set=nodes=2,3"];
         let words = |text: String| Vec::from_iter(text.split_whitespace()).join(" ");
         let terminal = words(succeeds(&[&arguments[..], &["--out", out]].concat()));
         let markdown = succeeds(&[&arguments[..], &["--format=md"]].concat());
@@ -276,6 +289,24 @@ fn every_presentation_has_the_same_verdict_and_figures() {
         for part in rows.iter().chain([&verdict]) {
             assert!(terminal.contains(part), "{part}: {terminal}");
             assert!(markdown.contains(part), "{part}: {markdown}");
+        }
+        let lab = in_lab(&path);
+        let texts = |list: &Value| {
+            let all = list.as_array().unwrap().iter();
+            Vec::from_iter(all.map(|one| words(one.as_str().unwrap().to_owned())))
+        };
+        assert!(texts(&lab["verdict"]).join(" ").starts_with(&verdict));
+        let lab_rows = lab["table"]["rows"].as_array().unwrap().iter();
+        let lab_rows = Vec::from_iter(lab_rows.map(|row| words(texts(row).join(" "))));
+        assert_eq!(lab_rows, rows);
+        let cautions = texts(&lab["cautions"]);
+        assert_eq!(cautions.len(), terminal.matches("Caution: ").count());
+        for caution in &cautions {
+            let sentence = &caution["Caution: ".len() + 1..];
+            assert!(terminal.contains(caution), "{caution}: {terminal}");
+            assert!(markdown.contains(sentence), "{caution}: {markdown}");
+            let in_report = texts(&sheet["cautions"]);
+            assert!(in_report.iter().any(|one| one.contains(sentence)));
         }
         for file in ["report.html", "decision.svg"] {
             let page = std::fs::read_to_string(format!("{out}/{file}")).unwrap();

@@ -50,11 +50,19 @@ pub fn add(
     (scenario, files): (&Scenario, &dyn Files),
     stop: &AtomicBool,
 ) {
-    let found = with_width!(scenario, W => measure::<W>((scenario, files), outcome.seed, stop));
-    let mut found = found.unwrap_or_default();
+    let mut found = of_services((scenario, files), outcome.seed, stop);
     for (name, service) in &mut outcome.services {
         service.crashes = found.remove(name);
     }
+}
+
+/// By service; empty if the design cannot be examined.
+pub(crate) fn of_services(
+    (scenario, files): (&Scenario, &dyn Files),
+    seed: u64,
+    stop: &AtomicBool,
+) -> BTreeMap<String, Crashes> {
+    with_width!(scenario, W => measure::<W>((scenario, files), seed, stop)).unwrap_or_default()
 }
 
 fn measure<const W: usize>(

@@ -4,14 +4,13 @@
 
 use super::{Further, Measured, TargetKind, Targets, Unknown};
 use crate::diagnostic::Diagnostic;
-use crate::estimate::{Estimate, Quantiles};
-use crate::runner::RunOutcome;
+use crate::estimate::{Estimate, encloses_p99, sample_quantile};
 use crate::runner::analysis::latency_target::{self, Missed};
 use crate::runner::analysis::objective;
 use crate::runner::analysis::planning_year::YearLoad;
 use crate::runner::analysis::target::TargetStatus;
 use crate::runner::analysis::uncertain::TargetForecast;
-use crate::runner::outcome::ServiceOutcome;
+use crate::runner::{RunOutcome, failover};
 use crate::scenario::{Files, Scenario};
 use std::sync::atomic::AtomicBool;
 
@@ -125,7 +124,15 @@ pub(super) fn measure(
         found.record(kind, kind.to_string(), verdict);
     }
     if let Some(limit_s) = targets.failover_s {
-        let verdict = failover(service, limit_s, run.confidence);
+        let crashes = failover::of_services((scenario, files), seed, stop).remove(&targets.service);
+        let times_s = crashes.map(|one| one.times_s);
+        let p99 = (times_s.as_ref().filter(|times| !times.is_empty()))
+            .map(|times| sample_quantile(times, 0.99, run.confidence));
+        found.failover_s = p99.map(|p99| (p99.estimate, p99.high));
+        let verdict = match times_s {
+            Some(times_s) => p99_within(&times_s, limit_s, run.confidence),
+            None => Verdict::Unknown(Diagnostic::warning("plan-no-failover")),
+        };
         found.record(
             TargetKind::Failover,
             TargetKind::Failover.to_string(),
@@ -156,21 +163,14 @@ impl Verdict {
     }
 }
 
-fn failover(service: &ServiceOutcome, limit_s: f64, confidence: f64) -> Verdict {
-    let within = |lengths: &Quantiles| p99_within(lengths, limit_s, confidence);
-    match (&service.failover_s, &service.outage_s) {
-        (Some(failovers), _) => within(failovers),
-        // Failovers are outages, so a bound on all outages holds for them too.
-        (None, Some(outages)) if within(outages) == Verdict::Met => Verdict::Met,
-        (None, _) => Verdict::Unknown(Diagnostic::warning("plan-no-failover")),
-    }
-}
-
-fn p99_within(lengths: &Quantiles, limit_s: f64, confidence: f64) -> Verdict {
-    match () {
-        () if lengths.intervals.p99[1] > limit_s => Verdict::Missed,
-        () if lengths.encloses_p99(confidence) => Verdict::Met,
-        () => Verdict::Unknown(Diagnostic::warning("plan-few-failovers")),
+/// For ascending failover times. A design that never fails over misses every limit.
+fn p99_within(times_s: &[f64], limit_s: f64, confidence: f64) -> Verdict {
+    if times_s.is_empty() || sample_quantile(times_s, 0.99, confidence).high > limit_s {
+        Verdict::Missed
+    } else if encloses_p99(times_s.len() as u64, confidence) {
+        Verdict::Met
+    } else {
+        Verdict::Unknown(Diagnostic::warning("plan-few-failovers"))
     }
 }
 
@@ -195,19 +195,17 @@ impl Judgement {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::estimate::Durations;
 
-    fn lengths(count: u64, longest_s: u64) -> Quantiles {
-        let mut durations = Durations::new();
-        (0..count).for_each(|i| durations.record((1 + i % longest_s) * 1_000_000_000));
-        durations.quantiles(0.95).expect("some")
+    fn lengths(count: u32, longest_s: f64) -> Vec<f64> {
+        Vec::from_iter((1..=count).map(|rank| longest_s * f64::from(rank) / f64::from(count)))
     }
 
     #[test]
     fn failovers_are_in_time_where_enough_of_them_were() {
-        assert_eq!(p99_within(&lengths(1000, 7), 5.0, 0.95), Verdict::Missed);
-        assert_eq!(p99_within(&lengths(1000, 4), 5.0, 0.95), Verdict::Met);
-        let pilot = p99_within(&lengths(20, 4), 5.0, 0.95);
+        assert_eq!(p99_within(&lengths(1000, 7.0), 5.0, 0.95), Verdict::Missed);
+        assert_eq!(p99_within(&lengths(1000, 4.0), 5.0, 0.95), Verdict::Met);
+        assert_eq!(p99_within(&[], 5.0, 0.95), Verdict::Missed);
+        let pilot = p99_within(&lengths(20, 4.0), 5.0, 0.95);
         assert!(matches!(pilot, Verdict::Unknown(_)));
     }
 }
