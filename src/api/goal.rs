@@ -48,6 +48,8 @@ pub(super) struct Stated<'a> {
     pub is_priced: bool,
     /// The effort of the pilot run that may have to find the least available service.
     pub simulation: &'a SimulationOptions,
+    /// Whether the last service stands in for an unmarked main one, as scripts expect of `solve-for`.
+    pub defaults_to_last: bool,
 }
 
 impl Stated<'_> {
@@ -108,6 +110,14 @@ impl Stated<'_> {
         let is_main = scenario
             .main_service()
             .is_some_and(|main| main.name == chosen);
+        if let Some(&last) = candidates.last()
+            && self.defaults_to_last
+            && !is_main
+            && last != chosen
+        {
+            let warning = Diagnostic::warning("solve-for-other-service").value("other", &chosen);
+            return Ok((last, Some(warning.service(last))));
+        }
         let why = Diagnostic::note("target-service-applies").service(&chosen);
         let is_unusual = candidates.len() < services.len() && !is_main;
         Ok((

@@ -194,6 +194,7 @@ pub fn plan(
         needs_demand: options.lost_area.is_some(),
         is_priced: downtime_cost.is_some(),
         simulation: &options.simulation,
+        defaults_to_last: false,
     };
     let goal = stated.goal(&with_demand(design, options, progress)?, progress)?;
     let utilisation = utilisation_limit(&goal, options);

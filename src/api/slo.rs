@@ -6,7 +6,7 @@ use super::{
     quantity, settings,
 };
 use quorate_analysis::runner::analysis::demand_sizes::Sizer;
-use quorate_analysis::runner::analysis::planning_year::YearLoad;
+use quorate_analysis::runner::analysis::load::year::YearLoad;
 use quorate_analysis::runner::analysis::slo::{self as analysis, Question};
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::description::Description;

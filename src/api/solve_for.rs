@@ -73,6 +73,7 @@ pub fn solve_for(
         latency: options.latency.as_deref(),
         needs_demand: Variable::is_demand(&options.what),
         is_priced: false,
+        defaults_to_last: true,
         simulation: &options.simulation,
     };
     let goal = stated.goal(design, progress)?;
@@ -97,7 +98,7 @@ pub fn solve_for(
         service,
         why_service: options.service.is_none()
             && scenario.services.len() > 1
-            && goal.why_service.is_none(),
+            && !(goal.why_service.iter()).any(|why| why.is("target-service-applies")),
         target,
         what: &options.what,
         settings: answer.settings.clone(),

@@ -13,7 +13,7 @@ use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::load as text;
 use quorate_analysis::report::text::numbers::trimmed_percent;
 use quorate_analysis::report::text::summary::{load as summary, loads};
-use quorate_analysis::runner::analysis::load_state::{State, first_problem};
+use quorate_analysis::runner::analysis::load::state::{State, first_problem};
 use quorate_analysis::runner::assumptions::Assumed;
 use quorate_analysis::runner::outcome::SCHEMA;
 use quorate_core::scenario::{Scenario, units};

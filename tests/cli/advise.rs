@@ -265,7 +265,7 @@ fn tables_and_wrong_usage() {
     let galera = "scenarios/galera-3/with-operator.toml";
     let arguments = ["advise", galera, "--replications", "24", "--details"];
     let text = succeeds(&arguments);
-    assert!(text.contains("Largest saving:"), "{text}");
+    assert!(text.contains("Best change for"), "{text}");
     let mut prose = text.lines().filter(|line| !line.starts_with("To run"));
     assert!(prose.all(|line| line.chars().count() <= 100), "{text}");
     assert_eq!(text, succeeds(&arguments), "the same bytes");

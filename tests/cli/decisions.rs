@@ -92,9 +92,12 @@ fn a_required_probability_asks_for_a_larger_design() {
     near(&best["target_probability"], expected, 0.01);
     assert_eq!(found["forecast"], best["forecast"]);
 
-    // Two nodes with faster repairs pass at the central values only.
+    // Two nodes with faster repairs meet the target on average, but not in 90% of the cases.
     let text = said(&plan);
-    assert!(text.contains("at the central values is 2 nodes"), "{text}");
+    assert!(
+        text.contains("availability is 2 nodes with change"),
+        "{text}"
+    );
     assert!(text.contains("% of plausible cases"), "{text}");
     let small = run(&[&plan[..], &["--probability", "90%", "--nodes", "2"]].concat());
     assert_eq!(small.code, Some(1), "{}", small.stdout);

@@ -161,7 +161,7 @@ fn a_plan_says_why_a_target_is_unknown() {
     let warning = find(&plan.diagnostics, "plan-target-unknown");
     assert_eq!(warning.values["reason"]["code"], "plan-no-demand");
     let default = find(&plan.diagnostics, "plan-default-service");
-    assert_eq!(default.services, ["either"]);
+    assert_eq!(default.services, ["both"]);
     assert_eq!(plan.why_service, Some(default.to_string()));
     assert!(plan.notes.is_empty(), "{:?}", plan.notes);
     assert_eq!(plan.settings["utilisation"], 0.8);
@@ -209,6 +209,8 @@ fn solve_for_finds_the_count_or_says_that_there_is_none() {
     let found = solve(&options).expect("an answer");
     assert_eq!(found.turned[0].then.as_deref(), Some("3"));
     find(&found.diagnostics, "solve-for-default-service");
+    let worse = find(&found.diagnostics, "solve-for-other-service");
+    assert_eq!(worse.values["other"], "both");
 
     options.service = Some("both".to_owned());
     let found = solve(&options).expect("an answer");

@@ -5,10 +5,13 @@ use quorate_analysis::runner::assumptions::Assumed;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_core::scenario::Scenario;
 
-/// Tells each design which causes it is spared that another one faces. Static models are not ranked.
+/// Tells each design which causes it is spared that another one faces. A static model is ranked
+/// only among its like.
 pub(super) fn warn_of_spared_causes(outcomes: &mut [RunOutcome], assumed: &[(String, Assumed)]) {
+    let all_static = outcomes.iter().all(RunOutcome::is_arithmetic);
+    let is_ranked = |outcome: &RunOutcome| all_static || !outcome.is_arithmetic();
     let peers = outcomes.iter().zip(assumed);
-    let peers = peers.filter(|(outcome, _)| !outcome.is_arithmetic());
+    let peers = peers.filter(|(outcome, _)| is_ranked(outcome));
     let peers = Vec::from_iter(peers.map(|(outcome, (_, assumed))| (outcome.nodes, assumed)));
     for (outcome, (_, own)) in outcomes.iter_mut().zip(assumed) {
         let is_faced = |cause: &&Diagnostic| {
@@ -16,7 +19,7 @@ pub(super) fn warn_of_spared_causes(outcomes: &mut [RunOutcome], assumed: &[(Str
             can_face(outcome.nodes, cause) && able.any(|(_, other)| other.faces(cause))
         };
         let spared = Vec::from_iter(own.missing_causes().filter(is_faced));
-        if !spared.is_empty() && !outcome.is_arithmetic() {
+        if !spared.is_empty() && is_ranked(outcome) {
             let warning = Diagnostic::warning("compare-spared-causes").value("causes", spared);
             outcome.diagnose([warning]);
         }

@@ -4,6 +4,7 @@ use super::result;
 use crate::support::program::{folder, run, succeeds};
 use quorate::scenario::template::TEMPLATES;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 const YEAR_H: f64 = 8766.0;
 const SERVER: f64 = 3500.0;
@@ -233,7 +234,7 @@ fn a_witness_costs_less_than_a_server_and_namesakes_get_their_sizes() {
     assert_eq!(found["designs"][0]["cost_per_year"], 7300.0);
     assert_eq!(found["designs"][0]["failures_tolerated"], 1);
     let name = found["designs"][0]["name"].as_str().unwrap();
-    assert!(name.ends_with(" nodes)"), "{name}");
+    assert!(name.ends_with("(2 nodes + witness)"), "{name}");
 }
 
 /// The drawing board's summary for the scenario with 2 and 3 nodes.
@@ -279,8 +280,9 @@ fn every_presentation_has_the_same_verdict_and_figures() {
         let sheet = &result(&["report", out])["summary"]["en"];
         let text = |cell: &Value| cell["text"].as_str().unwrap().to_owned();
         let cells = |row: &Value| Vec::from_iter(row.as_array().unwrap().iter().map(text));
-        let rows = sheet["tables"][0]["rows"].as_array().unwrap().iter();
-        let rows = Vec::from_iter(rows.map(|row| words(cells(row).join(" "))));
+        let rows = ["rows", "foot"].map(|part| sheet["tables"][0][part].as_array().unwrap());
+        let rows = (rows.into_iter().flatten()).map(|row| words(cells(row).join(" ")));
+        let rows = BTreeSet::from_iter(rows);
         let saved = std::fs::read_to_string(format!("{out}/compare.json")).unwrap();
         let saved: Value = serde_json::from_str(&saved).unwrap();
         let count = saved["decision"]["verdict"].as_array().unwrap().len();
@@ -297,7 +299,7 @@ fn every_presentation_has_the_same_verdict_and_figures() {
         };
         assert!(texts(&lab["verdict"]).join(" ").starts_with(&verdict));
         let lab_rows = lab["table"]["rows"].as_array().unwrap().iter();
-        let lab_rows = Vec::from_iter(lab_rows.map(|row| words(texts(row).join(" "))));
+        let lab_rows = BTreeSet::from_iter(lab_rows.map(|row| words(texts(row).join(" "))));
         assert_eq!(lab_rows, rows);
         let cautions = texts(&lab["cautions"]);
         assert_eq!(cautions.len(), terminal.matches("Caution: ").count());

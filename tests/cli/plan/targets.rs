@@ -63,17 +63,20 @@ fn the_limit_applies_at_the_peak_as_in_load() {
 
 #[test]
 fn a_limit_that_cannot_be_evaluated_is_not_met() {
-    for (limit, reason) in [
-        ("--utilisation=80%", "no service has a demand"),
-        ("--failover=5s", "no failover was observed"),
-    ] {
-        let plan = ask("plan", &data("tiers"), &format!("--target 99% {limit}"));
-        assert!(plan["best"].is_null());
-        assert_eq!(unchanged(&plan, 2)["verdict"], "unknown");
-        assert_eq!(unchanged(&plan, 2)["unknown"][0]["reason"], reason);
-        let text = succeeds(&["plan", &data("tiers"), "--target=99%", limit]);
-        assert!(text.contains(reason), "{text}");
-    }
+    let (limit, reason) = ("--utilisation=80%", "no service has a demand");
+    let plan = ask("plan", &data("tiers"), &format!("--target 99% {limit}"));
+    assert!(plan["best"].is_null());
+    assert_eq!(unchanged(&plan, 2)["verdict"], "unknown");
+    assert_eq!(unchanged(&plan, 2)["unknown"][0]["reason"], reason);
+    let text = succeeds(&["plan", &data("tiers"), "--target=99%", limit]);
+    assert!(text.contains(reason), "{text}");
+}
+
+#[test]
+fn a_failover_limit_needs_a_design_that_fails_over() {
+    let plan = ask("plan", &data("tiers"), "--target 99% --failover=5s");
+    assert_eq!(plan["designs"][0]["why_not"], "failover");
+    assert_eq!(best(&plan)["groups"], json!({ "web": 2, "db": 2 }));
 }
 
 #[test]

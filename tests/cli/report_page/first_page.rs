@@ -94,17 +94,17 @@ fn services_that_disagree_get_no_recommendation() {
     let summary = &reported(&[&out])["summary"];
     let all = &summary["en"];
     let verdict = "No design is best for every service: a is best for both, b for web.";
-    assert_eq!(all["answers"][0]["text"], verdict);
+    assert_eq!(all["answers"][1]["text"], verdict);
     assert_says(
         &all["answers"],
-        &["--service", "99.99% for b does not hold"],
+        &["--service", "Also refuted: the claim of 99.99% for b"],
     );
     assert_says(
-        &summary["ko"]["answers"][0],
+        &summary["ko"]["answers"][1],
         &["모든 서비스에서 가장 우수한 설계는 없습니다"],
     );
     assert_says(
-        &all["tables"][0]["rows"],
+        &all["tables"][0]["foot"],
         &["3,500 EUR", "7,000 EUR", "example prices"],
     );
     assert_says(
@@ -119,11 +119,8 @@ fn services_that_disagree_get_no_recommendation() {
     assert_says(&all["lists"][1]["command"], &["quorate advise"]);
 
     let one = sheet(&[&out, "--service", "web"]);
-    assert_eq!(one["answers"][0]["text"], "Recommended design: b.");
-    assert_says(
-        &one["answers"],
-        &["the service “web”", "No design is best for every service"],
-    );
+    assert_eq!(one["answers"][1]["text"], "Choose b for web.");
+    assert_says(&one["answers"], &["No design is best for every service"]);
     let misspelt = run(&["report", &out, "--service", "wbe"]);
     assert!(misspelt.code == Some(0) && misspelt.stderr.contains("both, web"));
 
@@ -137,7 +134,8 @@ fn services_that_disagree_get_no_recommendation() {
 
     let page = text(&here.join("report.html"));
     let said = run(&["report", &out, "-o", &page]).stderr;
-    assert_eq!(said, format!("{verdict} Report: {page}\n"));
+    let lead = all["answers"][0]["text"].as_str().expect("a text");
+    assert_eq!(said, format!("{lead} Report: {page}\n"));
 }
 
 #[test]
@@ -152,7 +150,7 @@ fn equal_designs_are_a_tie() {
 }
 
 #[test]
-fn changes_that_do_harm_are_no_advice() {
+fn a_change_that_does_harm_is_marked() {
     let here = folder("report-harm");
     let only = "one-more-node,service-contract,restart-always";
     let pair = design(&here, "pair", 2);
@@ -160,18 +158,18 @@ fn changes_that_do_harm_are_no_advice() {
         &here,
         &["advise", &pair, "--service", "web", "--change", only],
     );
-    let changes = &sheet(&[&out])["lists"][1];
+    let sheet = sheet(&[&out]);
     // A third server helps `web` at the expense of `both`; nothing crashes that could be restarted.
+    let changes = &sheet["tables"][0];
     assert_eq!(
-        changes["items"].as_array().map(Vec::len),
-        Some(1),
+        changes["rows"].as_array().map(Vec::len),
+        Some(2),
         "{changes}"
     );
-    assert_says(
-        &changes["items"][0],
-        &["contract", "Cuts downtime from", "2,400 EUR"],
-    );
-    assert_says(&changes["remark"], &["1 change that would add downtime"]);
+    assert_says(&changes["rows"][0], &["Add one db node", "[1]"]);
+    assert_says(&changes["rows"][1], &["contract", "2,400"]);
+    assert_says(&changes["legend"], &["[1] adds downtime to both"]);
+    assert_says(&sheet["cautions"], &["adds downtime to both"]);
 }
 
 #[test]
@@ -192,10 +190,10 @@ fn planning_commands_add_their_answers() {
         saved(&here, &[&["slo", &pair][..], &goal].concat()),
     ];
     let answers = [
-        "meets the targets",
+        "The cheapest design",
         "MTTR of db",
         "N+1 capacity",
-        "error budget",
+        "breaches its SLO",
     ];
     for (folder, answer) in folders.iter().zip(answers) {
         let alone = sheet(&[folder]);
@@ -234,7 +232,7 @@ fn results_of_earlier_releases_say_what_they_lack() {
     old.as_object_mut().expect("an object").remove("decision");
     std::fs::write(&file, old.to_string()).expect("written");
     let sheet = sheet(&[&out]);
-    assert_says(&sheet["answers"][0], &["No design is best"]);
+    assert_says(&sheet["answers"], &["No design is best"]);
     assert_says(&sheet["assumptions"], &["do not record the MTBF"]);
     assert_eq!(sheet["diagrams"], json!([]));
     if let Some(browser) = Browser::find() {

@@ -59,7 +59,7 @@ fn failed_requests_refute_a_claim_in_every_output() {
     let data = reported(&[here.to_str().expect("UTF-8")]);
     let sheet = &data["summary"]["en"];
     let verdict = format!(
-        "99.95% for shop does not hold: the service “site” reaches {reached} request availability"
+        "99.95% for shop does not hold: the site service reaches {reached} request availability"
     );
     assert!(sheet["answers"].to_string().contains(&verdict), "{sheet}");
     assert!(
@@ -69,9 +69,9 @@ fn failed_requests_refute_a_claim_in_every_output() {
         "{sheet}"
     );
     assert!(
-        sheet["lists"][0]["items"][0]
+        sheet["lists"][0]["items"]
             .to_string()
-            .contains("overload"),
+            .contains("Overload causes"),
         "{sheet}"
     );
     assert!(

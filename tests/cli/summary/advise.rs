@@ -54,7 +54,7 @@ fn harm_to_another_service_is_said() {
         "{text}"
     );
     assert!(
-        words.contains("Service: Shards, which has the most downtime"),
+        words.contains("Service: Shards, the main one or else the least available"),
         "{text}"
     );
 }

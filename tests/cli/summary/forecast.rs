@@ -43,7 +43,7 @@ fn a_claim_that_the_central_value_meets_is_judged_by_its_probability() {
     let text = unwrapped(&summary(&arguments, 25));
     for part in [
         "for claiming is undecided",
-        "90% forecast range; median 22 h",
+        "1.3 d of expected downtime per year (90% forecast range: 5.5 h to 3.6 d)",
         "Largest uncertainty: node.db.mtbf (4.17d to 66.7d)",
         "just met when node.db.mtbf is 8.",
     ] {

@@ -74,16 +74,16 @@ fn a_number_of_the_demand_is_found_on_its_safe_side() {
 
 #[test]
 fn a_plan_reaches_the_size_of_a_distant_peak_and_shows_its_spares() {
-    // In four years the peak needs 10.2 servers.
+    // In four years the peak needs 10.2 servers, and 12.8 at the default utilisation limit.
     let asked = "plan POOL --target OBJECTIVE --after 4y";
     let plan = json(asked);
     let size = |at: &Value| plan["designs"][number(at) as usize]["nodes"].clone();
     assert_eq!(size(&plan["best"]), 11);
-    assert_eq!([1, 2].map(|k| size(&plan["best_with_spares"][k])), [12, 13]);
+    assert_eq!([1, 2].map(|k| size(&plan["best_with_spares"][k])), [14, 15]);
     let text = summary(&line(asked), 30);
     for part in [
-        "N+1 takes 12 nodes",
-        "--lost 1 requires N+1",
+        "N+1 takes 14 nodes",
+        "above the utilisation limit",
         "the demand in 4y",
     ] {
         assert!(unwrapped(&text).contains(part), "{part} in {text}");

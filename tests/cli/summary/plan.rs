@@ -60,7 +60,7 @@ fn an_undecided_target_is_not_met_and_no_hidden_design_is_counted() {
     );
     let details = run(&[&line(&asked)[..], &["--details"]].concat()).stdout;
     assert!(
-        unwrapped(&details).contains("the result for 1 web, 1 db is undecided"),
+        unwrapped(&details).contains("The best candidate is 1 web, 1 db"),
         "{details}"
     );
     assert!(details.contains("\n1 web, 1 db "), "{details}");
@@ -87,7 +87,7 @@ fn the_recommendation_survives_a_cut_table() {
         "{text}"
     );
     assert!(
-        text.contains("Service: site, the main one or else the last"),
+        text.contains("Service: site, the main one or else the least available"),
         "{text}"
     );
 }

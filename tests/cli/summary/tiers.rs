@@ -64,7 +64,7 @@ fn spare_capacity_names_the_nodes_that_were_lost() {
             "{text}"
         );
         let page = report(&design, asked);
-        assert!(page.contains("with one web node down") && page.contains("did not test losing lb"));
+        assert!(page.contains("with one web node lost") && page.contains("did not test losing lb"));
     }
     assert!(korean(&load, 30).contains("web 노드 1대"));
 }

@@ -1,4 +1,4 @@
-//! Files that commit 4abdff47 wrote can still be used. The README beside them has the commands.
+//! Files that earlier releases wrote can still be used. The README beside them has the commands.
 
 use super::run_line;
 use crate::support::program::{Ran, folder};
@@ -154,5 +154,25 @@ fn report_opens_the_results() {
         succeeds(&format!("quorate report $DATA/{name} -o $OUT"), &out);
         let page = fs::read_to_string(out).expect("a page");
         assert!(page.contains(design), "{name}");
+    }
+}
+
+#[test]
+fn report_opens_every_kind_of_result_of_the_first_release() {
+    for (name, says) in [
+        ("run", "2 h of downtime"),
+        ("load", "N+1 capacity"),
+        ("slo", "in 2% of months"),
+        ("advise", "Add one node"),
+        ("plan", "is 2 nodes"),
+        ("explain", "2 h of downtime"),
+        ("explore", "no availability estimate"),
+        ("outage", "no availability estimate"),
+        ("claims", "1 supported"),
+    ] {
+        let out = folder("stored-first-report").join("report.html");
+        let line = format!("quorate report tests/data/release-c0baf6f/{name} -o $OUT");
+        let ran = succeeds(&line, &out);
+        assert!(ran.stderr.contains(says), "{name}: {}", ran.stderr);
     }
 }

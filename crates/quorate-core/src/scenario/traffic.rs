@@ -4,7 +4,7 @@
 use super::Scenario;
 use super::load::Work;
 use super::parameters::LocatedSet;
-use super::peaks::Peak;
+use super::peaks::{Peak, Returns, WEEK, YEAR};
 use super::service_time::ServiceTime;
 use crate::automaton::Nanos;
 use std::collections::BTreeMap;
@@ -243,6 +243,42 @@ impl Scenario {
     }
 }
 
+impl Traffic {
+    /// The factor by which demand grows during the planning year. `after` fixes the demand.
+    pub fn growth_in_planning_year(&self) -> f64 {
+        self.growth.filter(|_| !self.states_after).unwrap_or(1.0)
+    }
+
+    /// The peaks that begin after the planning year.
+    pub fn later_peaks(&self) -> impl Iterator<Item = &Peak> {
+        self.peaks.iter().filter(|peak| peak.at >= YEAR)
+    }
+
+    /// The peaks of the planning year as simulations see them, each with the growth until its date.
+    pub fn simulated_peaks(&self) -> Vec<Peak> {
+        let growth = self.growth_in_planning_year();
+        let mut all = Vec::new();
+        for peak in self.peaks.iter().filter(|peak| peak.at < YEAR) {
+            let period = match peak.returns {
+                Returns::Every(period) if period <= WEEK || (period < YEAR && growth == 1.0) => {
+                    all.push(*peak);
+                    continue;
+                }
+                Returns::Every(period) => period,
+                Returns::Never | Returns::Yearly => YEAR,
+            };
+            let starts = (0..).map(|round| peak.at + period.times(round));
+            all.extend(starts.take_while(|at| *at < YEAR).map(|at| Peak {
+                factor: peak.factor * libm::pow(growth, at.years()),
+                at,
+                lasts: peak.lasts.min(YEAR - at),
+                returns: Returns::Yearly,
+            }));
+        }
+        all
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -268,5 +304,26 @@ mod tests {
         };
         assert_eq!(retry.patience_s(10.0), 30.0 + 1.0 + 2.0);
         assert_eq!(Retry::default().patience_s(10.0), 10.0);
+    }
+
+    #[test]
+    fn only_the_peaks_of_the_planning_year_are_simulated_and_they_grow_until_their_date() {
+        let half = Nanos(YEAR.0 / 2);
+        let mut traffic = Traffic {
+            growth: Some(4.0),
+            peaks: Vec::from([half, YEAR].map(|at| Peak {
+                factor: 2.0,
+                at,
+                lasts: WEEK,
+                returns: Returns::Never,
+            })),
+            ..Traffic::default()
+        };
+        let factors = |traffic: &Traffic| {
+            Vec::from_iter(traffic.simulated_peaks().iter().map(|peak| peak.factor))
+        };
+        assert_eq!(factors(&traffic), [4.0]);
+        traffic.states_after = true;
+        assert_eq!(factors(&traffic), [2.0]);
     }
 }

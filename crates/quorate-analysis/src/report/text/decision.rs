@@ -42,6 +42,8 @@ pub struct Row {
     /// The same where there is little room.
     pub brief: String,
     pub weight: Weight,
+    /// Whether its cells are amounts of money.
+    pub is_cost: bool,
     pub cells: Vec<String>,
 }
 

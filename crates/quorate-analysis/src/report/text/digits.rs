@@ -173,10 +173,10 @@ pub(crate) fn frequency(per_year: &Estimate) -> Diagnostic {
     message("frequency-once").value("years", number(&years))
 }
 
-/// The same for a narrow cell: `43 a year`, `1 in 360 years`. A bound stops at 1,000 years.
+/// The same for a narrow cell: `43 a year`, `1 in 360 years`. A bound stops at 10,000 years.
 pub(crate) fn brief_frequency(per_year: &Estimate) -> Diagnostic {
     let high = match is_bound(per_year) {
-        true => per_year.high.max(1e-3),
+        true => per_year.high.max(1e-4),
         false => per_year.high,
     };
     let long = frequency(&Estimate { high, ..*per_year });

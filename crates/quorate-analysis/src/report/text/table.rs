@@ -278,7 +278,10 @@ fn row(first: &str, service: &ServiceOutcome) -> Vec<Cell> {
 
 /// The median and the 99th percentile of the failover time, and the success rate.
 pub(crate) fn failover(service: &ServiceOutcome) -> TwoLines {
-    let time = super::decision::table::failover_time(service.failover_time(), Wording::NEUTRAL);
+    let time = match service.failover_time() {
+        None => "-".to_owned(),
+        measured => super::decision::table::failover_time(measured, Wording::NEUTRAL),
+    };
     let failovers = Failovers::of(service).filter(|failovers| failovers.count > 0);
     let rate = failovers.map(|failovers| format!("{} succeed", failovers.share_text()));
     (time, rate.unwrap_or_default())

@@ -2,7 +2,7 @@
 //! a service time that allows its latency objective. Searches start from here.
 
 use super::latency_target::LatencyTarget;
-use super::load_state::exceeds;
+use super::load::state::exceeds;
 use super::modification::{self, MAX_NODES};
 use crate::automaton::NodeSet;
 use crate::diagnostic::Diagnostic;

@@ -7,6 +7,9 @@
 //! Reference: E. D. Lazowska et al., *Quantitative System Performance*, 1984, chapter 3
 //! (operational laws).
 
+pub mod state;
+pub mod year;
+
 use crate::automaton::{Node, NodeSet};
 use crate::diagnostic::Diagnostic;
 use crate::engine::budget;
@@ -20,7 +23,6 @@ use crate::runner::RunError;
 use crate::runner::analysis::capacity::result::Lost;
 use crate::runner::analysis::choices::{self, binomial};
 use crate::runner::analysis::load_latency::{LatencyAfterLoss, Worst};
-use crate::runner::analysis::load_state;
 use crate::runner::analysis::loss_scope::LossScope;
 use crate::runner::analysis::planning_year::BusiestDay;
 use crate::runner::assumptions::Assumed;
@@ -275,7 +277,7 @@ pub fn survey_unless(
             busiest,
             rows: at(busiest.factor)?.rows,
         });
-        analysis.spares = load_state::spares(rows, analysis.limit);
+        analysis.spares = state::spares(rows, analysis.limit);
     }
     Ok(analysis)
 }
@@ -335,7 +337,7 @@ fn survey_with_width<const W: usize>(
         requests_per_s: load.demands.iter().map(|demand| demand.rate_per_s).sum(),
         recovers_below: rows[0].recovers_below,
         planning_year: None,
-        spares: load_state::spares(&rows, context.limit),
+        spares: state::spares(&rows, context.limit),
         rows,
         diagnostics: Vec::new(),
         latency_cautions: scenario.latency_cautions(),

@@ -16,7 +16,6 @@ pub mod gate;
 pub mod latency_target;
 pub mod load;
 pub mod load_latency;
-pub mod load_state;
 pub mod loss_scope;
 pub(crate) mod modification;
 pub mod objective;

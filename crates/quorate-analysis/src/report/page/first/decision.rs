@@ -63,9 +63,12 @@ pub fn table(page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) ->
         };
         line(&format!("{indent}{}", row.title), &row.cells)
     };
+    let (costs, figures): (Vec<&Row>, Vec<&Row>) =
+        document.rows.iter().partition(|row| row.is_cost);
+    let room = MAX_ROWS - costs.len();
     let more = [
         (
-            document.rows.len().saturating_sub(MAX_ROWS),
+            figures.len().saturating_sub(room),
             message("report-more-services"),
         ),
         (
@@ -80,8 +83,8 @@ pub fn table(page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) ->
         title: words.text(message("decision-table-title")),
         header: line(&document.service, &document.designs),
         text_columns: 1,
-        rows: document.rows.iter().take(MAX_ROWS).map(row).collect(),
-        foot: Vec::new(),
+        rows: figures.into_iter().take(room).map(row).collect(),
+        foot: costs.into_iter().map(row).collect(),
         legend: legend.map(|text| words.sentence(text)).collect(),
     }
 }

@@ -17,7 +17,7 @@ use crate::runner::analysis::slo::SloReport;
 use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
 use others::{Claims, Outage, Reasons};
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer};
 use serde_json::{Error, Value};
 
 /// What results of all kinds may record. What an earlier release did not is none, never zero.
@@ -28,6 +28,7 @@ pub struct Header {
     pub settings: Option<Settings>,
     pub design: Option<Description>,
     pub profile: Option<String>,
+    #[serde(deserialize_with = "node_count")]
     pub nodes: Option<u64>,
     pub engine: Option<String>,
     pub seed: Option<u64>,
@@ -41,6 +42,14 @@ pub struct Header {
     pub diagnostics: Option<Vec<Diagnostic>>,
     #[serde(skip)]
     pub assumed: Option<Assumed>,
+}
+
+/// `explore` lists its nodes, and other commands count them.
+fn node_count<'de, D: Deserializer<'de>>(from: D) -> Result<Option<u64>, D::Error> {
+    Ok(match Value::deserialize(from)? {
+        Value::Array(names) => Some(names.len() as u64),
+        count => count.as_u64(),
+    })
 }
 
 impl Header {

@@ -34,7 +34,9 @@ pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
     table.add_node_loss();
     table.add_load();
     table.add_outcomes();
+    let figures = table.rows.len();
     table.add_costs();
+    (table.rows[figures..].iter_mut()).for_each(|row| row.is_cost = true);
     (decision.other_services.iter()).for_each(|other| table.add_service(other));
     table.rows
 }
@@ -89,6 +91,7 @@ impl Table<'_> {
                 title: title.text(self.wording),
                 brief: brief.text(self.wording),
                 weight,
+                is_cost: false,
                 cells: cells.collect(),
             });
         }
@@ -264,6 +267,7 @@ impl Table<'_> {
         };
         let service = label(&other.service, &other.label, language);
         self.rows.push(Row {
+            is_cost: false,
             title: title.value("service", &service).text(self.wording),
             brief: service,
             weight: Plain,

@@ -6,8 +6,8 @@ use super::{Summary, SummaryTable, Tone, latency};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::text::digits::exact_percent as percent;
 use crate::report::text::forecast;
+use crate::runner::analysis::load::state::{State, exceeds, first_problem};
 use crate::runner::analysis::load::{CapacityAnalysis, OverRange, Row};
-use crate::runner::analysis::load_state::{State, exceeds, first_problem};
 use crate::runner::description::Description;
 
 pub(super) fn label(state: State) -> Diagnostic {

@@ -87,7 +87,7 @@ pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summ
         summary.finding(&message("solve-demand-of-all"));
     }
     if has("solve-for-default-service") {
-        summary.finding(&message("target-chosen-service").value("service", service));
+        summary.finding(&message("solve-for-chosen-service").value("service", service));
     }
     targets::add_cautions(&mut summary, &report.diagnostics, design, language);
     for note in &report.diagnostics {

@@ -9,8 +9,8 @@ mod rule;
 mod saved;
 mod targets;
 
+use super::load::year::YearLoad;
 use super::load::{self, Question as LoadQuestion, Reach};
-use super::planning_year::YearLoad;
 pub use super::target::TargetStatus;
 use crate::runner::description::Description;
 use crate::runner::main_service::{MAIN, least_available};

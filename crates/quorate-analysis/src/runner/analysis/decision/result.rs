@@ -2,7 +2,7 @@
 
 use crate::data::words::Text;
 use crate::estimate::Estimate;
-use crate::runner::analysis::load_state::exceeds;
+use crate::runner::analysis::load::state::exceeds;
 use crate::runner::analysis::target::TargetStatus;
 pub use crate::runner::failover_time::FailoverTime;
 use serde::{Deserialize, Serialize};

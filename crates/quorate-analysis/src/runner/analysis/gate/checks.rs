@@ -5,7 +5,8 @@ use super::result::{GateCheck, GateCheckKind, GateMeasure, GateMethod, GateVerdi
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
 use crate::runner::analysis::error::AnalysisError;
-use crate::runner::analysis::planning_year::{self, YearLoad};
+use crate::runner::analysis::load::year::YearLoad;
+use crate::runner::analysis::planning_year;
 use crate::scenario::{Scenario, ServiceSpec};
 
 /// The checks of the selected services, and remarks about them. It is an error if there is none.

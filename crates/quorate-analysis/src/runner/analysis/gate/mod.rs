@@ -17,7 +17,7 @@ mod rule;
 mod sample;
 
 use super::error::AnalysisError;
-use super::planning_year::YearLoad;
+use super::load::year::YearLoad;
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::estimate::Estimate;
 use crate::runner::assumptions::{Assumed, Basis};

@@ -104,6 +104,11 @@ pub fn search(
     let mut landmarks = vec![now.clone()];
     if let Some(needed) = &needed {
         landmarks = space.widen(needed, (spares, lost as u64), sizer.surge)?;
+        // N+k also keeps the default utilisation limit, although that is no target.
+        let shows_spares = further.peak.is_shown && targets.utilisation.is_none();
+        if let Some(Some(roomy)) = shows_spares.then(|| sizer.needed(scenario.load.limit)) {
+            landmarks.extend(space.widen(&roomy, (spares, lost as u64), sizer.surge)?);
+        }
         starts.extend(landmarks.clone());
     }
     if further.needs_probability() || further.peak.area.is_some() {

@@ -1,7 +1,7 @@
 //! N+k: whether a design carries its busiest hour after a loss. It does if every service is up,
 //! every node is within the utilisation limit, and every latency objective holds.
 
-use super::load::Row;
+use super::Row;
 use serde::{Deserialize, Serialize};
 
 /// The relative rounding error allowed where a utilisation equals its limit.
