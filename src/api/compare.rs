@@ -223,7 +223,7 @@ pub fn compare(
         &mut outcomes,
         descriptions.iter().map(|one| one.main_service.as_deref()),
     );
-    fairness::warn_of_spared_causes(&mut outcomes, &assumed_by_design);
+    fairness::warn_of_spared_causes(&mut outcomes, &assumed_by_design, &scenarios);
     fairness::warn_of_client_paths(&mut outcomes, &scenarios);
     let stated = scenarios
         .iter()

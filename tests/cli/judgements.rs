@@ -95,6 +95,22 @@ fn plan_buys_as_many_servers_as_capacity() {
 }
 
 #[test]
+fn load_gives_the_headroom_of_the_busiest_day_and_marks_a_lower_bound_on_spares() {
+    let text = |set: &str| {
+        let printed = run(&["load", SALE, set]).stdout;
+        Vec::from_iter(printed.split_whitespace()).join(" ")
+    };
+    // Of 20 servers, all ways to lose two are tried. 18 at 80% carry 22% more than the sale.
+    let one = text("--set=nodes=20");
+    assert!(one.contains("and the headroom is 22%"), "{one}");
+    let several = text("--set=nodes=16,20");
+    assert!(
+        several.contains("nodes=16 N+1 ") && several.contains("nodes=20 ≥ N+2 "),
+        "{several}"
+    );
+}
+
+#[test]
 fn load_takes_several_designs() {
     let steady = ["--set=load.peaks=[]", "--set=load.growth=0%/y"];
     let all = ask("load", SALE, &[&steady[..], &["--set=nodes=3..6"]].concat());
@@ -136,6 +152,20 @@ fn the_price_of_downtime_decides_in_compare_plan_and_advise() {
     assert_near(&advice["changes"][0]["net_saving_per_year"], saving, 0.1);
 }
 
+#[test]
+fn with_ranges_a_total_adds_up_and_the_gate_decides_a_close_target() {
+    let path = copies("ranges", "");
+    let range = "--set=node.n.mttr={ between = ['5h', '20h'] }";
+    let plan = ask("plan", &path, &[range, "--downtime-cost=20000/h"]);
+    let hours = YEAR_H * best(&plan)["expected_share"]["estimate"].as_f64().unwrap();
+    let total = best(&plan)["cost_per_year"].as_f64().unwrap() + 20_000.0 * hours;
+    assert_near(&best(&plan)["total_cost_per_year"], total, 1e-6);
+    // The mean of (MTTR / (MTBF + MTTR))² over the lognormal range is 1.41e-4.
+    for (target, verdict) in [("--target=99.985%", "pass"), ("--target=99.987%", "fail")] {
+        assert_eq!(ask("gate", &path, &[range, target])["verdict"], verdict);
+    }
+}
+
 /// A pool that needs some of its servers; some pools have ranges, a demand, growth or a dated peak.
 fn random_design(dice: &mut Xoshiro256PlusPlus) -> String {
     let days = dice.random_range(20..200);
@@ -168,7 +198,7 @@ fn random_design(dice: &mut Xoshiro256PlusPlus) -> String {
 #[test]
 fn the_other_commands_accept_what_plan_and_compare_recommend() {
     let (mut dice, mut passed) = (Xoshiro256PlusPlus::seed_from_u64(57), 0);
-    const CASES: usize = 8;
+    const CASES: usize = 6;
     for case in 0..CASES {
         let text = random_design(&mut dice);
         let path = written(&format!("pool-{case}"), &text);

@@ -1,13 +1,19 @@
 //! Warns if a comparison is not between like and like.
 
 use crate::api::{Diagnostic, RunOutcome};
-use quorate_analysis::runner::assumptions::Assumed;
+use quorate_analysis::runner::assumptions::{Assumed, has_correlated_nodes};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_core::scenario::Scenario;
 
 /// Tells each design which causes it is spared that another one faces. A static model is ranked
 /// only among its like.
-pub(super) fn warn_of_spared_causes(outcomes: &mut [RunOutcome], assumed: &[(String, Assumed)]) {
+pub(super) fn warn_of_spared_causes(
+    outcomes: &mut [RunOutcome],
+    assumed: &[(String, Assumed)],
+    scenarios: &[Scenario],
+) {
+    // A design that avoids a shared component is not spared its failures: it is better.
+    let has_bursts = scenarios.iter().any(has_correlated_nodes);
     let all_static = outcomes.iter().all(RunOutcome::is_arithmetic);
     let is_ranked = |outcome: &RunOutcome| all_static || !outcome.is_arithmetic();
     let peers = outcomes.iter().zip(assumed);
@@ -16,7 +22,9 @@ pub(super) fn warn_of_spared_causes(outcomes: &mut [RunOutcome], assumed: &[(Str
     for (outcome, (_, own)) in outcomes.iter_mut().zip(assumed) {
         let is_faced = |cause: &&Diagnostic| {
             let mut able = peers.iter().filter(|(nodes, _)| can_face(*nodes, cause));
-            can_face(outcome.nodes, cause) && able.any(|(_, other)| other.faces(cause))
+            (has_bursts || !cause.is("not-modelled-correlated-failures"))
+                && can_face(outcome.nodes, cause)
+                && able.any(|(_, other)| other.faces(cause))
         };
         let spared = Vec::from_iter(own.missing_causes().filter(is_faced));
         if !spared.is_empty() && is_ranked(outcome) {

@@ -238,7 +238,7 @@ fn results_of_earlier_releases_say_what_they_lack() {
     if let Some(browser) = Browser::find() {
         let page = here.join("report.html");
         succeeds(&["report", &out, "-o", &text(&page)]);
-        assert!(browser.dom(&page).contains("data-drawn=\"4\""));
+        assert!(browser.dom(&page).contains("data-drawn=\"5\""));
     }
 }
 

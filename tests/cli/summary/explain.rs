@@ -39,7 +39,7 @@ fn it_gives_the_downtime_its_causes_and_the_next_command() {
     );
     for expected in [
         "Failure of feed causes about 75% of the Order intake service's downtime",
-        "two or more servers down at once 25%",
+        "several servers down at once 25%",
         "feed to be repaired",
         "Among the failure assumptions, the MT",
         "choose another with --service",

@@ -23,13 +23,7 @@ const judgedForecast = (design, service) => (hidesFailures(design, service) && d
 const hasForecasts = designs.some((design) => Object.values(design.services).some((service) => service.forecast));
 // Where time availability hides failed requests in any design, designs are ranked by requests.
 const byRequests = (service) => designs.some((design) => hidesFailures(design, service));
-const rank = (design, service) => (byRequests(service) && failed(design, service)) || lack(design, service);
-const worst = () => {
-  // The service with the most downtime; of equal ones the last.
-  const spread = (service) => Math.max(...designs.filter((d) => !d.claim).map((design) => rank(design, service)?.estimate ?? 0));
-  return shownServices.reduce((best, service) => (best === null || spread(service) >= 0.999 * spread(best) ? service : best), null);
-};
-state.service = data.service ?? worst();
+state.service = data.service ?? data.summary.en.service ?? shownServices[0] ?? null;
 const marked = (u) => (u.estimate > 0 ? u.estimate : u.high);
 // The colour and the marker of a design, the same as in the figures that commands draw.
 const CROSS = "M1 4.3 4.3 1 7 3.7 9.7 1 13 4.3 10.3 7 13 9.7 9.7 13 7 10.3 4.3 13 1 9.7 3.7 7z";

@@ -117,6 +117,8 @@ pub struct Sheet {
     pub notes: Vec<String>,
     /// The display names of the services that have one.
     pub labels: Map<String, Value>,
+    /// The service that the page is mainly about, which the later pages show first.
+    pub service: Option<String>,
 }
 
 /// A sheet for each language, by its code.

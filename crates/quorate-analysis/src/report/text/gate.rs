@@ -255,6 +255,9 @@ impl<'a> Words<'a> {
             _ if report.interrupted => message("target-interrupted"),
             _ if report.verdict == GateVerdict::Fail => message("gate-stopped-early"),
             _ if self.report.is_outgrown() => return None,
+            _ if open().all(|check| check.method == Some(GateMethod::Solve)) => {
+                message("gate-advice-solved")
+            }
             Some(all) => {
                 let seconds = all.into_iter().fold(1.0, f64::max);
                 message("gate-advice-tolerance").value("tolerance", typed(seconds))

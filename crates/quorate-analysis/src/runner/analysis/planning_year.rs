@@ -22,7 +22,12 @@ impl BusiestDay {
         let traffic = &scenario.traffic;
         let trend = Trend::new(traffic.growth_in_planning_year(), &surges(traffic));
         let (day, factor) = trend.busiest_before(DAYS_PER_YEAR);
-        let day = day.floor();
+        // A growing demand is highest at the very end of a day.
+        let day = if trend.grows() {
+            day.ceil() - 1.0
+        } else {
+            day.floor()
+        };
         (factor > 1.0 && scenario.behaviours().next().is_some())
             .then_some(BusiestDay { day, factor })
     }

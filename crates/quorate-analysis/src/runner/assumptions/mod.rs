@@ -9,6 +9,8 @@ mod stated;
 mod systems;
 
 pub use gray::is_omitted;
+#[doc(hidden)]
+pub use omitted::has_correlated_nodes;
 
 use crate::automaton::Nanos;
 use crate::diagnostic::numbers::significant;

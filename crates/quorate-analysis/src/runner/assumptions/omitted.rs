@@ -188,8 +188,13 @@ fn has_node_shocks(scenario: &Scenario) -> bool {
 
 /// Whether one event can take several nodes down, or one failure makes another more likely.
 pub(super) fn is_correlated(scenario: &Scenario) -> bool {
+    has_correlated_nodes(scenario) || failing(scenario).any(|one| one.nodes.len() > 1)
+}
+
+/// The same, apart from the components that nodes share.
+#[doc(hidden)]
+pub fn has_correlated_nodes(scenario: &Scenario) -> bool {
     has_node_shocks(scenario)
-        || failing(scenario).any(|one| one.nodes.len() > 1)
         || (scenario.gray.occurring()).any(|(one, arrival)| arrival.together && one.nodes.len() > 1)
         || (scenario.nodes.iter()).any(|one| !one.failure_pace.is_empty())
 }

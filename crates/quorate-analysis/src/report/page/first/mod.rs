@@ -85,6 +85,7 @@ impl<'a> Composer<'a> {
             .map(|notes| self.remarks(notes, &|_| true))
             .concat();
         sheet.labels = self.labels();
+        sheet.service = designs.focus(self).map(|(_, service)| service.to_owned());
         sheet
     }
 
@@ -126,7 +127,7 @@ impl<'a> Composer<'a> {
             .found
             .all()
             .any(|(name, _)| !name.is_empty() && name != design);
-        let designs = Vec::from_iter(has_others.then_some(design));
+        let designs = Vec::from_iter((has_others && !text.starts_with(design)).then_some(design));
         self.words.text(
             message("report-about")
                 .value("designs", designs)

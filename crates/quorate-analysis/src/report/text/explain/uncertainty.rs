@@ -22,12 +22,12 @@ pub(crate) fn lead(
     service: &str,
     language: Language,
 ) -> Option<Diagnostic> {
-    let spread = Spread::from(&explanation.forecast.as_ref()?.forecast);
+    let found = &explanation.forecast.as_ref()?.forecast;
     let sentence = message("explain-forecast")
         .value("service", service)
         .value("design", &explanation.scenario)
-        .value("range", spread.downtime(language));
-    Some(sentence.value("median", forecast::downtime(spread.median)))
+        .value("range", Spread::from(found).downtime(language));
+    Some(sentence.value("mean", forecast::downtime(found.mean)))
 }
 
 /// What to measure next, and what would flip the decision.

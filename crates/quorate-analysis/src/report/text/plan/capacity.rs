@@ -90,9 +90,10 @@ impl DesignReport {
         }
     }
 
-    /// `N+1`.
+    /// `N+1`, or `≥ N+2` if no larger loss was examined.
     pub(crate) fn spares_cell(&self, wording: Wording) -> String {
         match self.spares {
+            Some(spares) if self.hour(spares + 1).is_none() => format!("≥ N+{spares}"),
             Some(spares) => format!("N+{spares}"),
             None if self.busiest_hour.is_empty() => "-".to_owned(),
             None => message("plan-no-spares").text(wording),

@@ -27,7 +27,7 @@ impl PlanReport {
         let all = self.designs.iter().filter_map(forecast);
         let best: Option<Forecast> = all.min_by(|a, b| a.median.total_cmp(&b.median));
         for design in &mut self.designs {
-            let Some(share) = design.expected_share else {
+            let (Some(share), None) = (design.expected_share, design.total_cost_per_year) else {
                 continue;
             };
             let paired = forecast(design).zip(best.as_ref());
@@ -35,7 +35,7 @@ impl PlanReport {
                 own.expected_beside(best, share.confidence)
             });
             let total = design.cost_per_year + downtime_cost(per_hour, share.estimate);
-            design.total_cost_per_year.get_or_insert(total);
+            (design.expected_share, design.total_cost_per_year) = (Some(share), Some(total));
         }
     }
 }

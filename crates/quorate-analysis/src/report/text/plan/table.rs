@@ -175,6 +175,7 @@ fn header(report: &PlanReport) -> Vec<String> {
             .iter()
             .chain(&["failover\np99", "peak\nutilisation", "targets\nnot met"]);
     header.extend(rest.map(|name| (*name).to_owned()));
+    header.extend((report.downtime_cost_per_hour).map(|_| "total with\ndowntime".to_owned()));
     header
 }
 
@@ -200,6 +201,8 @@ fn row(report: &PlanReport, design: &DesignReport) -> Vec<String> {
             _ => design.brief_misses.join(", "),
         },
     ]);
+    let total = (design.total_cost_per_year).map(|total| numbers::significant(total, 3));
+    row.extend((report.downtime_cost_per_hour).map(|_| total.unwrap_or("-".to_owned())));
     row
 }
 
@@ -276,8 +279,8 @@ fn notes(report: &PlanReport, wording: Wording) -> Vec<String> {
     let is_idle = |one: &&DesignReport| one.unavailability.is_some() && !one.has_effect;
     add(format!(
         "(The search tried {}: each size, each change on the sizes that could be cheapest, and some \
-         combinations of changes. The table leaves out dominated designs, and {} whose changes do \
-         not help. {} The built-in prices \
+         combinations of changes. The table leaves out dominated designs, and those whose changes \
+         do not help ({}). {} The built-in prices \
          are assumptions, see {})",
         numbers::counted(report.designs.len(), "design"),
         report.designs.iter().filter(is_idle).count(),

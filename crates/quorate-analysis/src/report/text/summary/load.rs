@@ -144,6 +144,14 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
         summary.finding(&finding.value("bottleneck", bottleneck));
     }
     let judged = last.map_or(0, |row| row.lost);
+    if let Some(year) = year.filter(|_| in_year.is_none() && last.is_some())
+        && let Some(row) = year.rows.get(judged)
+        && let Some(room) = headroom(row)
+    {
+        let text = about("load-holds-in-year", row).value("percent", room);
+        let sentence = message("load-in-planning-year").value("day", year.busiest.day);
+        summary.finding(&(sentence.value("factor", year.busiest.factor)).value("text", text));
+    }
     for range in analysis.over_ranges.iter().take(2) {
         let Some([a, b]) = range.utilisation.get(judged) else {
             continue;

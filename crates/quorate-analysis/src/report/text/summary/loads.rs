@@ -68,11 +68,16 @@ fn table(analyses: &[CapacityAnalysis], summary: &Summary) -> SummaryTable {
         let cell = |row: Option<&Row>| {
             row.map_or(NONE.to_owned(), |row| cell(row, analysis.limit, summary))
         };
-        let spares = analysis.spares.map(|spares| format!("N+{spares}"));
         let year = analysis
             .planning_year
             .as_ref()
             .map_or(&analysis.rows, |year| &year.rows);
+        let spares = analysis.spares.map(|spares| {
+            match year.get(spares + 1).map(|row| row.state(analysis.limit)) {
+                None | Some(State::Sampled) => format!("≥ N+{spares}"),
+                Some(_) => format!("N+{spares}"),
+            }
+        });
         let first = [
             Some(shortened(&analysis.scenario)),
             Some(spares.unwrap_or_else(|| summary.text(&message("plan-no-spares")))),

@@ -263,8 +263,16 @@ impl<'a> Plan<'a> {
                 .value("currency", &report.currency),
             None => message("plan-spares-none").value("spares", spares),
         };
-        let options = Vec::from_iter((1..report.best_with_spares.len()).map(option));
-        summary.finding(&message("plan-spares").value("options", options));
+        // Where a cheaper size has these spares, it is another target that takes the nodes.
+        let is_the_reason = |spares: &usize| {
+            let at = report.best_with_spares[*spares].unwrap_or(0);
+            (report.designs[..at].iter()).all(|cheaper| cheaper.spares < Some(*spares))
+        };
+        let levels = (1..report.best_with_spares.len()).filter(is_the_reason);
+        let options = Vec::from_iter(levels.map(option));
+        if !options.is_empty() {
+            summary.finding(&message("plan-spares").value("options", options));
+        }
     }
 
     /// The availability target and the latency objective.

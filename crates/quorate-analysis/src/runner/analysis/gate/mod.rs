@@ -42,7 +42,8 @@ const MAX_CASES: u64 = 1 << 16;
 /// No analysis has fewer plausible cases, unless the caller has limited the runs.
 const MIN_CASES: u64 = 32;
 /// Plausible cases at each analysis, where every case is solved exactly.
-const SOLVED_CASES: [usize; 5] = [64, 128, 256, 512, 1024];
+/// The last two are taken only if the budget allows.
+const SOLVED_CASES: [usize; 5] = [64, 256, 1024, 4096, 16_384];
 /// If a larger share of the plausible cases is invalid, the others say too little.
 const MAX_INVALID: f64 = 0.1;
 /// Runs with importance splitting at the first analysis.
@@ -323,7 +324,9 @@ impl<'a> Search<'a> {
             self.events += EVENTS_PER_CASE * ((cases - done) * sides.len()) as u64;
             done = cases;
             self.rule.by_samples(check, &sides, GateMethod::Solve);
-            if check.verdict != GateVerdict::Undecided {
+            let next = EVENTS_PER_CASE * (3 * cases * sides.len()) as u64;
+            let is_spent = cases >= SOLVED_CASES[2] && !self.affords(next);
+            if check.verdict != GateVerdict::Undecided || is_spent {
                 break;
             }
         }
