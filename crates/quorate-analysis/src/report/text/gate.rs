@@ -230,6 +230,7 @@ impl<'a> Words<'a> {
     }
 
     /// The expected downtime that the first check of an availability target has found.
+    #[cfg(feature = "terminal")]
     pub fn downtime(&self) -> Option<Diagnostic> {
         let is_of_time = |check: &&GateCheck| {
             check.kind == GateCheckKind::Target && check.measure == GateMeasure::Time

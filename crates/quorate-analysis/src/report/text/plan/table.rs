@@ -6,7 +6,7 @@ use crate::report::escape::table_row;
 use crate::report::escape::{markdown_cell, shell_word};
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::numbers;
-use crate::report::text::{forecast, layout, summary, target};
+use crate::report::text::{digits, forecast, layout, summary, target};
 use crate::runner::analysis::plan::peak::SPARES;
 use std::fmt::Write;
 
@@ -201,7 +201,8 @@ fn row(report: &PlanReport, design: &DesignReport) -> Vec<String> {
             _ => design.brief_misses.join(", "),
         },
     ]);
-    let total = (design.total_cost_per_year).map(|total| numbers::significant(total, 3));
+    let total = (design.total_cost_per_year)
+        .map(|total| numbers::significant(digits::rounded(total, 3), 3));
     row.extend((report.downtime_cost_per_hour).map(|_| total.unwrap_or("-".to_owned())));
     row
 }
