@@ -132,8 +132,7 @@ def plan(
         method=method,
         states=states,
     )
-    area = lost if lost in ("zone", "region") else None
-    count = None if area else whole("lost", lost)
+    area, count = (lost, None) if isinstance(lost, str) else (None, whole("lost", lost))
     options = targets(target, latency) | given(
         service=service,
         after=after,

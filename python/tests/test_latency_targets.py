@@ -20,7 +20,8 @@ def test_a_latency_objective_is_a_target() -> None:
 def test_a_plan_has_the_sizes_for_next_years_peak() -> None:
     plan = quorate.plan(POOL, OBJECTIVE, after="1y", lost=1, replications=8)
     assert plan.best is not None
-    assert plan.best == plan.best_with(1)
+    # Four servers keep the latency at 93% utilisation, but N+1 also needs the limit of 80%.
+    assert (plan.best.groups, plan.best_with(1).groups) == ({"web": 5}, {"web": 6})
     assert plan.best.busiest_hour[1].holds
 
 

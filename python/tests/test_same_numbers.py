@@ -114,16 +114,18 @@ def test_decision(program):
 
 
 def test_downtime_cost(file, program):
-    plan = quorate.plan(file, downtime_cost=1000, nodes=[1, 2], replications=20)
-    arguments = ("--downtime-cost", "1000/h", "--replications", 20)
+    plan = quorate.plan(file, service="site", downtime_cost=1000, nodes=[1, 2], replications=20)
+    arguments = ("--service", "site", "--downtime-cost", "1000/h", "--replications", 20)
     printed = program("plan", file, "--nodes", "1,2", *arguments)
     best = printed["designs"][printed["best"]]
     assert plan.best.total_cost_per_year == best["total_cost_per_year"]
     hours = plan.best.expected_share.estimate * 8766
     assert plan.best.total_cost_per_year == pytest.approx(plan.best.cost_per_year + 1000 * hours)
     assert "total_cost_per_year" in plan.columns()
-    advice = quorate.advise(file, downtime_cost="1000/h", replications=20)
-    savings = [one.get("net_saving_per_year") for one in program("advise", file, *arguments)["changes"]]
+    advice = quorate.advise(file, "site", downtime_cost="1000/h", replications=20)
+    savings = [
+        one.get("net_saving_per_year") for one in program("advise", file, *arguments)["changes"]
+    ]
     assert [one.net_saving_per_year for one in advice.changes] == savings
     assert any(savings)
 

@@ -42,6 +42,12 @@ pub(super) fn clipped(name: &str, most: usize) -> String {
     if display_width(name) <= most {
         return name.to_owned();
     }
+    // What tells namesakes apart stands in brackets.
+    if let Some(at) = name.rfind(" (").filter(|_| name.ends_with(')'))
+        && let Some(room @ 6..) = most.checked_sub(display_width(&name[at..]))
+    {
+        return clipped(&name[..at], room) + &name[at..];
+    }
     let half = |characters: &mut dyn Iterator<Item = char>| -> Vec<char> {
         let mut width = 0;
         let fits = |character: &char| {
@@ -325,4 +331,15 @@ pub(super) fn losses(design: &RunOutcome) -> Vec<(&str, Estimate)> {
         .collect();
     losses.sort_by(|(_, a), (_, b)| b.estimate.total_cmp(&a.estimate));
     losses
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shortened_name_keeps_what_differs() {
+        let name = shortened("redis-sentinel (4 nodes + witness)");
+        assert_eq!(name, "redi…inel (4 nodes + witness)");
+    }
 }
