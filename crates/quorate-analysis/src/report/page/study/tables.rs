@@ -74,7 +74,7 @@ impl Writer<'_> {
             }
             _ if self.found.is_availability() => [value.high, value.low].map(nines),
             _ if is_time(measure) => return self.words.duration_interval(value),
-            "up_at_end" => [value.low, value.high].map(|end| digits::percent(&digits::exact(end))),
+            "up_at_end" => [value.low, value.high].map(digits::exact_percent),
             _ => [value.low, value.high].map(amount),
         };
         let range = message("study-page-range").value("low", &low);

@@ -90,5 +90,5 @@ pub(super) fn shortfall(service: &ServiceRow) -> Option<Diagnostic> {
     let missed = found.missed_share.max(found.peak_missed_share);
     let sentence = message("latency-load-misses").value("service", &service.service);
     let sentence = sentence.value("objective", latency::objective(found.share, found.under_s));
-    Some(sentence.value("missed", digits::percent(&digits::exact(missed))))
+    Some(sentence.value("missed", digits::exact_percent(missed)))
 }

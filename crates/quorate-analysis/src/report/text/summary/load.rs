@@ -8,6 +8,7 @@ use crate::report::text::digits::exact_percent as percent;
 use crate::report::text::forecast;
 use crate::runner::analysis::load::state::{State, exceeds, first_problem};
 use crate::runner::analysis::load::{CapacityAnalysis, OverRange, Row};
+use crate::runner::analysis::planning_year::BusiestDay;
 use crate::runner::description::Description;
 
 pub(super) fn label(state: State) -> Diagnostic {
@@ -52,6 +53,13 @@ fn bottleneck(row: &Row) -> Option<Diagnostic> {
     Some(resource.value("is_cpu", row.capacity.resource? == "cpu"))
 }
 
+fn on_busiest_day(busiest: BusiestDay, text: Diagnostic) -> Diagnostic {
+    message("load-in-planning-year")
+        .value("day", busiest.day)
+        .value("factor", busiest.factor)
+        .value("text", text)
+}
+
 pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
     let design = &analysis.design.clone().unwrap_or_default();
     let language = wording.language();
@@ -89,12 +97,8 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
             },
             row,
         );
-        let sentence = message("load-in-planning-year").value("day", year.busiest.day);
-        let sentence = sentence.value("factor", year.busiest.factor);
-        summary.verdict(
-            Tone::Bad,
-            &sentence.value("text", lacks.value("problem", why(row, state))),
-        );
+        let text = lacks.value("problem", why(row, state));
+        summary.verdict(Tone::Bad, &on_busiest_day(year.busiest, text));
     }
     let dated = |sentence: Diagnostic| match analysis.planning_year {
         Some(_) => message("load-on-day-0").value("text", sentence),
@@ -149,8 +153,7 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
         && let Some(room) = headroom(row)
     {
         let text = about("load-holds-in-year", row).value("percent", room);
-        let sentence = message("load-in-planning-year").value("day", year.busiest.day);
-        summary.finding(&(sentence.value("factor", year.busiest.factor)).value("text", text));
+        summary.finding(&on_busiest_day(year.busiest, text));
     }
     for range in analysis.over_ranges.iter().take(2) {
         let Some([a, b]) = range.utilisation.get(judged) else {

@@ -298,7 +298,7 @@ impl<'a> Plan<'a> {
                 message("plan-utilisation-limit-area").value("is_zone", area == Lost::Zone)
             });
             phrase
-                .value("limit", digits::percent(&digits::exact(limit)))
+                .value("limit", digits::exact_percent(limit))
                 .value("lost", asked.lost)
         });
         let qualified = |target: Diagnostic| match self.report.required_probability {
