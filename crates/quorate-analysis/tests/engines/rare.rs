@@ -4,6 +4,7 @@ use crate::support::cases as scenarios;
 use crate::support::cases::alone;
 use quorate_analysis::runner::rare::{self, Method};
 use quorate_analysis::runner::{self, RunConfig, RunOutcome};
+use quorate_core::automaton::Nanos;
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::branch::{CutLimits, Cuts, SuccessorGenerator, Waiting, cuts};
 use quorate_engine::estimate::Estimate;
@@ -189,6 +190,39 @@ fn splitting_agrees_with_simulation_of_moving_addresses() {
     let found = found.services[0].1.unavailability;
     assert!(found.overlaps(&truth), "{found:?} and {truth:?}");
     assert!(found.relative_half_width() < 0.2, "{found:?}");
+}
+
+/// A crash while another node rejoins completes no cut set, yet it causes most of this downtime.
+#[test]
+fn splitting_finds_a_failure_that_races_with_a_recovery() {
+    let scenario = scenario(
+        r#"
+        schema = 1
+        name = "five"
+        node = [{ name = "db", count = 5, mtbf = "1y", mttr = "8h", boot = "60s" }]
+        process.mariadb = { ready = "galera.ready", heeds_stop = "galera.ready" }
+        protocol.galera.kind = "galera"
+        service.read.up = "any(galera.primary)"
+        [operator.dba]
+        when = "any(node.up) and not any(galera.primary)"
+        notices = "30min"
+        acts = "30min"
+        protocol = "galera"
+        action = "bootstrap"
+        "#,
+    );
+    // Five rejoins a year, each with four nodes that can crash during it, and an hour's outage.
+    let per_second_of_rejoin = 5.0 * 4.0 * 3600.0 / Nanos::SECONDS_PER_YEAR.powi(2);
+    for seed in 1..=4 {
+        let run = RunConfig {
+            seed,
+            ..effort(&scenario, 300)
+        };
+        let outcome = rare::run(&scenario, &NoFiles, &run, Method::Splitting, &alone());
+        let found = outcome.expect("it runs").services[0].1.unavailability;
+        let exposed_s = found.estimate / per_second_of_rejoin;
+        assert!((0.2..2.0).contains(&exposed_s), "seed {seed}: {found:?}");
+    }
 }
 
 #[test]

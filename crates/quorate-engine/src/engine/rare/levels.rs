@@ -10,7 +10,10 @@ use crate::engine::branch::Distance;
 /// Marks a timer that is in no cut set.
 pub(super) const NO_EVENT: u8 = u8::MAX;
 /// Maximum number of clones made at once.
-pub(super) const MAX_CLONES: f64 = 64.0;
+const MAX_CLONES: f64 = 64.0;
+/// Least mean number of clones in a window of a recovery. A failure while a repaired node rejoins
+/// can stop a cluster although it completes no cut set, and such windows last only seconds.
+const MIN_CLONES_IN_RECOVERY: f64 = 1.0 / 32.0;
 /// Maximum number of clones per arrival at a level, reached if most clones get no further.
 const MAX_CLONES_PER_ARRIVAL: f64 = 20.0;
 /// A level is not split if its mean probability of progress per window exceeds this.
@@ -75,10 +78,18 @@ impl Levels {
         self.distance.of(possible)
     }
 
-    /// Relative weight of a clone made at a distance; 0 if the pilot run never got there.
+    /// Relative weight of a clone made at a distance, in a window with this probability of progress.
     #[inline]
-    pub(super) fn factor(&self, distance: u32) -> f64 {
-        self.factors.get(distance as usize).map_or(0.0, |f| *f)
+    pub(super) fn factor(&self, distance: u32, probability: f64, is_recovering: bool) -> f64 {
+        let factor = match self.factors.get(distance as usize) {
+            // The pilot run never got there.
+            None | Some(0.0) => probability,
+            Some(factor) => factor.max(probability / MAX_CLONES),
+        };
+        match is_recovering {
+            true => factor.min(probability / MIN_CLONES_IN_RECOVERY),
+            false => factor,
+        }
     }
 
     /// The longest window at a distance.

@@ -4,7 +4,7 @@
 //! simulations" (1991).
 
 use super::forced::{self, Window};
-use super::levels::{Levels, MAX_CLONES};
+use super::levels::Levels;
 use super::pilot::Pilot;
 use super::timers::{Timers, TrajectoryDriver};
 use super::transient::Transient;
@@ -617,10 +617,8 @@ impl<'m, const W: usize> Splitter<'m, W> {
     }
 
     fn make_clones(&mut self, trajectory: &Trajectory<W>, probability: f64) {
-        let factor = match self.levels.factor(trajectory.distance) {
-            0.0 => probability,
-            factor => factor.max(probability / MAX_CLONES),
-        };
+        let is_recovering = trajectory.transient.recovering != 0;
+        let factor = (self.levels).factor(trajectory.distance, probability, is_recovering);
         let clones = (probability / factor + self.variates.uniform()) as u64;
         if let Some(pilot) = &mut self.pilot {
             pilot.at(trajectory.distance).clones += clones;
