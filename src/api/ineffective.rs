@@ -33,6 +33,7 @@ impl Design {
         let overrides = warnings(self, simulation.request(), progress).unwrap_or_default();
         // Not a diagnostic of the design, because a fault script may need the setting.
         let timeout = self.scenario().gray.unused_client_timeout();
+        let timeout = timeout.filter(|_| !self.scenario().has_paths());
         for warning in unused_options(simulation).chain(timeout).chain(overrides) {
             let warning = warning.value("design", self.name());
             progress.diagnostic(&warning);

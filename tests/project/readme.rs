@@ -43,7 +43,7 @@ fn read(page: &str) -> String {
 }
 
 /// A folder in which the commands of a page work: its files, the shipped designs and studies, and
-/// the configuration files of a cluster.
+/// the files of two clusters.
 fn folder(name: &str, page: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name.replace('/', "-"));
     let _ = std::fs::remove_dir_all(&folder);
@@ -52,6 +52,7 @@ fn folder(name: &str, page: &str) -> PathBuf {
         ("scenarios", "scenarios"),
         ("studies", "studies"),
         ("tests/data/clusters/database", "copies"),
+        ("tests/measure/stack", "drill"),
     ];
     for (shipped, name) in links {
         std::os::unix::fs::symlink(root().join(shipped), folder.join(name)).expect("a link");

@@ -68,6 +68,7 @@ const TOP: Fields = &[
     ("arithmetic", Flag),
     ("downtime_cost", Text),
     ("environment", Any),
+    ("clients", Any),
     ("client_timeout", Time),
     ("lease_ttl", Time),
     ("commit_rate", Any),
@@ -367,7 +368,10 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
         "`[service.NAME]`",
         &[
             ("label", Any),
+            ("path", Names),
             ("up", Text),
+            ("needs", Text),
+            ("clients", Any),
             ("read_only", Text),
             ("success", Any),
             ("demand", Table("demand")),

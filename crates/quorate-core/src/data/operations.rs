@@ -2,6 +2,7 @@
 
 use super::PerFolder;
 use serde::Deserialize;
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 static OPERATIONS: LazyLock<PerFolder<Operations>> =
@@ -18,7 +19,18 @@ pub struct Operations {
     pub backends: Vec<String>,
     pub signal: Option<String>,
     pub routes: bool,
+    pub balancer: Option<Balancer>,
+    pub listener: Option<String>,
+    pub stalls: BTreeMap<String, String>,
     pub hosts: Option<Hosts>,
+}
+
+/// The signals of a system that can be the load balancer in a path.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Balancer {
+    pub instances: String,
+    pub servers: String,
 }
 
 /// The parts with software of their own that a system runs.
@@ -37,6 +49,8 @@ pub struct Hosts {
 pub struct Recovery {
     pub when: String,
     pub each: Option<String>,
+    #[serde(default, rename = "while")]
+    pub values: BTreeMap<String, String>,
     pub action: String,
 }
 

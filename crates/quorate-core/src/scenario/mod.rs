@@ -38,6 +38,8 @@ pub mod nearest;
 pub mod overrides;
 pub mod pace;
 pub mod parameters;
+#[doc(hidden)]
+pub mod path;
 pub mod peaks;
 pub mod range;
 pub mod rate_sources;

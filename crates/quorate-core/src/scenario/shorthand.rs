@@ -12,6 +12,8 @@ const LISTS: [&str; 6] = ["node", "crew", "component", "shock", "partition", "cl
 const FAILING: [&str; 2] = ["node", "component"];
 /// The two ways to say how often something fails.
 const LIFE: [&str; 2] = ["failure", "availability"];
+/// The two ways to say when a service is available.
+const AVAILABLE: [&str; 2] = ["up", "path"];
 /// The ways to give the scale of a distribution.
 const SCALE: [&str; 4] = ["mean", "rate", "scale", "median"];
 /// Digits after the decimal point that a share has at most, as a power of ten: 1 - 0.99 is
@@ -194,11 +196,17 @@ pub fn between_failures(availability: &Item, down_s: f64) -> Result<Distribution
 pub fn displace(table: &mut Table, key: &str) {
     let alternatives: &[&str] = match table.get("dist") {
         Some(_) => &SCALE,
+        None if AVAILABLE.contains(&key) => &AVAILABLE,
         None => &LIFE,
     };
     if alternatives.contains(&key) {
         let other = |entry: &Entry| alternatives.contains(&entry.key.as_str()) && entry.key != key;
-        table.entries.retain(|entry| !other(entry));
+        // Tables of these names are services or protocols themselves.
+        let is_named =
+            |entry: &Entry| AVAILABLE.contains(&key) && matches!(entry.item.value, Value::Table(_));
+        table
+            .entries
+            .retain(|entry| !other(entry) || is_named(entry));
     }
 }
 

@@ -1,7 +1,7 @@
 //! How the processes, protocols and signals of a scenario relate to each other.
 
 use super::expression::Name;
-use super::{ProcessSpec, ProtocolSpec, Scenario, ServiceSpec, reader};
+use super::{ProcessSpec, ProtocolSpec, Scenario, ServiceSpec, path, reader};
 use crate::data::operations;
 use std::collections::BTreeSet;
 
@@ -67,6 +67,31 @@ impl Scenario {
         let signals = self.signals_behind(names);
         let mut routing = (self.protocols.iter()).filter(|one| operations::of(&one.kind).routes);
         routing.any(|protocol| signals.iter().any(|signal| protocol.owns(signal)))
+    }
+
+    /// The protocol instance that follows the path of a service, if it has one.
+    #[doc(hidden)]
+    pub fn clients_of(&self, service: &ServiceSpec) -> Option<&ProtocolSpec> {
+        let name = path::instance_name(&service.name);
+        (self.protocols.iter()).find(|one| one.name == name && one.kind == path::KIND)
+    }
+
+    /// Whether any service has a path.
+    #[doc(hidden)]
+    pub fn has_paths(&self) -> bool {
+        self.protocols.iter().any(|one| one.kind == path::KIND)
+    }
+
+    /// Whether services use a protocol, and all of them through a path.
+    #[doc(hidden)]
+    pub fn is_on_paths(&self, protocol: &ProtocolSpec) -> bool {
+        let uses = |service: &&ServiceSpec| {
+            let mut names = Vec::new();
+            service.up.names(&mut names);
+            (self.signals_behind(names).iter()).any(|signal| protocol.owns(signal))
+        };
+        let users = self.services.iter().filter(uses);
+        users.map(|one| self.clients_of(one).is_some()).min() == Some(true)
     }
 
     /// These names, and those in the named signals and coverages among them, recursively.

@@ -187,6 +187,8 @@ pub struct Backend {
     pub reads: Option<String>,
     /// Who answers the check that asks more than whether a process is there.
     pub healthy: String,
+    /// Who acknowledges writes, if that includes servers which will lose them.
+    pub acknowledges: Option<String>,
     /// What must hold besides.
     pub needs: Option<String>,
     /// Where it takes writes, if that is not everywhere.
@@ -210,6 +212,7 @@ impl Backend {
             writes: works.clone(),
             reads: None,
             healthy: works,
+            acknowledges: None,
             needs: None,
             writers: Vec::new(),
         }

@@ -353,10 +353,14 @@ impl<'a, const W: usize> Builder<'a, W> {
             }
             self.processes = Some(processes);
         }
-        for (owner, mut protocol) in std::mem::take(&mut self.protocols) {
+        let mut protocols = std::mem::take(&mut self.protocols);
+        for (_, protocol) in &mut protocols {
             protocol.read_units(&self.scenario.processes);
             protocol.link(&|located| self.compile_set(&located.expression, &located.origin))?;
             self.pools.pools.extend(protocol.pools());
+        }
+        for (owner, mut protocol) in protocols {
+            protocol.read_pools(&self.pools.pools);
             self.automata[owner] = protocol;
         }
         self.link_coverages()?;
@@ -455,7 +459,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                             .map_err(|e| place(e, origin))
                     })
                     .transpose()?;
-                let success = success.or_else(|| self.pools.success(spec, &up));
+                let success = success.or_else(|| self.pools.success(spec, &up, &self.blueprint));
                 Ok(Service {
                     name: spec.name.clone(),
                     blame: Blame::upstream_first(&up, &self.blueprint, self.signals.up, &depths),

@@ -1,10 +1,10 @@
-//! The success share of a service whose demand is placed on the pool of a load balancer: a server
-//! that has failed receives its part of the requests until the load balancer removes it.
+//! The success share of a service that has a path, or a demand on the pool of a load balancer: a
+//! server that has failed receives its part of the requests until the load balancer removes it.
 
 use crate::automaton::evaluate::{Count, Set, Share, Test};
-use crate::automaton::{Nanos, NodeSet, SetId};
+use crate::automaton::{Blueprint, Nanos, NodeSet, SetId};
 use crate::protocol::pool::{Members, Pool, Route};
-use crate::scenario::{Scenario, ServiceSpec};
+use crate::scenario::{Scenario, ServiceSpec, path};
 use crate::world::load::Load;
 
 /// The pools of a model, and the named signals through which a demand may reach them.
@@ -35,14 +35,30 @@ impl<const W: usize> Pools<W> {
         }
     }
 
-    /// The share of requests that succeed, if a tier of the service is on a pool.
-    pub fn success(&self, service: &ServiceSpec, up: &Test<W>) -> Option<Share<W>> {
+    /// The share of requests that succeed, if the service has a path or a tier on a pool.
+    pub fn success(
+        &self,
+        service: &ServiceSpec,
+        up: &Test<W>,
+        blueprint: &Blueprint<W>,
+    ) -> Option<Share<W>> {
+        let name = format!("{}.success", path::instance_name(&service.name));
+        let of_path = blueprint.level_named(&name).map(|level| {
+            let whole = blueprint.level_limit(level);
+            Share::Ratio(Count::Level(level, whole), Count::Number(whole))
+        });
+        // A path and a demand may count the same failed server.
+        let shares = of_path.into_iter().chain(self.of_demand(service, up));
+        shares.reduce(least)
+    }
+
+    fn of_demand(&self, service: &ServiceSpec, up: &Test<W>) -> Option<Share<W>> {
         let timeout = service.demand.as_ref()?.timeout;
         let of_visit = |visit: &Visit<W>| {
             let pools = self.pools.iter();
             let shares = pools.filter_map(|pool| self.of_pool(pool, up, &visit.on, timeout));
             // Several pools of one tier may hold the same failed server.
-            let share = shares.reduce(|a, b| Share::Least(Box::new(a), Box::new(b)))?;
+            let share = shares.reduce(least)?;
             Some(match visit.share < 1.0 {
                 true => Share::Sum(vec![
                     Share::Constant(1.0 - visit.share),
@@ -67,7 +83,9 @@ impl<const W: usize> Pools<W> {
             Members::Instances { answering, all } => {
                 return Some(ratio(answering.clone(), all.clone()));
             }
-            Members::Servers { routes, entrances } => (routes, entrances),
+            Members::Servers {
+                routes, entrances, ..
+            } => (routes, entrances),
         };
         let entrance = self.entrance(up, entrances);
         let (mut answering, mut all) = (Vec::new(), Vec::new());
@@ -181,6 +199,10 @@ fn ratio<const W: usize>(answering: Count<W>, all: Count<W>) -> Share<W> {
 
 fn without<const W: usize>(kept: Set<W>, out: Set<W>) -> Set<W> {
     Set::Without(Box::new(kept), Box::new(out))
+}
+
+fn least<const W: usize>(a: Share<W>, b: Share<W>) -> Share<W> {
+    Share::Least(Box::new(a), Box::new(b))
 }
 
 fn product<const W: usize>(a: Share<W>, b: Share<W>) -> Share<W> {

@@ -16,7 +16,9 @@ use membership::Membership;
 use std::cell::RefCell;
 
 pub mod by_node;
+mod client;
 pub mod cloudstack;
+mod connection;
 pub mod copysets;
 pub mod corosync;
 pub mod daemons;
@@ -94,6 +96,7 @@ macro_rules! protocols {
 }
 
 protocols! {
+    "client" => client::Client,
     "cloudstack" => cloudstack::Cloudstack,
     "copysets" => copysets::Copysets,
     "corosync" => corosync::Corosync,
@@ -184,6 +187,10 @@ pub trait Protocol<const W: usize>: Automaton<W> + upcast::Upcast<W> {
     fn pools(&self) -> Vec<pool::Pool<W>> {
         Vec::new()
     }
+
+    /// Shows it the pools of all protocols, once they are linked.
+    #[doc(hidden)]
+    fn read_pools(&mut self, _pools: &[pool::Pool<W>]) {}
 
     /// The protocol as a plain automaton.
     fn into_automaton(self: Box<Self>) -> Box<dyn Automaton<W>>

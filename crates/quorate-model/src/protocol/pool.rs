@@ -3,6 +3,7 @@
 
 use crate::automaton::evaluate::{Count, Set};
 use crate::automaton::{Nanos, Node, SetId};
+use crate::world::process::ProcessSignals;
 
 /// A signal on which a demand can be placed, and how requests to it fail.
 pub struct Pool<const W: usize> {
@@ -17,12 +18,35 @@ pub(crate) enum Members<const W: usize> {
         routes: Vec<Route<W>>,
         /// The signals by which a service says through which load balancers its requests come.
         entrances: Vec<SetId>,
+        forwarding: Forwarding,
     },
     /// Instances, of which a node may have several.
     Instances { answering: Count<W>, all: Count<W> },
 }
 
+/// What load balancers do with a connection.
+#[derive(Clone, Default)]
+pub(crate) struct Forwarding {
+    /// The name of their protocol instance.
+    pub name: String,
+    /// None for a library inside the application.
+    pub process: Option<ProcessSignals>,
+    /// None if a failed connection is not retried on another server.
+    pub detour: Option<Detour>,
+    /// How long they wait for a server to accept a connection, and to answer on it.
+    pub connect_timeout: Option<Nanos>,
+    pub server_timeout: Option<Nanos>,
+}
+
+/// How long a request takes to be redispatched.
+#[derive(Clone, Copy)]
+pub(crate) struct Detour {
+    pub black_hole: Nanos,
+    pub refusal: Nanos,
+}
+
 /// Where one load balancer sends requests.
+#[derive(Clone)]
 pub(crate) struct Route<const W: usize> {
     pub balancer: Node,
     /// Contains the load balancer while it takes requests.
@@ -32,4 +56,8 @@ pub(crate) struct Route<const W: usize> {
     pub failing: Set<W>,
     /// Requests to these servers succeed on another one, after this delay.
     pub late: Vec<(Set<W>, Nanos)>,
+    /// Servers that it cannot use, although they may work and be reachable.
+    pub unusable: Set<W>,
+    /// Servers whose open connections it does not close.
+    pub kept: Set<W>,
 }

@@ -65,10 +65,10 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
     groups.into_iter().map(named).collect()
 }
 
-/// One line each for the date of the demand and the failure rates, if they matter, and one for the
+/// One line each for the date of the demand, the clients and the failure rates, if they matter, and one for the
 /// causes that are left out.
 pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
-    let lines = dates_of_demand(assumed).chain(rates(assumed));
+    let lines = (dates_of_demand(assumed).chain(clients(assumed))).chain(rates(assumed));
     let lines = lines.map(|text| line(&text, wording));
     lines.chain(omitted(assumed, "", wording)).collect()
 }
@@ -83,8 +83,11 @@ pub(crate) fn one_line(assumed: &Assumed, wording: Wording) -> Vec<String> {
         wording,
     );
     let both = omitted(assumed, &format!("{rates} "), wording);
-    let dates = dates_of_demand(assumed).map(|text| line(&text, wording));
-    dates.chain(both.or(Some(rates))).collect()
+    let lines = dates_of_demand(assumed).chain(clients(assumed));
+    lines
+        .map(|text| line(&text, wording))
+        .chain(both.or(Some(rates)))
+        .collect()
 }
 
 fn line(text: &Diagnostic, wording: Wording) -> String {
@@ -127,6 +130,17 @@ fn dates_of_demand(assumed: &Assumed) -> impl Iterator<Item = Diagnostic> {
         }
         _ => None,
     })
+}
+
+/// How clients connect, if any service has a path.
+pub(crate) fn clients(assumed: &Assumed) -> Option<Diagnostic> {
+    let mut entries = assumed.assumptions.clone();
+    entries.retain(|one| one.code.starts_with("assumed-clients-"));
+    match &grouped(&entries)[..] {
+        [] => None,
+        [only] => Some(message("assumptions-clients").value("text", readable(only))),
+        _ => Some(message("assumptions-clients-differ")),
+    }
 }
 
 /// Where the failure rates come from, if anything fails at random.

@@ -9,7 +9,7 @@ use crate::scenario::gray::{Disk, Effect};
 use crate::scenario::maintenance::Work;
 use crate::scenario::range::UPPER_SCORE;
 use crate::scenario::rate_sources::{RateSource, RateSources};
-use crate::scenario::{ComponentKind, ProtocolSpec, RestartRule, Scenario, units};
+use crate::scenario::{ComponentKind, ProtocolSpec, RestartRule, Scenario, ServiceSpec, units};
 use serde_json::json;
 
 pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
@@ -45,6 +45,12 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     }
     all.extend(scenario.protocols.iter().filter_map(evidence));
     all.extend(scenario.protocols.iter().filter_map(arp_cache));
+    all.extend(
+        scenario
+            .services
+            .iter()
+            .filter_map(|one| clients(scenario, one)),
+    );
     all.extend(gray::simplifications(scenario, basis));
     all.extend(failovers(scenario, basis));
     all.extend(scenario.operators.iter().map(|one| {
@@ -84,6 +90,17 @@ fn arp_cache(protocol: &ProtocolSpec) -> Option<Diagnostic> {
         .filter(|_| protocol.nodes.len() > 1)?;
     let timeout = parameters.duration("arp_cache").ok()?;
     Some(named("assumed-arp-cache", &protocol.name).value("timeout_s", rounded(timeout.seconds())))
+}
+
+/// How the clients of a service with a path connect.
+fn clients(scenario: &Scenario, service: &ServiceSpec) -> Option<Diagnostic> {
+    let parameters = &scenario.clients_of(service)?.parameters;
+    let read_timeout_s = rounded(parameters.duration("read_timeout").ok()?.seconds());
+    Some(match parameters.text_if_any("connections")? {
+        "new" => named("assumed-clients-new", &service.name),
+        _ if read_timeout_s == 0.0 => named("assumed-clients-pooled-for-ever", &service.name),
+        _ => named("assumed-clients-pooled", &service.name).value("read_timeout_s", read_timeout_s),
+    })
 }
 
 fn source_of_rates(profile: &str, sources: RateSources) -> Diagnostic {

@@ -1,8 +1,9 @@
 //! What a change may know of a design: its names and settings, as they are written.
 
 use crate::scenario::document::{Item, Table, Value};
+use crate::scenario::read::clients;
 use crate::scenario::read::settings::ranges;
-use crate::scenario::{Files, delay, expression, reader};
+use crate::scenario::{Files, delay, expression, path, reader};
 use serde::Serialize;
 use serde_json::{Map, Value as Json};
 
@@ -73,6 +74,8 @@ pub struct Instance {
     process: String,
     /// The shortest timeout of the demands that are placed on its signals, in seconds.
     client_timeout_s: Option<f64>,
+    /// For the clients of a service with a path: that service.
+    service: Option<String>,
 }
 
 impl Surroundings {
@@ -134,11 +137,21 @@ impl Surroundings {
                 actions: actions("protocol", name),
                 process: process(&settings["process"], &kind, &processes),
                 client_timeout_s: client_timeout_s(whole, name, files),
+                service: None,
                 kind,
                 settings,
             }
         };
-        let protocols: Vec<Instance> = entries(whole, "protocol").map(instance).collect();
+        let mut protocols: Vec<Instance> = entries(whole, "protocol").map(instance).collect();
+        protocols.extend(entries(whole, "service").filter_map(|(name, service)| {
+            let settings = clients::settings(design, service)?;
+            Some(Instance {
+                kind: path::KIND.to_owned(),
+                process: String::new(),
+                service: Some(name.to_owned()),
+                ..instance((&path::instance_name(name), &settings))
+            })
+        }));
         let asked = asked(whole);
         let asks_for = |what: &str| asked.iter().any(|word| *word == what);
         for process in &mut processes {
@@ -187,10 +200,12 @@ fn asked(whole: &Table) -> Vec<String> {
     let services = entries(whole, "service").map(|(_, item)| json(item));
     let signals = entries(whole, "signals").map(|(_, item)| json(item));
     let texts = services
-        .flat_map(|service| ["up", "read_only", "success"].map(|key| service[key].clone()))
+        .flat_map(|service| {
+            ["path", "up", "needs", "read_only", "success"].map(|key| service[key].clone())
+        })
         .chain(signals);
     texts
-        .filter_map(|text| text.as_str().map(str::to_owned))
+        .flat_map(|text| words(&text).unwrap_or_default())
         .flat_map(|text| {
             let words = text.split(|c: char| !c.is_alphanumeric() && c != '_');
             words.map(str::to_owned).collect::<Vec<_>>()
@@ -215,6 +230,7 @@ fn client_timeout_s(whole: &Table, instance: &str, files: &dyn Files) -> Option<
         let demand = table(service.child("demand")?);
         let mut places = entries(demand, "tiers").map(|(_, tier)| tier.child("on"));
         let is_placed = reads(demand.get("on").or(service.child("up")), &names)
+            || list(table(service), path::KEY).any(|step| reads(Some(step), &names))
             || places.any(|on| reads(on, &names));
         let timeout = ranges::central(demand.get("timeout").filter(|_| is_placed)?, "", files);
         reader::duration_s(&timeout).ok()

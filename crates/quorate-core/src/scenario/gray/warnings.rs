@@ -150,7 +150,7 @@ fn of_clients(fault: &GrayFault, scenario: &Scenario) -> Option<Diagnostic> {
             process,
             fault: ProcessFault::Refuses,
             ..
-        } if !scenario.gray.reads_refusals => {
+        } if !scenario.gray.reads_refusals && !scenario.has_paths() => {
             Some(Diagnostic::warning("gray-refusal-unread").value("process", process))
         }
         &Effect::Degrade {

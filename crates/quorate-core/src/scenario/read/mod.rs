@@ -2,6 +2,7 @@
 //! model. One file for each part of a scenario.
 
 mod ages;
+pub(super) mod clients;
 mod coverage;
 mod demand;
 mod dependencies;
@@ -225,7 +226,13 @@ fn read_at(
     trouble.components = [common_causes, local].concat();
     trouble.read(&r, &places, &mut names, around)?;
     let processes = processes::processes(&r, &places, around)?;
-    let protocols = processes::protocols(&r, &places, &mut names, around)?;
+    let mut protocols = processes::protocols(&r, &places, &mut names, around)?;
+    protocols.extend(clients::protocols(
+        (&r, &item),
+        &places,
+        &mut names,
+        around,
+    )?);
     let human_errors = human_error::human_errors(&r, &places, around)?;
     let mut maintenances = maintenance::maintenances(&r, &places, &processes, around)?;
     if let Some(p) = profile.reader()? {
@@ -241,7 +248,8 @@ fn read_at(
     let (load, mut traffic) = load::settings(&r)?;
     traffic.series_end = series_end;
     traffic.sizes = nodes::sizes(&r, &nodes)?;
-    let (services, tallies) = services::services_and_tallies(&r, &places, &load, &mut traffic)?;
+    let (services, tallies) =
+        services::services_and_tallies(&r, (&places, &protocols), &load, &mut traffic)?;
     load::check_levels(&load, &services)?;
     let mut scenario = Scenario {
         name: title,

@@ -2,6 +2,7 @@
 //! of a design, and the statistics and claims to evaluate.
 
 use super::MAX_ENTRIES;
+use super::clients::{self, Conditions};
 use super::names::{Names, NodeNames, named_tables};
 use crate::data::words::Text;
 use crate::scenario::document::{Item, Value};
@@ -10,8 +11,8 @@ use crate::scenario::expression::{self, Condition, Name, SyntaxError};
 use crate::scenario::parameters::{in_expression, located_set};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::traffic::Traffic;
-use crate::scenario::{Claim, ServiceSpec, SignalSpec, TallySpec};
-use crate::scenario::{LoadSettings, label};
+use crate::scenario::{CLIENTS, Claim, ProtocolSpec, ServiceSpec, SignalSpec, TallySpec};
+use crate::scenario::{LoadSettings, label, path};
 use std::collections::BTreeMap;
 
 /// Services and tallies together: the model keeps one bit for each in a word.
@@ -53,13 +54,13 @@ pub fn signals(r: &Reader<'_>, names: &mut Names) -> Result<Vec<SignalSpec>> {
 /// Reads all `[service.NAME]` and `[tally.NAME]` tables.
 pub fn services_and_tallies(
     r: &Reader<'_>,
-    places: &NodeNames<'_>,
+    known: (&NodeNames<'_>, &[ProtocolSpec]),
     load: &LoadSettings,
     traffic: &mut Traffic,
 ) -> Result<(Vec<ServiceSpec>, Vec<TallySpec>)> {
     let mut services: Vec<ServiceSpec> = Vec::new();
     for (name, _, item) in named_tables(r, "service")? {
-        services.push(service(name, item, places, load, traffic)?);
+        services.push(service(name, item, known, load, traffic)?);
     }
     let mut tallies = Vec::new();
     for (name, origin, item) in named_tables(r, "tally")? {
@@ -178,16 +179,43 @@ pub fn changing_condition(item: &Item, places: &NodeNames<'_>) -> Result<Conditi
 fn service(
     name: &str,
     item: &Item,
-    places: &NodeNames<'_>,
+    (places, protocols): (&NodeNames<'_>, &[ProtocolSpec]),
     load: &LoadSettings,
     traffic: &mut Traffic,
 ) -> Result<ServiceSpec> {
     let t = Reader::new(item, "a service")?;
-    let up = t.required("up")?;
-    // `labels`, `targets` and `marked` read these.
-    let _ = (t.item(label::KEY), t.item("target"), t.item("main"));
+    let path = t.item(path::KEY);
+    let path = (path.map(|steps| Conditions::read(name, steps, protocols))).transpose()?;
+    let needs = (t.item("needs").map(|item| changing_condition(item, places))).transpose()?;
+    let with_needs = |mut parts: Vec<Condition>| {
+        parts.extend(needs.clone());
+        match parts.len() {
+            1 => parts.remove(0),
+            _ => Condition::And(parts),
+        }
+    };
+    let (up, up_origin) = match (&path, t.item("up")) {
+        (Some(path), None) => (path.up(), path.origin.clone()),
+        (Some(_), Some(up)) => {
+            let message = "`path` and `up` both say when the service is available";
+            return Err(ScenarioError::at(&up.origin, message, "set a second time")
+                .help("keep one of them; further conditions of a path belong in `needs`"));
+        }
+        (None, _) => {
+            let up = t.required("up")?;
+            (vec![changing_condition(up, places)?], up.origin.clone())
+        }
+    };
+    // `labels`, `targets`, `marked` and `clients` read these.
+    let _ = [label::KEY, "target", "main", CLIENTS].map(|key| t.item(key));
     let read_only = match t.item("read_only") {
-        Some(item) => Some((changing_condition(item, places)?, item.origin.clone())),
+        Some(item) => {
+            let parts = match clients::read_only(item, path.as_ref(), places)? {
+                Some(parts) => parts,
+                None => vec![changing_condition(item, places)?],
+            };
+            Some((with_needs(parts), item.origin.clone()))
+        }
         None => None,
     };
     let success = match t.item("success") {
@@ -201,12 +229,15 @@ fn service(
     let demand = t
         .item("demand")
         .map(|item| super::demand::demand(item, load, traffic.states_cores));
-    let (demand, behaviour) = demand.transpose()?.unzip();
+    let (mut demand, behaviour) = demand.transpose()?.unzip();
+    if let Some((demand, path)) = demand.as_mut().zip(path) {
+        demand.on.get_or_insert_with(|| path.servers());
+    }
     (traffic.demands).extend(behaviour.map(|one| (name.to_owned(), one)));
     let service = ServiceSpec {
         name: name.to_owned(),
-        up: changing_condition(up, places)?,
-        up_origin: up.origin.clone(),
+        up: with_needs(up),
+        up_origin,
         read_only,
         success,
         demand,

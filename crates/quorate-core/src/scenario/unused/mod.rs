@@ -4,7 +4,7 @@ mod traffic;
 
 use super::document::{Item, Value};
 use super::expression::{SetExpression, words};
-use super::{ComponentKind, NodeSpec, ProtocolSpec, Scenario, ServiceSpec};
+use super::{CLIENTS, ComponentKind, NodeSpec, ProtocolSpec, Scenario, ServiceSpec};
 use crate::automaton::Distribution;
 use crate::data::parameters::{self, Pool, Unused};
 use crate::diagnostic::Diagnostic;
@@ -19,7 +19,9 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
         let pool = parameters::of(&protocol.kind).pool.as_ref();
         let pool = pool.map(|pool| (pool, placed_on(scenario, protocol, pool)));
         let mut derived = Vec::new();
-        if let Some((pool, services)) = pool.filter(|(_, services)| !services.is_empty()) {
+        if let Some((pool, services)) =
+            pool.filter(|(_, services)| !services.is_empty() || scenario.is_on_paths(protocol))
+        {
             derived.extend(
                 pool.reads
                     .iter()
@@ -34,6 +36,16 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
         let mut read = read.clone();
         read.extend(derived.iter().map(String::as_str));
         warnings.extend(parameters(protocol, &read));
+    }
+    let has_clients = |table: Option<&Item>| table.is_some_and(|one| one.child(CLIENTS).is_some());
+    let mut without_path = scenario
+        .services
+        .iter()
+        .filter(|one| scenario.clients_of(one).is_none());
+    if has_clients(Some(document)) && !scenario.has_paths()
+        || without_path.any(|one| has_clients(document.at(&format!("service.{}", one.name))))
+    {
+        warnings.push(Diagnostic::warning("design-clients-unused"));
     }
     for coverage in &scenario.coverages {
         let name = coverage.name.as_str();

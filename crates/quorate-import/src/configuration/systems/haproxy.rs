@@ -577,7 +577,12 @@ fn write_pool(protocol: &mut Protocol, pool: &Pool<'_>, servers: &Servers, work:
 }
 
 fn write_check(protocol: &mut Protocol, pool: &Pool<'_>, work: &Backend) {
-    let process = format!("proc.{}", work.process);
+    let asks_server = pool.option("httpchk").is_none() && !pool.asks_for_role();
+    let process = match work.process.as_str() {
+        // Only a check of the REST API asks Patroni itself.
+        "patroni" if asks_server => "proc.postgres".to_owned(),
+        process => format!("proc.{process}"),
+    };
     let generated = pool.servers.is_empty().then_some(pool.section);
     let Some(check) = pool.of_any("check").or(generated) else {
         protocol.put("check.ok", quoted(&process), "");

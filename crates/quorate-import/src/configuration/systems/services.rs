@@ -2,7 +2,7 @@
 
 use super::descriptor::Role;
 use super::{has_role, processes, programs, storage};
-use crate::configuration::draft::{Draft, Part, Proxy, Table, quoted};
+use crate::configuration::draft::{Draft, Part, Proxy, Table, list, quoted};
 use crate::configuration::machines::{bare, free_name, is_address, is_self};
 use std::collections::BTreeSet;
 
@@ -14,7 +14,33 @@ struct Service {
     name: String,
     up: String,
     reads: Option<String>,
+    /// The same as a path, if it can be written as one.
+    path: Option<Path>,
     also: Vec<String>,
+}
+
+struct Path {
+    steps: Vec<String>,
+    /// The servers that replace the last step for reads.
+    reads: Option<String>,
+    needs: Option<String>,
+}
+
+/// How users find a balancer.
+struct Entrance {
+    condition: String,
+    /// The steps of a path before the balancer; none if a path cannot express it.
+    steps: Option<Vec<String>>,
+}
+
+impl Entrance {
+    fn by_address(signal: &str, proxy: &Proxy) -> Entrance {
+        let is_single = !signal.contains(' ') && !signal.starts_with("proc.");
+        Entrance {
+            condition: format!("any({signal} & {}.serving & net.clients)", proxy.balancer),
+            steps: is_single.then(|| vec![signal.to_owned()]),
+        }
+    }
 }
 
 impl Service {
@@ -23,23 +49,68 @@ impl Service {
             name: name.to_owned(),
             up,
             reads,
+            path: None,
             also: Vec::new(),
         }
     }
 
     /// What a balancer offers to those who reach it.
-    fn through(proxy: &Proxy, entrance: &str) -> Service {
+    fn through(draft: &Draft<'_>, proxy: &Proxy, entrance: Entrance) -> Service {
         let needs = proxy
             .needs
             .as_ref()
             .map_or(String::new(), |needs| format!(" and {needs}"));
-        let up = |behind: &str| format!("{entrance} and any({behind}){needs}");
-        Service::new(
-            &proxy.name,
-            up(&proxy.writes),
-            proxy.reads.as_deref().map(up),
-        )
+        let up = |behind: &str| format!("{} and any({behind}){needs}", entrance.condition);
+        let servers = |behind: &str| {
+            let (routed, servers) = behind.split_once(" & ")?;
+            (routed.split_once('.')?.0 == proxy.balancer).then(|| servers.to_owned())
+        };
+        let path = |(mut steps, last): (Vec<String>, String)| {
+            steps.extend([proxy.balancer.clone(), acknowledging(draft, last)]);
+            Path {
+                steps,
+                reads: proxy.reads.as_deref().and_then(servers),
+                needs: proxy.needs.clone(),
+            }
+        };
+        let reads = proxy.reads.as_deref().map(up);
+        Service {
+            path: entrance.steps.clone().zip(servers(&proxy.writes)).map(path),
+            ..Service::new(&proxy.name, up(&proxy.writes), reads)
+        }
     }
+
+    fn write(self, draft: &mut Draft<'_>, table: &mut Table) {
+        let mut mounted = |condition: String| {
+            let mounts = storage::needed_mounts(draft, &condition);
+            (condition, mounts)
+        };
+        let joined =
+            |(first, rest): (String, Vec<String>)| [vec![first], rest].concat().join(" and ");
+        let up = mounted(self.up);
+        let Some(path) = self.path else {
+            let (up, reads) = (joined(up), self.reads.map(mounted).map(joined));
+            table.put("up", quoted(&up), "");
+            if let Some(reads) = reads.filter(|reads| *reads != up) {
+                table.put("read_only", quoted(&reads), "");
+            }
+            return;
+        };
+        table.put("path", list(&path.steps), "");
+        let needs = Vec::from_iter(path.needs.into_iter().chain(up.1));
+        if !needs.is_empty() {
+            table.put("needs", quoted(&needs.join(" and ")), "");
+        }
+        if let Some(reads) = path.reads.filter(|one| Some(one) != path.steps.last()) {
+            table.put("read_only", quoted(&reads), "");
+        }
+    }
+}
+
+/// The servers on which a client sees its writes succeed, given those that keep them.
+fn acknowledging(draft: &Draft<'_>, writes: String) -> String {
+    let backend = draft.backends.iter().find(|one| one.writes == writes);
+    (backend.and_then(|one| one.acknowledges.clone())).unwrap_or(writes)
 }
 
 /// Whether a balancer may listen on every address of its machines.
@@ -61,7 +132,8 @@ pub fn write(draft: &mut Draft<'_>) {
         proxies.iter().any(|one| one.writes.ends_with(&serving))
     };
     for proxy in proxies.iter().filter(|one| !is_inner(one)) {
-        let service = Service::through(proxy, &entrance(draft, proxy, &mut used));
+        let entrance = entrance(draft, proxy, &mut used);
+        let service = Service::through(draft, proxy, entrance);
         // Several doors to the same servers are one service.
         match found.iter_mut().find(|one| one.up == service.up) {
             Some(known) => known.also.push(proxy.name.clone()),
@@ -96,12 +168,21 @@ pub fn write(draft: &mut Draft<'_>) {
             .as_ref()
             .map_or(String::new(), |needs| format!(" and {needs}"));
         let up = |who: &str| format!("any({vip}{who} & net.clients){needs}");
+        let floating = address.filter(|one| !one.signal.contains([' ', '.']));
+        let path = floating.map(|address| Path {
+            steps: vec![
+                address.signal.clone(),
+                acknowledging(draft, backend.writes.clone()),
+            ],
+            reads: backend.reads.clone(),
+            needs: backend.needs.clone(),
+        });
         if serves {
-            found.push(Service::new(
-                &backend.name,
-                up(&backend.writes),
-                backend.reads.as_deref().map(up),
-            ));
+            let reads = backend.reads.as_deref().map(up);
+            found.push(Service {
+                path,
+                ..Service::new(&backend.name, up(&backend.writes), reads)
+            });
         }
     }
     let has_others = !draft.services.is_empty();
@@ -117,11 +198,8 @@ pub fn write(draft: &mut Draft<'_>) {
             is_open(one) && address.machines.iter().all(|at| one.machines.contains(at))
         };
         if let Some(proxy) = proxies.iter().find(fits) {
-            let entrance = format!(
-                "any({} & {}.serving & net.clients)",
-                address.signal, proxy.balancer
-            );
-            found.push(Service::through(proxy, &entrance));
+            let entrance = Entrance::by_address(&address.signal, proxy);
+            found.push(Service::through(draft, proxy, entrance));
             continue;
         }
         // What serves behind an address that nothing else explains.
@@ -132,8 +210,8 @@ pub fn write(draft: &mut Draft<'_>) {
                     .iter()
                     .any(|machine| address.machines.contains(machine))
         });
-        let behind = served.map_or("node.running & ".to_owned(), |one| {
-            format!("proc.{} & ", one.name)
+        let behind = served.map_or("node.running".to_owned(), |one| {
+            format!("proc.{}", one.name)
         });
         match served.map(|one| one.name.clone()) {
             None if has_services && !address.signal.contains(".writable") => {
@@ -153,38 +231,44 @@ pub fn write(draft: &mut Draft<'_>) {
             }
             Some(_) => {}
         }
-        let up = format!("any({} & {behind}net.clients)", address.signal);
+        let up = format!("any({} & {behind} & net.clients)", address.signal);
         let holders = address
             .signal
             .split(" & ")
             .filter(|one| !one.ends_with(".writable"));
         let name = Vec::from_iter(holders).join("_and_");
         let name = name.rsplit('.').next().unwrap_or_default();
-        found.push(Service::new(&format!("address_{name}"), up, None));
+        let path = (!address.signal.contains([' ', '.'])).then(|| Path {
+            steps: vec![address.signal.clone(), behind],
+            reads: None,
+            needs: None,
+        });
+        found.push(Service {
+            path,
+            ..Service::new(&format!("address_{name}"), up, None)
+        });
     }
     if found.len() > MOST {
         draft.assume_about("services-left-out", MOST);
         found.truncate(MOST);
     }
     let mut names = BTreeSet::new();
-    for Service {
-        name,
-        up,
-        reads,
-        also,
-    } in found
-    {
-        let name = free_name(&name, "service", |name| names.contains(name));
+    if found.iter().any(|one| one.path.is_some()) {
+        let mut clients = Table::new("clients");
+        clients.put(
+            "connections",
+            quoted("new"),
+            "assumed; \"pooled\" if applications keep them open",
+        );
+        draft.add(Part::Services, clients);
+    }
+    for service in found {
+        let name = free_name(&service.name, "service", |name| names.contains(name));
         let mut table = Table::new(format!("service.{name}"));
-        if !also.is_empty() {
-            table.remark(format!("The same servers: {}.", also.join(", ")));
+        if !service.also.is_empty() {
+            table.remark(format!("The same servers: {}.", service.also.join(", ")));
         }
-        let up = storage::with_mounts(draft, up);
-        let reads = reads.map(|reads| storage::with_mounts(draft, reads));
-        table.put("up", quoted(&up), "");
-        if let Some(reads) = reads.filter(|reads| *reads != up) {
-            table.put("read_only", quoted(&reads), "");
-        }
+        service.write(draft, &mut table);
         names.insert(name);
         draft.add(Part::Services, table);
     }
@@ -192,7 +276,7 @@ pub fn write(draft: &mut Draft<'_>) {
 }
 
 /// How users find a balancer: by an address that moves, or by one that is always right.
-fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -> String {
+fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -> Entrance {
     let serving = format!("{}.serving & net.clients", proxy.balancer);
     let listens = |address: &str| {
         proxy
@@ -216,11 +300,14 @@ fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -
     let address = exact.or_else(|| addresses.next().filter(|_| open));
     if let Some(address) = address {
         used.insert(address.signal.clone());
-        return format!("any({} & {serving})", address.signal);
+        return Entrance::by_address(&address.signal, proxy);
     }
     if let Some(signal) = address_of_host(draft, proxy).filter(|_| open) {
         used.insert(signal.clone());
-        return format!("any({signal} & node.running & net.clients) and any({serving})");
+        return Entrance {
+            condition: format!("any({signal} & node.running & net.clients) and any({serving})"),
+            steps: None,
+        };
     }
     if proxy.machines.len() > 1 && !draft.addresses.is_empty() {
         let names = draft.nodes(&proxy.machines).join(", ");
@@ -228,7 +315,10 @@ fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -
     } else if proxy.machines.len() > 1 {
         draft.assume_that("clients-find-load-balancer");
     }
-    format!("any({serving})")
+    Entrance {
+        condition: format!("any({serving})"),
+        steps: Some(Vec::new()),
+    }
 }
 
 /// The virtual IP that other containers put on the host through which a balancer's containers are reached.

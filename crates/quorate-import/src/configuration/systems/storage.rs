@@ -164,8 +164,8 @@ pub fn is_essential(path: &str) -> bool {
         .any(|word| is_among(word, INCIDENTAL))
 }
 
-/// Adds to the condition of a service what its web servers or managed nodes mount.
-pub fn with_mounts(draft: &mut Draft<'_>, up: String) -> String {
+/// What the web servers or managed nodes in the condition of a service mount.
+pub fn needed_mounts(draft: &mut Draft<'_>, up: &str) -> Vec<String> {
     let signals = Vec::from_iter(
         up.split([' ', '(', ')'])
             .filter_map(|word| word.split_once('.')),
@@ -184,19 +184,19 @@ pub fn with_mounts(draft: &mut Draft<'_>, up: String) -> String {
             .filter(|one| serves(&one.name))
             .cloned(),
     );
-    let mut all = vec![up];
+    let mut all: Vec<String> = Vec::new();
     for tier in tiers {
         let machines = Vec::from_iter(tier.machines);
         for needed in mounted_by(draft, &machines, |path| {
             is_essential(path) && path != "/home"
         }) {
-            if !all.iter().any(|known| known.contains(&needed)) {
+            if !up.contains(&needed) && !all.iter().any(|known| known.contains(&needed)) {
                 draft.assume_about("mount-needed", &tier.name);
                 all.push(needed);
             }
         }
     }
-    all.join(" and ")
+    all
 }
 
 /// `mount -t nfs SERVER:/PATH FOLDER`, as a line of fstab.

@@ -44,7 +44,8 @@
 //! **A demand on `pool`** loses the requests that go to `failing` servers, and those to `slow` ones
 //! whose client gives up before the retry reaches another server (`pool.rs`).
 //!
-//! **Connections that clients keep** (`sessions = true`): `sessions.rs`.
+//! **Connections that clients keep** follow a service's path (`client/`). `sessions.rs` has the rules
+//! that close them, and the signals of `sessions = true`.
 //!
 //! **Packet loss and delay**: `gray.rs`. A server that refuses new connections fails its checks at
 //! once and keeps its sessions. HAProxy itself does not use the disk; a server's disk counts where
@@ -67,7 +68,7 @@ mod pool;
 mod servers;
 mod sessions;
 
-use super::pool::Pool;
+use super::pool::{Detour, Pool};
 use super::{About, Protocol, Resolver, Site};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
@@ -78,7 +79,6 @@ use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
 use check::Checks;
 use gray::Impaired;
-use pool::Detour;
 use quorate_core::{signals, variables};
 use servers::{Servers, Truth};
 use sessions::Sessions;
@@ -100,6 +100,7 @@ pub struct Haproxy<const W: usize> {
     /// Does the first retry go elsewhere, or the last?
     quick_retry: bool,
     detour: Detour,
+    connect_timeout: Nanos,
     /// Does who answers at once, and badly, get every request? Does who hangs get none?
     draws: bool,
     fills: bool,
@@ -194,6 +195,9 @@ variables! {
         /// Not empty where it worked last time.
         works: SetId,
         believed: SetId,
+        /// Servers that get its new connections, and those whose connections it leaves open.
+        used: SetId,
+        kept: SetId,
         /// Servers whose check is under way without an answer.
         stalled: SetId,
         answers: SetId,
@@ -233,6 +237,7 @@ impl<const W: usize> Haproxy<W> {
         let redispatch = p.flag("redispatch")? && retries > 0;
         let quick_retry = by_turns || always;
         let attempts = if quick_retry { 1 } else { retries as u64 };
+        let connect_timeout = p.positive_duration("timeout.connect")?;
         let process = site.process("process")?;
         let signals = Signals::register(name, members, blueprint);
         for id in [
@@ -259,7 +264,7 @@ impl<const W: usize> Haproxy<W> {
             .flatten();
         let fills = busy && full > 0;
         let patience = match p.text_if_any("timeout.queue") {
-            Some("") => p.positive_duration("timeout.connect")?,
+            Some("") => connect_timeout,
             _ => p.positive_duration("timeout.queue")?,
         };
         let purpose = format!("{name}.queue");
@@ -281,7 +286,8 @@ impl<const W: usize> Haproxy<W> {
             sessions,
             redispatch,
             quick_retry,
-            detour: Detour::new(attempts, p.positive_duration("timeout.connect")?),
+            detour: pool::detour(attempts, connect_timeout),
+            connect_timeout,
             draws,
             fills: draws || fills,
             queue,
@@ -432,7 +438,9 @@ impl<const W: usize> Haproxy<W> {
 
     fn forget(&self, view: usize, step: &mut Step<'_, W>) {
         let v = &self.views[view];
-        for id in [v.alive, v.believed, v.stalled, v.held, v.tired] {
+        for id in [
+            v.alive, v.believed, v.used, v.kept, v.stalled, v.held, v.tired,
+        ] {
             step.put(id, NodeSet::EMPTY);
         }
         if let Some((_, timers)) = self.queue {
@@ -498,6 +506,8 @@ impl<const W: usize> Haproxy<W> {
             }
             let truth = self.seen(view, step);
             let used = self.drawn(self.used(step.get(v.believed)), truth);
+            step.put(v.used, used);
+            step.put(v.kept, self.kept(step.get(v.believed), used));
             balancers.insert(v.node);
             pool |= used;
             let answered = used.intersects(truth.good);

@@ -1,27 +1,18 @@
-//! What becomes of the requests of a demand that is placed on the pool.
+//! What becomes of the requests of a path, or of a demand that is placed on the pool.
 
 use super::{Haproxy, View};
-use crate::automaton::Nanos;
-use crate::automaton::evaluate::Set::{self, Meet, Signal, Without};
-use crate::protocol::pool::{Members, Pool, Route};
+use crate::automaton::evaluate::Set::{self, Fixed, Meet, Signal, Without};
+use crate::automaton::{Nanos, NodeSet};
+use crate::protocol::pool::{Detour, Forwarding, Members, Pool, Route};
 
 /// The longest pause before a retry on the same server (HD `retries`).
 const TURN_AROUND: Nanos = Nanos(1_000_000_000);
 
-/// How long a request takes to be redispatched.
-#[derive(Clone, Copy)]
-pub struct Detour {
-    black_hole: Nanos,
-    refusal: Nanos,
-}
-
-impl Detour {
-    /// `attempts`: connections to the failed server before another one is tried.
-    pub fn new(attempts: u64, connect: Nanos) -> Detour {
-        Detour {
-            black_hole: connect.times(attempts),
-            refusal: connect.min(TURN_AROUND).times(attempts.saturating_sub(1)),
-        }
+/// `attempts`: connections to the failed server before another one is tried.
+pub fn detour(attempts: u64, connect: Nanos) -> Detour {
+    Detour {
+        black_hole: connect.times(attempts),
+        refusal: connect.min(TURN_AROUND).times(attempts.saturating_sub(1)),
     }
 }
 
@@ -35,12 +26,17 @@ impl<const W: usize> Haproxy<W> {
             Route {
                 balancer: view.node,
                 works: Signal(view.works),
-                used: Meet(vec![Signal(signals.pool), Signal(view.believed)]),
+                used: Signal(view.used),
                 failing: bad(signals.failing),
                 late: vec![
                     (vanished, self.detour.black_hole),
                     (bad(signals.slow), self.detour.refusal),
                 ],
+                unusable: match self.behind.states_requests() {
+                    true => bad(view.open),
+                    false => Fixed(NodeSet::EMPTY),
+                },
+                kept: Signal(view.kept),
             }
         };
         Pool {
@@ -48,6 +44,13 @@ impl<const W: usize> Haproxy<W> {
             members: Members::Servers {
                 routes: self.views.iter().map(route).collect(),
                 entrances: vec![signals.serving, signals.balancers, self.process.works],
+                forwarding: Forwarding {
+                    name: self.name.clone(),
+                    process: Some(self.process),
+                    detour: self.redispatch.then_some(self.detour),
+                    connect_timeout: Some(self.connect_timeout),
+                    server_timeout: Some(self.sessions.patience),
+                },
             },
         }
     }

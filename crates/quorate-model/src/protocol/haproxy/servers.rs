@@ -81,6 +81,11 @@ impl<const W: usize> Servers<W> {
         [ok, hang, good, silent, accepts]
     }
 
+    /// Whether requests need more than the check does.
+    pub fn states_requests(&self) -> bool {
+        self.good.is_given()
+    }
+
     /// All signals that are read.
     pub fn signals(&self, found: &mut Vec<SetId>) {
         self.sets().iter().for_each(|set| set.signals(found));
@@ -88,7 +93,7 @@ impl<const W: usize> Servers<W> {
         found.extend(
             self.front
                 .iter()
-                .flat_map(|front| [front.works, front.frozen]),
+                .flat_map(|front| [front.works, front.active, front.frozen]),
         );
     }
 
@@ -103,6 +108,9 @@ impl<const W: usize> Servers<W> {
     pub fn truth(&self, all: NodeSet<W>, there: NodeSet<W>, step: &Step<'_, W>) -> Truth<W> {
         let vanished = all - there;
         let there = self.refusing.map_or(there, |set| there - step.get(set));
+        // A process opens its port when it is ready.
+        let starting = |front: ProcessSignals| step.get(front.works) - step.get(front.active);
+        let there = there - self.front.map_or(NodeSet::EMPTY, starting);
         let or = |set: &OptionalSet<W>, other: NodeSet<W>| match set.is_given() {
             true => set.value(step) & there,
             false => other,

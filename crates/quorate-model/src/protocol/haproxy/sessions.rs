@@ -16,7 +16,7 @@ pub struct Sessions {
     /// `on-marked-up shutdown-backup-sessions`.
     leave_backups: bool,
     /// An answer that does not come ends one after `timeout server`.
-    patience: Nanos,
+    pub patience: Nanos,
 }
 
 impl Sessions {
@@ -33,6 +33,13 @@ impl Sessions {
 }
 
 impl<const W: usize> Haproxy<W> {
+    /// The servers whose connections a balancer leaves open, now that `used` get the new ones.
+    pub(super) fn kept(&self, believed: NodeSet<W>, used: NodeSet<W>) -> NodeSet<W> {
+        let down = (self.all_servers - believed).when(self.sessions.end_when_down);
+        let is_back = self.sessions.leave_backups && !used.intersects(self.backups);
+        self.all_servers - down - self.backups.when(is_back)
+    }
+
     /// Which servers hold such connections, now that `used` get the new ones.
     pub(super) fn follow_sessions(
         &self,
@@ -49,12 +56,7 @@ impl<const W: usize> Haproxy<W> {
         let mut held = step.get(v.held) | used & truth.open;
         // A process that has ended has closed them.
         held &= truth.open | truth.vanished | self.behind.only_refusing(truth, step);
-        if self.sessions.end_when_down {
-            held &= step.get(v.believed);
-        }
-        if self.sessions.leave_backups && !used.intersects(self.backups) {
-            held -= self.backups;
-        }
+        held &= step.get(v.kept);
         step.put(v.held, held);
         for server in self.all_servers {
             let Some(timer) = self.session_timer(self.pair(view, server)) else {

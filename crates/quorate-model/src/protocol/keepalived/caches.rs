@@ -6,6 +6,10 @@
 //! better one first, it steps down without a word, and the caches still name it: nobody reaches
 //! the address until they expire, or until `garp_master_refresh`. So it is after a machine stood
 //! still, or was cut off with its link up, and goes on as holder.
+//!
+//! While two holders reach the clients but not each other, the clients stay with the one that
+//! announced last, even if it has nothing to serve (M `tests/measure/stack`). With
+//! `garp_master_refresh` they alternate.
 
 use super::Keepalived;
 use crate::automaton::{Blueprint, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
@@ -20,6 +24,7 @@ pub struct Caches {
     state: Cached,
     /// Until they ask again, or are told.
     stale: Delay,
+    is_refreshed: bool,
 }
 
 variables! {
@@ -43,6 +48,7 @@ impl Caches {
         Ok(Caches {
             reached: blueprint.for_clients(address),
             state: Cached::register(site.name, blueprint),
+            is_refreshed: refresh > Nanos::ZERO,
             stale: if refresh > Nanos::ZERO {
                 Delay::phase(refresh)
             } else {
@@ -68,11 +74,33 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
+    fn named(&self, step: &Step<'_, W>) -> Option<Node> {
+        let named = step.count(self.caches.state.named);
+        named.checked_sub(1).map(|index| Node(index as u16))
+    }
+
+    /// The holders that answer an ARP request of the clients.
+    fn answering(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.address) & step.get(self.world.running) & step.get(self.world.clients)
+    }
+
+    /// The holders to which the caches turn when they expire or are refreshed.
+    fn successors(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let (Some(named), answering) = (self.named(step), self.answering(step)) else {
+            return NodeSet::EMPTY;
+        };
+        match answering.contains(named) {
+            true => (answering & step.get(self.signals.master) & self.live(step))
+                .without(named)
+                .when(self.caches.is_refreshed),
+            false => answering,
+        }
+    }
+
     /// Holders whose packets go to a machine that no longer has the address, or cannot answer.
     pub(super) fn missed(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let holders = step.get(self.address);
-        let named = step.count(self.caches.state.named);
-        match named.checked_sub(1).map(|index| Node(index as u16)) {
+        match self.named(step) {
             Some(node) if !(holders - self.unusable(step)).contains(node) => holders.without(node),
             _ => NodeSet::EMPTY,
         }
@@ -81,19 +109,26 @@ impl<const W: usize> Keepalived<W> {
     pub(super) fn follow_caches(&self, step: &mut Step<'_, W>) {
         let missed = self.missed(step);
         let expiry = self.caches.state.expiry;
-        if missed.is_empty() {
+        if missed.is_empty() && self.successors(step).is_empty() {
             step.cancel(expiry);
         } else if !step.is_armed(expiry) {
             step.arm(expiry, self.caches.stale);
         }
         step.put(self.caches.reached, step.get(self.address) - missed);
+        let receiver = match self.named(step) {
+            Some(named) => step.get(self.address) & NodeSet::single(named),
+            None => self.answering(step).at_most(1),
+        };
+        step.put(self.signals.receiver, receiver);
     }
 
     /// True if this was the timer of the caches.
     pub(super) fn caches_expire(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
         let due = timer == self.caches.state.expiry;
         if due {
-            step.set_count(self.caches.state.named, 0);
+            let next = self.successors(step).first();
+            let named = next.map_or(0, |node| u64::from(node.0) + 1);
+            step.set_count(self.caches.state.named, named);
         }
         due
     }

@@ -116,6 +116,9 @@ signals! {
         /// Nodes on which this instance has no fault of its own; used by the other instances of a
         /// sync group.
         sound,
+        /// The one holder of the virtual IP that the clients' ARP caches name. A service's `path`
+        /// follows it.
+        receiver,
     }
 }
 
@@ -579,7 +582,8 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
             self.yield_to_better(step);
             self.remember(step);
             self.settle(step);
-        } else if self.impaired.is_some() {
+        } else {
+            // The paths to the clients are not remembered.
             self.answer_rivals(step);
             self.follow_caches(step);
         }

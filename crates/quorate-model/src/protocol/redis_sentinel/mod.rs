@@ -106,6 +106,8 @@ signals! {
         writable,
         /// Other running masters. The writes that they accept are lost, unless they are promoted again.
         stale,
+        /// `writable` and `stale`: the masters on which a client sees its writes succeed.
+        acknowledging,
         /// Replicas that are running and in sync.
         replicas,
         /// Nodes whose Sentinel considers the master down.
@@ -382,6 +384,7 @@ impl<const W: usize> RedisSentinel<W> {
         let takes_writes = masters - step.get(k.refusing) - self.full_disks.nodes(step);
         step.put(s.writable, takes_writes & newest);
         step.put(s.stale, takes_writes - newest);
+        step.put(s.acknowledging, takes_writes);
         step.put(s.replicas, running & step.get(k.synced));
         step.put(s.suspecting, step.get(k.sdown));
     }

@@ -19,7 +19,7 @@
 //! kernel's default. A monitor derives it from `failed_checks`.
 //!
 //! A connection without acknowledgements resumes, or is reset, at its next retransmission after the
-//! server is back (`tcp`). So is one to a `virtual_ip` that another primary has taken over, and the
+//! server is back (`connection.rs`). So is one to a `virtual_ip` that another primary has taken over, and the
 //! router then connects at once. Connections to `hosts` or a `dns` name stay with the old address.
 //!
 //! A router searches once in `retry`, without ever giving up, and takes the first of `servers` that is
@@ -40,11 +40,11 @@
 //! whose `primary` is `NAME.readable`).
 
 mod settings;
-mod tcp;
 
+use super::connection::Retransmissions;
 use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
-use super::pool::{Members, Pool, Route};
+use super::pool::{Forwarding, Members, Pool, Route};
 use super::refusals::Refusals;
 use super::{About, Protocol, Resolver, Site};
 use crate::automaton::evaluate::Set;
@@ -54,9 +54,9 @@ use crate::automaton::{
     Waits,
 };
 use crate::scenario::error::Result;
+use crate::world::process::ProcessSignals;
 use quorate_core::{signals, variables};
 use settings::{Endpoint, Settings};
-use tcp::Tcp;
 
 /// The routers of one database.
 pub struct Router<const W: usize> {
@@ -64,11 +64,12 @@ pub struct Router<const W: usize> {
     members: NodeSet<W>,
     /// Where a router runs.
     works: SetId,
+    process: Option<ProcessSignals>,
     servers: Daemons<W>,
     refusals: Refusals,
     primary: OptionalSet<W>,
     settings: Settings,
-    tcp: Tcp,
+    retransmissions: Retransmissions,
     signals: Signals,
     own: Own,
 }
@@ -105,6 +106,8 @@ variables! {
     struct Own {
         /// For each router: the servers that it has connections to.
         servers: Sets,
+        /// Those of them that have not acknowledged its data.
+        unacknowledged: Sets,
         silent_timeout: Waits,
         query_timeout: Waits,
         tcp_user_timeout: Waits,
@@ -124,13 +127,15 @@ impl<const W: usize> Router<W> {
         )?;
         let signals = Signals::register(name, members, blueprint);
         blueprint.set_domain(signals.target, servers.members);
+        let process = match p.text("process")? {
+            "" => None,
+            _ => Some(site.process("process")?),
+        };
         Ok(Router {
             name: name.to_owned(),
             members,
-            works: match p.text("process")? {
-                "" => site.signals.running,
-                _ => site.process("process")?.works,
-            },
+            works: process.map_or(site.signals.running, |process| process.works),
+            process,
             servers,
             refusals: Refusals::of(site, &servers, blueprint),
             primary: OptionalSet::required(
@@ -139,7 +144,7 @@ impl<const W: usize> Router<W> {
                 "say which servers look like a primary: primary = \"db.primary\"",
             )?,
             settings: Settings::read(site, blueprint)?,
-            tcp: Tcp::new(name, blueprint),
+            retransmissions: Retransmissions::new(name, blueprint),
             signals,
             own: Own::register(name, blueprint),
         })
@@ -160,6 +165,17 @@ impl<const W: usize> Router<W> {
     fn dead(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let (servers, reach) = (&self.servers, self.servers.reach(router, step));
         servers.members - (reach & (step.get(servers.world.running) | servers.stopped(step)))
+    }
+
+    fn unacknowledged(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.own.unacknowledged.at(router))
+    }
+
+    /// Will the next retransmission of a router be answered?
+    fn is_recovering(&self, router: Node, step: &Step<'_, W>) -> bool {
+        let stalled = self.unacknowledged(router, step);
+        !stalled.is_subset(self.dead(router, step))
+            || !stalled.is_empty() && self.has_moved(router, step)
     }
 
     /// The servers whose process hangs while their kernel answers.
@@ -225,19 +241,19 @@ impl<const W: usize> Router<W> {
     fn tend_connections(&self, router: Node, step: &mut Step<'_, W>) -> [NodeSet<W>; 2] {
         let id = self.own.servers.at(router);
         let kept = step.get(id).when(step.has(self.works, router));
-        let stalled = kept & (self.dead(router, step) | self.tcp.stalled(router, step));
+        let stalled = kept & (self.dead(router, step) | self.unacknowledged(router, step));
         let hung = kept & self.hung(router, step);
         step.put(id, stalled | hung | (kept & self.found(router, step)));
         // A monitor opens new connections, and does not wait for a retransmission.
-        self.tcp
-            .stall(router, stalled.when(!self.settings.monitors), step);
+        let retransmitted = stalled.when(!self.settings.monitors);
+        step.put(self.own.unacknowledged.at(router), retransmitted);
         [stalled, hung]
     }
 
     fn settle(&self, step: &mut Step<'_, W>) {
         let (settings, own) = (&self.settings, &self.own);
         let [mut target, mut connected, mut hanging, mut searching] = [NodeSet::EMPTY; 4];
-        let [mut waiting, mut stalling, mut answered] = [NodeSet::EMPTY; 3];
+        let [mut waiting, mut stalling] = [NodeSet::EMPTY; 2];
         for router in self.members {
             let [stalled, hung] = self.tend_connections(router, step);
             let (kept, this) = (step.get(own.servers.at(router)), NodeSet::single(router));
@@ -246,11 +262,7 @@ impl<const W: usize> Router<W> {
             target |= usable.when(step.has(self.servers.world.clients, router));
             connected |= this.when(!usable.is_empty());
             waiting |= this.when(usable != kept);
-            if !stalled.is_empty() {
-                stalling |= this;
-                let is_back = !stalled.is_subset(self.dead(router, step));
-                answered |= this.when(is_back || self.has_moved(router, step));
-            }
+            stalling |= this.when(!stalled.is_empty());
             let looks =
                 kept.is_empty() || settings.every_primary || settings.monitors && usable.is_empty();
             if looks && !found.is_subset(kept) {
@@ -263,7 +275,7 @@ impl<const W: usize> Router<W> {
         let search = |router, step: &Step<'_, W>| self.search(router, step);
         own.connect.keep_each(searching, &search, step);
         if !settings.monitors {
-            self.tcp.keep_timers(stalling, answered, step);
+            self.retransmissions.keep(stalling, step);
         }
         for (timers, routers, delay) in [
             (own.silent_timeout, waiting, settings.silent_timeout),
@@ -289,13 +301,13 @@ impl<const W: usize> Router<W> {
         let settings = &self.settings;
         if step.get(self.own.servers.at(router)).is_empty() {
             "router.connecting_to_hung_server"
-        } else if self.tcp.recovering(step).contains(router) {
+        } else if self.is_recovering(router, step) {
             "router.waiting_for_retransmission"
         } else if settings.query_timeout.is_some() {
             "router.waiting_for_query_timeout"
         } else if settings.silent_timeout.is_some() {
             "router.waiting_for_old_primary"
-        } else if self.tcp.stalled(router, step).is_empty() {
+        } else if self.unacknowledged(router, step).is_empty() {
             "router.waiting_for_hung_server"
         } else {
             "router.waiting_for_tcp"
@@ -330,12 +342,15 @@ impl<const W: usize> Protocol<W> for Router<W> {
         let signals = &self.signals;
         let route = |router| {
             let kept = Set::Signal(self.own.servers.at(router));
+            let target = Set::Signal(signals.target);
             Route {
                 balancer: router,
                 works: Set::Signal(self.servers.world.clients),
                 used: kept.clone(),
-                failing: Set::Without(Box::new(kept), Box::new(Set::Signal(signals.target))),
+                failing: Set::Without(Box::new(kept.clone()), Box::new(target)),
                 late: Vec::new(),
+                unusable: Set::Signal(self.own.unacknowledged.at(router)),
+                kept,
             }
         };
         vec![Pool {
@@ -343,6 +358,11 @@ impl<const W: usize> Protocol<W> for Router<W> {
             members: Members::Servers {
                 routes: self.members.iter().map(route).collect(),
                 entrances: vec![signals.connected, signals.serving],
+                forwarding: Forwarding {
+                    name: self.name.clone(),
+                    process: self.process,
+                    ..Forwarding::default()
+                },
             },
         }]
     }
@@ -403,19 +423,18 @@ impl<const W: usize> Automaton<W> for Router<W> {
         let w = &self.own;
         if let Some(node) = w.connect.over(timer, step) {
             self.connect(node, step);
-        } else if let Some(node) = self.tcp.fire(timer, step) {
+        } else if let Some(node) = self.retransmissions.fire(timer, step) {
             if self.has_moved(node, step) {
                 self.connect(node, step);
             }
-            let stalled = self.tcp.stalled(node, step) & self.dead(node, step);
-            self.tcp.stall(node, stalled, step);
+            step.retain(w.unacknowledged.at(node), self.dead(node, step));
         } else if let Some(node) = w.tcp_user_timeout.over(timer, step) {
-            let stalled = self.dead(node, step) | self.tcp.stalled(node, step);
+            let stalled = self.dead(node, step) | self.unacknowledged(node, step);
             step.remove_all(w.servers.at(node), stalled);
         } else if let Some(node) =
             (w.silent_timeout.over(timer, step)).or_else(|| w.query_timeout.over(timer, step))
         {
-            let usable = self.found(node, step) - self.tcp.stalled(node, step);
+            let usable = self.found(node, step) - self.unacknowledged(node, step);
             step.retain(w.servers.at(node), usable);
         }
         self.settle(step);

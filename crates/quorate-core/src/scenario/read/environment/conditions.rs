@@ -19,11 +19,11 @@ fn name(text: &str) -> Name {
     }
 }
 
-pub(super) fn signal(text: &str) -> SetExpression {
+pub(in crate::scenario::read) fn signal(text: &str) -> SetExpression {
     SetExpression::Name(name(text))
 }
 
-pub(super) fn both(a: SetExpression, b: SetExpression) -> SetExpression {
+pub(in crate::scenario::read) fn both(a: SetExpression, b: SetExpression) -> SetExpression {
     SetExpression::Meet(Box::new(a), Box::new(b))
 }
 

@@ -3,7 +3,7 @@
 //! A profile and a scenario write it in the same words. The scenario's own tables add to a section
 //! or replace it. See docs/reference/scenario/profiles.md#operating-environment-environment.
 
-mod conditions;
+pub(super) mod conditions;
 pub(super) mod gray;
 mod hosted;
 mod infrastructure;

@@ -82,7 +82,11 @@ fn protocol_duties(scenario: &Scenario) -> Result<Vec<Duty>> {
             let once = [String::new()];
             let each =
                 (recovery.each.as_ref()).map_or(&once[..], |of| protocol.parameters.names(of));
-            if each.is_empty() || scenario.operators.iter().any(is_own) {
+            let has = |(path, value): (&String, &String)| {
+                protocol.parameters.text_if_any(path) == Some(value)
+            };
+            let applies = !each.is_empty() && recovery.values.iter().all(has);
+            if !applies || scenario.operators.iter().any(is_own) {
                 continue;
             }
             let troubles = (each.iter()).map(|one| of_instance(&recovery.when, protocol, one));

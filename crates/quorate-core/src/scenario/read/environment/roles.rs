@@ -106,7 +106,7 @@ impl Search<'_> {
             }
         }
         for service in tables(document, "service") {
-            for key in ["up", "read_only", "success", "demand"] {
+            for key in ["path", "up", "needs", "read_only", "success", "demand"] {
                 self.add_words(service.child(key), Role::Application);
             }
         }

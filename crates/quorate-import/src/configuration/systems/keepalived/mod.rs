@@ -11,7 +11,7 @@ mod servers;
 pub use peers::with_absent_peers;
 
 use super::descriptor::{Program, Role, System};
-use crate::configuration::draft::{Address, Draft, Part, Protocol, quoted};
+use crate::configuration::draft::{Address, Draft, Part, Protocol, Proxy, quoted};
 use crate::configuration::formats::compose;
 use crate::configuration::item::Item;
 use crate::configuration::machines::bare;
@@ -424,11 +424,30 @@ fn write_router(draft: &mut Draft<'_>, router: &Router<'_>, together_with: &str)
     }
     protocol.flag_if("nopreempt", first.get("nopreempt"));
     write_times(&mut protocol, first);
+    if first.get("garp_master_refresh").is_none() && serves_databases(draft, &router.machines) {
+        draft.assume_that("keepalived-linux-clients");
+        let expiry = "{ between = [\"20s\", \"50s\"] }";
+        protocol.put(
+            "arp_cache",
+            expiry,
+            "assumed: Linux clients on the same subnet",
+        );
+    }
     if !together_with.is_empty() {
         protocol.put("sync_group", quoted(together_with), "vrrp_sync_group");
     }
     scripts::write(draft, &mut protocol, first, &router.machines);
     draft.add(Part::Protocols, protocol.table);
+}
+
+/// Whether the balancers on these machines lead only to databases, whose clients are servers too.
+fn serves_databases(draft: &Draft<'_>, machines: &[usize]) -> bool {
+    let is_here = |one: &&Proxy| one.machines.iter().any(|at| machines.contains(at));
+    let is_database = |proxy: &Proxy| {
+        let mut backends = draft.backends.iter();
+        backends.any(|one| one.writes.ends_with(".writable") && proxy.writes.ends_with(&one.writes))
+    };
+    draft.proxies.iter().filter(is_here).map(is_database).min() == Some(true)
 }
 
 fn write_times(protocol: &mut Protocol, first: &Member<'_>) {

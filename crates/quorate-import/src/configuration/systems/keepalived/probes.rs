@@ -15,6 +15,8 @@ use std::sync::Arc;
 
 /// The key under which a `vrrp_script` holds the local port or the daemon that its file tests.
 pub const TESTED: &str = "tested_by_script";
+/// The key under which it holds the [`method`] of its file.
+pub const METHOD: &str = "method_of_script";
 /// A flag of a `vrrp_script` whose file stops keepalived, which releases the address whatever the weight.
 pub const STOPS: &str = "script_stops_keepalived";
 /// A flag of a `vrrp_script` that is defined below a section that tracks it, and so is ignored there.
@@ -98,7 +100,24 @@ fn facts(script: &Arc<Source>) -> Vec<(&'static str, String)> {
                 .or_else(|| client_in(&lines))
                 .map(|value| (TESTED, value)),
         )
+        .chain(method(&lines.join(" ")).map(|signal| (METHOD, signal.to_owned())))
         .collect()
+}
+
+/// For commands that send no request, the signal of a process that they also pass on: its
+/// existence, the state of its unit, or a connection that the kernel accepts for it.
+pub fn method(commands: &str) -> Option<&'static str> {
+    let words = commands.split([' ', '\t', '"', '\'', '`', ';', '(', ')', '|', '=']);
+    let has = |names: &str| words.clone().any(|word| is_among(file_name(word), names));
+    match () {
+        () if has("curl wget") || CLIENTS.iter().any(|(clients, _)| has(clients)) => None,
+        () if has("nc ncat netcat ss netstat lsof") || commands.contains("/dev/tcp/") => {
+            Some("frozen")
+        }
+        () if has("pidof pgrep killall pkill ps") => Some("present"),
+        () if has("is-active status") => Some("active"),
+        () => None,
+    }
 }
 
 /// Whether the URL of a request has a `${VARIABLE}` that the script neither sets nor can have loaded.

@@ -1,6 +1,6 @@
 //! What keepalived looks at: scripts, and processes.
 
-use super::probes::{LATE, STOPS, TESTED};
+use super::probes::{LATE, METHOD, STOPS, TESTED, method};
 use super::{Member, holds};
 use crate::configuration::draft::{Draft, Protocol, quoted};
 use crate::configuration::item::Item;
@@ -68,7 +68,8 @@ pub fn write(
             .or_else(|| passes(draft, &command.value, machines))
             .or_else(|| passes(draft, &script.name, machines))
             .or_else(|| passes(draft, tested?, machines));
-        ok.map(|ok| (command.place.to_string(), ok))
+        let method = script.text(METHOD).or_else(|| method(&command.value));
+        ok.map(|ok| (command.place.to_string(), as_seen(ok, method)))
     };
     let (mut known, mut others) = (Vec::new(), Vec::new());
     for (tracked, script) in &scripts {
@@ -145,6 +146,16 @@ pub fn write(
     }
 }
 
+/// Where a check passes that would otherwise pass on `ok`, if it cannot tell that a process hangs.
+fn as_seen(ok: String, method: Option<&str>) -> String {
+    let is_process = ok.starts_with("proc.") && !ok.contains(' ');
+    match method.filter(|_| is_process) {
+        Some("frozen") => format!("{ok} | {ok}.frozen"),
+        Some(signal) => format!("{ok}.{signal}"),
+        None => ok,
+    }
+}
+
 fn write_process(
     draft: &mut Draft<'_>,
     protocol: &mut Protocol,
@@ -170,7 +181,7 @@ fn write_process(
     let process = of_program(draft, program, machines);
     protocol.from(
         "track_process.ok",
-        quoted(&format!("proc.{process}")),
+        quoted(&format!("proc.{process}.present")),
         command,
     );
     let weight = tracked

@@ -203,10 +203,11 @@ fn monitored(
         );
     }
     draft.add(Part::Protocols, protocol.table);
-    let writes = format!("{name}.writable");
     draft.backends.push(Backend {
-        healthy: writes.clone(),
-        writes,
+        // A replaced master also answers `role:master`, until Sentinel demotes it.
+        healthy: format!("{name}.master"),
+        writes: format!("{name}.writable"),
+        acknowledges: Some(format!("{name}.acknowledging")),
         ..backend
     });
 }

@@ -1,0 +1,187 @@
+//! A service's `path` and `[clients]`: they become a protocol instance that follows the requests,
+//! and conditions on its signals.
+
+use super::Surroundings;
+use super::environment::conditions::{both, signal};
+use super::names::{Names, NodeNames};
+use crate::scenario::document::{self, Entry, Item, Table, Value};
+use crate::scenario::error::{Origin, Result, ScenarioError};
+use crate::scenario::expression::{Condition, SetExpression, parse_set};
+use crate::scenario::parameters::{LocatedSet, Parameters};
+use crate::scenario::path::{self, Entrance, Leg, Path};
+use crate::scenario::reader::{self, Reader};
+use crate::scenario::{CLIENTS, ProtocolSpec};
+
+/// The settings of a service's clients: `[clients]`, overlaid with its own; none without a path.
+pub(in crate::scenario) fn settings(scenario: &Item, service: &Item) -> Option<Item> {
+    let steps = service.child(path::KEY)?;
+    let entry = |key: &str, item: &Item| Entry {
+        key: key.to_owned(),
+        key_origin: item.origin.clone(),
+        item: item.clone(),
+    };
+    let mut table = Table::default();
+    (table.entries).extend(
+        service
+            .at("demand.timeout")
+            .map(|item| entry("timeout", item)),
+    );
+    for layer in [scenario, service].map(|one| one.child(CLIENTS)) {
+        if let Some(Value::Table(layer)) = layer.map(|item| &item.value) {
+            table.overlay(layer);
+        }
+    }
+    table.entries.push(entry(path::KEY, steps));
+    Some(Item {
+        value: Value::Table(table),
+        origin: steps.origin.clone(),
+    })
+}
+
+/// One instance for each service that has a path.
+pub(super) fn protocols(
+    (r, scenario): (&Reader<'_>, &Item),
+    places: &NodeNames<'_>,
+    names: &mut Names,
+    around: &Surroundings<'_>,
+) -> Result<Vec<ProtocolSpec>> {
+    let services = super::names::named_tables(r, "service")?;
+    let own = services.iter().map(|(_, _, item)| item.child(CLIENTS));
+    for table in own.chain([r.item(CLIENTS)]).flatten() {
+        let t = Reader::new(table, "the clients")?;
+        let is_structure = |key: &str| ["kind", "on", path::KEY].contains(&key);
+        if let Some((key, origin, _)) = t.entries().find(|(key, ..)| is_structure(key)) {
+            let message = format!("`{CLIENTS}` has no parameter `{key}`");
+            return Err(ScenarioError::at(origin, message, "unknown parameter"));
+        }
+    }
+    let mut found = Vec::new();
+    for (service, origin, item) in services {
+        let Some(own) = settings(scenario, item) else {
+            continue;
+        };
+        let mut catalogue = around.catalogue.iter();
+        let Some((_, defaults)) = catalogue.find(|(kind, _)| *kind == path::KIND) else {
+            let message = format!("a path needs the protocol `{}`", path::KIND);
+            return Err(ScenarioError::at(
+                &own.origin,
+                message,
+                "not in the catalogue",
+            ));
+        };
+        let name = path::instance_name(service);
+        names.claim(&name, origin, "the clients of a service")?;
+        let file = format!("models/{}/parameters.toml", path::KIND);
+        let description = Some(crate::data::parameters::of(path::KIND));
+        let defaults = document::parse(&file, defaults)?;
+        found.push(ProtocolSpec {
+            parameters: Parameters::described(&name, &defaults, path::KIND, &own, description)?,
+            kind: path::KIND.to_owned(),
+            nodes: places.resolve(None)?,
+            name,
+        });
+    }
+    Ok(found)
+}
+
+/// The conditions of a service that has a path.
+pub(super) struct Conditions<'a> {
+    instance: String,
+    path: Path<'a>,
+    pub origin: Origin,
+}
+
+impl<'a> Conditions<'a> {
+    pub fn read(service: &str, steps: &Item, protocols: &'a [ProtocolSpec]) -> Result<Self> {
+        Ok(Conditions {
+            instance: path::instance_name(service),
+            path: Path::read(steps, protocols)?,
+            origin: steps.origin.clone(),
+        })
+    }
+
+    /// Only the last part is needed. The others let an outage be attributed to one step.
+    pub fn up(&self) -> Vec<Condition> {
+        let mut parts = self.ending_at(None);
+        parts.push(Condition::Any(self.own("served")));
+        parts
+    }
+
+    /// The servers over which the requests of all clients are spread.
+    pub fn servers(&self) -> LocatedSet {
+        let leg = &self.path.first;
+        let from = match (routed(leg), &leg.entrance) {
+            (Some(pool), _) => pool,
+            (None, Entrance::Address { receiver, .. }) => reached(&receiver.expression),
+            (None, _) => signal("net.clients"),
+        };
+        LocatedSet {
+            expression: both(from, leg.servers.expression.clone()),
+            origin: leg.servers.origin.clone(),
+        }
+    }
+
+    fn ending_at(&self, last: Option<SetExpression>) -> Vec<Condition> {
+        let Path { first, calls } = &self.path;
+        let legs = self.path.legs();
+        let mut servers = Vec::from_iter(legs.map(|leg| leg.servers.expression.clone()));
+        if let Some(last) = last {
+            servers[calls.len()] = last;
+        }
+        let mut sets = Vec::new();
+        if let Entrance::Address { receiver, .. } = &first.entrance {
+            let receiver = reached(&receiver.expression);
+            sets.push(match first.balancer {
+                Some(_) => receiver,
+                None => both(receiver, servers[0].clone()),
+            });
+        }
+        if let Some((spec, balancer)) = first.balancer {
+            let instances = signal(&format!("{}.{}", spec.name, balancer.instances));
+            sets.push(both(self.own("entry"), instances));
+        }
+        sets.push(both(self.own("target"), servers.remove(0)));
+        for (leg, servers) in calls.iter().zip(servers) {
+            sets.push(match routed(leg) {
+                Some(pool) => both(pool, servers),
+                None => servers,
+            });
+        }
+        sets.into_iter().map(Condition::Any).collect()
+    }
+
+    fn own(&self, name: &str) -> SetExpression {
+        signal(&format!("{}.{name}", self.instance))
+    }
+}
+
+/// The conditions of a `read_only` that is a set of servers; none if it is a condition itself. The
+/// servers replace the last step of the path.
+pub(super) fn read_only(
+    item: &Item,
+    path: Option<&Conditions<'_>>,
+    places: &NodeNames<'_>,
+) -> Result<Option<Vec<Condition>>> {
+    let Ok(servers) = parse_set(reader::text(item)?) else {
+        return Ok(None);
+    };
+    let mut names = Vec::new();
+    servers.names(&mut names);
+    if names.iter().all(|name| places.knows(&name.text)) {
+        return Ok(None);
+    }
+    Ok(Some(match path {
+        Some(path) => path.ending_at(Some(servers)),
+        None => vec![Condition::Any(reached(&servers))],
+    }))
+}
+
+/// The servers to which the load balancers of a leg send requests.
+fn routed(leg: &Leg<'_>) -> Option<SetExpression> {
+    let (spec, balancer) = leg.balancer?;
+    Some(signal(&format!("{}.{}", spec.name, balancer.servers)))
+}
+
+fn reached(nodes: &SetExpression) -> SetExpression {
+    both(nodes.clone(), signal("net.clients"))
+}

@@ -1,0 +1,323 @@
+//! One leg of a path: where a new connection arrives, and how many requests succeed there.
+
+use crate::automaton::evaluate::Set;
+use crate::automaton::gray::Gray;
+use crate::automaton::{Blueprint, Nanos, Node, NodeSet, SetId, Step};
+use crate::protocol::pool::{Forwarding, Members, Pool, Route};
+use crate::protocol::{Resolver, Site};
+use crate::scenario::error::Result;
+use crate::scenario::parameters::LocatedSet;
+use crate::scenario::path::{self, Entrance};
+use crate::world::WorldSignals;
+use crate::world::process::ProcessSignals;
+
+/// Who opens a connection: a node, or the clients.
+pub type Caller = Option<Node>;
+
+/// How a caller finds the first node.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Door {
+    Any,
+    Address,
+    Dns,
+    Hosts,
+}
+
+/// A set expression of the path, before and after it is looked up.
+struct Linked<const W: usize> {
+    text: Option<LocatedSet>,
+    set: Set<W>,
+}
+
+impl<const W: usize> Linked<W> {
+    fn new(text: Option<LocatedSet>) -> Self {
+        let set = Set::Fixed(NodeSet::EMPTY);
+        Linked { text, set }
+    }
+}
+
+/// The load balancers of a leg.
+pub struct Balancers<const W: usize> {
+    pub members: NodeSet<W>,
+    pub forwarding: Forwarding,
+    routes: Vec<Route<W>>,
+}
+
+impl<const W: usize> Balancers<W> {
+    pub fn route(&self, balancer: Node) -> Option<&Route<W>> {
+        self.routes.iter().find(|route| route.balancer == balancer)
+    }
+}
+
+pub struct Leg<const W: usize> {
+    pub door: Door,
+    holders: Linked<W>,
+    receiver: Linked<W>,
+    pub balancers: Option<Balancers<W>>,
+    ok: Linked<W>,
+    stalling: Linked<W>,
+    /// The process that accepts connections on the servers.
+    pub listener: Option<ProcessSignals>,
+    /// The nodes that can be servers.
+    pub domain: NodeSet<W>,
+    /// Where the listener, and where a load balancer, refuses new connections.
+    refusing: [Option<SetId>; 2],
+    world: WorldSignals,
+    /// Only if paths can lose packets.
+    gray: Option<Gray<W>>,
+}
+
+impl<const W: usize> Leg<W> {
+    pub fn new(leg: &path::Leg<'_>, site: &Site<'_>, blueprint: &Blueprint<W>) -> Self {
+        let (door, holders, receiver) = match &leg.entrance {
+            Entrance::Any => (Door::Any, None, None),
+            Entrance::Dns => (Door::Dns, None, None),
+            Entrance::Hosts => (Door::Hosts, None, None),
+            Entrance::Address { holders, receiver } => {
+                (Door::Address, Some(holders.clone()), Some(receiver.clone()))
+            }
+        };
+        let process = |name: Option<&str>| {
+            let found = site.processes.iter().find(|one| Some(one.0) == name);
+            found.map(|(_, signals)| *signals)
+        };
+        let listener = process(leg.listener(site.protocols));
+        let spec = leg.balancer.map(|(spec, _)| spec);
+        let balancing = process(spec.and_then(|spec| spec.parameters.text_if_any("process")));
+        Leg {
+            door,
+            holders: Linked::new(holders),
+            receiver: Linked::new(receiver),
+            balancers: spec.map(|spec| Balancers {
+                members: spec.nodes.iter().map(|node| Node(*node as u16)).collect(),
+                forwarding: Forwarding {
+                    name: spec.name.clone(),
+                    ..Forwarding::default()
+                },
+                routes: Vec::new(),
+            }),
+            ok: Linked::new(Some(leg.servers.clone())),
+            stalling: Linked::new(leg.stalling(site.protocols)),
+            listener,
+            domain: listener.map_or(blueprint.all_nodes(), |process| {
+                blueprint.set_info(process.works).domain
+            }),
+            refusing: [listener, balancing].map(|one| blueprint.gray.refusing(one?.works)),
+            world: site.signals,
+            gray: blueprint.gray.wired.map(|_| blueprint.gray.clone()),
+        }
+    }
+
+    pub fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        let sets = [&mut self.ok, &mut self.holders, &mut self.receiver];
+        for linked in sets.into_iter().chain([&mut self.stalling]) {
+            if let Some(text) = &linked.text {
+                linked.set = resolve(text)?;
+            }
+        }
+        Ok(())
+    }
+
+    pub fn read_pools(&mut self, pools: &[Pool<W>]) {
+        for pool in pools {
+            if let Members::Servers {
+                routes, forwarding, ..
+            } = &pool.members
+                && let Some(own) = &mut self.balancers
+                && own.forwarding.name == forwarding.name
+            {
+                (own.routes, own.forwarding) = (routes.clone(), forwarding.clone());
+            }
+        }
+    }
+
+    /// `callers`: the nodes from which the leg can start.
+    pub fn reads(&self, callers: NodeSet<W>, reads: &mut Vec<SetId>) {
+        for linked in [&self.ok, &self.holders, &self.receiver, &self.stalling] {
+            linked.set.signals(reads);
+        }
+        reads.extend([self.world.running, self.world.clients]);
+        reads.extend(self.refusing.iter().flatten());
+        reads.extend(self.gray.iter().flat_map(Gray::network_reads));
+        for process in self.listener.iter().chain(&self.front()) {
+            reads.extend([
+                process.works,
+                process.active,
+                process.frozen,
+                process.stopped,
+            ]);
+        }
+        let routes = || self.balancers.iter().flat_map(|all| &all.routes);
+        for set in routes().flat_map(|route| [&route.used, &route.unusable, &route.kept]) {
+            set.signals(reads);
+        }
+        let senders = callers.iter().chain(routes().map(|route| route.balancer));
+        reads.extend(senders.map(|node| self.world.reach.at(node)));
+    }
+
+    /// The process that a caller connects to.
+    pub fn front(&self) -> Option<ProcessSignals> {
+        (self.balancers.as_ref()).map_or(self.listener, |all| all.forwarding.process)
+    }
+
+    /// The nodes to which a caller has a path, running or not.
+    pub fn wired(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(caller.map_or(self.world.clients, |node| self.world.reach.at(node)))
+    }
+
+    /// The nodes whose kernel answers a caller.
+    pub fn reached(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
+        self.wired(caller, step) & step.get(self.world.running)
+    }
+
+    pub fn holders(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.value(&self.holders.set)
+    }
+
+    pub fn receiver(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.value(&self.receiver.set)
+    }
+
+    /// The servers on which requests succeed.
+    pub fn ok(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.value(&self.ok.set) - frozen(self.listener, step)
+    }
+
+    /// The servers on which requests wait, although their process runs.
+    pub fn stalling(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.value(&self.stalling.set)
+    }
+
+    /// The servers that accept a new connection from a caller, even if they then hang.
+    pub fn open(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
+        let refusing = self.refusing[0].map_or(NodeSet::EMPTY, |set| step.get(set));
+        (self.reached(caller, step) & self.domain & listening(self.listener, step)) - refusing
+    }
+
+    /// The load balancers that forward a new connection from a caller.
+    pub fn forwarding(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
+        let Some(all) = &self.balancers else {
+            return NodeSet::EMPTY;
+        };
+        let works = (all.forwarding.process).map_or(all.members, |one| step.get(one.works));
+        let refusing = self.refusing[1].map_or(NodeSet::EMPTY, |set| step.get(set));
+        (all.members & works & self.reached(caller, step)) - refusing
+    }
+
+    /// The first nodes that pass a health check of a caller: working load balancers, or else servers.
+    pub fn healthy(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
+        match self.balancers {
+            Some(_) => self.forwarding(caller, step),
+            None => self.open(caller, step) & (self.ok(step) | self.stalling(step)),
+        }
+    }
+
+    /// The nodes at which the new connections of a caller arrive, unless it keeps a list or a name.
+    pub fn entries(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
+        let is_local = |node: &Node| self.balancers.iter().any(|all| all.members.contains(*node));
+        match (self.door, caller.filter(is_local)) {
+            (Door::Address, _) => self.receiver(step) & self.reached(caller, step),
+            (_, Some(node)) => NodeSet::single(node),
+            (_, None) if self.balancers.is_some() => self.forwarding(caller, step),
+            (_, None) => match self.open(caller, step) & self.ok(step) {
+                ok if ok.is_empty() => self.healthy(caller, step),
+                ok => ok,
+            },
+        }
+    }
+
+    /// Where the new connections go that arrive at `entry`.
+    pub fn spread(&self, caller: Caller, entry: Node, step: &Step<'_, W>) -> Spread<W> {
+        let own = NodeSet::single(entry);
+        let Some(all) = &self.balancers else {
+            return Spread {
+                used: own,
+                open: own & self.open(caller, step),
+                vanished: NodeSet::EMPTY,
+            };
+        };
+        let route = all.route(entry);
+        let Some(route) = route.filter(|_| self.forwarding(caller, step).contains(entry)) else {
+            return Spread::default();
+        };
+        let used = step.value(&route.used);
+        Spread {
+            used,
+            open: used & self.open(Some(entry), step),
+            vanished: used - self.reached(Some(entry), step),
+        }
+    }
+
+    /// The servers that give no answer to the requests that `entry` forwards.
+    pub fn unusable(&self, entry: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        let route = self.balancers.as_ref().and_then(|all| all.route(entry));
+        let unusable = route.map_or(NodeSet::EMPTY, |route| step.value(&route.unusable));
+        unusable | frozen(self.listener, step)
+    }
+
+    /// The share of the connections at a load balancer that reach an open server within `timeout`,
+    /// at once or after a redispatch.
+    pub fn placed(&self, spread: Spread<W>, timeout: Nanos) -> f64 {
+        let mut placed = spread.open;
+        if let Some(detour) = self
+            .balancers
+            .as_ref()
+            .and_then(|all| all.forwarding.detour)
+        {
+            placed |= spread.vanished.when(detour.black_hole < timeout);
+            placed |= (spread.used - spread.vanished).when(detour.refusal < timeout);
+        }
+        placed.len() as f64 / spread.used.len().max(1) as f64
+    }
+
+    /// The probability that packet loss between two places does not make a request late.
+    pub fn in_time(&self, (from, to): (Caller, Node), request: Request, step: &Step<'_, W>) -> f64 {
+        let path = (self.gray.as_ref()).map(|gray| gray.path(from, Some(to), step));
+        match path.filter(|path| !path.is_healthy()) {
+            None => 1.0,
+            Some(path) if request.connects => path.connects_within(request.timeout.seconds()),
+            Some(path) => path.answers_within(request.timeout.seconds()),
+        }
+    }
+}
+
+/// What decides whether a request is late.
+#[derive(Clone, Copy)]
+pub struct Request {
+    pub timeout: Nanos,
+    /// Whether it opens a connection first.
+    pub connects: bool,
+}
+
+/// The servers among which new connections are divided.
+#[derive(Clone, Copy)]
+pub struct Spread<const W: usize> {
+    pub used: NodeSet<W>,
+    /// Those that accept a connection, and those whose packets are lost. The others refuse.
+    pub open: NodeSet<W>,
+    pub vanished: NodeSet<W>,
+}
+
+impl<const W: usize> Default for Spread<W> {
+    fn default() -> Self {
+        Spread {
+            used: NodeSet::EMPTY,
+            open: NodeSet::EMPTY,
+            vanished: NodeSet::EMPTY,
+        }
+    }
+}
+
+pub fn frozen<const W: usize>(process: Option<ProcessSignals>, step: &Step<'_, W>) -> NodeSet<W> {
+    process.map_or(NodeSet::EMPTY, |process| step.get(process.frozen))
+}
+
+/// The nodes on which a process has its sockets open; without a process, all running nodes do.
+pub fn listening<const W: usize>(
+    process: Option<ProcessSignals>,
+    step: &Step<'_, W>,
+) -> NodeSet<W> {
+    process.map_or(NodeSet::first_n(64 * W), |process| {
+        (step.get(process.works) & step.get(process.active)) | step.get(process.frozen)
+    })
+}

@@ -1,0 +1,266 @@
+//! The clients of a service, whose requests follow one path.
+//!
+//! # Specification
+//!
+//! Sources: Linux tcp(7); (M) a Linux client of Keepalived, HAProxy, Galera and Redis
+//! (`tests/measure/stack`).
+//!
+//! **A request** goes to the holder of the virtual IP that the ARP caches name, to the node that a
+//! DNS name resolves to, or to the first useful host of a list. A load balancer there sends it to a
+//! server of its own pool. That server calls the rest of the path. The service is up while any
+//! request succeeds; those that meet a bad server, a slow redispatch or too much packet loss count as
+//! failed requests.
+//!
+//! **A pooled connection** is busy, and stands for all connections of the clients. It stays with its
+//! server, and is replaced at once after an error. If it stalls, what ends the wait depends on whether
+//! the request was acknowledged:
+//!
+//! | the request | what ends the wait, besides `read_timeout` |
+//! | --- | --- |
+//! | is not acknowledged: the node is off or cut off, or has lost the address | the first retransmission that reaches it, or is reset by a new holder of the address; `tcp_user_timeout` |
+//! | is acknowledged, and the server hangs or cannot commit | the answer; the load balancer's `timeout server` or `shutdown-sessions` |
+//! | is acknowledged, and the node then fails or loses the address | `tcp_keepalive`, or nothing (M: still waiting after 240 s) |
+//!
+//! An attempt to connect to an unresponsive node takes `connect_timeout`, or the load balancer's own
+//! if that is shorter.
+//!
+//! # Not modelled
+//!
+//! Idle connections; pooled connections in the calls of a server (a `router` has those); the backoff
+//! of a SYN, and of a load balancer's connection to its server; a FIN that is retransmitted; the share
+//! of reconnections that meet a bad server in a pool that also has good ones.
+
+mod entrance;
+mod leg;
+mod pooled;
+mod requests;
+mod settings;
+
+use super::connection::Retransmissions;
+use super::pool::Pool;
+use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::{
+    Automaton, Blueprint, Command, Delay, Level, Mark, NodeSet, Reason, SetId, Step, Timer,
+};
+use crate::scenario::error::Result;
+use crate::scenario::path::{self, Path};
+use leg::Leg;
+use pooled::{Phase, Pooled};
+use quorate_core::{signals, variables};
+use requests::Outcome;
+use settings::Settings;
+
+/// The level `success` when every request succeeds.
+const WHOLE: u64 = 1_000_000;
+
+pub struct Client<const W: usize> {
+    name: String,
+    first: Leg<W>,
+    calls: Vec<Leg<W>>,
+    settings: Settings,
+    up: SetId,
+    signals: Signals,
+    success: Level,
+    own: Own,
+    pooled: Pooled,
+    retransmissions: Retransmissions,
+}
+
+signals! {
+    /// What scenarios may name.
+    struct Signals {
+        /// Nodes at which requests arrive first: load balancers, or else servers.
+        entry,
+        /// Servers that receive requests and answer them, perhaps with an error.
+        target,
+        /// Servers on which requests succeed, including their calls to the rest of the path.
+        served,
+        /// The node to which a pooled connection is stalled.
+        hanging,
+    }
+}
+
+variables! {
+    struct Own {
+        /// The node that the clients resolve the DNS name to.
+        named: SetId,
+        dns: Timer,
+    }
+}
+
+/// What users are told of this protocol.
+pub const ABOUT: About = About {
+    system: "The clients of a service with a path",
+    version: "",
+    models: "one path for each request, new and pooled connections, connect and read timeouts, TCP \
+             retransmissions and keepalive, connection lifetime, host lists, DNS failover, partial failure",
+    leaves_out: "idle connections, differences between the connections of a pool",
+    evidence: "lab",
+    faults: "Any fault on the path.",
+    signals: &[
+        ("NAME", Signals::MEANINGS),
+        (
+            "NAME",
+            &[(
+                "success",
+                "A level: the requests in a million that succeed.",
+            )],
+        ),
+    ],
+    actions: &[(
+        "reconnect",
+        "Restarts the application, which opens new connections.",
+    )],
+};
+
+const ACTIONS: [&str; 1] = names(ABOUT.actions);
+
+/// Runs a timer while it has a delay.
+fn keep<const W: usize>(timer: Timer, delay: Option<Delay>, step: &mut Step<'_, W>) {
+    match (delay, step.is_armed(timer)) {
+        (Some(delay), false) => step.arm(timer, delay),
+        (None, true) => step.cancel(timer),
+        _ => {}
+    }
+}
+
+impl<const W: usize> Client<W> {
+    /// Reads the parameters and registers what the instance needs.
+    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let name = site.name;
+        let path = Path::read(site.parameters.item(path::KEY), site.protocols)?;
+        let first = Leg::new(&path.first, site, blueprint);
+        let calls = path.calls.iter().map(|leg| Leg::new(leg, site, blueprint));
+        let calls = calls.collect();
+        let signals = Signals::register(name, first.domain, blueprint);
+        if let Some(balancers) = &first.balancers {
+            blueprint.set_domain(signals.entry, balancers.members);
+            blueprint.set_domain(signals.hanging, balancers.members);
+        }
+        Ok(Client {
+            name: name.to_owned(),
+            first,
+            calls,
+            settings: Settings::read(site, blueprint)?,
+            up: site.signals.up,
+            signals,
+            success: blueprint.level(&format!("{name}.success"), WHOLE),
+            own: Own::register(name, blueprint),
+            pooled: Pooled::new(name, blueprint),
+            retransmissions: Retransmissions::new(name, blueprint),
+        })
+    }
+
+    fn settle(&self, step: &mut Step<'_, W>) {
+        self.watch_name(step);
+        if self.settings.is_pooled {
+            self.tend(step);
+        }
+        let (phase, (entry, server)) = (self.phase(step), self.ends(step));
+        let own = NodeSet::from_iter(entry);
+        let (entries, outcome) = match (phase, entry.zip(server)) {
+            (Phase::Closed, _) => {
+                let entries = self.entries(step);
+                (entries, self.of_new(entries, step))
+            }
+            (Phase::Open, Some((entry, server))) => (own, self.of_open(entry, server, step)),
+            // A server that cannot commit still answers reads.
+            (Phase::Unanswered, Some((entry, server))) if self.can_reply(entry, step) => {
+                let target = NodeSet::single(server) & self.first.stalling(step);
+                (
+                    own,
+                    Outcome {
+                        target,
+                        ..Outcome::NONE
+                    },
+                )
+            }
+            _ => (own & self.first.reached(None, step), Outcome::NONE),
+        };
+        let hangs = matches!(phase, Phase::Unacknowledged | Phase::Unanswered);
+        step.put(self.signals.entry, entries);
+        step.put(self.signals.target, outcome.target);
+        step.put(self.signals.served, outcome.served);
+        step.put(self.signals.hanging, own.when(hangs));
+        // The level counts only while the service is up; leaving it whole saves states.
+        let success = match outcome.served.is_empty() {
+            true => WHOLE,
+            false => (outcome.success * WHOLE as f64 + 0.5) as u64,
+        };
+        step.put_level(self.success, success);
+    }
+
+    fn legs_mut(&mut self) -> impl Iterator<Item = &mut Leg<W>> {
+        std::iter::once(&mut self.first).chain(&mut self.calls)
+    }
+}
+
+impl<const W: usize> Protocol<W> for Client<W> {
+    fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.legs_mut().try_for_each(|leg| leg.link(resolve))
+    }
+
+    fn read_pools(&mut self, pools: &[Pool<W>]) {
+        self.legs_mut().for_each(|leg| leg.read_pools(pools));
+    }
+}
+
+impl<const W: usize> Automaton<W> for Client<W> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let mut reads = Vec::from_iter(self.settings.is_pooled.then_some(self.up));
+        self.first.reads(NodeSet::EMPTY, &mut reads);
+        for leg in &self.calls {
+            leg.reads(self.first.domain, &mut reads);
+        }
+        reads
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        self.rename(step);
+        if self.settings.is_pooled {
+            self.reconnect(step);
+        }
+        self.settle(step);
+    }
+
+    fn begin_again(&self, step: &mut Step<'_, W>) {
+        self.begin(step);
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        self.settle(step);
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        match timer == self.own.dns {
+            true => self.rename(step),
+            false => self.time_out(timer, step),
+        }
+        self.settle(step);
+    }
+
+    fn hears(&self, command: &Command<W>) -> bool {
+        (command.action_for(&self.name)).is_some_and(|(action, _)| ACTIONS.contains(&action))
+    }
+
+    fn obey(&self, _: &Command<W>, step: &mut Step<'_, W>) {
+        if !step.get(self.signals.hanging).is_empty() {
+            step.mark(Mark::Return);
+            self.reconnect(step);
+            self.settle(step);
+        }
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        &ACTIONS
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        let reason = |(key, node)| Reason::keyed(key, NodeSet::single(node));
+        Vec::from_iter(self.obstacle(step).map(reason))
+    }
+}

@@ -1,0 +1,356 @@
+//! A connection that a client keeps: how it is opened, how it stalls, and what ends the wait.
+
+use super::leg::{Door, frozen, listening};
+use super::{Client, keep};
+use crate::automaton::{Blueprint, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
+use crate::world::process::ProcessSignals;
+use quorate_core::variables;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Phase {
+    /// Attempts fail at once, so the next one succeeds as soon as it can.
+    Closed,
+    Open,
+    /// An attempt waits for its timeout.
+    Connecting,
+    /// Attempts have timed out in the same way twice, and are no longer simulated one by one.
+    Retrying,
+    /// A request was not acknowledged, and is retransmitted.
+    Unacknowledged,
+    /// A request was acknowledged, so the client sends nothing until it has the answer.
+    Unanswered,
+}
+
+const PHASES: [Phase; 6] = [
+    Phase::Closed,
+    Phase::Open,
+    Phase::Connecting,
+    Phase::Retrying,
+    Phase::Unacknowledged,
+    Phase::Unanswered,
+];
+
+variables! {
+    pub struct Pooled {
+        phase: Counter,
+        /// The two ends of the connection or attempt; the same node without a load balancer.
+        entry: SetId = "connection_entry",
+        server: SetId = "connection_server",
+        /// The entry, if it has dropped the connection without the client's knowledge.
+        dropped: SetId,
+        /// Hosts of the list that have timed out during this search.
+        skipped: SetId,
+        connect: Timer,
+        read_timeout: Timer,
+        server_timeout: Timer,
+        tcp_timeout: Timer,
+        keepalive: Timer,
+        lifetime: Timer,
+    }
+}
+
+impl Pooled {
+    pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Self {
+        Pooled::register(name, blueprint)
+    }
+}
+
+/// The entry and the server of a connection or an attempt, as far as it gets.
+type Ends = (Option<Node>, Option<Node>);
+
+/// What an attempt to connect would do now.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Attempt {
+    Succeeds(Node, Node),
+    Fails,
+    Waits(Ends),
+}
+
+impl<const W: usize> Client<W> {
+    pub(super) fn phase(&self, step: &Step<'_, W>) -> Phase {
+        PHASES[step.count(self.pooled.phase) as usize]
+    }
+
+    pub(super) fn ends(&self, step: &Step<'_, W>) -> Ends {
+        let own = &self.pooled;
+        (step.get(own.entry).first(), step.get(own.server).first())
+    }
+
+    fn enter(&self, phase: Phase, step: &mut Step<'_, W>) {
+        step.set_count(self.pooled.phase, phase as u64);
+    }
+
+    /// The servers behind `entry` on which a new connection would be of use.
+    fn useful(&self, entry: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        let leg = &self.first;
+        let answering = leg.spread(None, entry, step).open - leg.unusable(entry, step);
+        let ok = (answering & leg.ok(step)).filter(|one| self.calls_succeed(one, step) > 0.0);
+        match ok.is_empty() {
+            true => answering & leg.stalling(step),
+            false => ok,
+        }
+    }
+
+    fn attempt(&self, step: &Step<'_, W>) -> Attempt {
+        let leg = &self.first;
+        let entries = match leg.door {
+            Door::Hosts => {
+                let (silent, found) = (self.silent_hosts(step), leg.entries(None, step));
+                let skipped = step.get(self.pooled.skipped).when(!found.is_empty());
+                ((silent - skipped) | found).at_most(1)
+            }
+            _ => self.entries(step),
+        };
+        let reached = entries & leg.reached(None, step);
+        let useful = |entry| Some(Attempt::Succeeds(entry, self.useful(entry, step).first()?));
+        if let Some(attempt) = reached.iter().find_map(useful) {
+            return attempt;
+        }
+        let entry = entries.first();
+        let behind = entry.and_then(|entry| {
+            let spread = leg.spread(None, entry, step);
+            (spread.vanished | (spread.open & leg.unusable(entry, step))).first()
+        });
+        let has_address = matches!(leg.door, Door::Address | Door::Dns);
+        match self.wait((entry, behind), step) {
+            Some(_) if entry.is_some() || has_address => Attempt::Waits((entry, behind)),
+            _ => Attempt::Fails,
+        }
+    }
+
+    /// How long an attempt at these ends waits in vain; none if it does not.
+    fn wait(&self, (entry, server): Ends, step: &Step<'_, W>) -> Option<Nanos> {
+        let (leg, timeout) = (&self.first, self.settings.connect_timeout);
+        let Some(entry) = entry else {
+            return self.entries(step).is_empty().then_some(timeout);
+        };
+        if !(leg.reached(None, step) - frozen(leg.front(), step)).contains(entry) {
+            return Some(timeout);
+        }
+        let (server, all) = server.zip(leg.balancers.as_ref())?;
+        let forwarding = &all.forwarding;
+        let own = match leg.reached(Some(entry), step).contains(server) {
+            false => forwarding.connect_timeout,
+            true if self.is_kept(entry, server, step) => {
+                (leg.unusable(entry, step).contains(server)).then_some(forwarding.server_timeout)?
+            }
+            true => return None,
+        };
+        let forwards = leg.forwarding(None, step).contains(entry);
+        forwards.then(|| own.map_or(timeout, |own| own.min(timeout)))
+    }
+
+    fn is_kept(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
+        let route = (self.first.balancers.as_ref()).and_then(|all| all.route(entry));
+        route.is_none_or(|route| step.value(&route.kept).contains(server))
+    }
+
+    /// Drops the connection, and makes a new attempt.
+    pub(super) fn reconnect(&self, step: &mut Step<'_, W>) {
+        let own = &self.pooled;
+        let (phase, ends) = match self.attempt(step) {
+            Attempt::Succeeds(entry, server) => (Phase::Open, (Some(entry), Some(server))),
+            Attempt::Fails => (Phase::Closed, (None, None)),
+            Attempt::Waits(ends) => (Phase::Connecting, ends),
+        };
+        self.enter(phase, step);
+        step.put_private(own.entry, ends.0.into_iter().collect());
+        step.put_private(own.server, ends.1.into_iter().collect());
+        step.put_private(own.dropped, NodeSet::EMPTY);
+        if phase != Phase::Connecting {
+            step.put_private(own.skipped, NodeSet::EMPTY);
+        }
+        self.keep_timers(step);
+        step.cancel(own.connect);
+        if let Some(wait) = self.wait(ends, step).filter(|_| phase == Phase::Connecting) {
+            step.arm(own.connect, Delay::Fixed(wait));
+        }
+    }
+
+    /// Whether the client's packets arrive at the entry.
+    fn arrives(&self, entry: Node, step: &Step<'_, W>) -> bool {
+        let leg = &self.first;
+        leg.reached(None, step).contains(entry)
+            && (leg.door != Door::Address || leg.receiver(step).contains(entry))
+    }
+
+    /// Whether they arrive at a node that does not know the connection.
+    fn is_reset(&self, entry: Node, step: &Step<'_, W>) -> bool {
+        match self.arrives(entry, step) {
+            true => step.has(self.pooled.dropped, entry),
+            false => {
+                matches!(self.first.door, Door::Address | Door::Any)
+                    && !self.entries(step).is_empty()
+            }
+        }
+    }
+
+    /// Whether the entry's packets arrive at the client, from the address that it connected to.
+    pub(super) fn can_reply(&self, entry: Node, step: &Step<'_, W>) -> bool {
+        let leg = &self.first;
+        leg.reached(None, step).contains(entry)
+            && (leg.door != Door::Address || leg.holders(step).contains(entry))
+    }
+
+    /// Whether the server behind a load balancer, or the one without, keeps a request waiting.
+    fn stalls(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
+        let leg = &self.first;
+        let answering = leg.reached(Some(entry), step) - leg.unusable(entry, step);
+        !(answering - leg.stalling(step)).contains(server)
+    }
+
+    /// Whether the far side has closed the connection, or lost it.
+    fn has_ended(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
+        let leg = &self.first;
+        let heard = leg.reached(Some(entry), step)
+            | (leg.wired(Some(entry), step) & self.shut_down(leg.listener, step));
+        !(step.get(self.up) & listening(leg.front(), step)).contains(entry)
+            || (heard - listening(leg.listener, step)).contains(server)
+            || !self.is_kept(entry, server, step)
+    }
+
+    /// The nodes on which a process closed its connections in a graceful shutdown.
+    fn shut_down(&self, process: Option<ProcessSignals>, step: &Step<'_, W>) -> NodeSet<W> {
+        process.map_or(NodeSet::EMPTY, |process| step.get(process.stopped))
+    }
+
+    /// The far side drops the connection. Returns whether the client is told.
+    fn close(&self, entry: Node, step: &mut Step<'_, W>) -> bool {
+        let leg = &self.first;
+        let parting = leg.wired(None, step) & self.shut_down(leg.front(), step);
+        let is_news = !step.has(self.pooled.dropped, entry);
+        step.insert_private(self.pooled.dropped, entry);
+        let is_told = is_news && (self.can_reply(entry, step) || parting.contains(entry));
+        // A host that is shutting down still refuses the next attempt.
+        step.put_private(self.pooled.skipped, NodeSet::single(entry).when(is_told));
+        is_told
+    }
+
+    /// Brings the connection up to date.
+    pub(super) fn tend(&self, step: &mut Step<'_, W>) {
+        if self.must_reconnect(step) {
+            self.reconnect(step);
+            // A new connection may stall at once, but does not fail.
+            self.must_reconnect(step);
+        }
+        self.keep_timers(step);
+    }
+
+    /// Moves to the phase that the state calls for, unless the client starts over.
+    fn must_reconnect(&self, step: &mut Step<'_, W>) -> bool {
+        let (phase, ends) = (self.phase(step), self.ends(step));
+        let (entry, server) = match (phase, ends) {
+            (Phase::Connecting | Phase::Retrying, _) => {
+                let Some(wait) = self.wait(ends, step) else {
+                    return true;
+                };
+                if phase == Phase::Retrying && self.attempt(step) != Attempt::Waits(ends) {
+                    self.enter(Phase::Connecting, step);
+                    step.arm(self.pooled.connect, Delay::phase(wait));
+                }
+                return false;
+            }
+            (_, (Some(entry), Some(server))) => (entry, server),
+            _ => return self.attempt(step) != Attempt::Fails,
+        };
+        if self.has_ended(entry, server, step) && self.close(entry, step) {
+            return true;
+        }
+        let waits =
+            self.stalls(entry, server, step) || frozen(self.first.front(), step).contains(entry);
+        let is_answered =
+            !waits && self.can_reply(entry, step) && !step.has(self.pooled.dropped, entry);
+        if phase == Phase::Unacknowledged || phase == Phase::Unanswered && !is_answered {
+            return false;
+        }
+        if self.is_reset(entry, step) {
+            return true;
+        }
+        let next = match (self.arrives(entry, step), waits) {
+            (false, _) => Phase::Unacknowledged,
+            (true, true) => Phase::Unanswered,
+            (true, false) => Phase::Open,
+        };
+        self.enter(next, step);
+        // A pool discards a connection after an error.
+        next == Phase::Open && self.of_open(entry, server, step).served.is_empty()
+    }
+
+    fn keep_timers(&self, step: &mut Step<'_, W>) {
+        let (own, settings, leg) = (&self.pooled, &self.settings, &self.first);
+        let [is_open, is_unacknowledged, is_unanswered] =
+            [Phase::Open, Phase::Unacknowledged, Phase::Unanswered]
+                .map(|one| self.phase(step) == one);
+        let (mut is_held, mut is_probed_in_vain, mut is_misplaced) = (false, false, false);
+        if let (Some(entry), Some(server)) = self.ends(step) {
+            let is_dropped = step.has(own.dropped, entry);
+            is_held = is_unanswered && !is_dropped && self.stalls(entry, server, step);
+            is_probed_in_vain = is_unanswered && (is_dropped || !self.arrives(entry, step));
+            is_misplaced = is_open
+                && settings.lifetime.is_some()
+                && !(self.entries(step).contains(entry)
+                    && self.useful(entry, step).contains(server));
+        }
+        let server_timeout = (leg.balancers.as_ref()).and_then(|all| all.forwarding.server_timeout);
+        for (timer, delay, runs) in [
+            (
+                own.read_timeout,
+                settings.read_timeout,
+                is_unacknowledged || is_unanswered,
+            ),
+            (
+                own.tcp_timeout,
+                Some(settings.tcp_timeout),
+                is_unacknowledged,
+            ),
+            (
+                own.server_timeout,
+                server_timeout.map(Delay::Fixed),
+                is_held,
+            ),
+            (own.keepalive, settings.keepalive, is_probed_in_vain),
+            (own.lifetime, settings.lifetime, is_misplaced),
+        ] {
+            keep(timer, delay.filter(|_| runs), step);
+        }
+        (self.retransmissions).keep(step.get(own.entry).when(is_unacknowledged), step);
+    }
+
+    /// One of the connection's timers has expired.
+    pub(super) fn time_out(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let (own, ends) = (&self.pooled, self.ends(step));
+        if let Some(entry) = self.retransmissions.fire(timer, step) {
+            if self.is_reset(entry, step) {
+                self.reconnect(step);
+            } else if self.arrives(entry, step) {
+                self.enter(Phase::Open, step);
+            }
+        } else if timer == own.server_timeout {
+            if ends.0.is_some_and(|entry| self.close(entry, step)) {
+                self.reconnect(step);
+            }
+        } else if timer == own.connect {
+            step.put_private(own.skipped, step.get(own.skipped) | step.get(own.entry));
+            match self.attempt(step) == Attempt::Waits(ends) {
+                true => self.enter(Phase::Retrying, step),
+                false => self.reconnect(step),
+            }
+        } else {
+            self.reconnect(step);
+        }
+    }
+
+    /// Why the client waits, if the far side will not end the wait.
+    pub(super) fn obstacle(&self, step: &Step<'_, W>) -> Option<(&'static str, Node)> {
+        let (entry, server) = self.ends(step).0.zip(self.ends(step).1)?;
+        let is_lost = step.has(self.pooled.dropped, entry) || !self.can_reply(entry, step);
+        let is_avoidable = matches!(self.attempt(step), Attempt::Succeeds(_, other) if !self.first.stalling(step).contains(other));
+        match self.phase(step) {
+            _ if !is_avoidable => None,
+            Phase::Unacknowledged => Some(("client.retransmitting", entry)),
+            Phase::Unanswered if is_lost => Some(("client.answer_lost", entry)),
+            Phase::Unanswered => Some(("client.waiting_for_answer", server)),
+            _ => None,
+        }
+    }
+}

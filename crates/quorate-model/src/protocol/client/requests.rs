@@ -1,0 +1,88 @@
+//! The requests that arrive at given nodes: which servers get them, and how many succeed.
+
+use super::Client;
+use super::leg::{Caller, Leg, Request};
+use crate::automaton::{Node, NodeSet, Step};
+
+/// What becomes of the requests.
+#[derive(Clone, Copy)]
+pub struct Outcome<const W: usize> {
+    /// The servers that answer, and those on which some requests succeed.
+    pub target: NodeSet<W>,
+    pub served: NodeSet<W>,
+    pub success: f64,
+}
+
+impl<const W: usize> Outcome<W> {
+    pub const NONE: Self = Outcome {
+        target: NodeSet::EMPTY,
+        served: NodeSet::EMPTY,
+        success: 0.0,
+    };
+}
+
+impl<const W: usize> Client<W> {
+    /// New connections of the clients, divided evenly among `entries`.
+    pub(super) fn of_new(&self, entries: NodeSet<W>, step: &Step<'_, W>) -> Outcome<W> {
+        let calls = |server| self.calls_succeed(server, step);
+        self.follow(&self.first, (None, entries), &calls, step)
+    }
+
+    /// Requests on the open connection to `server`, through `entry`.
+    pub(super) fn of_open(&self, entry: Node, server: Node, step: &Step<'_, W>) -> Outcome<W> {
+        let request = Request {
+            timeout: self.settings.timeout,
+            connects: false,
+        };
+        let success = self.first.in_time((None, entry), request, step)
+            * self.first.in_time((Some(entry), server), request, step)
+            * self.calls_succeed(server, step);
+        let target = NodeSet::single(server);
+        Outcome {
+            target,
+            served: (target & self.first.ok(step)).when(success > 0.0),
+            success,
+        }
+    }
+
+    /// The probability that all calls of a server succeed.
+    pub(super) fn calls_succeed(&self, server: Node, step: &Step<'_, W>) -> f64 {
+        let of_call = |leg: &Leg<W>| {
+            let from = (Some(server), leg.entries(Some(server), step));
+            self.follow(leg, from, &|_| 1.0, step).success
+        };
+        self.calls.iter().map(of_call).product()
+    }
+
+    /// `rest`: the probability that what a server does with a request succeeds.
+    fn follow(
+        &self,
+        leg: &Leg<W>,
+        (caller, entries): (Caller, NodeSet<W>),
+        rest: &dyn Fn(Node) -> f64,
+        step: &Step<'_, W>,
+    ) -> Outcome<W> {
+        let timeout = self.settings.timeout;
+        let request = Request {
+            timeout,
+            connects: true,
+        };
+        let (ok, mut outcome) = (leg.ok(step), Outcome::NONE);
+        for entry in entries {
+            let spread = leg.spread(caller, entry, step);
+            let answering = spread.open - leg.unusable(entry, step);
+            outcome.target |= answering;
+            let mut sum = 0.0;
+            for server in answering & ok {
+                let success = leg.in_time((Some(entry), server), request, step) * rest(server);
+                outcome.served |= NodeSet::single(server).when(success > 0.0);
+                sum += success;
+            }
+            outcome.success += sum / spread.open.len().max(1) as f64
+                * leg.placed(spread, timeout)
+                * leg.in_time((caller, entry), request, step);
+        }
+        outcome.success /= entries.len().max(1) as f64;
+        outcome
+    }
+}

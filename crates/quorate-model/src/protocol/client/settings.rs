@@ -1,0 +1,41 @@
+//! How clients connect, and when they give up.
+
+use crate::automaton::{Blueprint, Delay, Nanos};
+use crate::protocol::Site;
+use crate::scenario::error::Result;
+
+pub struct Settings {
+    pub is_pooled: bool,
+    /// A request that takes longer has failed.
+    pub timeout: Nanos,
+    pub connect_timeout: Nanos,
+    pub read_timeout: Option<Delay>,
+    /// Until the kernel gives up on data that are not acknowledged.
+    pub tcp_timeout: Delay,
+    pub keepalive: Option<Delay>,
+    /// The remaining life of a connection of unknown age.
+    pub lifetime: Option<Delay>,
+    /// From the failure of a node until the clients resolve its name to another.
+    pub dns: Delay,
+}
+
+impl Settings {
+    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let p = site.parameters;
+        let unless_off = |path| Ok(Some(p.duration(path)?).filter(|time| *time > Nanos::ZERO));
+        let limit: Result<Option<Nanos>> = unless_off("tcp_user_timeout");
+        Ok(Settings {
+            is_pooled: p.word("connections", &[("new", false), ("pooled", true)])?,
+            timeout: unless_off("timeout")?.unwrap_or(blueprint.gray.client_timeout),
+            connect_timeout: p.positive_duration("connect_timeout")?,
+            read_timeout: unless_off("read_timeout")?.map(Delay::Fixed),
+            tcp_timeout: match limit? {
+                Some(limit) => Delay::Fixed(limit),
+                None => site.delay("tcp_retransmission_timeout", blueprint)?,
+            },
+            keepalive: unless_off("tcp_keepalive")?.map(Delay::Fixed),
+            lifetime: unless_off("max_lifetime")?.map(Delay::phase),
+            dns: Delay::after(p.duration("dns.detection")?, p.duration("dns.ttl")?),
+        })
+    }
+}

@@ -1,0 +1,132 @@
+//! Client downtime against real stacks: single experiments (`tests/measure/stack`) and soak tests
+//! (`tests/measure/soak`). `QUORATE_VALIDATION=FOLDER` writes every case there as CSV.
+
+use crate::support::program::{folder, succeeds};
+use quorate::api::{self, Design, MeasuredOptions, OutageComparison, OutageRecord, Source};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use std::collections::BTreeMap;
+use std::fmt::Write;
+use std::path::{Path, PathBuf};
+
+const CLIENTS: [&str; 2] = ["new", "pooled"];
+/// Seconds between a client's requests.
+const PERIOD_S: f64 = 0.2;
+
+fn measured(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("tests/measure")
+        .join(path)
+}
+
+fn rows<T: DeserializeOwned>(path: &str) -> Vec<T> {
+    let mut reader = csv::Reader::from_path(measured(path)).expect(path);
+    reader.deserialize().map(|row| row.expect(path)).collect()
+}
+
+fn save(name: &str, text: &str) {
+    if let Some(folder) = std::env::var_os("QUORATE_VALIDATION") {
+        std::fs::write(Path::new(&folder).join(name), text).expect("the folder exists");
+    }
+}
+
+/// The imported configuration, with the timeout of the real client and nodes that boot at once.
+fn imported(config: &str) -> Design {
+    let file = folder(&format!("validation-{}", config.replace('/', "-"))).join("stack.toml");
+    let [input, output] = [&measured(config), &file].map(|path| path.display().to_string());
+    succeeds(&["import", &input, "-o", &output]);
+    let design = Design::from_path(file).and_then(|one| one.with("client_timeout", "2s"));
+    let nodes = std::fs::read_dir(measured(config)).expect(config).count();
+    let boot = |design: Design, node| design.with(&format!("node.node{node}.boot"), "0s");
+    (design.and_then(|design| (1..=nodes).try_fold(design, boot))).expect(config)
+}
+
+/// The prediction for a script, beside a client that saw these outages.
+fn compare(design: &Design, script: &str, service: &str, gaps: &[(f64, f64)]) -> OutageComparison {
+    let script = Source::from_path(measured(script)).expect(script);
+    let table: toml::Table = script.text().parse().expect("TOML");
+    let until = table["until"]
+        .as_str()
+        .and_then(|text| text.strip_suffix('s'));
+    let until_s: f64 = until.and_then(|text| text.parse().ok()).expect("seconds");
+    let mut log = "time,success\n".to_owned();
+    let mut from_s = 0.0;
+    for (start_s, end_s) in gaps.iter().copied().chain([(until_s, until_s)]) {
+        let ticks = (0..).map(|tick| from_s + PERIOD_S * f64::from(tick));
+        for time_s in ticks
+            .take_while(|time_s| *time_s < start_s)
+            .chain([start_s])
+        {
+            // A gap that is open at the end is not closed by a success.
+            let _ = writeln!(log, "{time_s:.2},{}", u8::from(time_s < until_s - 0.01));
+        }
+        from_s = end_s;
+    }
+    let mut options = MeasuredOptions::default();
+    options.service = Some(service.to_owned());
+    options.replications = Some(41);
+    let log = OutageRecord::from_bytes("client.csv", log);
+    let result = api::replay_measured(design, &script, &log, &options, &());
+    result.expect(service).comparison
+}
+
+fn median(mut values: Vec<f64>) -> f64 {
+    values.sort_by(f64::total_cmp);
+    values[values.len() / 2]
+}
+
+#[derive(Deserialize)]
+struct Trial {
+    experiment: String,
+    system: String,
+    client: String,
+    down_s: f64,
+    recovered: u8,
+}
+
+#[test]
+fn nine_in_ten_experiments_agree_for_new_and_for_pooled_connections() {
+    let mut cases: BTreeMap<_, Vec<Trial>> = BTreeMap::new();
+    for trial in rows::<Trial>("stack/samples.csv") {
+        let key = [&trial.experiment, &trial.system, &trial.client].map(String::clone);
+        cases.entry(key).or_default().push(trial);
+    }
+    let mut designs = BTreeMap::new();
+    let mut table = "experiment,system,client,measured_s,predicted_s,agrees\n".to_owned();
+    let mut misses = BTreeMap::from(CLIENTS.map(|client| (client, Vec::new())));
+    for ([experiment, system, client], trials) in &cases {
+        let (config, _) = experiment.split_once('-').expect("CONFIG-FAULT");
+        let design = designs
+            .entry(config)
+            .or_insert_with(|| imported(&format!("stack/config/{config}")));
+        let mut design = design.with("clients.connections", client).expect(client);
+        if experiment.ends_with("_sst") {
+            // The real node lost its state, which a fault script cannot say.
+            design = design.with("galera.gcache.size", "1kB").expect("a size");
+        }
+        let found = compare(
+            &design,
+            &format!("stack/faults/{experiment}.toml"),
+            system,
+            &[],
+        );
+        let predicted_s = found.predicted.median_s;
+        let recovers = found.predicted_outages.iter().all(|one| one.recovered);
+        let measured_s = median(trials.iter().map(|one| one.down_s).collect());
+        let recovered = median(trials.iter().map(|one| one.recovered.into()).collect()) > 0.0;
+        let tolerance_s = (0.25 * measured_s).max(1.5);
+        let agrees = recovers == recovered && (predicted_s - measured_s).abs() <= tolerance_s;
+        let row =
+            format!("{experiment},{system},{client},{measured_s},{predicted_s:.1},{agrees}\n");
+        table += &row;
+        misses
+            .get_mut(client.as_str())
+            .expect(client)
+            .extend((!agrees).then_some(row));
+    }
+    save("experiments.csv", &table);
+    for misses in misses.values() {
+        let each = cases.len() / CLIENTS.len();
+        assert!(10 * misses.len() <= each, "of {each}:\n{}", misses.concat());
+    }
+}
