@@ -82,25 +82,25 @@ class Network:
         run(f"ip netns exec {self.name}{node} nft flush ruleset")
 
 
-def in_namespaces() -> None:
+def in_namespaces(nodes: tuple[int, ...] = NODES) -> None:
     """Runs the script in the client's namespace, with their name and a folder as more arguments."""
     name = f"measure{os.getpid()}-"
     hub = f"ip -n {name}{CLIENT}"
     with tempfile.TemporaryDirectory() as folder:
         try:
-            for n in (*NODES, CLIENT):
+            for n in (*nodes, CLIENT):
                 run(f"ip netns add {name}{n}")
                 run(f"ip -n {name}{n} link set lo up")
             run(f"{hub} link add bridge0 up address 02:00:00:00:00:09 type bridge")
             run(f"{hub} address add 10.0.0.{CLIENT}/24 dev bridge0")
-            for n in NODES:
+            for n in nodes:
                 run(f"{hub} link add port{n} up type veth peer name eth0 netns {name}{n}")
                 run(f"ip -n {name}{n} address add 10.0.0.{n}/24 dev eth0")
                 run(f"ip -n {name}{n} link set eth0 up")
             inside = ["ip", "netns", "exec", f"{name}{CLIENT}", sys.executable]
             subprocess.run([*inside, *sys.argv, name, folder], check=True)
         finally:
-            for n in (*NODES, CLIENT):
+            for n in (*nodes, CLIENT):
                 for pid in run(f"ip netns pids {name}{n}").split():
                     with contextlib.suppress(ProcessLookupError):
                         os.kill(int(pid), signal.SIGKILL)

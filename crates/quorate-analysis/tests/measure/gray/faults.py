@@ -19,15 +19,15 @@ def device(host: int) -> str:
     return "bridge0" if host == CLIENT else "eth0"
 
 
-def prepare(network: Network) -> None:
+def prepare(network: Network, nodes: tuple[int, ...] = NODES) -> None:
     """Static ARP entries, one segment in each packet, and Linux's default congestion control."""
-    for host in HOSTS:
+    for host in (*nodes, CLIENT):
         ip, dev = f"ip -n {network.name}{host}", f"dev {device(host)}"
         run(f"{ip} link set {dev} address {mac(host)} gso_max_segs 1")
         run(f"{ip} route replace 10.0.0.0/24 {dev} src 10.0.0.{host} congctl cubic")
-        for other in set(HOSTS) - {host}:
+        for other in {*nodes, CLIENT} - {host}:
             run(f"{ip} neighbour replace 10.0.0.{other} lladdr {mac(other)} {dev} nud permanent")
-    for node in NODES:
+    for node in nodes:
         network.reconnect(node)
 
 
@@ -61,13 +61,22 @@ def dropping(network: Network, paths: Losses) -> Iterator[None]:
         run(f"ip netns exec {network.name}{host} nft flush ruleset")
 
 
-def mount_disk(folder: Path) -> None:
+def mount_disk(folder: Path, image: Path | None = None) -> None:
     """The mount and its loop device end with the mount namespace of `ip netns exec`."""
     folder.mkdir()
-    run(f"mkfs.ext4 -q {folder}.img 256M")
-    run(f"mount -o loop,noatime {folder}.img {folder}")
+    image = image or Path(f"{folder}.img")
+    run(f"mkfs.ext4 -q {image} 256M")
+    run(f"mount -o loop,noatime {image} {folder}")
     (folder / "lost+found").rmdir()
     folder.chmod(0o700)
+
+
+def mount_nested_disk(folder: Path) -> Path:
+    """Returns the file system below the disk. Its stall blocks the device, not the page cache."""
+    below = Path(f"{folder}.below")
+    mount_disk(below)
+    mount_disk(folder, below / "img")
+    return below
 
 
 @contextlib.contextmanager

@@ -21,6 +21,11 @@ STAMP = re.compile(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d\.\d+")
 EPOCH = time.time() - time.monotonic()
 
 
+def package_version(package: str) -> str:
+    """Without Debian's epoch and revision."""
+    return run(f"dpkg-query -W -f ${{Version}} {package}").split(":")[-1].split("-")[0]
+
+
 class System(Hosts, ABC):
     nodes: tuple[int, ...]
     # Patterns of the log lines with which a node gains and loses the leading role.
@@ -133,7 +138,7 @@ class Keepalived(System):
         super().__init__(name, folder)
 
     def version(self) -> str:
-        return re.split("[:-]", run("dpkg-query -W -f ${Version} keepalived"))[1]
+        return package_version("keepalived")
 
     def launch(self) -> None:
         for node in self.nodes:
@@ -171,7 +176,7 @@ class Patroni(Repmgr, System):
     store = tuple(f"10.0.0.{CLIENT}:{port}" for port in (2379, 2381, 2382))
 
     def version(self) -> str:
-        return run("dpkg-query -W -f ${Version} patroni").split("-")[0]
+        return package_version("patroni")
 
     def command(self, node: int) -> list[str]:
         protocols = Path(__file__).parents[4] / "quorate-model/tests/protocols"

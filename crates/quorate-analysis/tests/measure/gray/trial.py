@@ -115,6 +115,12 @@ def trial(system: System, setup: str, experiment: str) -> dict[str, object]:
     return {column: "" if value == math.inf else value for column, value in row.items()}
 
 
+def keep_logs(folder: Path, prefix: str) -> None:
+    if logs := os.environ.get("LOGS"):
+        for log in folder.glob("node*/*log"):
+            shutil.copy(log, f"{logs}/{prefix}{log.parent.name}-{log.name}")
+
+
 def main() -> None:
     arguments = sys.argv[1:]
     if (
@@ -134,9 +140,7 @@ def main() -> None:
         row = trial(system, setup, experiment)
         append(Path(output), key, row, ",".join([*key, "trial", *row]))
     finally:
-        if logs := os.environ.get("LOGS"):
-            for log in Path(folder).glob("node*/log"):
-                shutil.copy(log, f"{logs}/{kind}-{setup}-{experiment}-{name}{log.parent.name}")
+        keep_logs(Path(folder), f"{kind}-{setup}-{experiment}-{name}")
 
 
 if __name__ == "__main__":
