@@ -34,6 +34,7 @@ from ._improve import advise, plan, solve_for
 from ._investigate import claims, explain, explore, outage, replay
 from ._latency import Latency
 from ._measure import compare, load, run, slo, solve, study, sweep, verify
+from ._measured import ComparedOutage, MeasuredReplay, replay_measured
 from ._objectives import (
     LatencyBudget,
     Load,
@@ -83,6 +84,7 @@ __all__ = [
     "Change",
     "Claim",
     "Claims",
+    "ComparedOutage",
     "Comparison",
     "Component",
     "ConfigurationValue",
@@ -125,6 +127,7 @@ __all__ = [
     "LoadAfterLoss",
     "LoadSample",
     "Loss",
+    "MeasuredReplay",
     "Method",
     "Objective",
     "Odds",
@@ -185,6 +188,7 @@ __all__ = [
     "plan",
     "profiles",
     "replay",
+    "replay_measured",
     "run",
     "slo",
     "solve",

@@ -137,6 +137,17 @@ impl Call<'_> {
                 json["settings"] = json!(replay.settings);
                 Answer::new(&json, replay.to_string())
             }
+            Question::ReplayMeasured {
+                design,
+                faults,
+                log,
+                options,
+            } => {
+                let (design, script) = (self.load(&design)?, faults.source("fault script")?);
+                let log = &outage_records(vec![log])?[0];
+                let result = api::replay_measured(&design, &script, log, &options, progress)?;
+                self.report(&result, &result.diagnostics)
+            }
             Question::Explore(asked) => {
                 let result = self.call(api::explore_with_harm, &asked)?;
                 self.warn_of_input(&result.exploration.diagnostics);

@@ -4,8 +4,9 @@ use crate::input::{DesignInput, Document, RecordInput};
 use quorate::api::{
     AdviseOptions, AuditOptions, BacktestOptions, CapacityOptions, ClaimsOptions, CompareOptions,
     ConfigurationFiles, DemandOptions, ExplainOptions, ExploreOptions, FitOptions, GateOptions,
-    ImportOptions, LoadOptions, MergeOptions, OutageOptions, PlanOptions, ReplayOptions,
-    RunOptions, SloOptions, SolveForOptions, StudyOptions, SweepOptions, VerifyOptions,
+    ImportOptions, LoadOptions, MeasuredOptions, MergeOptions, OutageOptions, PlanOptions,
+    ReplayOptions, RunOptions, SloOptions, SolveForOptions, StudyOptions, SweepOptions,
+    VerifyOptions,
 };
 use serde::Deserialize;
 use std::path::PathBuf;
@@ -28,6 +29,12 @@ pub enum Question {
         design: DesignInput,
         faults: Document,
         options: ReplayOptions,
+    },
+    ReplayMeasured {
+        design: DesignInput,
+        faults: Document,
+        log: RecordInput,
+        options: MeasuredOptions,
     },
     Compare {
         designs: Vec<DesignInput>,

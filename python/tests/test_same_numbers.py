@@ -79,6 +79,15 @@ def test_replay(program):
     assert [one.raw for one in found] == told["replications"]
 
 
+def test_replay_measured(program, tmp_path):
+    script, log = "@full-copy/faults/two-at-once", tmp_path / "client.csv"
+    log.write_text("time,ok\n" + "".join(f"{n / 5},{int(n // 50 != 2)}\n" for n in range(500)))
+    found = quorate.replay_measured(DESIGN, script, log, service="login", replications=3)
+    arguments = ["--measured", str(log), "--service", "login", "--replications", "3"]
+    assert found.raw == bare(program("replay", DESIGN, script, *arguments))
+    assert sum(found.columns()["measured_s"]) == found.measured_s == 10.2
+
+
 def test_explore(program):
     found = quorate.explore(DESIGN, order=1, services=["login"])
     assert found.raw == bare(program("explore", DESIGN, "--order", "1", "--service", "login"))

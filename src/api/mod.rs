@@ -204,6 +204,21 @@ pub use {
     },
 };
 
+// A replay against a client's log: replay_measured.
+#[cfg(feature = "history")]
+mod measured;
+
+#[cfg(feature = "terminal")]
+pub(crate) use measured::needs_one_service;
+#[cfg(feature = "history")]
+pub use {
+    measured::{MeasuredOptions, replay_measured},
+    quorate_analysis::runner::analysis::measured::{
+        Agreement, ComparedOutage, MeasuredOutages, MeasuredReplay, OutageComparison, OutageSpan,
+        PredictedDowntime, PredictedRun, ScriptStep, compare_outages,
+    },
+};
+
 // Planning: advise, plan, solve_for, claims.
 mod advise;
 #[cfg(feature = "files")]

@@ -143,6 +143,7 @@ pub enum Command {
     /// Show the root causes of downtime, or the timeline of one outage
     Explain(explain::ExplainArguments),
     /// Simulate a fault script and print its timeline
+    #[command(args = figure_size::options())]
     Replay(replay::ReplayArguments),
     /// Replay recorded outages through a design, and test its forecast against them
     #[command(args = figure_size::options())]

@@ -97,7 +97,7 @@ pub fn read(paths: &[PathBuf]) -> Result<Vec<OutageRecord>, api::Error> {
     paths.iter().map(OutageRecord::from_path).collect()
 }
 
-fn date_order(text: &str) -> Result<DateOrder, &'static str> {
+pub(super) fn date_order(text: &str) -> Result<DateOrder, &'static str> {
     let mut orders = DateOrder::ALL.into_iter();
     let order = orders.find(|order| order.name().eq_ignore_ascii_case(text));
     order.ok_or("write dmy (day first), mdy (month first) or ymd (year first)")

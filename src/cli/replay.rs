@@ -1,5 +1,7 @@
 //! `quorate replay`: a fault script decides what breaks, and when.
 
+mod measured;
+
 use super::next::Next;
 use super::options::{Format, ScenarioOptions, ServiceOptions};
 use super::output::Output;
@@ -29,8 +31,9 @@ pub struct ReplayArguments {
     #[command(flatten)]
     services: ServiceOptions,
     /// Number of simulation runs; each has different timing of heartbeats and health checks
-    #[arg(long, value_name = "N", default_value_t = ReplayOptions::default().replications, value_parser = clap::value_parser!(u64).range(ReplayOptions::REPLICATIONS))]
-    replications: u64,
+    /// [default: 1; with --measured, 101]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(ReplayOptions::REPLICATIONS))]
+    replications: Option<u64>,
     /// Random seed [default: the scenario's, or 1]
     #[arg(long)]
     seed: Option<u64>,
@@ -40,7 +43,7 @@ pub struct ReplayArguments {
     /// Write the first simulation run as a trace for ui.perfetto.dev
     #[arg(long, value_name = "FILE")]
     trace: Option<PathBuf>,
-    /// Folder for the result as JSON and CSV, and for figures of the load (created if missing)
+    /// Folder for the result as JSON and CSV, and for figures (created if missing)
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
     /// Show the full timeline with every signal, not only those that the services use
@@ -48,6 +51,8 @@ pub struct ReplayArguments {
     all: bool,
     #[command(flatten)]
     threads: ThreadOptions,
+    #[command(flatten)]
+    drill: measured::MeasuredArguments,
 }
 
 /// Replays the script and prints the timeline.
@@ -56,8 +61,13 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
     let design = arguments.change.load(&arguments.scenario)?;
     let script = Source::from_path(&arguments.faults)?;
     let folder = arguments.out.as_deref().map(Output::new).transpose()?;
+    if let Some(log) = &arguments.drill.measured {
+        return measured::compare(arguments, &design, &script, log, folder);
+    }
     let options = ReplayOptions {
-        replications: arguments.replications,
+        replications: arguments
+            .replications
+            .unwrap_or(ReplayOptions::default().replications),
         seed: arguments.seed,
         service: arguments.services.only.clone(),
         all: arguments.all,

@@ -31,6 +31,7 @@ mod lab_votes;
 mod library;
 mod library_analyses;
 mod measure;
+mod measured;
 mod new;
 mod overload_scope;
 mod plan;

@@ -2,7 +2,7 @@
 
 use super::read::{MAX_BYTES, MAX_ROWS, too_large, too_many_rows, unused};
 use super::samples::{Measured, SampleOptions};
-use super::{History, ReadOptions, Record, clean, logs, table};
+use super::{History, ProbeLog, ReadOptions, Record, clean, logs, table};
 use crate::diagnostic::Diagnostic;
 use crate::scenario::encoding;
 use encoding_rs::{EUC_KR, WINDOWS_1252};
@@ -65,6 +65,22 @@ pub(super) fn samples(
         measured.diagnostics.push(unused(name, "sheet"));
     }
     Ok(measured)
+}
+
+/// The probes in a table or a saved query. The `value_column` is that of the success.
+pub fn probes(name: &str, bytes: &[u8], options: &SampleOptions) -> Result<ProbeLog, Diagnostic> {
+    if bytes.len() as u64 > MAX_BYTES {
+        return Err(too_large(name));
+    }
+    let text =
+        text(bytes).ok_or_else(|| Diagnostic::error("probes-no-table").value("file", name))?;
+    let query = logs::read_probes(name, &text, options);
+    let mut log = query.unwrap_or_else(|| table::text_probes(name, &text, options))?;
+    log.probes.sort_by(|a, b| a.0.total_cmp(&b.0));
+    match log.probes[..] {
+        [(first_s, _), .., (last_s, _)] if first_s < last_s => Ok(log),
+        _ => Err(Diagnostic::error("probes-too-few").value("file", name)),
+    }
 }
 
 /// The text of a file in UTF-8, UTF-16, CP949 or CP1252; none if it is not text.

@@ -9,6 +9,7 @@ pub mod fit;
 mod logs;
 mod outage;
 mod planned;
+mod probes;
 pub mod read;
 mod read_options;
 mod samples;
@@ -18,4 +19,7 @@ pub mod time;
 
 pub use outage::History;
 pub(crate) use outage::{Outage, Record, Unobserved};
+pub(crate) use probes::Clock;
+pub use probes::ProbeLog;
 pub use read_options::{ColumnNames, ReadOptions};
+pub use samples::SampleOptions;

@@ -6,7 +6,7 @@ use super::time::{DateOrder, Stamp, Zone, duration};
 use crate::diagnostic::Diagnostic;
 
 /// No record counts this many seconds (19 years) from its own start, so more is Unix time.
-const UNIX_FROM_S: f64 = 6e8;
+pub(super) const UNIX_FROM_S: f64 = 6e8;
 
 /// The columns of a table that the user has named.
 #[derive(Clone, Debug, Default)]

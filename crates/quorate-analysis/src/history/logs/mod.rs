@@ -7,12 +7,14 @@ mod journal;
 mod json;
 mod last;
 mod objects;
+mod probes;
 mod prometheus;
 mod samples;
 mod slurm;
 #[cfg(test)]
 mod tests;
 
+pub(super) use probes::read_probes;
 pub(super) use samples::read_samples;
 
 use super::table::header::Role;

@@ -17,22 +17,30 @@ pub(in crate::history) fn read_samples(
     is_json(text).then(|| query(Json { file, text }, options))
 }
 
+/// Where each series of a saved query begins, and the warning of its reply.
+pub(super) fn series_starts(
+    json: Json<'_>,
+    refusal: &impl Fn(Diagnostic) -> Diagnostic,
+) -> Result<(Vec<usize>, Option<Diagnostic>), Diagnostic> {
+    let documents = json.documents()?;
+    Ok(match json.sign(documents[0]) {
+        // The result alone, as `promtool` and `jq` print it.
+        Some(b'[') => {
+            let arrays = documents.iter().filter(|at| json.sign(**at) == Some(b'['));
+            (arrays.flat_map(|at| json.elements(*at)).collect(), None)
+        }
+        _ if is_prometheus_reply(json, documents[0]) => matrix(json, &documents, refusal)?,
+        _ => (documents, None),
+    })
+}
+
 fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic> {
     let file = json.file;
     let refusal = |why: Diagnostic| {
         let error = Diagnostic::error("series-query-refused").value("file", file);
         error.value("why", why)
     };
-    let documents = json.documents()?;
-    let (starts, warning) = match json.sign(documents[0]) {
-        // The result alone, as `promtool` and `jq` print it.
-        Some(b'[') => {
-            let arrays = documents.iter().filter(|at| json.sign(**at) == Some(b'['));
-            (arrays.flat_map(|at| json.elements(*at)).collect(), None)
-        }
-        _ if is_prometheus_reply(json, documents[0]) => matrix(json, &documents, &refusal)?,
-        _ => (documents, None),
-    };
+    let (starts, warning) = series_starts(json, &refusal)?;
     let mut measured = Measured {
         looks_back: true,
         diagnostics: Vec::from_iter(warning),

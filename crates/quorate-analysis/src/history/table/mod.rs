@@ -2,7 +2,8 @@
 //!
 //! A source gives rows. [`cells`] finds the header and keeps the columns that may matter,
 //! [`layout`] says which holds what, [`conventions`] decides how dates and numbers are written, and
-//! [`outages`] reads the rows. [`samples`] reads tables of values over time from the same sources.
+//! [`outages`] reads the rows. [`samples`] reads tables of values over time from the same sources,
+//! and [`probes`] a client's log.
 
 mod cells;
 mod conventions;
@@ -10,6 +11,7 @@ mod delimited;
 pub(super) mod header;
 mod layout;
 mod outages;
+mod probes;
 mod sample_columns;
 mod samples;
 mod severities;
@@ -20,5 +22,7 @@ mod words;
 mod workbook;
 
 pub(super) use delimited::read_text;
+pub(super) use probes::text_probes;
 pub(super) use samples::{text_samples, workbook_samples};
+pub(super) use words::is_success;
 pub(super) use workbook::{is_workbook, read_workbook};

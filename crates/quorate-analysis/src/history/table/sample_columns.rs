@@ -137,7 +137,11 @@ impl<'a> SampleColumns<'a> {
 }
 
 /// The column of this name, or several that are joined by `+`.
-fn named<'a>(table: &'a Table, name: &str, option: &str) -> Result<Vec<&'a Column>, Diagnostic> {
+pub(super) fn named<'a>(
+    table: &'a Table,
+    name: &str,
+    option: &str,
+) -> Result<Vec<&'a Column>, Diagnostic> {
     let find = |name: &str| table.columns.iter().find(|one| one.header.is_named(name));
     let found = find(name).map(|one| vec![one]);
     (found.or_else(|| name.split('+').map(find).collect())).ok_or_else(|| {
@@ -162,7 +166,9 @@ fn is_numeric_time(table: &Table, column: &Column) -> bool {
     column.kind == Kind::Number && (is_named || is_unit || (is_first && !has_dates()))
 }
 
-fn time_columns<'a>(table: &'a Table) -> Result<(&'a Column, Option<&'a Column>), Diagnostic> {
+pub(super) fn time_columns<'a>(
+    table: &'a Table,
+) -> Result<(&'a Column, Option<&'a Column>), Diagnostic> {
     let of_kind = |kind| table.columns.iter().find(|one| one.kind == kind);
     let dated = || Some((of_kind(Kind::Date)?, of_kind(Kind::Clock)));
     let numeric = || table.columns.iter().find(|one| is_numeric_time(table, one));

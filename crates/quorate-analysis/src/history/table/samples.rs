@@ -14,7 +14,7 @@ use crate::history::time::{DAY_S, Stamp, Zone};
 use csv::StringRecord;
 
 /// The comma comes last, because it also occurs in numbers and dates.
-const SEPARATORS: [u8; 4] = *b"\t;|,";
+pub(super) const SEPARATORS: [u8; 4] = *b"\t;|,";
 /// A label column with such a name says what is measured, not where.
 const QUANTITY: &str = "metric measurement field statistic stat quantile le";
 
@@ -66,16 +66,7 @@ type Head = (Vec<String>, Vec<(u32, StringRecord)>);
 
 /// Data begin where three rows in a row have their first time or number in the same column.
 fn head(source: &mut impl Rows) -> Result<Option<Head>, Diagnostic> {
-    let (mut rows, mut row) = (Vec::new(), StringRecord::new());
-    while rows.len() < TOP_ROWS
-        && let Some(line) = source.next_row(&mut row)?
-    {
-        let is_rule = |cell: &str| cell.bytes().all(|byte| b"-=:+".contains(&byte));
-        if !row.iter().map(trimmed).all(is_rule) {
-            rows.push((line, row.clone()));
-        }
-    }
-    let signature = |(_, row): &(u32, StringRecord)| {
+    let signature = |row: &StringRecord| {
         let is_stamp = |cell: &str| Stamp::parse(trimmed(cell)).is_some();
         let first = row
             .iter()
@@ -85,7 +76,24 @@ fn head(source: &mut impl Rows) -> Result<Option<Head>, Diagnostic> {
         let values = row.iter().filter(|cell| is_value(trimmed(cell))).count();
         (row.len() > 1 && (is_dated || is_large || values > 1)).then_some(first)
     };
-    let signatures: Vec<Option<usize>> = rows.iter().map(signature).collect();
+    head_by(source, signature)
+}
+
+/// Data begin where three rows in a row have the same `signature`.
+pub(super) fn head_by(
+    source: &mut impl Rows,
+    signature: impl Fn(&StringRecord) -> Option<usize>,
+) -> Result<Option<Head>, Diagnostic> {
+    let (mut rows, mut row) = (Vec::new(), StringRecord::new());
+    while rows.len() < TOP_ROWS
+        && let Some(line) = source.next_row(&mut row)?
+    {
+        let is_rule = |cell: &str| cell.bytes().all(|byte| b"-=:+".contains(&byte));
+        if !row.iter().map(trimmed).all(is_rule) {
+            rows.push((line, row.clone()));
+        }
+    }
+    let signatures: Vec<Option<usize>> = rows.iter().map(|(_, row)| signature(row)).collect();
     let is_data = |three: &[Option<usize>]| three.iter().all(|s| s.is_some() && *s == three[0]);
     let Some(start) = signatures.windows(3).position(is_data) else {
         return Ok(None);
@@ -161,7 +169,7 @@ fn read(
 }
 
 /// The instant of each row; none for titles, totals, and times that the clocks showed twice.
-fn instants(
+pub(super) fn instants(
     table: &Table,
     columns: &SampleColumns,
     options: &SampleOptions,

@@ -109,6 +109,24 @@ pub(super) fn yes_or_no(cell: &str) -> Option<bool> {
     is_among(cell, &yes).then_some(true).or_else(|| is_among(cell, &no).then_some(false))
 }
 
+/// Whether a probe succeeded, from a word, 1 or 0, or an HTTP status. No value is no success.
+#[rustfmt::skip]
+pub(in crate::history) fn is_success(cell: &str) -> Option<bool> {
+    let good = ["ok", "up", "success", "succeeded", "pass", "passed", "o", "성공", "정상"];
+    let bad = [
+        "fail", "failed", "failure", "error", "err", "down", "timeout", "timed", "refused", "reset",
+        "closed", "unreachable", "not", "nok", "ko", "x", "실패", "오류", "장애",
+    ];
+    let mut words = cell.split([' ', ':', '_', '-']);
+    match words.clone().next()?.parse::<f64>() {
+        Ok(0.0 | 400.0..600.0) => Some(false),
+        Ok(1.0 | 200.0..400.0) => Some(true),
+        _ if is_missing(cell) || words.any(|word| is_among(word, &bad)) => Some(false),
+        _ if is_among(cell, &good) => Some(true),
+        _ => yes_or_no(cell),
+    }
+}
+
 /// The share of a service that an impact word stands for.
 pub(super) fn impact(cell: &str) -> Option<f32> {
     let found = IMPACTS.iter().find(|(words, _)| is_among(cell, words));

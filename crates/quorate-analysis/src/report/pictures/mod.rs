@@ -14,6 +14,8 @@ pub mod fit;
 #[cfg(feature = "terminal")]
 pub mod fit_demand;
 pub mod load;
+#[cfg(feature = "terminal")]
+pub mod measured;
 pub mod plan;
 pub mod plot;
 #[cfg(feature = "terminal")]

@@ -27,6 +27,8 @@ pub mod gate;
 pub mod harm;
 pub mod layout;
 pub mod load;
+#[cfg(feature = "history")]
+pub mod measured;
 pub mod numbers;
 pub mod plan;
 pub mod planned;

@@ -17,6 +17,8 @@ pub mod latency_target;
 pub mod load;
 pub mod load_latency;
 pub mod loss_scope;
+#[cfg(feature = "history")]
+pub mod measured;
 pub(crate) mod modification;
 pub mod objective;
 pub mod part;

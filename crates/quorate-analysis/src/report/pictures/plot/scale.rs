@@ -74,6 +74,13 @@ impl Scale {
         Some(scale)
     }
 
+    /// The same axis, linear however far its ends are apart.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn linear(mut self) -> Scale {
+        self.is_logarithmic = false;
+        self
+    }
+
     pub(super) fn title(&self, room: f64) -> String {
         let note = if self.is_logarithmic {
             " (log scale)"

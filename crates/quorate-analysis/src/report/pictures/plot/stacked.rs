@@ -10,20 +10,20 @@ use super::scale::Scale;
 use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::series::Series;
 
-/// The most marks that are drawn and explained.
-const MAX_MARKS: usize = 9;
-
 /// Input of a chart with one panel for each quantity.
 #[derive(Clone, Debug)]
 pub(crate) struct Stacked {
     pub caption: Caption,
     pub x: Scale,
     pub panels: Vec<(Scale, Vec<Series>)>,
-    /// Values of x that are marked in all panels, with their explanations.
+    /// Values of x that are marked in all panels, with their explanations. One without is a tick.
     pub marks: Vec<(f64, String)>,
 }
 
 impl Stacked {
+    /// The most marks that are drawn with an explanation.
+    pub const MAX_MARKS: usize = 9;
+
     pub fn chart(self) -> Chart {
         Chart::new(&self.caption.clone(), move |page| self.scene(page))
     }
@@ -37,7 +37,9 @@ impl Stacked {
             .flat_map(|(scale, _)| scale.ticks((height, 0.0)));
         let widths = labels.map(|(_, text)| font::width(&text, TEXT_PX, false));
         let across = (MARGIN + widths.fold(0.0, f64::max) + 10.0, page.right());
-        let marks = || ('a'..).zip(self.marks.iter().take(MAX_MARKS));
+        let (ticks, explained): (Vec<_>, Vec<_>) =
+            self.marks.iter().partition(|one| one.1.is_empty());
+        let marks = || ('a'..).zip(explained.iter().take(Stacked::MAX_MARKS));
         let mut key = Key::default();
         for (index, (scale, all)) in self.panels.iter().enumerate() {
             scene.text(Label::new(scale.title(page.room()), MARGIN, y + 10.0).bold());
@@ -49,6 +51,10 @@ impl Stacked {
             }
             self.x.draw_across(&mut scene, across, up.1, up.0);
             scene.path(vec![(across.0, up.1), (across.0, up.0)], 1.0, AXIS);
+            for (x, _) in &ticks {
+                let x = self.x.place(*x, across);
+                scene.path(vec![(x, up.0 - 8.0), (x, up.0)], 1.5, FAINT_INK);
+            }
             let mut free = 0.0;
             for (letter, (x, _)) in marks() {
                 let x = self.x.place(*x, across);
@@ -77,6 +83,12 @@ impl Stacked {
         scene.text(title.anchor(Anchor::Middle).bold());
         for (letter, (_, text)) in marks() {
             key.add_line(Picture::Letter(letter), text);
+        }
+        if !ticks.is_empty() {
+            key.add_line(
+                Picture::Note,
+                "Ticks above the time axis mark the steps of the script that have no letter.",
+            );
         }
         page.finish(scene, &key, y + 20.0)
     }

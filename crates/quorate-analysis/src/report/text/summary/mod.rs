@@ -27,6 +27,8 @@ mod latency;
 pub mod load;
 #[cfg(feature = "terminal")]
 pub mod loads;
+#[cfg(feature = "history")]
+pub mod measured;
 #[cfg(feature = "terminal")]
 pub mod outage;
 pub mod plan;

@@ -2,7 +2,8 @@
 //! ones, and records every change. Replications differ in the timer offsets of heartbeats and
 //! checks. See docs/explanation/methods.md.
 
-#[cfg(feature = "terminal")]
+#[cfg(feature = "history")]
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 mod course;
 mod json;
 mod timeline;

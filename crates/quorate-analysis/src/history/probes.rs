@@ -1,0 +1,88 @@
+//! A client's log: the time of each probe, and whether it succeeded.
+
+use super::time::{DAY_S, Zone, duration, number, time_of_day_s};
+use super::{ReadOptions, read};
+use crate::diagnostic::Diagnostic;
+
+/// What the times of a log count from.
+#[derive(Clone, Debug)]
+pub(crate) enum Clock {
+    /// The log's own start; bare numbers are in units of so many seconds.
+    Elapsed(f64),
+    /// Midnight of the first day.
+    TimeOfDay,
+    /// 1970. The zone is the one that the log states.
+    Instant(Option<Zone>),
+}
+
+/// The probes of one client.
+pub struct ProbeLog {
+    pub(crate) file: String,
+    /// Seconds on its clock and success, in the order of time, at two or more times.
+    pub(crate) probes: Vec<(f64, bool)>,
+    pub(crate) clock: Clock,
+    pub(crate) diagnostics: Vec<Diagnostic>,
+}
+
+impl ProbeLog {
+    /// The times of the first and the last probe.
+    pub(crate) fn span(&self) -> (f64, f64) {
+        (self.probes[0].0, self.probes[self.probes.len() - 1].0)
+    }
+
+    /// The median time between probes. Failures count only if they must: timeouts and fast retries
+    /// have a pace of their own.
+    pub(crate) fn interval_s(&self) -> f64 {
+        let median = |only_successes: bool| {
+            let pairs = self.probes.windows(2);
+            let pairs = pairs.filter(|pair| !only_successes || (pair[0].1 && pair[1].1));
+            let gaps = pairs.map(|pair| pair[1].0 - pair[0].0);
+            let mut gaps = Vec::from_iter(gaps.filter(|gap_s| *gap_s > 0.0));
+            let middle = gaps.len().checked_sub(1)? / 2;
+            Some(*gaps.select_nth_unstable_by(middle, f64::total_cmp).1)
+        };
+        median(true).or_else(|| median(false)).unwrap_or_default()
+    }
+
+    /// The time on its clock that the value of an option names.
+    pub fn time(&self, option: &str, text: &str, read: &ReadOptions) -> Result<f64, Diagnostic> {
+        let (first_s, number) = (self.span().0, number::any(text));
+        let time_s = match &self.clock {
+            Clock::Elapsed(unit_s) => {
+                (number.map(|count| count * unit_s)).or_else(|| duration::seconds(text))
+            }
+            Clock::TimeOfDay => time_of_day_s(text).map(|time_s| nearest_day(time_s, first_s)),
+            Clock::Instant(_) if number.is_some() => {
+                number.and_then(|count| Some(count * read.numbers_in_unit(count, None)?.1))
+            }
+            Clock::Instant(stated) => {
+                let mut read = read.clone();
+                if let Some(zone) = stated.as_ref().filter(|_| !read.has_zone) {
+                    read.zone = zone.clone();
+                }
+                read.time(text)
+            }
+        };
+        time_s.ok_or_else(|| {
+            let error = Diagnostic::error("probes-option-not-a-time").value("option", option);
+            (error.value("value", read::excerpt(text)))
+                .value("file", &self.file)
+                .value("example", self.written(first_s))
+        })
+    }
+
+    /// A time on its clock, as [`ProbeLog::time`] reads it.
+    pub(crate) fn written(&self, time_s: f64) -> String {
+        let instant = jiff::Timestamp::from_millisecond((time_s * 1e3).round() as i64);
+        match (&self.clock, instant) {
+            (Clock::TimeOfDay, Ok(instant)) => instant.strftime("%H:%M:%S%.f").to_string(),
+            (Clock::Instant(_), Ok(instant)) => instant.to_string(),
+            _ => format!("{time_s}s"),
+        }
+    }
+}
+
+/// A time of day, on the day that brings it nearest to another time.
+pub(super) fn nearest_day(time_s: f64, other_s: f64) -> f64 {
+    time_s + DAY_S * ((other_s - time_s) / DAY_S).round()
+}

@@ -1,0 +1,143 @@
+//! Predicted and measured outages side by side: the summary, and the details with every row.
+
+use super::{Summary, SummaryTable, Tone};
+use crate::diagnostic::{Diagnostic, Severity, Wording, message};
+use crate::report::text::layout::listed;
+use crate::report::text::numbers;
+use crate::runner::analysis::measured::{
+    Agreement, ComparedOutage, MeasuredReplay, OutageComparison, TOLERANCE,
+};
+
+const MAX_LINES: usize = 30;
+
+/// One screen, with the worst rows first. `service` is the name to show.
+pub fn of(result: &MeasuredReplay, service: &str, wording: Wording) -> Summary {
+    let mut summary = Summary::new(wording, MAX_LINES);
+    add_answer(&mut summary, result, service);
+    let faults = |all: &[&str]| listed(all).text(wording);
+    summary.table(table(
+        result,
+        &result.comparison.worst_first(),
+        &faults,
+        wording,
+    ));
+    warnings(result).for_each(|one| summary.grave_caution(one));
+    summary
+}
+
+/// Every row in the order of time, and every warning.
+pub fn details(result: &MeasuredReplay, service: &str, wording: Wording) -> String {
+    let mut summary = Summary::new(wording, usize::MAX);
+    add_answer(&mut summary, result, service);
+    let rows = Vec::from_iter(&result.comparison.rows);
+    summary.table(table(result, &rows, &|all| all.join(", "), wording));
+    for warning in warnings(result) {
+        summary.finding(&message("summary-caution").value("text", warning));
+    }
+    summary.render(None, false)
+}
+
+fn warnings(result: &MeasuredReplay) -> impl Iterator<Item = &Diagnostic> {
+    let all = result.diagnostics.iter();
+    all.filter(|one| one.severity != Severity::Note && !one.is_about_input())
+}
+
+fn add_answer(summary: &mut Summary, result: &MeasuredReplay, service: &str) {
+    let found = &result.comparison;
+    let count = |wanted| {
+        found
+            .rows
+            .iter()
+            .filter(|row| row.agreement == wanted)
+            .count()
+    };
+    let (tone, verdict) = match found.verdict {
+        Agreement::Agrees if found.rows.is_empty() => {
+            (Tone::Good, message("measured-agrees-without-outage"))
+        }
+        Agreement::Agrees => (Tone::Good, message("measured-agrees")),
+        Agreement::InRange => (Tone::Neutral, message("measured-in-range")),
+        Agreement::Disagrees => (Tone::Bad, message("measured-disagrees")),
+        Agreement::Undecided => (Tone::Undecided, message("measured-undecided")),
+    };
+    let verdict = (verdict.value("service", service))
+        .value("why", &found.undecided_because)
+        .value("count", count(found.verdict));
+    summary.verdict(tone, &verdict.value("all", found.rows.len()));
+    if found.from_s >= found.to_s {
+        return;
+    }
+    let in_range = count(Agreement::InRange);
+    if found.verdict == Agreement::Disagrees && in_range > 0 {
+        summary.finding(&message("measured-others-in-range").value("count", in_range));
+    }
+    let total = (message("measured-total").value("measured", found.measured_s))
+        .value("median", found.predicted.median_s)
+        .value("low", found.predicted.low_s);
+    summary.finding(&total.value("high", found.predicted.high_s));
+    let method = (message("measured-method").value("runs", result.replications))
+        .value("from", found.from_s)
+        .value("to", found.to_s)
+        .value("interval", found.probe_interval_s);
+    summary.finding(&method.value("threshold", found.threshold_s));
+}
+
+fn table(
+    result: &MeasuredReplay,
+    rows: &[&ComparedOutage],
+    list: &dyn Fn(&[&str]) -> String,
+    wording: Wording,
+) -> SummaryTable {
+    let length = |seconds, recovered| numbers::length(seconds) + if recovered { "" } else { "+" };
+    let cells = |row: &&ComparedOutage| {
+        let faults = row.step.faults.iter();
+        let faults = Vec::from_iter(faults.map(|one| result.fault_in(one, wording.language())));
+        let range = message("measured-range").value("low", row.predicted.low_s);
+        vec![
+            format!("{:.1} s", row.step.at_s),
+            match faults.is_empty() {
+                true => message("measured-before-faults").text(wording),
+                false => list(&faults),
+            },
+            length(row.measured_s, row.measured_recovered),
+            length(row.predicted.median_s, row.predicted_recovered()),
+            range.value("high", row.predicted.high_s).text(wording),
+            word(row).text(wording),
+        ]
+    };
+    let header = [
+        message("timeline-column-time"),
+        message("measured-column-fault"),
+        message("measured-column-measured"),
+        message("measured-column-predicted"),
+        message("measured-column-range"),
+        message("measured-column-result"),
+    ];
+    SummaryTable {
+        header: header.iter().map(|label| label.text(wording)).collect(),
+        rows: rows.iter().map(cells).collect(),
+        numeric: vec![0, 2, 3, 4],
+        legend: legend(&result.comparison, wording),
+    }
+}
+
+fn word(row: &ComparedOutage) -> Diagnostic {
+    match row.agreement {
+        Agreement::Agrees => message("measured-row-agrees"),
+        Agreement::InRange => message("measured-row-in-range"),
+        _ if row.predicted.median_s == 0.0 => message("measured-row-unpredicted"),
+        _ if row.measured_s == 0.0 => message("measured-row-unobserved"),
+        _ if row.measured_recovered != row.predicted_recovered() => message("measured-row-outcome"),
+        _ if row.measured_s > row.predicted.median_s => message("measured-row-longer"),
+        _ => message("measured-row-shorter"),
+    }
+}
+
+fn legend(found: &OutageComparison, wording: Wording) -> Vec<String> {
+    let rule = message("measured-legend").value("share", TOLERANCE);
+    let mut lines = vec![rule.value("least", found.least_tolerance_s()).text(wording)];
+    if (found.rows.iter()).any(|row| !row.measured_recovered || !row.predicted_recovered()) {
+        lines.push(message("measured-legend-open").text(wording));
+    }
+    lines
+}

@@ -1,0 +1,332 @@
+//! Measured outages against predicted ones, as a pure function of intervals.
+
+use super::numbers::{quantile, to_milliseconds};
+use super::steps::{ScriptStep, Steps};
+use crate::diagnostic::Diagnostic;
+use serde::Serialize;
+
+/// Downtime agrees within this share of the predicted median, or within so many seconds.
+pub(crate) const TOLERANCE: f64 = 0.25;
+pub(crate) const TOLERANCE_S: f64 = 1.5;
+/// The error in the alignment of a log that does not move an outage to another fault.
+const CLOCK_ERROR_S: f64 = 1.0;
+/// A log must go on for this long after the last fault and recovery, or for half of what remains.
+const AFTERMATH_S: f64 = 30.0;
+/// The share of runs below the predicted range, and above it.
+const TAIL: f64 = 0.05;
+
+/// An outage, in seconds from the start of the script.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub struct OutageSpan {
+    /// When it began.
+    pub start_s: f64,
+    /// When it ended, or when the observation did.
+    pub end_s: f64,
+    /// Whether it was over by then.
+    pub recovered: bool,
+}
+
+impl OutageSpan {
+    /// Rounded, so that the error of a subtraction does not cross a threshold.
+    pub(super) fn length_s(&self) -> f64 {
+        to_milliseconds(self.end_s - self.start_s)
+    }
+}
+
+/// What a client saw, in seconds from the start of the script.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MeasuredOutages {
+    /// The gaps between successes, in the order of time.
+    pub outages: Vec<OutageSpan>,
+    /// The time of the first probe.
+    pub from_s: f64,
+    /// The time of the last probe.
+    pub to_s: f64,
+    /// The usual time between probes.
+    pub probe_interval_s: f64,
+    /// Outages up to this length are ignored on both sides.
+    pub threshold_s: f64,
+}
+
+/// One simulation run of a script.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PredictedRun {
+    /// The time and the description of each fault or repair, in the order of time.
+    pub faults: Vec<(f64, String)>,
+    /// The outages of the service, in the order of time.
+    pub outages: Vec<OutageSpan>,
+    /// The end of the script.
+    pub until_s: f64,
+}
+
+/// How a measurement compares with its prediction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Agreement {
+    /// The same outcome, and within the tolerance of the predicted median.
+    Agrees,
+    /// Not that, but within the predicted range.
+    InRange,
+    /// Neither.
+    Disagrees,
+    /// The log cannot tell. Only a whole comparison is undecided.
+    Undecided,
+}
+
+/// Downtime over the simulation runs.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct PredictedDowntime {
+    /// The 5th percentile.
+    pub low_s: f64,
+    /// The median.
+    pub median_s: f64,
+    /// The 95th percentile.
+    pub high_s: f64,
+}
+
+impl PredictedDowntime {
+    fn of(runs: impl Iterator<Item = f64> + Clone) -> PredictedDowntime {
+        let at = |share| to_milliseconds(quantile(runs.clone(), share).unwrap_or_default());
+        PredictedDowntime {
+            low_s: at(TAIL),
+            median_s: at(0.5),
+            high_s: at(1.0 - TAIL),
+        }
+    }
+}
+
+/// The downtime that begins after one step of the script and before the next.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct ComparedOutage {
+    /// The step. It has no faults if the downtime begins before the first.
+    #[serde(flatten)]
+    pub step: ScriptStep,
+    /// The measured downtime.
+    pub measured_s: f64,
+    /// Whether it was over when the comparison ends.
+    pub measured_recovered: bool,
+    /// The predicted downtime.
+    pub predicted: PredictedDowntime,
+    /// The share of simulation runs in which it was over.
+    pub predicted_recovered_share: f64,
+    /// The largest difference from the median that agrees.
+    pub tolerance_s: f64,
+    /// The result.
+    pub agreement: Agreement,
+}
+
+impl ComparedOutage {
+    /// Whether most simulation runs recovered.
+    pub fn predicted_recovered(&self) -> bool {
+        self.predicted_recovered_share >= 0.5
+    }
+}
+
+/// The result of [`compare_outages`].
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct OutageComparison {
+    /// The worst result of a row, unless it is undecided.
+    pub verdict: Agreement,
+    /// Why it is undecided.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub undecided_because: Option<Diagnostic>,
+    /// The start of the time that both sides cover.
+    pub from_s: f64,
+    /// Its end.
+    pub to_s: f64,
+    /// The usual time between probes.
+    pub probe_interval_s: f64,
+    /// Outages up to this length are ignored on both sides.
+    pub threshold_s: f64,
+    /// The total measured downtime.
+    pub measured_s: f64,
+    /// The total predicted downtime.
+    pub predicted: PredictedDowntime,
+    /// A row for each step with measured downtime or a predicted range above zero.
+    pub rows: Vec<ComparedOutage>,
+    /// All steps of the script.
+    pub steps: Vec<ScriptStep>,
+    /// The measured outages that count.
+    pub measured_outages: Vec<OutageSpan>,
+    /// Those of the simulation run with the median downtime.
+    pub predicted_outages: Vec<OutageSpan>,
+}
+
+impl OutageComparison {
+    /// The least tolerance. A gap between successes exceeds its outage by up to two intervals.
+    pub(crate) fn least_tolerance_s(&self) -> f64 {
+        TOLERANCE_S.max(2.0 * self.probe_interval_s)
+    }
+
+    /// The same if one side has no downtime, since it may have an outage just below the threshold.
+    pub(super) fn one_sided_tolerance_s(&self) -> f64 {
+        TOLERANCE_S.max(self.threshold_s + 2.0 * self.probe_interval_s)
+    }
+
+    pub(super) fn leave_undecided(&mut self, why: Diagnostic) {
+        (self.verdict, self.undecided_because) = (Agreement::Undecided, Some(why));
+    }
+
+    /// The rows that do not agree, the worst first, and then the others in the order of time.
+    pub(crate) fn worst_first(&self) -> Vec<&ComparedOutage> {
+        let miss_s = |row: &ComparedOutage| match row.agreement {
+            Agreement::Agrees => 0.0,
+            _ => (row.measured_s - row.predicted.median_s).abs(),
+        };
+        let mut rows = Vec::from_iter(&self.rows);
+        rows.sort_by(|a, b| (b.agreement.cmp(&a.agreement)).then(miss_s(b).total_cmp(&miss_s(a))));
+        rows
+    }
+
+    /// `None` if neither side has downtime.
+    fn row(&self, step: &ScriptStep, measured: Share, runs: &[Share]) -> Option<ComparedOutage> {
+        let predicted = PredictedDowntime::of(runs.iter().map(|run| run.down_s));
+        let measured_s = to_milliseconds(measured.down_s);
+        if measured_s == 0.0 && predicted.high_s == 0.0 {
+            return None;
+        }
+        let share_of = |is_open| {
+            let alike = runs.iter().filter(|run| run.is_open == is_open);
+            alike.count() as f64 / runs.len() as f64
+        };
+        let least_s = match (measured_s == 0.0) != (predicted.median_s == 0.0) {
+            true => self.one_sided_tolerance_s(),
+            false => self.least_tolerance_s(),
+        };
+        let mut row = ComparedOutage {
+            step: step.clone(),
+            measured_s,
+            measured_recovered: !measured.is_open,
+            predicted,
+            predicted_recovered_share: share_of(false),
+            tolerance_s: to_milliseconds(least_s.max(TOLERANCE * predicted.median_s)),
+            agreement: Agreement::Disagrees,
+        };
+        let is_near = to_milliseconds((measured_s - predicted.median_s).abs()) <= row.tolerance_s;
+        let is_in_range = (predicted.low_s..=predicted.high_s).contains(&measured_s);
+        if is_near && row.measured_recovered == row.predicted_recovered() {
+            row.agreement = Agreement::Agrees;
+        } else if is_in_range && share_of(measured.is_open) >= TAIL {
+            row.agreement = Agreement::InRange;
+        }
+        Some(row)
+    }
+}
+
+/// One side's downtime after one step.
+#[derive(Clone, Copy, Default)]
+struct Share {
+    down_s: f64,
+    is_open: bool,
+}
+
+/// Compares a client's outages with those of many simulation runs, over the time that both cover.
+///
+/// The downtime of each side is grouped by the fault or repair after which it begins. A group
+/// agrees if it has the same outcome, recovered or not, and is within 25% or 1.5 s of the predicted
+/// median; a coarse probe interval widens that. A log that misses a fault or the recovery from it
+/// leaves the verdict undecided.
+pub fn compare_outages(log: &MeasuredOutages, runs: &[PredictedRun]) -> OutageComparison {
+    let until_s = runs.first().map_or(0.0, |run| run.until_s);
+    let from_s = log.from_s.max(0.0).min(until_s);
+    let to_s = log.to_s.min(until_s).max(from_s);
+    let counted = |outages: &[OutageSpan], threshold_s: f64| {
+        let clipped = outages.iter().map(|one| OutageSpan {
+            start_s: one.start_s.max(from_s),
+            end_s: one.end_s.min(to_s),
+            recovered: one.recovered && one.end_s <= to_s,
+        });
+        Vec::from_iter(clipped.filter(|one| one.length_s() > threshold_s))
+    };
+    let measured = counted(&log.outages, log.threshold_s);
+    let predicted = runs
+        .iter()
+        .map(|run| as_probed(&run.outages, log.probe_interval_s));
+    let predicted = Vec::from_iter(predicted.map(|outages| counted(&outages, log.threshold_s)));
+
+    // A gap between successes begins up to one interval before its fault.
+    let slack_s = log.probe_interval_s + CLOCK_ERROR_S;
+    let steps = Steps::of(
+        &Vec::from_iter(runs.iter().map(|run| &run.faults[..])),
+        slack_s,
+    );
+    let shares = |outages: &[OutageSpan], run: Option<usize>| {
+        let mut shares = vec![Share::default(); steps.all.len()];
+        for one in outages {
+            let share = &mut shares[steps.latest(run, one.start_s + slack_s)];
+            share.down_s += one.length_s();
+            share.is_open |= !one.recovered;
+        }
+        shares
+    };
+    let of_runs = predicted.iter().enumerate();
+    let of_runs = Vec::from_iter(of_runs.map(|(run, outages)| shares(outages, Some(run))));
+    let of_log = shares(&measured, None);
+
+    let total_s = |all: &[OutageSpan]| all.iter().fold(0.0, |sum, one| sum + one.length_s());
+    let mut by_total = Vec::from_iter(predicted.iter().map(|all| (total_s(all), all)));
+    by_total.sort_by(|a, b| a.0.total_cmp(&b.0));
+    let median_run = by_total.get(by_total.len() / 2);
+    let mut result = OutageComparison {
+        verdict: Agreement::Agrees,
+        undecided_because: None,
+        from_s,
+        to_s,
+        probe_interval_s: log.probe_interval_s,
+        threshold_s: log.threshold_s,
+        measured_s: to_milliseconds(total_s(&measured)),
+        predicted: PredictedDowntime::of(by_total.iter().map(|run| run.0)),
+        rows: Vec::new(),
+        steps: steps.all[1..].to_vec(),
+        measured_outages: measured,
+        predicted_outages: median_run.map_or(Vec::new(), |run| run.1.clone()),
+    };
+    for (index, step) in steps.all.iter().enumerate() {
+        let of_runs = Vec::from_iter(of_runs.iter().map(|shares| shares[index]));
+        if let Some(row) = result.row(step, of_log[index], &of_runs) {
+            result.verdict = result.verdict.max(row.agreement);
+            result.rows.push(row);
+        }
+    }
+
+    let (needed_from_s, needed_to_s) = needed(&result.steps, runs, until_s, slack_s);
+    let hides = |run: &&PredictedRun| !counted(&run.outages, TOLERANCE_S).is_empty();
+    let is_blind = result.measured_s == 0.0 && result.predicted.median_s == 0.0;
+    if from_s >= to_s || from_s > needed_from_s || to_s < needed_to_s {
+        let why = Diagnostic::warning("measured-log-too-short").value("from", log.from_s);
+        let why = why
+            .value("to", log.to_s)
+            .value("needed_from", needed_from_s);
+        result.leave_undecided(why.value("needed_to", needed_to_s));
+    } else if is_blind && 2 * runs.iter().filter(hides).count() > runs.len() {
+        let why = Diagnostic::warning("measured-log-too-coarse");
+        result.leave_undecided(why.value("threshold", log.threshold_s));
+    }
+    result
+}
+
+/// Joins outages between which a probe would most likely not see the service up.
+fn as_probed(outages: &[OutageSpan], interval_s: f64) -> Vec<OutageSpan> {
+    let joined = outages.chunk_by(|a, b| b.start_s - a.end_s < interval_s / 2.0);
+    let span = |all: &[OutageSpan]| OutageSpan {
+        start_s: all[0].start_s,
+        ..all[all.len() - 1]
+    };
+    joined.map(span).collect()
+}
+
+/// The time that a log must cover: from the first fault until a while after the last recovery.
+fn needed(steps: &[ScriptStep], runs: &[PredictedRun], until_s: f64, slack_s: f64) -> (f64, f64) {
+    let last_event_s = |run: &PredictedRun| {
+        let fault_s = run.faults.last().map_or(0.0, |(at_s, _)| *at_s);
+        fault_s.max(run.outages.last().map_or(0.0, |one| one.end_s))
+    };
+    let settled_s = quantile(runs.iter().map(last_event_s), 0.5).unwrap_or_default();
+    let to_s = settled_s + AFTERMATH_S.min((until_s - settled_s) / 2.0);
+    let from_s = steps.first().map_or(0.0, |step| step.at_s);
+    (from_s.max(slack_s), to_s.min(until_s - slack_s))
+}
