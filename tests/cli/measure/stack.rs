@@ -2,7 +2,9 @@
 //! (`tests/measure/soak`). `QUORATE_VALIDATION=FOLDER` writes every case there as CSV.
 
 use crate::support::program::{folder, succeeds};
-use quorate::api::{self, Design, MeasuredOptions, OutageComparison, OutageRecord, Source};
+use quorate::api::{
+    self, Design, MeasuredOptions, NoProgress, OutageComparison, OutageRecord, Source,
+};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
@@ -66,7 +68,7 @@ fn compare(design: &Design, script: &str, service: &str, gaps: &[(f64, f64)]) ->
     options.service = Some(service.to_owned());
     options.replications = Some(41);
     let log = OutageRecord::from_bytes("client.csv", log);
-    let result = api::replay_measured(design, &script, &log, &options, &());
+    let result = api::replay_measured(design, &script, &log, &options, &NoProgress::default());
     result.expect(service).comparison
 }
 
