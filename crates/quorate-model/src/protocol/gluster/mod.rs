@@ -56,9 +56,17 @@
 //! version, the other gets EIO (M). The model does not know files, so `readable` and `writable`
 //! stay.
 //!
+//! **Gray failures** (`disks`). A write waits for every connected brick (S `__afr_inode_write_cbk`),
+//! and a brick answers pings without its disk. So one stalled disk stalls all clients of that brick,
+//! until the repair or the brick's disconnection (M: `quorate-analysis/tests/measure/gray/gluster.csv`).
+//! Lookups hang too (M: in four of five trials with a stalled device, after 5 s or 51 s; here at
+//! once), and reads of open files continue (M: in four of five). A disk that is slower than
+//! `client_timeout` is assumed to do the same.
+//!
 //! # Not modelled
 //!
-//! Thin arbiters, peers without bricks, NFS and Samba gateways, snapshots, disk faults; files: how
+//! Full disks; healing that waits for a stalled disk.
+//! Thin arbiters, peers without bricks, NFS and Samba gateways, snapshots; files: how
 //! much there is to heal, a client that sees no good copy of some file (EIO), locks
 //! that a dead client holds; cluster.quorum-type changed while the volume runs (M: back
 //! to auto after a split brain, the entries in split brain fell from 22 to 2: the
@@ -72,6 +80,7 @@
 mod ballot;
 mod connection;
 mod copies;
+mod disks;
 mod flows;
 mod peers;
 mod reasons;
@@ -86,6 +95,7 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use disks::SlowDisks;
 use quorate_core::{signals, variables};
 use settings::Settings;
 
@@ -104,6 +114,7 @@ pub struct Gluster<const W: usize> {
     mount: Option<ProcessSignals>,
     world: WorldSignals,
     settings: Settings,
+    slow_disks: Option<SlowDisks<W>>,
     known: Known,
     timers: AllTimers,
     first_link: Timer,
@@ -120,7 +131,7 @@ signals! {
         /// service that needs every file, use `NAME.readable - NAME.split_brain`.
         readable,
         /// Clients that can read an already open file: they have quorum, and either their local
-        /// brick responds or they are not stalled.
+        /// brick responds or they are not stalled by a silent or returning brick.
         open_reads,
         /// Clients that believe they have quorum.
         connected,
@@ -143,7 +154,7 @@ signals! {
 pub const ABOUT: About = About {
     system: "GlusterFS",
     version: "10.3",
-    models: "client quorum, arbiters, stalls, self-heal, split brain",
+    models: "client quorum, arbiters, stalls, self-heal, split brain, slow and stalled disks",
     leaves_out: "thin arbiters, geo-replication, tiering; model a distributed volume as several \
                  instances",
     evidence: "lab",
@@ -260,6 +271,7 @@ impl<const W: usize> Gluster<W> {
             mount,
             world: site.signals,
             settings,
+            slow_disks: SlowDisks::new(name, blueprint),
             known: Known::register(name, blueprint),
             // Members and clients are never empty.
             first_link: first_link.unwrap_or(timers.mount.nth(0)),
@@ -296,6 +308,7 @@ impl<const W: usize> Gluster<W> {
         }
         let bricks = self.look_at_bricks(step);
         let mut changed = bricks.working != step.get(self.signals.bricks);
+        changed |= self.observe_disks(step);
         // Whom a copy can be healed from is a matter of paths between bricks.
         changed |= !step.get(self.known.accused).is_empty();
         for client in 0..self.clients.len() {
@@ -314,7 +327,7 @@ impl<const W: usize> Gluster<W> {
     fn publish(&self, step: &mut Step<'_, W>) {
         let awake = step.get(self.known.awake);
         let settling = step.get(self.known.settling);
-        let first = self.bricks[0];
+        let (first, slow) = (self.bricks[0], self.slow_bricks(step));
         let (mut connected, mut seen) = (NodeSet::EMPTY, self.all_bricks);
         let (mut stalled, mut open_reads) = (settling, NodeSet::EMPTY);
         for c in self.clients.iter().filter(|c| awake.contains(c.node)) {
@@ -332,6 +345,9 @@ impl<const W: usize> Gluster<W> {
             }
             if (linked - silent).contains(c.node) || !stalled.contains(c.node) {
                 open_reads.insert(c.node);
+            }
+            if linked.intersects(slow) {
+                stalled.insert(c.node);
             }
         }
         let s = &self.signals;
@@ -413,6 +429,11 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
         reads.extend(self.mount.iter().flat_map(|m| [m.works, m.present]));
         let clients: NodeSet<W> = self.clients.iter().map(|c| c.node).collect();
         reads.extend((clients | self.all_bricks).iter().map(|n| w.reach.at(n)));
+        reads.extend(
+            self.slow_disks
+                .iter()
+                .flat_map(|slow| slow.gray.disk_reads()),
+        );
         reads
     }
 

@@ -18,6 +18,11 @@ impl<const W: usize> Gluster<W> {
         }
         found.extend(self.no_quorum(step));
         found.extend(self.only_stale_data(step));
+        let linked = (self.clients.iter()).fold(NodeSet::EMPTY, |all, c| all | step.get(c.linked));
+        let awaited = self.slow_bricks(step) & self.working(step) & linked;
+        if !awaited.is_empty() {
+            found.push(Reason::keyed("gluster.slow_brick", awaited));
+        }
         let split = step.get(self.signals.split_brain);
         if !split.is_empty() {
             found.push(

@@ -1,6 +1,8 @@
 //! GlusterFS against the laboratory: how long each client hangs, which survivors
 //! work, what a return costs, and who has the last word after a split.
 
+mod gray;
+
 use crate::support;
 use crate::support::{Lab, SIGNIFICANT, Timeline, agree, measured};
 use quorate_engine::estimate::kolmogorov_smirnov_one_sample;
