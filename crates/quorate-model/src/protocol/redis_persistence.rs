@@ -1,4 +1,4 @@
-//! What a Redis server finds on its disk when it starts again.
+//! What a Redis server finds on its disk when it starts again, and when it waits for that disk.
 //!
 //! Sources: (C) `redis.conf` of 7.0.15; (M) this project's measurements of 7.0.15
 //! (`crates/quorate-model/tests/protocols/redis_sentinel/ORIGIN.md`).
@@ -12,11 +12,17 @@
 //! A save point is due when both its time and its number of changes are reached (C), so
 //! `changes_per_second` selects among them. Saves are counted from the start of the process (M).
 //!
+//! **A stalled disk.** The main thread writes the append-only file before it replies
+//! (`flushAppendOnlyFile`), so the whole server hangs. Here it does so at once. The real one does
+//! with `always`, and after 0 to 6.7 s with `everysec`; `no` is assumed to be the same. Without
+//! `appendonly` nothing happens (M: `quorate-analysis/tests/measure/gray/redis.csv`).
+//!
 //! Not modelled: the time to save and to load; the snapshot that a full synchronisation leaves on
 //! the disk; a disk that is empty after a restart; settings that differ between servers.
 
 use super::Site;
-use crate::automaton::{Nanos, Node, SetId, State};
+use crate::automaton::gray::DiskRule;
+use crate::automaton::{Blueprint, Nanos, Node, SetId, State};
 use crate::scenario::error::Result;
 use crate::world::process::ProcessSignals;
 
@@ -60,6 +66,13 @@ impl Persistence {
             let interval = Nanos::from_seconds(seconds.min(MAX_INTERVAL_S));
             Persistence::Snapshots { interval }
         }))
+    }
+
+    /// Declares what a stalled disk does to the server with the signal `works`.
+    pub fn declare_disk_rule<const W: usize>(self, works: SetId, blueprint: &mut Blueprint<W>) {
+        if let Persistence::AppendOnly { .. } = self {
+            blueprint.disk_rule(works, DiskRule::HangsWhenStalled);
+        }
     }
 
     /// Whether the scenario chooses a kind of persistence.

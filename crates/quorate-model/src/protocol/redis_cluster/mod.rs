@@ -62,7 +62,8 @@
 //!
 //! **Gray failures.** The cluster bus uses open TCP connections: a one-way cut is a cut, packet
 //! loss stalls pings, and refused client connections go unnoticed. A master with a full disk
-//! rejects writes (S processCommand) but answers on the bus, so it is not replaced.
+//! rejects writes (S processCommand) but answers on the bus, so it is not replaced. With
+//! `appendonly`, an instance on a stalled disk hangs (`redis_persistence`; measured under Sentinel).
 //!
 //! A connection that has stalled for NT/2 is opened again (S clusterCron). Data on the peer's own
 //! connection also defers PFAIL, which is left out: at 30% loss the model suspects about three times
@@ -70,8 +71,9 @@
 //!
 //! # Not modelled
 //!
-//! A full disk acts at once and whatever the persistence, not at the next snapshot; slow or stalled
-//! disks have no rule; the exit of an instance that cannot save nodes.conf or its master's writes.
+//! A full disk acts at once and whatever the persistence, not at the next snapshot; slow disks have
+//! no rule; the exit of an instance that cannot save nodes.conf or its master's writes, and its hang
+//! when it saves nodes.conf on a stalled disk.
 //! Ranks by replication offset (replicas in sync rank equal); votes that arrive after the vote
 //! round; PFAIL phases that gossip correlates; reports of a dead master for the rest of their 2 NT
 //! (dropped with its PFAIL); TCP detail of a reconnect; slots that are spread one by one (`fix`
@@ -174,7 +176,7 @@ pub const ABOUT: About = About {
     system: "Redis Cluster",
     version: "7.0.15",
     models: "failure reports, elections, replica migration, slot coverage, stale reads, lost \
-             writes, persistence (RDB, AOF), packet loss, full disks",
+             writes, persistence (RDB, AOF), packet loss, stalled and full disks",
     leaves_out: "manual resharding, the time to load the data",
     evidence: "lab",
     faults: "`kill`, `stop` and `freeze` of each `process`; `cut`, `partition` and node failure.",
@@ -343,6 +345,10 @@ impl<const W: usize> RedisCluster<W> {
         let layout = Layout::read(site, blueprint)?;
         let settings = Settings::read(site, blueprint, &layout)?;
         let count = layout.instances.len();
+        let persistence = Persistence::read(site)?;
+        for instance in &layout.instances {
+            persistence.declare_disk_rule(instance.process.works, blueprint);
+        }
         let opinions = Opinions::register(site.name, &layout, blueprint);
         let known = Known::register(site.name, blueprint);
         let timers = AllTimers::register(site.name, blueprint, &layout);
@@ -353,7 +359,7 @@ impl<const W: usize> RedisCluster<W> {
                 .channel("bus", settings.pings, layout.nodes(), blueprint)
                 .reach,
             full_disks: FullDisks::new(site.name, blueprint),
-            persistence: Persistence::read(site)?,
+            persistence,
             keeps_data: count > layout.shards || Persistence::is_stated(site),
             last_writes: LastWrites::new(site.name, blueprint),
             good_replicas: GoodReplicas::new(site, count, blueprint)?,

@@ -42,12 +42,14 @@
 //! sentinelCheckSubjectivelyDown): a one-way cut is a cut, packet loss stalls them, and a master
 //! that only refuses new connections is not replaced. A node with a full disk answers writes and
 //! pings with MISCONF (`processCommand` in server.c), which does not count as a reply (S
-//! sentinelPingReplyCallback): it is replaced, and not promoted.
+//! sentinelPingReplyCallback): it is replaced, and not promoted. With `appendonly`, a server on a
+//! stalled disk hangs (`redis_persistence`), so a master is replaced (M).
 //!
 //! # Not modelled
 //!
-//! A full disk acts at once and whatever the persistence, not at the next snapshot; slow or stalled
-//! disks have no rule; a replica with a full disk falls out of sync, where the real one exits.
+//! A full disk acts at once and whatever the persistence, not at the next snapshot; slow disks have
+//! no rule; a Sentinel ignores its own disk; a replica with a full disk falls out of sync, where
+//! the real one exits.
 //! TILT; the order of replica priorities and offsets (the first in sync wins); INFO and hello
 //! phases other than in the delays; sentinels that learn the newest configuration later than the
 //! vote (they do when they reach each other); quorums that differ between sentinels.
@@ -118,7 +120,7 @@ pub const ABOUT: About = About {
     system: "Redis Sentinel",
     version: "7.0.15",
     models: "subjective and objective failure (SDOWN, ODOWN), elections, failover, lost writes, \
-             persistence (RDB, AOF), packet loss, full disks",
+             persistence (RDB, AOF), packet loss, stalled and full disks",
     leaves_out: "scripts, multiple masters, the time to load the data",
     evidence: "lab",
     faults: "`kill`, `stop` and `freeze` of `process` and `sentinel_process`; `cut`, `partition` \
@@ -209,6 +211,8 @@ impl<const W: usize> RedisSentinel<W> {
             return Err(p.error("master", message));
         };
         let settings = Settings::read(site, blueprint, sentinels.len())?;
+        let persistence = Persistence::read(site)?;
+        persistence.declare_disk_rule(redis.works, blueprint);
         let signals = Signals::register(name, data, blueprint);
         blueprint.set_domain(signals.suspecting, sentinels);
         Ok(RedisSentinel {
@@ -219,7 +223,7 @@ impl<const W: usize> RedisSentinel<W> {
             reach: site.signals.reach,
             pings: site.channel("pings", settings.pings, data, blueprint).reach,
             full_disks: FullDisks::new(name, blueprint),
-            persistence: Persistence::read(site)?,
+            persistence,
             last_writes: LastWrites::new(name, blueprint),
             good_replicas: GoodReplicas::new(site, blueprint.nodes(), blueprint)?,
             data,

@@ -1,6 +1,8 @@
 //! Redis Sentinel against the laboratory and its source. Few samples exist, so
 //! outcomes are checked, and latencies by range.
 
+mod gray;
+
 use crate::support::{Lab, Timeline, measured};
 
 const MEASURED: &str = include_str!("../redis_cluster/redis-cluster.csv");
