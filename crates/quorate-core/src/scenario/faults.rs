@@ -15,6 +15,7 @@
 use super::dependency::DEPENDENCY;
 use super::document::{self, Item, Value};
 use super::error::{Origin, Result, ScenarioError};
+use super::gray::ProcessFault;
 use super::gray::read::{KINDS, Kind};
 use super::gray::script::Injection;
 use super::reader::{self, Reader};
@@ -355,6 +356,18 @@ fn verb_action(r: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Action> {
                 ("child", KillTarget::Child),
             ];
             Verb::Kill(r.word_if_any("which", &TARGETS)?.unwrap_or(KillTarget::All))
+        }
+        Verb::Freeze | Verb::Thaw => {
+            const IS_PARENT: [(&str, bool); 2] = [("all", false), ("parent", true)];
+            if r.word_if_any("which", &IS_PARENT)? == Some(true) {
+                r.required("process")?;
+                r.required("nodes")?;
+                // The parent accepts connections, and its children serve the open ones.
+                if verb == Verb::Freeze {
+                    return Ok(Injection::read(Kind::Process(ProcessFault::Refuses), r)?.into());
+                }
+            }
+            verb
         }
         other => other,
     };

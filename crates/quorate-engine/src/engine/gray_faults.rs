@@ -1,6 +1,6 @@
 //! The commands that begin or end the gray failures of a script.
 
-use crate::automaton::{Command, Node};
+use crate::automaton::{Command, Node, ProcessCommand};
 use crate::scenario::Scenario;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::gray::script::Injection;
@@ -41,4 +41,19 @@ pub(super) fn commands<const W: usize>(
         .chain([known.len()])
         .map(|index| end(index, nodes))
         .collect())
+}
+
+/// A frozen parent process is modelled as a refusal, so a scripted `thaw` ends refusals.
+pub(super) fn ended_by<const W: usize>(
+    command: &Command<W>,
+    scenario: &Scenario,
+) -> Vec<Command<W>> {
+    let Command::Process(ProcessCommand::Thaw, name, nodes) = command else {
+        return Vec::new();
+    };
+    let is_refusal = |effect: &Effect| matches!(effect, Effect::Process { process, fault: ProcessFault::Refuses, .. } if process == name);
+    (scenario.gray.faults.iter().enumerate())
+        .filter(|(_, fault)| is_refusal(&fault.effect))
+        .map(|(index, _)| end(index, *nodes))
+        .collect()
 }

@@ -210,7 +210,11 @@ impl<const W: usize> Lookup<'_, W> {
         Ok(match action {
             Action::Happen(event) => Scripted::Happen(self.event(event)?),
             _ if !outages.is_empty() => Scripted::Commands(outages),
-            other => Scripted::Commands(vec![self.command(other, origin)?]),
+            other => {
+                let command = self.command(other, origin)?;
+                let ended = super::gray_faults::ended_by(&command, self.scenario);
+                Scripted::Commands([vec![command], ended].concat())
+            }
         })
     }
 

@@ -32,11 +32,12 @@ impl<const W: usize> Patroni<W> {
         step.put(own.connected, connected);
         let idle = (step.get(own.idle) - connected) | step.get(self.signals.paused) & connected;
         step.put(own.idle, idle);
-        for node in (connected & step.get(own.dreaming) & self.db.primaries(step))
+        let querying = step.get(own.querying).when(s.retakes_key > 0.0);
+        for node in (connected & (step.get(own.dreaming) | querying) & self.db.primaries(step))
             - step.get(self.signals.key)
             - step.get(self.signals.standby)
         {
-            if step.chance(s.retakes_key) {
+            if querying.contains(node) || step.chance(s.retakes_key) {
                 self.release(self.peers(node), step);
                 step.insert(self.signals.key, node);
                 self.promote(node, step);
@@ -47,6 +48,10 @@ impl<const W: usize> Patroni<W> {
         step.put(own.believing, believing);
         let still = step.get(own.dreaming) | (believing - self.agents.live(step));
         step.put(own.dreaming, (still & believing) - self.looping(step));
+        step.put(
+            own.querying,
+            believing - self.looping(step) - step.get(own.dreaming),
+        );
         step.remove_all(own.overdue, connected);
         step.insert_all(own.registered, connected);
         step.insert_all(own.extended, self.agents.members - served);

@@ -14,7 +14,8 @@
 //! _handle_dcs_error). A Patroni that is killed or hangs demotes no server: its PostgreSQL takes writes
 //! beside the new primary (M) unless a watchdog resets the machine. A watchdog whose timeout is below
 //! `loop_wait` is not activated, and if it is `required` no member leads (S). Up to 3.0.2 a leader that
-//! thaws may overwrite the key of its successor, whose writes are then rewound (M; S etcd3.py).
+//! thaws may overwrite the key of its successor, whose writes are then rewound (M; S etcd3.py). It always
+//! does if only its PostgreSQL hung (M: five of five in `quorate-analysis/tests/measure/gray/postmaster.csv`).
 //!
 //! On ZooKeeper the key lasts as long as the session, which the server limits to 2 to 20 ticks. The
 //! client renews it outside the loop, so a leader whose PostgreSQL hangs keeps the key (S; T).
@@ -55,7 +56,8 @@
 //! **Gray failures.** Packet loss makes whole loops fail (`requests`). A leader whose disk is slow or
 //! stalled keeps the key while its commits hang (M), and a stalled one cannot switch over. A primary with
 //! a full disk crashes after each promotion, but every start succeeds, so it keeps the key too (Patroni
-//! issues 1663 and 2277). Patroni keeps its connection to a PostgreSQL that refuses new ones. A Patroni
+//! issues 1663 and 2277). Patroni keeps its connection to a PostgreSQL that refuses new ones, so a
+//! hang of the postmaster alone (`freeze` with `which = "parent"`) causes no failover (M). A Patroni
 //! that refuses them fails health checks, and is not heard in a race or by failsafe mode. All keys go
 //! when etcd revokes its leases; a primary that reaches it takes the leader key again.
 //!
@@ -203,6 +205,8 @@ variables! {
         reset: SetId,
         /// Old leaders that stand still with the key in their cache.
         dreaming: SetId,
+        /// Old leaders whose loop has read the key and waits for a PostgreSQL that hangs.
+        querying: SetId,
         /// Whose member key exists; and whose did at the leader's last renewal.
         registered: SetId,
         topology: SetId,

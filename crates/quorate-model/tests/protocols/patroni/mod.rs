@@ -1,6 +1,8 @@
 //! Patroni against the half of the measurements that its parameters were not fitted on
 //! (`crates/quorate-model/tests/protocols/patroni/ORIGIN.md`). Rules that were not measured are in `cases.toml`.
 
+mod gray;
+
 use crate::support::{Lab, Timeline, agree, held_out, within};
 
 const CSV: &str = include_str!("patroni.csv");
