@@ -298,7 +298,7 @@ fn a_resized_template_is_the_design_of_that_size_or_says_how_it_differs() {
 
 #[test]
 fn an_omission_that_can_change_the_answer_is_in_the_summary() {
-    let design = write("omission", "proxmox", &template("proxmox", &[]));
+    let design = write("omission", "patroni", &template("patroni", &[]));
     let replay = |name: &str, fault: &str| {
         let script = write(
             "omission",
@@ -307,9 +307,15 @@ fn an_omission_that_can_change_the_answer_is_in_the_summary() {
         );
         run(&["replay", &design, &script]).stdout
     };
-    let limit = "Model limit: with one broken path";
-    assert!(replay("link", "do = 'cut'\nlink = ['pve1', 'pve2']").contains(limit));
-    let crash = replay("crash", "do = 'crash'\nnodes = ['pve1']");
+    let limit = "Model limit: here PostgreSQL hangs";
+    assert!(
+        replay(
+            "hang",
+            "do = 'freeze'\nprocess = 'postgres'\nnodes = ['db1']"
+        )
+        .contains(limit)
+    );
+    let crash = replay("crash", "do = 'crash'\nnodes = ['db1']");
     assert!(
         crash.contains("was down") && !crash.contains(limit),
         "{crash}"

@@ -15,6 +15,9 @@
 //! together. With the defaults that is 6.0 to 6.6 s with two nodes and 8.7 to 9.5 s with
 //! four. A member that is stopped says good-bye, which takes 0.2 to 0.4 s.
 //!
+//! **A broken path** (`broken_path`) between neighbours in the ring leaves one of them out. While that
+//! one runs, the others keep their quorum but stand still most of the time.
+//!
 //! **Links** (`links`). Who comes back, after a start or a cut, is in the joint ring when
 //! all links are up and the rings have heard of each other; no time-out is waited for.
 //!
@@ -48,6 +51,7 @@
 //! `qdevice` name.
 
 mod ballot;
+mod broken_path;
 mod links;
 mod qdevice;
 mod settings;
@@ -117,8 +121,8 @@ pub const ABOUT: About = About {
     system: "Corosync, votequorum, qdevice",
     version: "3.1.7",
     models: "token, consensus, rings, rejoin; two_node, wait_for_all, last_man_standing, \
-             auto_tie_breaker, ffsplit, lms, operator actions; one-way cuts, packet loss",
-    leaves_out: "membership churn from one broken path, link_mode, stalled and full disks, runtime reconfiguration",
+             auto_tie_breaker, ffsplit, lms, operator actions; a broken path, one-way cuts, packet loss",
+    leaves_out: "link_mode, stalled and full disks, runtime reconfiguration",
     evidence: "lab; the real votequorum.c",
     faults: "`kill`, `stop`, `freeze` and `restart` of `process`; `cut`, `partition` and node \
              failure.",

@@ -1,5 +1,6 @@
 //! The parameters of an instance, read and checked.
 
+use super::broken_path::BrokenPath;
 use super::qdevice::{Algorithm, DeviceSettings, Preferred, Server};
 use super::votes::{Rules, TieBreaker};
 use crate::automaton::gray::{Detector, Transport};
@@ -34,6 +35,7 @@ pub struct Timing {
     pub merge: Delay,
     /// The merge after 1, 2, ... lost commit tokens.
     pub lost_commits: Vec<f64>,
+    pub broken_path: BrokenPath,
 }
 
 fn milliseconds(count: f64) -> Nanos {
@@ -79,6 +81,7 @@ impl Timing {
         let known = period.times(pongs);
         let timeout = or_derived(site, "knet.ping_timeout", Nanos(token.0 / pongs))?;
         let healed = known + p.duration("overhead.heal")?;
+        let broken_path = BrokenPath::read(site, token, consensus, blueprint)?;
         let mut delay = |path: &str| -> Result<Delay> {
             Ok(blueprint.delay(&p.distribution(path, site.files)?))
         };
@@ -109,6 +112,7 @@ impl Timing {
             leave: delay("overhead.leave")?,
             merge: delay("overhead.merge")?,
             lost_commits: p.weights("overhead.lost_commits")?,
+            broken_path,
         })
     }
 }

@@ -17,14 +17,14 @@
 //!   may take longer than the links.
 //!
 //! Each side of a partition forms its own ring. Where members do not all reach each
-//! other, those with the lowest node ids that do form one; the others form rings of
-//! their own and do not join one that they reach only in part. (The real daemons form
-//! and lose rings for ever there.)
+//! other, `broken_path` decides who stays; the others form rings of their own and do
+//! not join one that they reach only in part.
 
+use super::broken_path::{Cycle, passes_token};
 use super::links::Links;
 use super::settings::Timing;
 use super::votes::Votes;
-use crate::automaton::{Blueprint, Delay, Node, NodeSet, SetId, Sets, Step, Timer, Timers};
+use crate::automaton::{Blueprint, Delay, Node, NodeSet, SetId, Sets, Step, Timer, Timers, Waits};
 use quorate_core::variables;
 
 variables! {
@@ -46,6 +46,12 @@ variables! {
         late: Sets,
         consensus: Timers,
         form: Timers,
+        /// Members that a broken path excludes from a ring that has not been replaced yet.
+        left_out: SetId,
+        /// Gathering members whose next ring an outsider delays.
+        delayed: SetId,
+        /// The leaders of rings that deliver messages until an outsider interrupts them.
+        interruption: Waits,
     }
 }
 
@@ -94,6 +100,7 @@ impl Totem {
 
     fn end_gather<const W: usize>(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.put_private(self.gathering, step.get(self.gathering) - nodes);
+        step.put_private(self.delayed, step.get(self.delayed) - nodes);
         for node in nodes {
             for sets in [self.joined, self.awaited, self.late] {
                 step.put_private(sets.at(node), NodeSet::EMPTY);
@@ -144,6 +151,16 @@ impl Totem {
         })
     }
 
+    /// The cycle of a group that an outsider disturbs.
+    fn cycle<const W: usize>(
+        &self,
+        group: NodeSet<W>,
+        around: &Around<'_, W>,
+        step: &Step<'_, W>,
+    ) -> Option<Cycle> {
+        (around.timing.broken_path).cycle(group, step.get(self.answering), around.reach, step)
+    }
+
     /// Finds who shares a ring and who could form one.
     pub fn regroup<const W: usize>(&self, around: &Around<'_, W>, step: &mut Step<'_, W>) {
         let answering = step.get(self.answering);
@@ -154,16 +171,30 @@ impl Totem {
                 .with(node)
         };
         let mut groups: Vec<(NodeSet<W>, NodeSet<W>)> = Vec::new();
-        let mut rest = answering;
+        let (mut rest, mut left_out) = (answering, NodeSet::EMPTY);
         while let Some(seed) = rest.first() {
             let (mut unit, mut all_reach) = (NodeSet::single(seed), passing(seed, step));
-            for node in rest.without(seed) & around.votes.ring(seed, step) {
-                let same_ring = around.votes.ring(node, step).contains(seed);
+            let mut any_reach = all_reach;
+            let ring = around.votes.ring(seed, step);
+            let peers = (rest & ring).filter(|node| around.votes.ring(node, step).contains(seed));
+            for node in peers.without(seed) {
                 let reached = passing(node, step);
-                if same_ring && all_reach.contains(node) && unit.is_subset(reached) {
+                if all_reach.contains(node) && unit.is_subset(reached) {
                     unit.insert(node);
                     all_reach &= reached;
+                    any_reach |= reached;
                 }
+            }
+            // A broken path, not a partition.
+            if any_reach.intersects(peers - unit) {
+                unit = if peers == ring && passes_token(ring, |node| passing(node, step)) {
+                    ring
+                } else {
+                    let before = step.get(self.left_out);
+                    (around.timing.broken_path).survivors(peers, before, passing, step)
+                };
+                left_out |= peers - unit;
+                all_reach = (unit.iter()).fold(answering, |all, node| all & passing(node, step));
             }
             rest -= unit;
             for node in unit {
@@ -180,6 +211,7 @@ impl Totem {
                 None => groups.push((unit, all_reach)),
             }
         }
+        step.put_private(self.left_out, left_out);
         for (group, _) in groups {
             for node in group {
                 step.put_private(self.group.at(node), group);
@@ -189,7 +221,7 @@ impl Totem {
 
     /// Everything that follows from a change of groups or rings.
     pub fn tend<const W: usize>(&self, around: &Around<'_, W>, step: &mut Step<'_, W>) {
-        let mut rest = step.get(self.answering);
+        let (mut rest, mut disturbed) = (step.get(self.answering), NodeSet::EMPTY);
         while let Some(first) = rest.first() {
             let group = self.group_of(first, step);
             rest -= group;
@@ -197,16 +229,29 @@ impl Totem {
             let one_ring = step.get(self.unit.at(first)) == group;
             if group.intersects(step.get(self.gathering)) {
                 self.tend_gather(group, around, step);
+                if step.has(self.delayed, first) && self.cycle(group, around, step).is_none() {
+                    // The outsider is gone, so the next round is the last.
+                    step.cancel(self.form.at(first));
+                    self.start_consensus(group, around, step);
+                }
             } else if !one_ring {
                 self.gather(group, GatherCause::Merge, around, step);
             } else if lost.intersects(around.left) {
                 self.gather(group, GatherCause::Leave, around, step);
             } else if lost.is_empty() {
                 self.resume(group, step);
+                if self.cycle(group, around, step).is_some() {
+                    disturbed.insert(first);
+                }
             } else {
                 self.miss_token(group, around, step);
             }
         }
+        let window = |leader, step: &Step<'_, W>| {
+            let cycle = self.cycle(self.group_of(leader, step), around, step);
+            cycle.map_or(around.timing.consensus, |cycle| cycle.window)
+        };
+        self.interruption.keep_each(disturbed, &window, step);
     }
 
     /// The token does not come back; all who have lost it together miss it together.
@@ -287,12 +332,13 @@ impl Totem {
         around: &Around<'_, W>,
         step: &mut Step<'_, W>,
     ) {
+        step.put_private(self.delayed, step.get(self.delayed) - group);
         for node in group {
             step.arm(self.consensus.at(node), around.timing.consensus);
         }
     }
 
-    /// Nobody is missing: the ring forms in a moment.
+    /// Nobody is missing: the ring forms in a moment, unless an outsider disturbs it.
     fn agree<const W: usize>(
         &self,
         group: NodeSet<W>,
@@ -304,6 +350,11 @@ impl Totem {
         for node in group {
             step.cancel(self.consensus.at(node));
         }
+        if let Some(cycle) = self.cycle(group, around, step) {
+            step.put_private(self.delayed, step.get(self.delayed) | group);
+            return step.arm(self.form.at(leader), cycle.stall);
+        }
+        step.put_private(self.delayed, step.get(self.delayed) - group);
         let timing = around.timing;
         let delay = match why {
             GatherCause::Loss => timing.form,
@@ -385,6 +436,13 @@ impl Totem {
             } else {
                 self.start_consensus(group, around, step);
             }
+            return Fired::Gathered;
+        }
+        if let Some(leader) = self.interruption.over(timer, step) {
+            let group = self.group_of(leader, step);
+            step.put_private(self.gathering, step.get(self.gathering) | group);
+            self.wait_for(group, (NodeSet::EMPTY, NodeSet::EMPTY), step);
+            self.start_consensus(group, around, step);
             return Fired::Gathered;
         }
         match self.form.node(timer) {

@@ -1,6 +1,7 @@
 //! Corosync against the laboratory: how long a new ring takes, and every outcome of the
 //! quorum experiments.
 
+mod gray;
 mod vqsim;
 
 use crate::support::{Lab, Timeline, agree, measured, refusal, within};
@@ -297,20 +298,6 @@ fn a_short_cut_changes_no_ring() {
     for timeline in lab(2, "").replay(&script(200, &faults), 50) {
         assert_eq!(timeline.changes("corosync.complete").len(), 1);
         assert!(timeline.members("corosync.forming", 101.3).is_empty());
-    }
-}
-
-/// No rule of the original says what becomes of it: here those with the lowest ids that
-/// reach each other stay together.
-#[test]
-fn a_single_cut_path_leaves_a_ring_of_those_that_reach_each_other() {
-    let faults = [(
-        "\"100s\"",
-        "do = \"cut\"\nlink = [\"n1\", \"n2\"]".to_owned(),
-    )];
-    for timeline in lab(3, "").replay(&script(200, &faults), 20) {
-        assert_eq!(timeline.members("corosync.quorate", 199.0), names(&[1, 3]));
-        assert_eq!(timeline.members("corosync.alone", 199.0), names(&[2]));
     }
 }
 
