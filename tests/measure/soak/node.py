@@ -29,6 +29,8 @@ mount -t proc proc /proc
 for path in /run /tmp /dev/shm; do mount -t tmpfs tmpfs "$path"; done
 mkdir -m 777 /run/mysqld /run/postgresql
 hostname -F /etc/hostname
+# Galera's state transfer calls sync, which would wait for every disk of the host.
+mount --bind /usr/bin/true /usr/bin/sync
 echo ready
 exec env --ignore-signal=CHLD sleep infinity
 """

@@ -38,7 +38,7 @@ FIRST = 20
 LENGTHS = (10, 60)
 LONGEST = 2250
 # From the last repair to the operator's visits, and to the next episode. The second visit starts
-# members that have given up waiting for a primary component.
+# members that have given up waiting for a primary component. Patroni gets only that one.
 VISITS = (15, 35)
 REST = (60, 63)
 # Enough after a fault that leaves no member to rejoin or to demote.
@@ -66,6 +66,10 @@ class Episode:
     faults: list[tuple[float, Fault]] = field(default_factory=list)
 
     @property
+    def is_light(self) -> bool:
+        return len(self.faults) == 1 and self.faults[0][1].is_light
+
+    @property
     def repaired(self) -> float:
         return max(at + fault.length for at, fault in self.faults)
 
@@ -88,7 +92,7 @@ def draw_part(faults: list[Fault], chance: random.Random) -> tuple[list[Episode]
     for first, *others in groups:
         later = [(round(now + chance.uniform(1, first.length - 1), 1), f) for f in others]
         episodes.append(Episode([(now, first), *later]))
-        pause = SHORT_REST if first.is_light and not others else REST
+        pause = SHORT_REST if episodes[-1].is_light else REST
         now = round(episodes[-1].repaired + chance.uniform(*pause), 1)
     return episodes, now
 
@@ -155,6 +159,9 @@ def lay_out(episode: Episode, design: Design) -> tuple[str, list[Step]]:
     if design.has_galera and risks_quorum:
         visit = {"do": "operator", "protocol": "galera", "action": "bootstrap"}
         steps += [{"at": episode.repaired + delay, **visit} for delay in VISITS]
+    elif not design.has_galera and not episode.is_light:
+        visit = {"do": "operator", "protocol": "postgresql", "action": "reinit"}
+        steps.append({"at": episode.repaired + VISITS[-1], **visit})
     return ", and ".join(titles), sorted(steps, key=lambda step: step["at"])
 
 

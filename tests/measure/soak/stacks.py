@@ -30,8 +30,11 @@ def start_all(node: Node) -> None:
 
 def wsrep(node: Node) -> dict[str, str]:
     """Empty unless MariaDB answers."""
-    text = node.ask("mariadb -NBe", "SHOW STATUS LIKE 'wsrep%'") or ""
-    return dict(re.findall(r"wsrep_(\w+)\t(.*)", text))
+    # After a stall, a client may briefly hold the connection that is reserved for root.
+    for _ in range(2):
+        if text := node.ask("mariadb -NBe", "SHOW STATUS LIKE 'wsrep%'"):
+            return dict(re.findall(r"wsrep_(\w+)\t(.*)", text))
+    return {}
 
 
 def is_synced(node: Node) -> bool:
@@ -93,17 +96,23 @@ def redis_complaints(nodes: list[Node]) -> list[str]:
     return found
 
 
+def detached_replicas(nodes: list[Node]) -> list[Node] | None:
+    """Those that do not stream from the primary, if there is exactly one."""
+    primaries = [n for n in nodes if psql(n, "SELECT pg_is_in_recovery()") == "f\n"]
+    sql = "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'"
+    if len(primaries) != 1 or (streaming := psql(primaries[0], sql)) is None:
+        return None
+    return [n for n in nodes if n not in primaries and n.name not in streaming.split()]
+
+
 def patroni_complaints(nodes: list[Node]) -> list[str]:
     found = []
     for node in nodes:
         if node.ask(f"etcdctl --endpoints {address(node.number)}:2379 get key") is None:
             found.append(f"{node.name}: etcd does not answer")
-    primaries = [n for n in nodes if psql(n, "SELECT pg_is_in_recovery()") == "f\n"]
-    if len(primaries) != 1:
-        return [*found, f"PostgreSQL has {len(primaries)} primaries"]
-    sql = "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'"
-    working = [primaries[0].name, *(psql(primaries[0], sql) or "").split()]
-    return found + [f"{n.name}: PostgreSQL does not stream" for n in nodes if n.name not in working]
+    if (detached := detached_replicas(nodes)) is None:
+        return [*found, "PostgreSQL has no single primary"]
+    return found + [f"{node.name}: PostgreSQL does not stream" for node in detached]
 
 
 def complaints(nodes: list[Node]) -> list[str]:
@@ -143,6 +152,8 @@ def new_cluster(node: Node) -> None:
     node.send(signal.SIGKILL, *service.unit.programs)
     state = node.home / "var/lib/mysql/grastate.dat"
     state.write_text(state.read_text().replace("safe_to_bootstrap: 0", "safe_to_bootstrap: 1"))
+    # With its old identity, it can block in a view change when a waiting member finds it.
+    state.with_name("gvwstate.dat").unlink(missing_ok=True)
     service.arguments = ["--wsrep-new-cluster"]
     service.start()
     if not wait(lambda: wsrep(node).get("cluster_status") == "Primary", 20):
@@ -152,7 +163,8 @@ def new_cluster(node: Node) -> None:
 def bootstrap(nodes: list[Node]) -> str:
     """The model's `bootstrap` without named nodes. Says what was done."""
     nodes = [node for node in nodes if node.is_up]
-    survivors = {node: status for node in nodes if (status := wsrep(node))}
+    statuses = {node: wsrep(node) for node in nodes}
+    survivors = {n: s for n, s in statuses.items() if s and s["cluster_status"] != "Disconnected"}
     done = []
     if not survivors:
         best = max(nodes, key=position)
@@ -168,3 +180,17 @@ def bootstrap(nodes: list[Node]) -> str:
             node.services["mariadb"].start()
             done.append(f"start on {node.name}")
     return ", ".join(done) or "nothing to do"
+
+
+def reinit(nodes: list[Node]) -> str:
+    """The model's `reinit` without named nodes. Says what was done."""
+    done = []
+    for node in detached_replicas(nodes) or []:
+        line = f"patronictl -c /etc/patroni/config.yml reinit shop {node.name} --force"
+        if "Success" not in (answer := node.ask(line, seconds=15) or ""):
+            raise RuntimeError(f"{node.name} refuses reinit: {answer}")
+        done.append(f"reinit on {node.name}")
+    return ", ".join(done) or "nothing to do"
+
+
+ACTIONS = {"bootstrap": bootstrap, "reinit": reinit}

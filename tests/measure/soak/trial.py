@@ -131,8 +131,9 @@ class Trial:
     def perform(self, step: Step) -> None:
         if unknown := set(step) - KEYS:
             raise NotImplementedError(unknown)
-        if step["do"] == "operator" and step["action"] == "bootstrap" and "nodes" not in step:
-            self.aside(lambda: self.note("operator", stacks.bootstrap(self.nodes)))
+        if step["do"] == "operator" and "nodes" not in step:
+            action = stacks.ACTIONS[step["action"]]
+            self.aside(lambda: self.note("operator", action(self.nodes)))
         elif step["do"] == "cut" and "link" in step:
             self.lan.links.add(frozenset(map(number, step["link"])))
         else:

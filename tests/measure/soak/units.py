@@ -35,7 +35,8 @@ UNITS = {
     "mariadb": Unit(
         "mysql",
         'position=$(galera_recovery) || exit 1; exec mariadbd "$@" $position',
-        ("mariadbd", "galera_recovery", "wsrep_sst_rsync", "rsync"),
+        # The script of a state transfer shows as bash.
+        ("mariadbd", "galera_recovery", "bash", "rsync"),
         "on-abnormal",
         restart_delay=5,
         # SendSIGKILL=no

@@ -25,6 +25,8 @@ postgresql:
   data_dir: /var/lib/postgresql/data
   pgpass: /var/lib/postgresql/pgpass
   remove_data_directory_on_rewind_failure: true
+  basebackup:
+    checkpoint: fast
   authentication:
     superuser:
       username: postgres
