@@ -167,7 +167,19 @@ impl<const W: usize> Leg<W> {
 
     /// The nodes whose kernel answers a caller.
     pub fn reached(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
-        self.wired(caller, step) & step.get(self.world.running)
+        self.wired(caller, step) & self.running(step)
+    }
+
+    /// The servers to which an entry has a path, running or not.
+    pub fn behind(&self, entry: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        match self.balancers {
+            Some(_) => self.wired(Some(entry), step),
+            None => NodeSet::single(entry),
+        }
+    }
+
+    pub fn running(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.world.running)
     }
 
     pub fn holders(&self, step: &Step<'_, W>) -> NodeSet<W> {

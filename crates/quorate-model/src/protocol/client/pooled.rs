@@ -195,15 +195,15 @@ impl<const W: usize> Client<W> {
     /// Whether the server behind a load balancer, or the one without, keeps a request waiting.
     fn stalls(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
         let leg = &self.first;
-        let answering = leg.reached(Some(entry), step) - leg.unusable(entry, step);
+        let answering = (leg.behind(entry, step) & leg.running(step)) - leg.unusable(entry, step);
         !(answering - leg.stalling(step)).contains(server)
     }
 
     /// Whether the far side has closed the connection, or lost it.
     fn has_ended(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
         let leg = &self.first;
-        let heard = leg.reached(Some(entry), step)
-            | (leg.wired(Some(entry), step) & self.shut_down(leg.listener, step));
+        let heard =
+            leg.behind(entry, step) & (leg.running(step) | self.shut_down(leg.listener, step));
         !(step.get(self.up) & listening(leg.front(), step)).contains(entry)
             || (heard - listening(leg.listener, step)).contains(server)
             || !self.is_kept(entry, server, step)

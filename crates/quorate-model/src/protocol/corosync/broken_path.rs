@@ -25,6 +25,7 @@
 use crate::automaton::{Blueprint, Delay, Distribution, Nanos, Node, NodeSet, Sets, Step};
 use crate::protocol::Site;
 use crate::scenario::error::Result;
+use libm::log1p;
 
 /// The quantiles that represent the geometric number of rounds.
 const QUANTILES: u32 = 256;
@@ -60,7 +61,7 @@ impl BrokenPath {
         }
         let quantile = |index: u32| {
             let share = (f64::from(index) + 0.5) / f64::from(QUANTILES);
-            let lost_rounds = ((1.0 - share).ln() / (1.0 - synchronized).ln()).floor();
+            let lost_rounds = (log1p(-share) / log1p(-synchronized)).floor();
             lost_rounds * consensus.seconds()
         };
         let sorted = (0..QUANTILES).map(quantile).collect();

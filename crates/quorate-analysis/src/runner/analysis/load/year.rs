@@ -20,22 +20,24 @@ pub struct YearLoad {
 impl YearLoad {
     /// None without a demand.
     pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Option<YearLoad> {
-        let scenario = design.0;
-        scenario.services.iter().find(|one| one.demand.is_some())?;
-        let all_up = |surge: f64| {
-            let (question, reach) = (Question::at_once(0, None, seed), Reach::at(surge));
-            survey_within(design, &question, reach, stop)
-                .ok()?
-                .rows
-                .pop()
-        };
-        let growth = scenario.traffic.growth_in_planning_year();
-        let grows = growth > 1.0 && scenario.autoscaled_services().is_empty();
-        let ends = grows.then(|| all_up(1.0).zip(all_up(growth))).flatten();
         Some(YearLoad {
-            utilisation: all_up(surge(scenario))?.known_utilisation(),
-            outgrown: ends.and_then(|(first, last)| outgrown(&first, &last)),
+            utilisation: all_up(design, surge(design.0), seed, stop)?.known_utilisation(),
+            outgrown: YearLoad::outgrown(design, seed, stop),
         })
+    }
+
+    /// Only that part, which takes no time without growth.
+    pub fn outgrown(
+        design: (&Scenario, &dyn Files),
+        seed: u64,
+        stop: &AtomicBool,
+    ) -> Option<Diagnostic> {
+        let growth = design.0.traffic.growth_in_planning_year();
+        if growth <= 1.0 || !design.0.autoscaled_services().is_empty() {
+            return None;
+        }
+        let at = |surge| all_up(design, surge, seed, stop);
+        outgrown(&at(1.0)?, &at(growth)?)
     }
 
     pub fn status(&self, limit: f64) -> TargetStatus {
@@ -56,6 +58,21 @@ impl YearLoad {
         };
         missed.map(warning).into_iter().chain(self.outgrown)
     }
+}
+
+/// The load with all nodes up, at a multiple of today's demand; none without a demand.
+fn all_up(
+    design: (&Scenario, &dyn Files),
+    surge: f64,
+    seed: u64,
+    stop: &AtomicBool,
+) -> Option<Row> {
+    design.0.services.iter().find(|one| one.demand.is_some())?;
+    let (question, reach) = (Question::at_once(0, None, seed), Reach::at(surge));
+    survey_within(design, &question, reach, stop)
+        .ok()?
+        .rows
+        .pop()
 }
 
 /// Compares the busiest hours of the first and the last day.

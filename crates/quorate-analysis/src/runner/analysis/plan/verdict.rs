@@ -114,8 +114,8 @@ pub(super) fn measure(
             }),
         ],
     };
-    let year = (found.failed_share).and_then(|_| YearLoad::of((scenario, files), seed, stop));
-    let outgrown = year.and_then(|year| year.outgrown);
+    let outgrown =
+        (found.failed_share).and_then(|_| YearLoad::outgrown((scenario, files), seed, stop));
     for (kind, verdict) in verdicts.into_iter().flatten() {
         let verdict = match (verdict, &outgrown) {
             (Verdict::Met, Some(reason)) => Verdict::Unknown(reason.clone()),
