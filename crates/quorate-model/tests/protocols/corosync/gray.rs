@@ -122,7 +122,7 @@ fn the_lower_end_is_left_out_but_not_always_the_lowest_id() {
         let (lower, upper) = (alone(&path[..1]), alone(&path[2..]));
         assert_eq!(lower + upper, runs.len());
         let (least, most) = if path.starts_with('1') {
-            (0.55, 0.75)
+            (0.55, 0.7)
         } else {
             (1.0, 1.0)
         };
