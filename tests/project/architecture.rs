@@ -280,7 +280,9 @@ fn no_protocol_is_known_by_name() {
         for (number, line) in source.code() {
             let line = line.to_lowercase();
             let mut words = line.split(|c: char| !c.is_alphanumeric() && c != '_');
-            if let Some(name) = words.find(|word| CATALOGUE.iter().any(|(name, _)| name == word)) {
+            // Clients are part of the scenario format, and no system.
+            let systems = || CATALOGUE.iter().filter(|(name, _)| *name != "client");
+            if let Some(name) = words.find(|word| systems().any(|(name, _)| name == word)) {
                 wrong.push(format!("{} names {name}", source.at(number)));
             }
         }

@@ -30,8 +30,9 @@ const COMMON_FILES: [&str; 4] = [
     "three-tier.template.jinja",
 ];
 
-/// Formats of the platform that every system runs on, which shared code may know.
-const PLATFORM: [&str; 8] = [
+/// The clients and the platform that every system has, which shared code may know.
+const PLATFORM: [&str; 9] = [
+    "client",
     "compose",
     "exports",
     "firewall",
