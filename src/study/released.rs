@@ -103,10 +103,19 @@ mod tests {
     use super::*;
 
     /// Files whose meaning was changed on purpose. Stored sweeps that use them are computed again.
-    const CORRECTED: [&str; 14] = [
+    const CORRECTED: [&str; 25] = [
+        "models/corosync.toml",
         "models/profiles/data-centre.toml",
         "models/profiles/on-premises.toml",
         "models/redis_sentinel.toml",
+        "scenarios/full-copy/2-node.toml",
+        "scenarios/full-copy/3-node-with-replicas.toml",
+        "scenarios/full-copy/3-node.toml",
+        "scenarios/full-copy/4-node-haproxy-pair.toml",
+        "scenarios/full-copy/4-node-haproxy.toml",
+        "scenarios/full-copy/4-node-repaired.toml",
+        "scenarios/full-copy/4-node.toml",
+        "scenarios/galera-3/with-haproxy.toml",
         "scenarios/incidents/github-2012-fencing.toml",
         "scenarios/openstack-campus/as-described.toml",
         "scenarios/openstack-campus/with-fencing.toml",
@@ -117,6 +126,8 @@ mod tests {
         "scenarios/pacemaker-drbd/with-fencing.toml",
         "scenarios/pacemaker-drbd/with-qdevice.toml",
         "scenarios/pacemaker-drbd/without-avoids.toml",
+        "scenarios/patroni/with-haproxy.toml",
+        "scenarios/patroni/with-keepalived.toml",
         "scenarios/three-servers/drbd.toml",
     ];
 

@@ -17,8 +17,8 @@ const SWEEP_OPTIONS: &str =
     "--set galera.evs.suspect_timeout=5s,10s --replications 16 --horizon 1y --engine simulate";
 const STUDIES: [&str; 3] = ["study-shipped", "study-own", "study-faults"];
 
-/// These used the profile `on-premises`, which has been corrected since.
-const CORRECTED: [&str; 3] = ["sweep-own", "study-own", "study-faults"];
+/// These used the profile `on-premises` or the reference design, which have been corrected since.
+const CORRECTED: [&str; 4] = ["sweep-shipped", "sweep-own", "study-own", "study-faults"];
 
 /// The folder of each sweep and study, with the command that resumes it.
 fn batches() -> impl Iterator<Item = (&'static str, String)> {
