@@ -275,7 +275,14 @@ fn tables_and_wrong_usage() {
 }
 
 /// Designs that lack something: with the shipped ones they call for every change there is.
-const LACKING: [&str; 11] = [
+const LACKING: [&str; 12] = [
+    r#"
+node = [ { name = "web", count = 2 } ]
+process = { haproxy = {}, app = {} }
+protocol.haproxy = { kind = "haproxy", servers = "web", check.ok = "proc.app" }
+clients.connections = "pooled"
+service.work.path = ["haproxy", "proc.app"]
+"#,
     r#"
 node = [ { name = "server", count = 3, zones = 3 } ]
 process = { etcd = {}, kube_apiserver = {}, kube_controller = {}, kubelet = {}, pgbouncer = {}, postgres = {} }

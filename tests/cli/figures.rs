@@ -90,6 +90,9 @@ fn a_map_has_its_own_scale_and_shows_the_bounds_of_the_table() {
     let out = folder("figures-bounds");
     let path = folder("figures-bounds-design").join("galera.toml");
     let design = succeeds(&["new", "galera", "--profile=none", "-o", "-"]);
+    // Clients that switch at once make outages too rare to be seen.
+    let design = design.replace("[\"hosts\", ", "[");
+    let design = design.replace("\"pooled\"", "\"new\"");
     std::fs::write(&path, design).expect("written");
     let path = path.to_str().expect("a path");
     let sweep = ["sweep", path, "--set=nodes=3,5", "--set=node.db.mttr=1h,8h"];

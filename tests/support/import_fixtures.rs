@@ -1,6 +1,7 @@
 //! Files and queries that the tests of the importer and of the commands share.
 
 use super::case::Case;
+use serde_json::Value;
 
 pub fn case_of(name: &str, example: &str) -> Case {
     let files = example
@@ -25,10 +26,18 @@ pub fn router(more: &str) -> String {
     )
 }
 
+/// A service's `up`, or its path as `a > b` and then its `needs`.
+pub fn definition(service: &Value) -> String {
+    let steps = service["path"].as_array().into_iter().flatten();
+    let path = Vec::from_iter(steps.filter_map(Value::as_str)).join(" > ");
+    let first = service["up"].as_str().unwrap_or(&path);
+    Vec::from_iter([first].into_iter().chain(service["needs"].as_str())).join(" and ")
+}
+
 pub fn services(case: &Case) -> Vec<String> {
     let scenario = case.scenario();
     let all = scenario["service"].as_object().expect("services").values();
-    all.map(|one| one["up"].to_string()).collect()
+    all.map(definition).collect()
 }
 
 /// The files of three hosts, and others.

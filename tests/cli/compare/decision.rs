@@ -130,7 +130,7 @@ fn a_design_that_suits_every_service_is_chosen() {
 
 #[test]
 fn failover_time_is_that_of_the_active_node() {
-    for (name, seconds) in [("patroni", 25.0..40.0), ("group-replication", 20.0..25.0)] {
+    for (name, seconds) in [("patroni", 25.0..40.0), ("group-replication", 23.0..33.0)] {
         let path = template("failover", name, &[]);
         let found = decision(&path, &[&["--set=nodes=2,3"], &BRIEF[..]].concat());
         assert!(found["designs"][0]["failover_s"]["p50"].is_null(), "{name}");

@@ -71,7 +71,7 @@ fn the_sites_of_nginx_run_behind_the_virtual_ip() {
     assert_eq!(pool["backup"], "{app3}");
     assert_eq!(pool["check"]["downinter"], "20s");
     assert_eq!(services(&case).len(), 2);
-    assert!(services(&case).iter().all(|up| up.contains("vip & nginx_")));
+    assert!(services(&case).iter().all(|up| up.contains("vip > nginx_")));
     assert!(!succeeds(&["import", &case.path, "--format=json"]).contains("hunter2"));
 }
 

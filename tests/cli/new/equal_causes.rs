@@ -245,7 +245,7 @@ fn the_operator_starts_a_process_that_did_not_return_from_maintenance() {
 
 #[test]
 fn templates_are_ranked_by_their_main_services_with_cautions() {
-    let paths = ["galera", "kubernetes"].map(|name| write("main", name, &template(name, &[])));
+    let paths = ["etcd", "kubernetes"].map(|name| write("main", name, &template(name, &[])));
     let line = [
         "compare",
         &paths[0],
@@ -258,19 +258,19 @@ fn templates_are_ranked_by_their_main_services_with_cautions() {
         .collect::<Vec<_>>()
         .join(" ");
     for part in [
-        "The main service is write in galera, web in kubernetes",
-        "in galera, the result leaves out causes that another design faces: application deploys",
-        "in galera, clients are assumed to find a working node at once",
+        "The main service is write in etcd, web in kubernetes",
+        "in etcd, the result leaves out causes that another design faces: application deploys",
+        "in etcd, clients are assumed to find a working node at once",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
     }
     let result: Value =
         serde_json::from_str(&succeeds(&[&line[..], &["--format=json"]].concat())).unwrap();
     assert_eq!(result["differences"][0]["service"], "main");
-    let galera = &result["designs"][0]["services"];
+    let etcd = &result["designs"][0]["services"];
     assert_eq!(
-        galera["main"]["unavailability"],
-        galera["write"]["unavailability"]
+        etcd["main"]["unavailability"],
+        etcd["write"]["unavailability"]
     );
 }
 
@@ -317,7 +317,7 @@ fn an_omission_that_can_change_the_answer_is_in_the_summary() {
     );
     let crash = replay("crash", "do = 'crash'\nnodes = ['db1']");
     assert!(
-        crash.contains("was down") && !crash.contains(limit),
+        crash.contains("and recovered") && !crash.contains(limit),
         "{crash}"
     );
 }

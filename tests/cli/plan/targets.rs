@@ -152,10 +152,7 @@ fn many_tiers_are_searched_within_a_budget() {
 fn the_setting_behind_the_downtime_is_changed_and_nothing_is_padding() {
     let plan = ask("plan", &data("stack"), "--target 99.99% --nodes 3");
     let changes = best(&plan)["changes"].to_string();
-    assert!(
-        changes.contains("tune-keepalived.garp_master_refresh"),
-        "{changes}"
-    );
+    assert!(changes.contains("garp-refresh"), "{changes}");
     let run = reproduced(
         "run",
         &data("stack"),

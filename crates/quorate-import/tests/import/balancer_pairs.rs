@@ -64,7 +64,7 @@ fn scripts_of_one_weight_are_all_simulated() {
     let case = pair("scripts", &[("keepalived.conf", &text)], "\thaproxy");
     assert_eq!(
         case.scenario()["protocol"]["keepalived"]["track_script"]["ok"],
-        "(proc.nginx) & (proc.haproxy)"
+        "(proc.nginx.present) & (proc.haproxy.present)"
     );
     assert!(case.guesses().contains(&"keepalived-checks-differ"));
     let text = text.replace("\thaproxy", "haproxy weight -9");
@@ -109,6 +109,6 @@ fn an_application_server_runs_behind_the_virtual_ip() {
         ("start.sh", "python3 -m http.server 80\n"),
     ];
     let case = Case::of("pair-application", &files);
-    assert!(case.text().contains("vip & proc.application"));
+    assert_eq!(super::fixtures::services(&case), ["vip > proc.application"]);
     assert!(case.guesses().contains(&"keepalived-serves-installed"));
 }

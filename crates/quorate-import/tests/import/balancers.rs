@@ -46,11 +46,11 @@ fn a_firewall_mark_or_a_variable_is_reached_by_the_virtual_ip() {
         ("haproxy.cfg", PROXY.replace(":80", "${VIP}:80")),
     ];
     assert_eq!(
-        Case::of("any-address", &files)
-            .text()
-            .matches("any(vip & ")
-            .count(),
-        2
+        services(&Case::of("any-address", &files)),
+        [
+            "vip > lvs > proc.application",
+            "vip > haproxy > proc.application"
+        ]
     );
 }
 
@@ -374,7 +374,7 @@ fn two_tiers_of_balancers_are_one_service_without_the_samples() {
     assert_eq!(case.running("application"), ["a", "b"]);
     let all = services(&case);
     assert!(
-        all.len() == 1 && all[0].contains("lvs1.pool & haproxy.serving) and any(haproxy.pool"),
+        all.len() == 1 && all[0].contains("lvs1 > haproxy.serving and any(haproxy.pool"),
         "{all:?}"
     );
 }
@@ -418,7 +418,7 @@ fn scripts_show_what_a_virtual_ip_serves() {
         ),
     ] {
         let case = Case::of(guess, &[("keepalived.conf", &*text), (name, script)]);
-        assert!(services(&case)[0].contains(&format!("vip & proc.{process}")));
+        assert!(services(&case)[0].contains(&format!("vip > proc.{process}")));
         assert!(case.guesses().contains(&guess));
     }
 }
@@ -555,7 +555,7 @@ fn each_virtual_ip_of_a_balancer_needs_its_servers() {
     ];
     let all = services(&Case::of("two-addresses", &files));
     assert!(
-        all.len() == 2 && all.iter().all(|up| up.contains("haproxy.pool")),
+        all.len() == 2 && all.iter().all(|up| up.contains(" > haproxy > ")),
         "{all:?}"
     );
 }

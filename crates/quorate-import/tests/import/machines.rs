@@ -55,7 +55,10 @@ fn members_are_the_same_in_every_arrangement() {
         ];
         let case = Case::of(&format!("arrangement-{index}"), &files);
         assert_eq!(case.running("patroni"), ["ash", "elm"], "{layout}");
-        assert!(case.text().contains("haproxy.pool & postgresql.writable"));
+        assert!(
+            case.text()
+                .contains(r#"["haproxy", "postgresql.writable"]"#)
+        );
         assert!(case.guesses().contains(&"haproxy-machine"));
         let settled = case.with(&["--members", "haproxy=ash,elm"]);
         assert_eq!(settled.running("haproxy"), ["ash", "elm"]);
@@ -282,7 +285,10 @@ fn a_check_script_is_judged_by_what_it_tests() {
         .with(&["--members=keepalived=master,backup"]);
         assert_eq!(
             case.scenario()["protocol"]["keepalived"]["track_script"]["ok"],
-            "proc.haproxy",
+            match body.contains("grep") {
+                true => "proc.haproxy.present",
+                false => "proc.haproxy",
+            },
             "{name}"
         );
         assert_eq!(case.running("kube_apiserver"), ["s0", "s1"]);

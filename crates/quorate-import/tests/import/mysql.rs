@@ -1,7 +1,7 @@
 //! MySQL and MariaDB clusters, with their managers and proxies.
 
 use super::case::Case;
-use super::fixtures::compose;
+use super::fixtures::{compose, definition};
 use serde_json::json;
 
 pub fn assert_certain(case: &Case) {
@@ -77,8 +77,8 @@ fn all_shards_are_needed() {
         "shards",
         &[("gate/etc/maxscale.cnf", maxscale("schemarouter"))],
     );
-    let up = case.scenario()["service"]["all_shards"]["up"].to_string();
-    assert!(up.contains("{a}) and any(") && up.contains("{b})"), "{up}");
+    let up = definition(&case.scenario()["service"]["all_shards"]);
+    assert!(up.contains("{a} and any(") && up.contains("{b})"), "{up}");
     assert!(!case.text().contains("promote"));
 }
 

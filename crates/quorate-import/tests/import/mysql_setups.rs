@@ -1,7 +1,7 @@
 //! MySQL clusters that option files alone do not describe.
 
 use super::case::Case;
-use super::fixtures::compose;
+use super::fixtures::{compose, definition};
 use serde_json::json;
 
 const SERVERS: [&str; 2] = [
@@ -21,7 +21,7 @@ fn haproxy(port: u16, servers: &[&str]) -> String {
 }
 
 fn assert_needs(case: &Case, part: &str) {
-    let up = case.scenario()["service"]["database"]["up"].to_string();
+    let up = definition(&case.scenario()["service"]["database"]);
     assert!(up.contains(part), "{up}");
 }
 
@@ -39,7 +39,7 @@ fn a_balancer_in_front_of_routers_is_the_only_entry() {
     );
     assert_eq!(case.running("proxysql"), ["p1", "p2"]);
     assert_eq!(case.scenario()["service"].as_object().unwrap().len(), 1);
-    assert_needs(&case, ".pool & proxysql.serving) and any(proxysql.target");
+    assert_needs(&case, "haproxy > proxysql.serving and any(proxysql.target");
 }
 
 #[test]
@@ -103,7 +103,7 @@ fn names_and_images_are_enough_for_a_guess() {
         ],
         &[],
     );
-    assert_needs(&case, "maxscale.target & proc.mysql & {writer}");
+    assert_needs(&case, "maxscale > proc.mysql & {writer}");
     assert!(
         case.guesses().contains(&"mysql-roles")
             && case.guesses().contains(&"maxscale-unconfigured")
@@ -126,7 +126,7 @@ fn a_cluster_set_has_several_groups_and_a_bootstrapped_router() {
         json!(["a", "b"])
     );
     assert_eq!(case.running("mysql"), ["a", "b", "c", "d"]);
-    assert_needs(&case, "mysql_router.target & group.writable");
+    assert_needs(&case, "mysql_router > group.writable");
 }
 
 #[test]

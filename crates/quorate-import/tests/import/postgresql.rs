@@ -1,7 +1,8 @@
 //! Patroni and its store, repmgr and Pgpool.
 
 use super::case::Case;
-use super::fixtures::case_of;
+use super::fixtures::{case_of, definition};
+use super::tiers::only_service;
 use quorate_import::configuration::audit::Rules;
 
 #[test]
@@ -211,17 +212,6 @@ fn members_with(name: &str, count: usize, others: &[(&str, &str)]) -> Case {
     Case::of(name, &Vec::from_iter((1..=count).map(member).chain(others)))
 }
 
-/// The condition of the only service.
-fn condition(case: &Case) -> String {
-    let scenario = case.scenario();
-    let services = scenario["service"].as_object().expect("services");
-    assert_eq!(services.len(), 1, "{services:?}");
-    services
-        .values()
-        .filter_map(|one| one["up"].as_str())
-        .collect()
-}
-
 fn pooler(target: &str) -> String {
     format!(
         "[databases]\napp = {target} password=Sesame77\n[pgbouncer]\nlisten_port = 6432\nserver_login_retry = 3\n"
@@ -248,7 +238,7 @@ fn a_local_pgbouncer_is_needed_only_if_haproxy_uses_its_port() {
             ],
         );
         assert_eq!(case.running("pgbouncer"), ["pg1", "pg2", "pg3"]);
-        assert_eq!(condition(&case).contains("proc.pgbouncer"), is_needed);
+        assert_eq!(only_service(&case).contains("proc.pgbouncer"), is_needed);
         assert_eq!(case.guesses().is_empty(), is_needed);
         assert!(!case.json.to_string().contains("Sesame77"));
     }
@@ -265,7 +255,7 @@ fn pgbouncer_in_front_of_haproxy_is_needed() {
         ],
     );
     assert!(
-        condition(&case.with(&["--strict"]))
+        only_service(&case.with(&["--strict"]))
             .ends_with("any(proc.pgbouncer & {app1} & net.clients)")
     );
 }
@@ -289,7 +279,7 @@ fn pgbouncer_containers_behind_haproxy_need_their_own_servers() {
     let case = Case::stored("pgbouncer-sidecars");
     assert_eq!(case.running("patroni"), ["pg1", "pg2"]);
     assert!(
-        condition(&case).contains("{pool2} & net.clients) and any({pg2} & postgresql.writable)")
+        only_service(&case).contains("{pool2} & net.clients) and any({pg2} & postgresql.writable)")
     );
 }
 
@@ -343,7 +333,8 @@ fn the_leader_needs_vip_manager() {
         )],
     );
     assert!(
-        condition(&case.with(&["--strict"])).ends_with("any(proc.vip_manager & postgresql.leader)")
+        only_service(&case.with(&["--strict"]))
+            .ends_with("any(proc.vip_manager & postgresql.leader)")
     );
 }
 
@@ -352,7 +343,7 @@ fn haproxy_without_a_file_leads_to_patroni() {
     let text = "services:\n  haproxy: {image: patroni, command: haproxy}\n  a: {image: patroni}\n  b: {image: patroni}\n";
     let case = Case::of("patroni-confd", &[("compose.yml", text)]);
     assert_eq!(case.running("patroni"), ["a", "b"]);
-    assert!(condition(&case).contains("proc.haproxy"));
+    assert!(only_service(&case).contains("proc.haproxy"));
 }
 
 #[test]
@@ -392,9 +383,9 @@ fn the_virtual_ip_of_pgpool_needs_a_quorum() {
         );
         let case = Case::of(&format!("watchdog-{half}"), &[("pgpool.conf", text)]);
         assert_eq!(case.machines(), ["a", "b"]);
-        let up = condition(&case);
+        let up = only_service(&case);
         assert!(
-            up.starts_with("any(delegate_ip & ") && up.ends_with(&format!(">= {quorum}")),
+            up.starts_with("delegate_ip > ") && up.ends_with(&format!(">= {quorum}")),
             "{up}"
         );
     }
@@ -450,11 +441,7 @@ fn haproxy_lists_the_servers_without_patroni() {
     );
     assert_eq!(case.running("postgres"), ["pg1", "pg2", "pg3"]);
     assert!(case.running("patroni").is_empty());
-    assert!(
-        case.scenario()["service"]["reads"]["up"]
-            .to_string()
-            .contains("readable")
-    );
+    assert!(definition(&case.scenario()["service"]["reads"]).contains("readable"));
 }
 
 #[test]
@@ -490,7 +477,7 @@ fn haproxy_leads_through_pgpool() {
             ),
         ],
     );
-    let up = case.scenario()["service"]["db"]["up"].to_string();
+    let up = definition(&case.scenario()["service"]["db"]);
     assert!(
         up.contains("pgpool.serving") && up.contains("postgresql.writable"),
         "{up}"

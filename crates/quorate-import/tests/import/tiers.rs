@@ -2,10 +2,17 @@
 
 use super::balancers::PROXY;
 use super::case::Case;
-use super::fixtures::router;
+use super::fixtures::{router, services};
 
 const NGINX: &str = "upstream app {\n server x:90;\n server y:90;\n}\nserver {\n listen 81;\n location / {\n proxy_pass http://app;\n }\n}\n";
 const CLUSTER: &str = "pcs cluster setup c n1 n2\npcs property set stonith-enabled=false\npcs resource create ip IPaddr2 ip=192.0.2.9\n";
+
+/// The definition of the only service.
+pub fn only_service(case: &Case) -> String {
+    let all = services(case);
+    assert_eq!(all.len(), 1, "{all:?}");
+    all.concat()
+}
 
 /// The files beside those of two routers.
 fn with_routers(name: &str, files: &[(&str, &str)]) -> Case {
@@ -15,17 +22,6 @@ fn with_routers(name: &str, files: &[(&str, &str)]) -> Case {
         ("keepalived-backup.conf", &second),
     ];
     Case::of(&format!("tiers-{name}"), &[&routers, files].concat())
-}
-
-/// The condition of the only service.
-fn up(case: &Case) -> String {
-    let scenario = case.scenario();
-    let services = scenario["service"].as_object().expect("a table");
-    assert_eq!(services.len(), 1, "{services:?}");
-    services
-        .values()
-        .filter_map(|one| one["up"].as_str())
-        .collect()
 }
 
 #[test]
@@ -85,7 +81,7 @@ fn a_public_name_and_a_local_backend_hold_for_both_balancers() {
     let proxy = "listen web\n bind www.example.org:80\n server a 127.0.0.1:81 check\n";
     let case = with_routers("local", &[("haproxy.cfg", proxy)]);
     assert_eq!(case.running("application"), ["backup", "master"]);
-    assert!(up(&case).starts_with("any(vip & haproxy.serving"));
+    assert!(only_service(&case).starts_with("vip > haproxy > "));
 }
 
 #[test]
@@ -93,7 +89,7 @@ fn nginx_runs_on_the_enabled_servers_of_the_outer_balancer() {
     let proxy = format!("{PROXY} server c 192.0.2.3:81 disabled\n");
     let case = with_routers("inner", &[("haproxy.cfg", &proxy), ("nginx.conf", NGINX)]);
     assert_eq!(case.running("nginx"), ["a", "b"]);
-    assert!(up(&case).contains("haproxy.pool & nginx_app.serving"));
+    assert!(only_service(&case).contains("haproxy > nginx_app.serving"));
 }
 
 #[test]
@@ -120,7 +116,7 @@ fn the_address_of_a_cluster_leads_to_its_balancer() {
             &[file, ("a.sh", &format!("{CLUSTER}{more}"))],
         );
         assert_eq!(case.running(daemon), ["n1", "n2"]);
-        assert!(up(&case).starts_with(&format!("any(pacemaker.ip & {daemon}")));
+        assert!(only_service(&case).starts_with(&format!("pacemaker.ip > {daemon}")));
     }
 }
 
@@ -138,7 +134,7 @@ fn a_managed_database_is_one_service_and_a_move_is_a_guess() {
             ),
         ];
         let case = Case::of(&format!("tiers-move-{last}"), &files);
-        assert!(up(&case).contains("pacemaker.db & pacemaker.ip"));
+        assert!(only_service(&case).contains("pacemaker.db & pacemaker.ip"));
         assert_eq!(case.guesses().contains(&"change-not-applied"), is_guess);
     }
 }
@@ -152,7 +148,7 @@ fn a_listed_command_with_an_unknown_argument_is_read() {
         "tiers-loop",
         &[("site.yml", &*play), ("inventory", "[nodes]\nn1\nn2\n")],
     );
-    assert!(up(&case).contains("pacemaker.ip"));
+    assert!(only_service(&case).contains("pacemaker.ip"));
 }
 
 #[test]
@@ -162,7 +158,9 @@ fn notes_supply_commands_and_missing_companions() {
             .lines()
             .flat_map(|line| ["```\n[root@n1 ~]# ", line, "\n```\nThen:\n"]),
     );
-    assert!(up(&Case::of("tiers-prompts", &[("guide.md", notes)])).contains("pacemaker.ip"));
+    assert!(
+        only_service(&Case::of("tiers-prompts", &[("guide.md", notes)])).contains("pacemaker.ip")
+    );
     let notes = format!("```\nsudo tee /etc/haproxy/haproxy.cfg <<EOF\n{PROXY}EOF\n```\n");
     let case = with_routers("quoted", &[("README.md", &notes)]);
     assert_eq!(case.running("application"), ["a", "b"]);
