@@ -223,12 +223,37 @@ fn a_log_that_cannot_tell_is_undecided() {
         (plain(60, |_| true), "measured-no-success"),
         (plain(32, as_predicted), "measured-log-too-short"),
         (coarse, "measured-log-too-coarse"),
+        (
+            plain(60, |t| !as_predicted(t)),
+            "measured-fails-before-fault",
+        ),
+        (
+            "time,ok\n0,1\n5,1\n10,1\n15,1\n20,0\n25,0\n30,0\n35,0\n40,1\n45,1\n50,1\n55,1\n60,1\n"
+                .to_owned(),
+            "measured-near-threshold",
+        ),
         (dated().replace(",503", ",200"), "measured-not-aligned"),
     ] {
         let found = drill.json(&log, &[]);
         assert_eq!(found["verdict"], "undecided");
         assert_eq!(found["undecided_because"]["code"], code);
         assert!(drill.text(&log, &[]).starts_with("Undecided"));
+    }
+}
+
+#[test]
+fn an_outage_of_the_right_length_at_another_time_gets_a_caution() {
+    let drill = Drill::new("shifted", 1);
+    let script = "until = '1min'\nfault = [{ at = '20s', do = 'power_off', nodes = ['db'] }, \
+        { at = '21s', do = 'start', nodes = ['db'] }]";
+    drill.write("faults.toml", script);
+    for (start, is_shifted) in [(20.0, false), (35.0, true)] {
+        let text = drill.text(plain(60, |t| (start..start + 6.0).contains(&t)), &[]);
+        assert_eq!(
+            text.contains("only the lengths agree"),
+            is_shifted,
+            "{text}"
+        );
     }
 }
 

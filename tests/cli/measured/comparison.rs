@@ -105,7 +105,7 @@ fn a_coarse_log_widens_the_tolerance_but_does_not_agree_with_what_it_cannot_see(
         compare_outages(&log, &[run(predicted)]).verdict
     };
     assert_eq!(coarse(&[(16.0, 41.0)], &[(20.0, 37.0)]), Agrees);
-    assert_eq!(coarse(&[(16.0, 36.0)], &[(20.0, 34.0)]), Agrees);
+    assert_eq!(coarse(&[(16.0, 36.0)], &[(20.0, 34.0)]), Undecided);
     assert_eq!(coarse(&[(16.0, 61.0)], &[(20.0, 37.0)]), Disagrees);
     assert_eq!(coarse(&[], &[(20.0, 28.0)]), Undecided);
 }

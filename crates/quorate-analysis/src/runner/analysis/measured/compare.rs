@@ -167,6 +167,17 @@ impl OutageComparison {
         TOLERANCE_S.max(self.threshold_s + 2.0 * self.probe_interval_s)
     }
 
+    /// Whether a row agrees only because one side may have an outage just below the threshold.
+    fn rests_on_threshold(&self) -> bool {
+        self.rows.iter().any(|row| {
+            let median_s = row.predicted.median_s;
+            let miss_s = to_milliseconds((row.measured_s - median_s).abs());
+            row.agreement == Agreement::Agrees
+                && (row.measured_s == 0.0) != (median_s == 0.0)
+                && miss_s > self.least_tolerance_s()
+        })
+    }
+
     pub(super) fn leave_undecided(&mut self, why: Diagnostic) {
         (self.verdict, self.undecided_because) = (Agreement::Undecided, Some(why));
     }
@@ -304,6 +315,9 @@ pub fn compare_outages(log: &MeasuredOutages, runs: &[PredictedRun]) -> OutageCo
         result.leave_undecided(why.value("needed_to", needed_to_s));
     } else if is_blind && 2 * runs.iter().filter(hides).count() > runs.len() {
         let why = Diagnostic::warning("measured-log-too-coarse");
+        result.leave_undecided(why.value("threshold", log.threshold_s));
+    } else if result.verdict != Agreement::Disagrees && result.rests_on_threshold() {
+        let why = Diagnostic::warning("measured-near-threshold");
         result.leave_undecided(why.value("threshold", log.threshold_s));
     }
     result

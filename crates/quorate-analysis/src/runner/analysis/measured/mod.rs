@@ -22,6 +22,8 @@ use numbers::{quantile, to_milliseconds};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
+/// If so many probes precede the first fault and all fail, the log is misread.
+const EARLY_PROBES: usize = 3;
 /// The default threshold is the larger of so many seconds and so many probe intervals.
 const THRESHOLD_S: f64 = 0.75;
 const THRESHOLD_INTERVALS: f64 = 3.0;
@@ -119,9 +121,15 @@ pub fn run(
     };
     let mut comparison = compare_outages(&measured, &runs);
     let mut diagnostics = Vec::new();
+    let quiet_s = 0.0..comparison.steps.first().map_or(0.0, |step| step.at_s);
+    let is_early = |probe: &&(f64, bool)| quiet_s.contains(&in_script(probe.0));
+    let early = Vec::from_iter(log.probes.iter().filter(is_early));
     match assumption {
         _ if log.probes.iter().all(|(_, is_success)| !is_success) => {
             comparison.leave_undecided(Diagnostic::warning("measured-no-success"));
+        }
+        _ if early.len() >= EARLY_PROBES && early.iter().all(|(_, is_success)| !is_success) => {
+            comparison.leave_undecided(Diagnostic::warning("measured-fails-before-fault"));
         }
         Some(why) if why.is("measured-not-aligned") => comparison.leave_undecided(why),
         other => diagnostics.extend(other),
@@ -234,7 +242,18 @@ fn cautions(
     let is_outside = |one: &&OutageSpan| one.end_s <= result.from_s || one.start_s >= result.to_s;
     let outside = log.outages.iter().filter(is_outside).count();
     let do_times_vary = runs.windows(2).any(|pair| pair[0].faults != pair[1].faults);
+    let slack_s = result.least_tolerance_s();
+    let is_shifted = |one: &&OutageSpan| {
+        let overlaps = |other: &OutageSpan| {
+            other.start_s < one.end_s + slack_s && one.start_s < other.end_s + slack_s
+        };
+        one.length_s() > result.one_sided_tolerance_s()
+            && !runs.iter().flat_map(|run| &run.outages).any(overlaps)
+    };
+    let shifted = result.measured_outages.iter().find(is_shifted);
+    let shifted = shifted.filter(|_| result.verdict == Agreement::Agrees);
     let all = [
+        shifted.map(|one| Diagnostic::warning("measured-other-time").value("at", one.start_s)),
         (result.one_sided_tolerance_s() > TOLERANCE_S).then_some(widened),
         (outside > 0)
             .then(|| Diagnostic::warning("measured-outages-outside").value("count", outside)),
