@@ -7,6 +7,7 @@ mod advise;
 mod assumptions;
 mod backtest;
 mod claims;
+mod clients;
 mod compare;
 mod course;
 mod decisions;

@@ -76,6 +76,18 @@ impl Scenario {
         (self.protocols.iter()).find(|one| one.name == name && one.kind == path::KIND)
     }
 
+    /// How the clients of a service with a path find its first node.
+    #[doc(hidden)]
+    pub fn entrance_of(&self, service: &ServiceSpec) -> Option<path::Entrance> {
+        let steps = self.clients_of(service)?.parameters.item(path::KEY);
+        Some(
+            path::Path::read(steps, &self.protocols)
+                .ok()?
+                .first
+                .entrance,
+        )
+    }
+
     /// Whether any service has a path.
     #[doc(hidden)]
     pub fn has_paths(&self) -> bool {

@@ -7,6 +7,7 @@ use crate::diagnostic::{Diagnostic, message};
 use crate::scenario::environment::Role;
 use crate::scenario::gray::{Disk, Effect};
 use crate::scenario::maintenance::Work;
+use crate::scenario::path::Entrance;
 use crate::scenario::range::UPPER_SCORE;
 use crate::scenario::rate_sources::{RateSource, RateSources};
 use crate::scenario::{ComponentKind, ProtocolSpec, RestartRule, Scenario, ServiceSpec, units};
@@ -45,12 +46,9 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     }
     all.extend(scenario.protocols.iter().filter_map(evidence));
     all.extend(scenario.protocols.iter().filter_map(arp_cache));
-    all.extend(
-        scenario
-            .services
-            .iter()
-            .filter_map(|one| clients(scenario, one)),
-    );
+    let services = || scenario.services.iter();
+    all.extend(services().filter_map(|one| clients(scenario, one)));
+    all.extend(services().filter_map(|one| dns(scenario, one)));
     all.extend(gray::simplifications(scenario, basis));
     all.extend(failovers(scenario, basis));
     all.extend(scenario.operators.iter().map(|one| {
@@ -101,6 +99,15 @@ fn clients(scenario: &Scenario, service: &ServiceSpec) -> Option<Diagnostic> {
         _ if read_timeout_s == 0.0 => named("assumed-clients-pooled-for-ever", &service.name),
         _ => named("assumed-clients-pooled", &service.name).value("read_timeout_s", read_timeout_s),
     })
+}
+
+/// The timers of a path that begins with a DNS name.
+fn dns(scenario: &Scenario, service: &ServiceSpec) -> Option<Diagnostic> {
+    let parameters = &scenario.clients_of(service)?.parameters;
+    let seconds = |key| Some(rounded(parameters.duration(key).ok()?.seconds()));
+    let entry = named("assumed-dns", &service.name).value("ttl_s", seconds("dns.ttl")?);
+    let entry = entry.value("detection_s", seconds("dns.detection")?);
+    matches!(scenario.entrance_of(service)?, Entrance::Dns).then_some(entry)
 }
 
 fn source_of_rates(profile: &str, sources: RateSources) -> Diagnostic {

@@ -1,10 +1,11 @@
 //! Warnings about inputs that cannot affect any result, found without simulating.
 
+mod clients;
 mod traffic;
 
 use super::document::{Item, Value};
 use super::expression::{SetExpression, words};
-use super::{CLIENTS, ComponentKind, NodeSpec, ProtocolSpec, Scenario, ServiceSpec};
+use super::{ComponentKind, NodeSpec, ProtocolSpec, Scenario, ServiceSpec};
 use crate::automaton::Distribution;
 use crate::data::parameters::{self, Pool, Unused};
 use crate::diagnostic::Diagnostic;
@@ -37,16 +38,7 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
         read.extend(derived.iter().map(String::as_str));
         warnings.extend(parameters(protocol, &read));
     }
-    let has_clients = |table: Option<&Item>| table.is_some_and(|one| one.child(CLIENTS).is_some());
-    let mut without_path = scenario
-        .services
-        .iter()
-        .filter(|one| scenario.clients_of(one).is_none());
-    if has_clients(Some(document)) && !scenario.has_paths()
-        || without_path.any(|one| has_clients(document.at(&format!("service.{}", one.name))))
-    {
-        warnings.push(Diagnostic::warning("design-clients-unused"));
-    }
+    warnings.extend(clients::warnings(scenario, document));
     for coverage in &scenario.coverages {
         let name = coverage.name.as_str();
         if !read.iter().any(|word| word.split('.').next() == Some(name)) {

@@ -26,6 +26,14 @@ impl<const W: usize> Client<W> {
         listed - (leg.reached(None, step) - frozen(leg.front(), step))
     }
 
+    /// The silent hosts that use up a request's time before it gets to one that works.
+    pub(super) fn hosts_in_the_way(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let is_list = self.first.door == Door::Hosts && !self.settings.is_pooled;
+        let works = self.first.entries(None, step).first();
+        let ahead = (self.silent_hosts(step)).filter(|host| Some(host) < works);
+        ahead.when(is_list && self.entries(step).is_empty())
+    }
+
     /// Points the DNS name at a healthy node, if there is one.
     pub(super) fn rename(&self, step: &mut Step<'_, W>) {
         let healthy = self.first.entries(None, step);

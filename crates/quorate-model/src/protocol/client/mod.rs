@@ -103,7 +103,7 @@ pub const ABOUT: About = About {
             "NAME",
             &[(
                 "success",
-                "A level: the requests in a million that succeed.",
+                "Number of requests in a million that succeed, for `level(...)`.",
             )],
         ),
     ],
@@ -261,6 +261,9 @@ impl<const W: usize> Automaton<W> for Client<W> {
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let reason = |(key, node)| Reason::keyed(key, NodeSet::single(node));
-        Vec::from_iter(self.obstacle(step).map(reason))
+        let mut reasons = Vec::from_iter(self.obstacle(step).map(reason));
+        let silent = self.hosts_in_the_way(step);
+        reasons.extend((!silent.is_empty()).then(|| Reason::keyed("client.silent_hosts", silent)));
+        reasons
     }
 }

@@ -344,7 +344,12 @@ impl<const W: usize> Client<W> {
     pub(super) fn obstacle(&self, step: &Step<'_, W>) -> Option<(&'static str, Node)> {
         let (entry, server) = self.ends(step).0.zip(self.ends(step).1)?;
         let is_lost = step.has(self.pooled.dropped, entry) || !self.can_reply(entry, step);
-        let is_avoidable = matches!(self.attempt(step), Attempt::Succeeds(_, other) if !self.first.stalling(step).contains(other));
+        let entries = match self.first.door {
+            Door::Hosts => self.first.entries(None, step),
+            _ => self.entries(step),
+        };
+        let works = |entry| !(self.useful(entry, step) - self.first.stalling(step)).is_empty();
+        let is_avoidable = entries.iter().any(works);
         match self.phase(step) {
             _ if !is_avoidable => None,
             Phase::Unacknowledged => Some(("client.retransmitting", entry)),

@@ -5,9 +5,9 @@ use super::timeline::{
 };
 use super::{Summary, SummaryTable, Tone};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
-use crate::report::text::numbers;
 use crate::report::text::replay::{reason, said};
 use crate::report::text::replay_load::{self, Moment};
+use crate::report::text::{assumptions, numbers};
 use crate::runner::analysis::replay::{Course, Event, Replay, RuleLine, Timeline, is_selected};
 use std::collections::BTreeMap;
 
@@ -74,8 +74,8 @@ impl View<'_> {
         // A script that fills the screen by itself gets room for its effects too.
         let max_lines = match entries.len() {
             steps if steps >= MAX_LINES => MAX_LINES + 2 * steps,
-            // A line of assumptions follows.
-            _ => MAX_LINES - 1,
+            // The lines of assumptions follow.
+            _ => MAX_LINES - 1 - usize::from(assumptions::clients(&self.replay.assumed).is_some()),
         };
         entries.extend(timeline::entries(
             timeline,

@@ -1,0 +1,46 @@
+//! Settings of clients that have no effect, or that defeat their path.
+
+use crate::automaton::Nanos;
+use crate::diagnostic::Diagnostic;
+use crate::scenario::document::Item;
+use crate::scenario::path::Entrance;
+use crate::scenario::{CLIENTS, ProtocolSpec, Scenario, ServiceSpec};
+
+pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> {
+    let mut warnings = Vec::new();
+    let is_dns = |entrance: &Entrance| matches!(entrance, Entrance::Dns);
+    // `[clients]` is for all services, and `[service.NAME.clients]` for one.
+    let own = scenario.services.iter().map(|one| {
+        let table = document.at(&format!("service.{}.{CLIENTS}", one.name));
+        (table, std::slice::from_ref(one))
+    });
+    for (table, services) in own.chain([(document.child(CLIENTS), &scenario.services[..])]) {
+        let Some(table) = table else { continue };
+        let entrances = Vec::from_iter(services.iter().filter_map(|one| scenario.entrance_of(one)));
+        if entrances.is_empty() {
+            warnings.push(Diagnostic::warning("design-clients-unused"));
+        } else if table.child("dns").is_some() && !entrances.iter().any(is_dns) {
+            warnings.push(Diagnostic::warning("design-clients-dns-unused"));
+        }
+    }
+    warnings.dedup();
+    let services = scenario.services.iter();
+    warnings.extend(services.filter_map(|one| late_second_host(scenario, one)));
+    warnings
+}
+
+/// Warns if a request is over before it has got past one unresponsive host of a list.
+fn late_second_host(scenario: &Scenario, service: &ServiceSpec) -> Option<Diagnostic> {
+    let ProtocolSpec { parameters, .. } = scenario.clients_of(service)?;
+    let connect = parameters.duration("connect_timeout").ok()?;
+    let own = parameters.duration("timeout").ok();
+    let timeout = (own.filter(|time| *time > Nanos::ZERO)).unwrap_or(scenario.gray.client_timeout);
+    let is_list = matches!(scenario.entrance_of(service)?, Entrance::Hosts);
+    let is_new = parameters.text_if_any("connections") == Some("new");
+    (is_list && is_new && connect >= timeout).then(|| {
+        Diagnostic::warning("design-second-host-too-late")
+            .value("service", &service.name)
+            .value("connect_s", connect.seconds())
+            .value("timeout_s", timeout.seconds())
+    })
+}
