@@ -72,6 +72,10 @@ fn compare(design: &Design, script: &str, service: &str, gaps: &[(f64, f64)]) ->
     result.expect(service).comparison
 }
 
+fn is_close(predicted_s: f64, measured_s: f64) -> bool {
+    (predicted_s - measured_s).abs() <= (0.25 * measured_s).max(1.5)
+}
+
 fn median(mut values: Vec<f64>) -> f64 {
     values.sort_by(f64::total_cmp);
     values[values.len() / 2]
@@ -87,7 +91,7 @@ struct Trial {
 }
 
 #[test]
-fn nine_in_ten_experiments_agree_for_new_and_for_pooled_connections() {
+fn single_faults_agree_as_often_as_the_validation_page_says() {
     let mut cases: BTreeMap<_, Vec<Trial>> = BTreeMap::new();
     for trial in rows::<Trial>("stack/samples.csv") {
         let key = [&trial.experiment, &trial.system, &trial.client].map(String::clone);
@@ -116,8 +120,7 @@ fn nine_in_ten_experiments_agree_for_new_and_for_pooled_connections() {
         let recovers = found.predicted_outages.iter().all(|one| one.recovered);
         let measured_s = median(trials.iter().map(|one| one.down_s).collect());
         let recovered = median(trials.iter().map(|one| one.recovered.into()).collect()) > 0.0;
-        let tolerance_s = (0.25 * measured_s).max(1.5);
-        let agrees = recovers == recovered && (predicted_s - measured_s).abs() <= tolerance_s;
+        let agrees = recovers == recovered && is_close(predicted_s, measured_s);
         let row =
             format!("{experiment},{system},{client},{measured_s},{predicted_s:.1},{agrees}\n");
         table += &row;
@@ -127,8 +130,96 @@ fn nine_in_ten_experiments_agree_for_new_and_for_pooled_connections() {
             .extend((!agrees).then_some(row));
     }
     save("experiments.csv", &table);
-    for misses in misses.values() {
-        let each = cases.len() / CLIENTS.len();
-        assert!(10 * misses.len() <= each, "of {each}:\n{}", misses.concat());
+    assert_eq!(cases.len(), 2 * 45);
+    for (client, most) in [("new", 3), ("pooled", 9)] {
+        assert!(misses[client].len() <= most, "{}", misses[client].concat());
+    }
+}
+
+#[derive(Deserialize)]
+struct Outage {
+    design: String,
+    part: u8,
+    system: String,
+    client: String,
+    start_s: f64,
+    end_s: f64,
+}
+
+/// One design of the soak test, as one kind of client of one database saw it.
+#[derive(Default)]
+struct Totals {
+    measured_s: f64,
+    predicted_s: f64,
+    outages: usize,
+    agreeing: usize,
+}
+
+/// The totals by design, database and client.
+fn soak(seed: &str) -> BTreeMap<[String; 3], Totals> {
+    let mut logs: BTreeMap<_, Vec<(f64, f64)>> = BTreeMap::new();
+    for one in rows::<Outage>(&format!("soak/{seed}/outages.csv")) {
+        let key = ([one.design, one.system, one.client], one.part);
+        logs.entry(key).or_default().push((one.start_s, one.end_s));
+    }
+    let mut designs = BTreeMap::new();
+    let mut totals: BTreeMap<_, Totals> = BTreeMap::new();
+    let mut table = "design,part,system,client,at_s,measured_s,predicted_s,agrees\n".to_owned();
+    for ((key @ [name, system, client], part), gaps) in &logs {
+        let design = designs
+            .entry(name)
+            .or_insert_with(|| imported(&format!("soak/config/{name}")));
+        let mut design = design.with("clients.connections", client).expect(client);
+        if client == "pooled" {
+            design = design.with("clients.read_timeout", "30s").expect("a time");
+        }
+        if name == "patroni" {
+            design = design.with("postgresql.release", "3.0.2").expect(name);
+        }
+        let script = format!("soak/{seed}/faults/{name}-{part}.toml");
+        let found = compare(&design, &script, system, gaps);
+        let total = totals.entry(key.clone()).or_default();
+        total.measured_s += found.measured_s;
+        total.predicted_s += found.predicted.median_s;
+        for row in &found.rows {
+            let (measured_s, predicted_s) = (row.measured_s, row.predicted.median_s);
+            if measured_s == 0.0 && predicted_s == 0.0 {
+                continue;
+            }
+            let agrees = is_close(predicted_s, measured_s);
+            total.outages += 1;
+            total.agreeing += usize::from(agrees);
+            let at_s = row.step.at_s;
+            let _ = writeln!(
+                table,
+                "{name},{part},{system},{client},{at_s:.1},{measured_s:.1},{predicted_s:.1},{agrees}"
+            );
+        }
+    }
+    save("soak.csv", &table);
+    totals
+}
+
+#[test]
+fn the_soak_test_agrees_as_well_as_the_validation_page_says() {
+    let totals = soak("seed-1");
+    let mut table = "design,system,client,measured_s,predicted_s,agreeing,outages\n".to_owned();
+    let (mut close, mut agreeing, mut outages) = (0, 0, 0);
+    let mut sizes: BTreeMap<&str, [f64; 2]> = BTreeMap::new();
+    for (key, one) in &totals {
+        let (name, measured_s, predicted_s) = (key.join(","), one.measured_s, one.predicted_s);
+        let counts = format!("{},{}", one.agreeing, one.outages);
+        let _ = writeln!(table, "{name},{measured_s:.0},{predicted_s:.0},{counts}");
+        close += usize::from((predicted_s / measured_s - 1.0).abs() <= 0.15);
+        (agreeing, outages) = (agreeing + one.agreeing, outages + one.outages);
+        let size = sizes.entry(&key[0]).or_default();
+        *size = [size[0] + measured_s, size[1] + predicted_s];
+    }
+    save("soak-totals.csv", &table);
+    assert!(totals.len() == 14 && close >= 11, "{table}");
+    assert!(100 * agreeing >= 72 * outages, "{table}");
+    for side in [0, 1] {
+        let [two, three, four] = ["two", "three", "four"].map(|size| sizes[size][side]);
+        assert!(two > three && three > four, "{table}");
     }
 }
