@@ -43,3 +43,19 @@ fn the_timers_of_dns_are_stated_or_said_to_have_no_effect() {
     assert!(!text.contains(unused), "{text}");
     assert!(text.contains("30.0 s after a failure"), "{text}");
 }
+
+#[test]
+fn the_clients_are_no_system_on_the_servers() {
+    let ran = run(&[
+        "run",
+        "@galera-3/with-haproxy",
+        "--replications=2",
+        "--format=json",
+    ]);
+    let result: serde_json::Value = serde_json::from_str(&ran.stdout).expect("JSON");
+    let design = result["design"].to_string();
+    assert!(
+        design.contains("HAProxy") && !design.contains("_clients"),
+        "{design}"
+    );
+}

@@ -195,12 +195,7 @@ impl<'a> ModelAudit<'a> {
             Loss::Host(host) => {
                 // A member of a cluster is a better place to show than one of its clients.
                 let mut nodes = scenario.components[host].nodes.clone();
-                nodes.sort_by_key(|node| {
-                    !scenario
-                        .protocols
-                        .iter()
-                        .any(|one| one.nodes.contains(node))
-                });
+                nodes.sort_by_key(|node| !scenario.systems().any(|one| one.nodes.contains(node)));
                 (nodes, Vec::new())
             }
             Loss::Machine(node) | Loss::Path(node, _) => (vec![node], point.processes.clone()),

@@ -6,7 +6,7 @@ use super::{Refusable, machines, sites};
 use quorate_core::data::design::{self, Role, Witness};
 use quorate_core::diagnostic::message;
 use quorate_core::scenario::document::Item;
-use quorate_core::scenario::{ProtocolSpec, Scenario, path};
+use quorate_core::scenario::{ProtocolSpec, Scenario};
 
 /// The name of a new witness.
 const NAME: &str = "witness";
@@ -69,8 +69,7 @@ pub(super) fn all(scenario: &Scenario) -> Vec<String> {
             .iter()
             .filter(|one| one.nodes.contains(node));
         let only_votes = match served().any(|one| matches!(one.rule.role, Role::Host)) {
-            true => (scenario.protocols.iter())
-                .all(|spec| spec.kind == path::KIND || !spec.nodes.contains(node)),
+            true => scenario.systems().all(|spec| !spec.nodes.contains(node)),
             false => processes.all(|process| served().any(|one| one.named() == process.name)),
         };
         let peers = scenario

@@ -209,7 +209,7 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
         sites.clear();
     }
     sites.sort_by_key(|site| site.nodes.len());
-    let systems: Vec<System<'_>> = scenario.protocols.iter().map(System::of).collect();
+    let systems: Vec<System<'_>> = scenario.systems().map(System::of).collect();
     let is_own = |process: &str| !systems.iter().any(|one| one.texts.contains(&process));
     let mut all: Vec<Nodes> = Vec::new();
     for (index, node) in scenario.nodes.iter().enumerate() {

@@ -76,6 +76,12 @@ impl Scenario {
         (self.protocols.iter()).find(|one| one.name == name && one.kind == path::KIND)
     }
 
+    /// The protocol instances that run on nodes: all but the clients.
+    #[doc(hidden)]
+    pub fn systems(&self) -> impl Iterator<Item = &ProtocolSpec> {
+        self.protocols.iter().filter(|one| one.kind != path::KIND)
+    }
+
     /// How the clients of a service with a path find its first node.
     #[doc(hidden)]
     pub fn entrance_of(&self, service: &ServiceSpec) -> Option<path::Entrance> {
