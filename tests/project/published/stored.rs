@@ -18,7 +18,13 @@ const SWEEP_OPTIONS: &str =
 const STUDIES: [&str; 3] = ["study-shipped", "study-own", "study-faults"];
 
 /// These used the profile `on-premises` or the reference design, which have been corrected since.
-const CORRECTED: [&str; 4] = ["sweep-shipped", "sweep-own", "study-own", "study-faults"];
+const CORRECTED: [&str; 5] = [
+    "sweep-shipped",
+    "sweep-own",
+    "study-shipped",
+    "study-own",
+    "study-faults",
+];
 
 /// The folder of each sweep and study, with the command that resumes it.
 fn batches() -> impl Iterator<Item = (&'static str, String)> {
@@ -130,11 +136,9 @@ fn studies_merge_and_reproduce() {
         succeeds(&format!("quorate merge $DATA/{name} --out $OUT"), &out);
         assert_eq!(rows(&out), rows(&stored(name)), "{name}");
         let reproduced = run_line(&format!("quorate reproduce $DATA/{name} 2"), &out);
-        assert_eq!(
-            reproduced.code == Some(0),
-            !CORRECTED.contains(&name),
-            "{name}"
-        );
+        // The paths of the reference design do not change this study's result.
+        let is_same = name == "study-shipped";
+        assert_eq!(reproduced.code == Some(0), is_same, "{name}");
     }
 }
 
