@@ -72,7 +72,7 @@ test("the list of clusters is searched across its groups", async ({ page }) => {
 });
 
 test("a service without quorum does not wait for another system's timer", async ({ page }) => {
-  const groups = '[["server1", "server2"], ["server3", "server4"]]';
+  const groups = '[["server1", "server2", "clients"], ["server3", "server4"]]';
   const script = `[[fault]]\nat = "10s"\ndo = "partition"\ngroups = ${groups}`;
   await open(page, { subject: { design: "full-copy/4-node" }, script, now: 50 });
   await expect(page.locator(".verdict")).toContainText("2 of 4 votes is not a majority");
