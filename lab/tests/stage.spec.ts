@@ -78,3 +78,11 @@ test("a service without quorum does not wait for another system's timer", async 
   await expect(page.locator(".verdict")).toContainText("2 of 4 votes is not a majority");
   await expect(page.locator(".verdict")).not.toContainText("Waiting for");
 });
+
+test("a service whose reason alone will change does not wait for a timer", async ({ page }) => {
+  const groups = '[["server1", "server2"], ["server3", "server4"]]';
+  const script = `[[fault]]\nat = "10s"\ndo = "partition"\ngroups = ${groups}`;
+  await open(page, { subject: { design: "full-copy/4-node" }, script, now: 50 });
+  await expect(page.locator(".verdict")).toContainText("2 of 4 bricks is not a quorum");
+  await expect(page.locator(".verdict")).not.toContainText("Waiting for");
+});

@@ -43,7 +43,11 @@ export function Stage({
   const past = outages(moments, service, clock.now);
   // A service that stays as it is does not wait for the timers of other systems.
   const willChange = moments.some(
-    ({ t, changed, faults }) => t > clock.now && faults.length === 0 && changed.includes(service),
+    ({ t, changed, faults, services }) =>
+      t > clock.now &&
+      faults.length === 0 &&
+      changed.includes(service) &&
+      services[service]?.state !== moment?.services[service]?.state,
   );
   const awaited = waits.find(
     ({ part }) => willChange || part === moment?.services[service]?.why?.part,
