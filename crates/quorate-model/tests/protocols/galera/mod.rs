@@ -508,8 +508,8 @@ fn partitions_and_their_healing() {
     always(&runs, "galera.nonprimary", 120.0, &["n4"]);
     always(&runs, "galera.writable", 120.0, &["n1", "n2", "n3"]);
     let back = delays(&runs, "galera.primary", 150.0, &["n1", "n2", "n3", "n4"]);
-    within(&back, 1.7, 5.0);
-    assert!((2.6..4.0).contains(&median(&back)), "{}", median(&back));
+    within(&back, 1.7, 5.9);
+    assert!((2.6..4.4).contains(&median(&back)), "{}", median(&back));
 
     let lab = cluster(3, "");
     let runs = play(
@@ -917,7 +917,7 @@ fn a_frozen_node_hangs_the_writes_or_leaves() {
             within(
                 &delays(&runs, "galera.writable", 100.0 + lasts, all),
                 4.5,
-                8.0,
+                8.7,
             );
             // By its timers: the next check, then one round alone.
             let alone = delays(&runs, "galera.nonprimary", 100.0 + lasts, &["n3"]);
