@@ -14,3 +14,9 @@ pub mod scenarios;
 pub mod tools;
 
 pub use lab::*;
+
+pub fn median(values: &[f64]) -> f64 {
+    let mut sorted = values.to_vec();
+    sorted.sort_by(f64::total_cmp);
+    sorted[sorted.len() / 2]
+}

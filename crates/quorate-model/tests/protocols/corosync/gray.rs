@@ -1,7 +1,7 @@
 //! One broken path: Corosync alone, under Pacemaker and under Proxmox VE.
 
 use super::{REPLICATIONS, design, lab, names};
-use crate::support::{Lab, Timeline, agree, measured, within};
+use crate::support::{Lab, Timeline, agree, measured, median, within};
 use quorate_core::automaton::{Command, Node, State};
 use quorate_core::scenario::NoFiles;
 use quorate_engine::engine::branch::{CutLimits, cuts, searcher};
@@ -63,12 +63,6 @@ fn stalls(run: &Timeline<'_>, path: &str) -> Vec<f64> {
         from = next(to, true);
     }
     found
-}
-
-fn median(values: &[f64]) -> f64 {
-    let mut sorted = values.to_vec();
-    sorted.sort_by(f64::total_cmp);
-    sorted[sorted.len() / 2]
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Does the Galera model do what the real MariaDB Galera did? Every experiment of
 //! the lab is replayed: outcomes must be the same, latencies of the same distribution.
 
-use crate::support::{Lab, Timeline, measured};
+use crate::support::{Lab, Timeline, measured, median};
 use quorate_core::automaton::{Command, Nanos, Node, NodeCommand, NodeSet};
 use quorate_core::scenario::error::ScenarioError;
 use quorate_core::scenario::read::Surroundings;
@@ -101,12 +101,6 @@ fn within(values: &[f64], low: f64, high: f64) {
             "{value} is not in {low}..{high}"
         );
     }
-}
-
-fn median(values: &[f64]) -> f64 {
-    let mut sorted = values.to_vec();
-    sorted.sort_by(f64::total_cmp);
-    sorted[sorted.len() / 2]
 }
 
 fn same_distribution(what: &str, model: &[f64], lab: &[f64]) {

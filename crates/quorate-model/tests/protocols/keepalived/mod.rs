@@ -3,7 +3,7 @@
 //! distribution with what the daemons did.
 
 use crate::support;
-use crate::support::{Lab, Timeline, measured};
+use crate::support::{Lab, Timeline, measured, median};
 use quorate_engine::estimate::kolmogorov_smirnov_two_sample;
 
 const MEASURED: &str = include_str!("keepalived.csv");
@@ -93,12 +93,6 @@ fn agrees_with(name: &str, lab: &[f64], model: &[f64]) {
         median(lab),
         median(model),
     );
-}
-
-fn median(values: &[f64]) -> f64 {
-    let mut sorted = values.to_vec();
-    sorted.sort_by(f64::total_cmp);
-    sorted[sorted.len() / 2]
 }
 
 /// All values lie in the range, and both ends are nearly reached.
