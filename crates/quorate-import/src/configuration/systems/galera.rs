@@ -194,6 +194,7 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: &Cluster<'_>, arbitrators: &[us
     let name = draft.name("galera");
     let process = draft.process(&server, &machines);
     process.settings.extend([
+        ("start", quoted("0s"), "Galera's times include the start"),
         (
             "ready",
             quoted(&format!("{name}.ready")),

@@ -71,13 +71,14 @@ fn table(draft: &mut Draft<'_>, process: &Process) -> Table {
     let (is_whole, settings) = found.unwrap_or_default();
     let last = |key: &str| settings.iter().rfind(|item| item.is(key)).copied();
     let container = container(draft, process);
+    let is_set = |wanted: &str| process.settings.iter().any(|(key, ..)| *key == wanted);
     if let Some(item) = last("Restart") {
         if item.value == "on-abort" {
             draft.assume_that("restart-on-abort");
         }
         table.from("restart", quoted(restart(&item.value)), item);
     } else if let Some((host, service)) = container
-        && process.settings.iter().all(|(key, ..)| *key != "restart")
+        && !is_set("restart")
     {
         match restart_policy(host, service) {
             Some(item) => table.from("restart", quoted(restart_word(item)), item),
@@ -89,7 +90,7 @@ fn table(draft: &mut Draft<'_>, process: &Process) -> Table {
     } else if !is_whole
         && let Some(known) = known
         && known.restart != "no"
-        && process.settings.iter().all(|(key, ..)| *key != "restart")
+        && !is_set("restart")
     {
         table.put("restart", quoted(restart(known.restart)), "Debian's unit");
         if !known.restart_delay.is_empty() {
@@ -114,7 +115,7 @@ fn table(draft: &mut Draft<'_>, process: &Process) -> Table {
     {
         table.from("start_limit_burst", format!("{number}"), item);
     }
-    if let Some(known) = known.filter(|known| !known.start.is_empty()) {
+    if let Some(known) = known.filter(|known| !known.start.is_empty() && !is_set("start")) {
         table.put("start", quoted(known.start), "assumed");
     }
     for (key, value, comment) in &process.settings {

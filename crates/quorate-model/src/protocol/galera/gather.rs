@@ -55,10 +55,21 @@ impl<const W: usize> Galera<W> {
         }
         self.give_up_stale_views(joined, step);
         let s = &self.settings;
-        if joined.intersects(step.get(self.known.prim)) {
-            self.open_slot(joined, s.join_stall, 0, step);
+        let strangers = joined - step.get(self.known.prim);
+        let is_starting = |node| self.view(node, step).is_empty();
+        if strangers != joined && strangers.iter().all(is_starting) {
+            let stall = match joined.len() {
+                2 => s.join_stall_of_two,
+                _ => s.join_stall,
+            };
+            self.open_slot(joined, stall, 0, step);
         } else {
-            let extra = step.choose(s.merge.of(joined.len()));
+            let rounds = if strangers == joined {
+                &s.merge
+            } else {
+                &s.rejoin
+            };
+            let extra = step.choose(rounds.of(joined.len()));
             self.open_slot(joined, s.rounds(1, s.overhead), extra, step);
         }
     }
