@@ -80,11 +80,11 @@ impl<const W: usize> RedisSentinel<W> {
 
     pub(super) fn could_succeed(&self, sentinel: Node, step: &Step<'_, W>) -> bool {
         self.peers(sentinel, step).len() >= self.votes_needed()
-            && self.best_replica(sentinel, step).is_some()
+            && !self.best_replicas(sentinel, step).is_empty()
     }
 
-    /// A running replica within reach: one in sync first, and an old master last.
-    pub(super) fn best_replica(&self, sentinel: Node, step: &Step<'_, W>) -> Option<Node> {
+    /// The running replicas within reach: those in sync first, and old masters last.
+    pub(super) fn best_replicas(&self, sentinel: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let k = &self.known;
         let running = self.answering(sentinel, step) & step.get(self.reach.at(sentinel));
         // A replica that has restarted or reconnected since reports a new link age.
@@ -94,7 +94,20 @@ impl<const W: usize> RedisSentinel<W> {
         let replicas = known - step.get(k.masters);
         let intact = replicas - step.get(k.full);
         let tiers = [intact & step.get(k.following), intact, replicas, known];
-        tiers.iter().find_map(|tier| tier.first())
+        let best = tiers.into_iter().find(|tier| !tier.is_empty());
+        best.unwrap_or(NodeSet::EMPTY)
+    }
+
+    /// Begins to promote one of the best replicas. Among equals the run ID decides, which is random.
+    pub(super) fn promote_one(&self, sentinel: Node, step: &mut Step<'_, W>) {
+        let best = Vec::from_iter(self.best_replicas(sentinel, step));
+        let replica = match best[..] {
+            [] => return,
+            [only] => only,
+            _ => best[step.choose(&vec![1.0; best.len()])],
+        };
+        step.set_count(self.known.chosen.at(sentinel), u64::from(replica.0) + 1);
+        step.arm(self.timers.promote.at(sentinel), self.settings.promote);
     }
 
     /// A sentinel begins an election and votes for itself.
@@ -120,12 +133,8 @@ impl<const W: usize> RedisSentinel<W> {
             step.cancel(self.timers.attempt.at(voter));
             step.arm(self.timers.pause.at(voter), self.settings.retry);
         }
-        let replica = self.best_replica(sentinel, step);
-        if let Some(replica) = replica
-            && voters.len() + 1 >= self.votes_needed()
-        {
-            step.set_count(k.chosen.at(sentinel), u64::from(replica.0) + 1);
-            step.arm(self.timers.promote.at(sentinel), self.settings.promote);
+        if voters.len() + 1 >= self.votes_needed() {
+            self.promote_one(sentinel, step);
         }
     }
 

@@ -50,7 +50,7 @@
 //! A full disk acts at once and whatever the persistence, not at the next snapshot; slow disks have
 //! no rule; a Sentinel ignores its own disk; a replica with a full disk falls out of sync, where
 //! the real one exits.
-//! TILT; the order of replica priorities and offsets (the first in sync wins); INFO and hello
+//! TILT; the order of replica priorities and offsets (any in sync wins); INFO and hello
 //! phases other than in the delays; sentinels that learn the newest configuration later than the
 //! vote (they do when they reach each other); quorums that differ between sentinels.
 
@@ -369,7 +369,7 @@ impl<const W: usize> RedisSentinel<W> {
         }
         if live
             .iter()
-            .all(|sentinel| self.best_replica(sentinel, step).is_none())
+            .all(|sentinel| self.best_replicas(sentinel, step).is_empty())
         {
             return vec![Reason::keyed(
                 "redis_sentinel.no_replica",
@@ -489,10 +489,9 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
             .live_sentinels(step)
             .iter()
             .filter(|s| self.config(*s, step) == newest)
-            .find_map(|s| Some((s, self.best_replica(s, step)?)));
-        if let Some((sentinel, replica)) = able {
-            step.set_count(self.known.chosen.at(sentinel), u64::from(replica.0) + 1);
-            step.arm(self.timers.promote.at(sentinel), self.settings.promote);
+            .find(|s| !self.best_replicas(*s, step).is_empty());
+        if let Some(sentinel) = able {
+            self.promote_one(sentinel, step);
         }
     }
 

@@ -67,6 +67,15 @@ fn failover(timeline: &Timeline<'_>, fault: usize) -> (f64, String) {
     )
 }
 
+/// The replica that was not promoted.
+fn other(promoted: &str) -> &'static str {
+    match promoted {
+        "n2" => "n3",
+        "n3" => "n2",
+        _ => panic!("{promoted} was no replica"),
+    }
+}
+
 #[test]
 fn in_steady_state_nothing_happens() {
     let lab = Lab::new(DESIGN);
@@ -89,14 +98,16 @@ fn a_dead_master_is_replaced() {
         (process("60s", "freeze", "n1"), 5.1, 7.6),
     ];
     for (end, low, high) in ends {
+        let mut second_wins = 0;
         for timeline in without_lost_elections(play(&lab, 300, &[end], 200), 0) {
             let (seconds, node) = failover(&timeline, 0);
             assert!((low..high).contains(&seconds), "{seconds}");
-            assert_eq!(node, "n2");
-            assert_eq!(timeline.members("sentinel.master", 299.0), ["n2"]);
-            assert_eq!(timeline.members("sentinel.replicas", 299.0), ["n3"]);
+            second_wins += usize::from(node == "n2");
+            assert_eq!(timeline.members("sentinel.replicas", 299.0), [other(&node)]);
+            assert_eq!(timeline.members("sentinel.master", 299.0), [node]);
             assert!(timeline.members("sentinel.suspecting", 299.0).is_empty());
         }
+        assert!((75..125).contains(&second_wins), "{second_wins}");
     }
 }
 
@@ -133,8 +144,12 @@ fn an_old_master_takes_writes_when_it_returns() {
         let from = timeline.fault(1) + 0.01;
         let end = timeline.first("sentinel.stale", &[], from).expect("ends") - from;
         assert!((10.2..15.0).contains(&end), "{end}");
-        assert_eq!(timeline.members("sentinel.master", 199.0), ["n2"]);
-        assert_eq!(timeline.members("sentinel.replicas", 199.0), ["n1", "n3"]);
+        let (_, node) = failover(&timeline, 0);
+        assert_eq!(
+            timeline.members("sentinel.replicas", 199.0),
+            ["n1", other(&node)]
+        );
+        assert_eq!(timeline.members("sentinel.master", 199.0), [node]);
     }
 }
 
@@ -145,7 +160,10 @@ fn an_isolated_master_takes_writes_as_long_as_it_is_isolated() {
     let runs = play(&lab, 1000, &[cut, fault("700s", "heal", "n1")], 50);
     for timeline in without_lost_elections(runs, 0) {
         assert_eq!(timeline.members("sentinel.stale", 699.0), ["n1"]);
-        assert_eq!(timeline.members("sentinel.writable", 699.0), ["n2"]);
+        assert_eq!(
+            timeline.members("sentinel.writable", 699.0),
+            [failover(&timeline, 0).1]
+        );
         let end = timeline.first("sentinel.stale", &[], 700.0).expect("ends");
         assert!((710.2..715.0).contains(&end), "{end}");
     }
@@ -223,9 +241,9 @@ fn a_person_needs_no_votes() {
     let lab = Lab::new(DESIGN);
     let text = "[[fault]]\nat = \"60s\"\ndo = \"operator\"\naction = \"failover\"\n".to_owned();
     for timeline in play(&lab, 200, &[text], 50) {
-        let (seconds, _) = failover(&timeline, 0);
+        let (seconds, node) = failover(&timeline, 0);
         assert!((0.1..1.3).contains(&seconds), "{seconds}");
-        assert_eq!(timeline.members("sentinel.master", 199.0), ["n2"]);
+        assert_eq!(timeline.members("sentinel.master", 199.0), [node]);
     }
 }
 
