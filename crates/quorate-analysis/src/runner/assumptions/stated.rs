@@ -10,7 +10,9 @@ use crate::scenario::maintenance::Work;
 use crate::scenario::path::Entrance;
 use crate::scenario::range::UPPER_SCORE;
 use crate::scenario::rate_sources::{RateSource, RateSources};
-use crate::scenario::{ComponentKind, ProtocolSpec, RestartRule, Scenario, ServiceSpec, units};
+use crate::scenario::{
+    ComponentKind, NoFiles, ProtocolSpec, RestartRule, Scenario, ServiceSpec, units,
+};
 use serde_json::json;
 
 pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
@@ -86,8 +88,8 @@ fn arp_cache(protocol: &ProtocolSpec) -> Option<Diagnostic> {
     parameters
         .get("arp_cache")
         .filter(|_| protocol.nodes.len() > 1)?;
-    let timeout = parameters.duration("arp_cache").ok()?;
-    Some(named("assumed-arp-cache", &protocol.name).value("timeout_s", rounded(timeout.seconds())))
+    let timeout = parameters.distribution("arp_cache", &NoFiles).ok()?;
+    Some(named("assumed-arp-cache", &protocol.name).value("timeout_s", mean(&timeout)))
 }
 
 /// How the clients of a service with a path connect.

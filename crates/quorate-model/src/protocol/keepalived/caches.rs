@@ -44,7 +44,7 @@ impl Caches {
     ) -> Result<Caches> {
         let p = site.parameters;
         let refresh = p.duration("garp_master_refresh")?;
-        let cache = Delay::Fixed(p.positive_duration("arp_cache")?);
+        let cache = site.delay("arp_cache", blueprint)?;
         Ok(Caches {
             reached: blueprint.for_clients(address),
             state: Cached::register(site.name, blueprint),

@@ -426,7 +426,8 @@ fn write_router(draft: &mut Draft<'_>, router: &Router<'_>, together_with: &str)
     write_times(&mut protocol, first);
     if first.get("garp_master_refresh").is_none() && serves_databases(draft, &router.machines) {
         draft.assume_that("keepalived-linux-clients");
-        let expiry = "{ between = [\"20s\", \"50s\"] }";
+        // Fitted to the stale entries in tests/measure, nine in ten of which lasted 23 to 51 s.
+        let expiry = r#"{ dist = "lognormal", median = "31s", sigma = 0.3 }"#;
         protocol.put(
             "arp_cache",
             expiry,
