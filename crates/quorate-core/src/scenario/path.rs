@@ -3,8 +3,9 @@
 use super::document::{Item, Value};
 use super::error::{Origin, Result, ScenarioError};
 use super::expression::{SetExpression, parse_set};
-use super::parameters::{LocatedSet, located_set};
+use super::parameters::{LocatedSet, Parameters, located_set};
 use super::{CLIENTS, ProtocolSpec, reader};
+use crate::automaton::Nanos;
 use crate::data::operations::{self, Balancer};
 
 /// The kind of protocol that follows a path.
@@ -16,6 +17,12 @@ const MAX_STEPS: usize = 16;
 /// The name of the instance that follows the path of a service.
 pub fn instance_name(service: &str) -> String {
     format!("{service}_{CLIENTS}")
+}
+
+/// How long the clients with these parameters wait for a request, given the scenario's `client_timeout`.
+pub fn request_timeout(parameters: &Parameters, client_timeout: Nanos) -> Result<Nanos> {
+    let own = Some(parameters.duration("timeout")?);
+    Ok((own.filter(|time| *time > Nanos::ZERO)).unwrap_or(client_timeout))
 }
 
 /// The first leg leads from the clients to a server, which calls each of the others.

@@ -9,16 +9,17 @@ use crate::automaton::{
 };
 use quorate_core::variables;
 
-/// Linux's minimum of 200 ms, and the slack of its timers: measured connections resumed after 6.7,
-/// 13.5, 26.9 and 54 s (`tests/measure/stack`).
-const FIRST_INTERVAL: Nanos = Nanos(212_000_000);
+/// Linux's minimum of 200 ms, and the slack of its timers. It passes twice, because a tail loss probe
+/// comes first: measured connections resumed after 6.7, 13.5, 26.9 and 54 s (`tests/measure/stack`).
+const FIRST_INTERVAL: Nanos = Nanos(210_000_000);
 const LONGEST_INTERVAL: Nanos = Nanos(120_000_000_000);
-const MOST_DOUBLINGS: u64 = 10;
+/// After so many, the interval is the longest.
+const MOST_COUNTED: u64 = 11;
 
 variables! {
     /// The retransmissions of one connection for each node.
     pub struct Retransmissions {
-        doublings: Counters,
+        sent: Counters,
         /// The nodes whose data are not acknowledged.
         retransmitting: SetId,
         retransmission: Waits,
@@ -33,11 +34,12 @@ impl Retransmissions {
     /// Sets the nodes whose data are not acknowledged.
     pub fn keep<const W: usize>(&self, stalled: NodeSet<W>, step: &mut Step<'_, W>) {
         for node in step.get(self.retransmitting) - stalled {
-            step.set_count(self.doublings.at(node), 0);
+            step.set_count(self.sent.at(node), 0);
         }
         step.put_private(self.retransmitting, stalled);
         let interval = |node, step: &Step<'_, W>| {
-            let doubled = FIRST_INTERVAL.times(1 << step.count(self.doublings.at(node)));
+            let doublings = step.count(self.sent.at(node)).saturating_sub(1);
+            let doubled = FIRST_INTERVAL.times(1 << doublings);
             Delay::Fixed(doubled.min(LONGEST_INTERVAL))
         };
         self.retransmission.keep_each(stalled, &interval, step);
@@ -46,8 +48,8 @@ impl Retransmissions {
     /// Returns the node that retransmits, if this is its timer.
     pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
         let node = self.retransmission.over(timer, step)?;
-        let doublings = self.doublings.at(node);
-        step.set_count(doublings, (step.count(doublings) + 1).min(MOST_DOUBLINGS));
+        let sent = self.sent.at(node);
+        step.set_count(sent, (step.count(sent) + 1).min(MOST_COUNTED));
         Some(node)
     }
 }

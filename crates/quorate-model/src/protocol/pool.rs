@@ -33,7 +33,9 @@ pub(crate) struct Forwarding {
     pub process: Option<ProcessSignals>,
     /// None if a failed connection is not retried on another server.
     pub detour: Option<Detour>,
-    /// How long they wait for a server to accept a connection, and to answer on it.
+    /// The pause before they try a server again that has refused a connection.
+    pub retry_pause: Option<Nanos>,
+    /// How long they wait for one server to accept a connection, retries included, and to answer on it.
     pub connect_timeout: Option<Nanos>,
     pub server_timeout: Option<Nanos>,
 }

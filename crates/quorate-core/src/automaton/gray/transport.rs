@@ -3,7 +3,7 @@
 //! Packets are lost independently. The gap between two heartbeats that arrive then depends only on
 //! the number of failed attempts in a row, so no packet has to be simulated.
 
-use crate::automaton::Nanos;
+use crate::automaton::{Nanos, Step};
 use libm::{floor, pow};
 
 /// Linux's `TCP_RTO_MIN`, which is added to the round-trip time, in seconds.
@@ -18,6 +18,8 @@ const RETRIES: u32 = 15;
 const LENGTHS: u32 = 24;
 /// A lower bound on the probability of a reconnection, which keeps a silence finite.
 const MIN_SUCCESS: f64 = 1e-6;
+/// Rarer silences, per second, are ignored: about one in 30,000 years of packet loss.
+const MIN_RATE: f64 = 1e-12;
 
 /// One direction of a path.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -156,6 +158,13 @@ pub struct Silences {
 }
 
 impl Silences {
+    /// Draws the length of one, in seconds.
+    #[doc(hidden)]
+    pub fn draw<const W: usize>(self, step: &mut Step<'_, W>) -> f64 {
+        let (lengths, weights): (Vec<f64>, Vec<f64>) = self.lengths.into_iter().unzip();
+        lengths[step.choose(&weights)]
+    }
+
     /// Ends each stall after `limit` seconds, with connection attempts that take as long at most.
     fn reconnecting(mut self, path: &Path, limit: f64) -> Silences {
         let long = self.lengths.iter().filter(|(gap, _)| *gap > limit);
@@ -217,7 +226,7 @@ impl Detector {
         is_late || self.failure(path) >= 1.0
     }
 
-    /// The silences on a path that is not blocked; none if it loses nothing.
+    /// The silences on a path that is not blocked; none if it loses too little.
     pub fn silences(&self, path: &Path) -> Option<Silences> {
         let failure = self.failure(path);
         if failure <= 0.0 {
@@ -231,7 +240,7 @@ impl Detector {
             }
             _ => self.runs_of_misses(failure),
         };
-        (silences.rate > 0.0).then_some(silences)
+        (silences.rate > MIN_RATE).then_some(silences)
     }
 
     /// Heartbeats that fail independently: the waiting time for a run of `needed` failures.

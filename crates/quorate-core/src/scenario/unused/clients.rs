@@ -1,9 +1,8 @@
 //! Settings of clients that have no effect, or that defeat their path.
 
-use crate::automaton::Nanos;
 use crate::diagnostic::Diagnostic;
 use crate::scenario::document::Item;
-use crate::scenario::path::Entrance;
+use crate::scenario::path::{self, Entrance};
 use crate::scenario::{CLIENTS, ProtocolSpec, Scenario, ServiceSpec};
 
 pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> {
@@ -33,8 +32,7 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
 fn late_second_host(scenario: &Scenario, service: &ServiceSpec) -> Option<Diagnostic> {
     let ProtocolSpec { parameters, .. } = scenario.clients_of(service)?;
     let connect = parameters.duration("connect_timeout").ok()?;
-    let own = parameters.duration("timeout").ok();
-    let timeout = (own.filter(|time| *time > Nanos::ZERO)).unwrap_or(scenario.gray.client_timeout);
+    let timeout = path::request_timeout(parameters, scenario.gray.client_timeout).ok()?;
     let is_list = matches!(scenario.entrance_of(service)?, Entrance::Hosts);
     let is_new = parameters.text_if_any("connections") == Some("new");
     (is_list && is_new && connect >= timeout).then(|| {

@@ -12,26 +12,27 @@
 //! failed requests.
 //!
 //! **A pooled connection** is busy, and stands for all connections of the clients. It stays with its
-//! server, and is replaced at once after an error. If it stalls, what ends the wait depends on whether
-//! the request was acknowledged:
+//! server, a random one of a load balancer's, and is replaced at once after an error. If it stalls, what
+//! ends the wait depends on whether the request was acknowledged:
 //!
 //! | the request | what ends the wait, besides `read_timeout` |
 //! | --- | --- |
-//! | is not acknowledged: the node is off or cut off, or has lost the address | the first retransmission that reaches it, or is reset by a new holder of the address; `tcp_user_timeout` |
+//! | is not acknowledged: the node is off or cut off, has lost the address, or packets are lost (`loss`) | the first retransmission that reaches it, or is reset by a new holder of the address; `tcp_user_timeout` |
 //! | is acknowledged, and the server hangs or cannot commit | the answer; the load balancer's `timeout server` or `shutdown-sessions` |
+//! | is acknowledged by a load balancer, whose server is off or cut off | the same, but the answer needs a retransmission that arrives; the load balancer's kernel |
 //! | is acknowledged, and the node then fails or loses the address | `tcp_keepalive`, or nothing (M: still waiting after 240 s) |
 //!
 //! An attempt to connect to an unresponsive node takes `connect_timeout`, or the load balancer's own
-//! if that is shorter.
+//! with its retries if that is shorter. If a server refuses it, the load balancer pauses before it retries.
 //!
 //! # Not modelled
 //!
 //! Idle connections; pooled connections in the calls of a server (a `router` has those); the backoff
-//! of a SYN, and of a load balancer's connection to its server; a FIN that is retransmitted; the share
-//! of reconnections that meet a bad server in a pool that also has good ones.
+//! of a SYN; a load balancer's pauses after the first; a FIN that is retransmitted.
 
 mod entrance;
 mod leg;
+mod loss;
 mod pooled;
 mod requests;
 mod settings;
@@ -45,6 +46,7 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::scenario::path::{self, Path};
 use leg::Leg;
+use loss::Loss;
 use pooled::{Phase, Pooled};
 use quorate_core::{signals, variables};
 use requests::Outcome;
@@ -64,6 +66,7 @@ pub struct Client<const W: usize> {
     own: Own,
     pooled: Pooled,
     retransmissions: Retransmissions,
+    loss: Option<Loss<W>>,
 }
 
 signals! {
@@ -137,17 +140,20 @@ impl<const W: usize> Client<W> {
             blueprint.set_domain(signals.entry, balancers.members);
             blueprint.set_domain(signals.hanging, balancers.members);
         }
+        let settings = Settings::read(site, blueprint)?;
+        let loss = (settings.is_pooled).then(|| Loss::new(name, settings.timeout, blueprint));
         Ok(Client {
             name: name.to_owned(),
             first,
             calls,
-            settings: Settings::read(site, blueprint)?,
+            settings,
             up: site.signals.up,
             signals,
             success: blueprint.level(&format!("{name}.success"), WHOLE),
             own: Own::register(name, blueprint),
             pooled: Pooled::new(name, blueprint),
             retransmissions: Retransmissions::new(name, blueprint),
+            loss: loss.flatten(),
         })
     }
 
@@ -236,9 +242,10 @@ impl<const W: usize> Automaton<W> for Client<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        match timer == self.own.dns {
-            true => self.rename(step),
-            false => self.time_out(timer, step),
+        if timer == self.own.dns {
+            self.rename(step);
+        } else if !self.lose(timer, step) {
+            self.time_out(timer, step);
         }
         self.settle(step);
     }

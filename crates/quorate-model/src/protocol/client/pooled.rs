@@ -13,19 +13,25 @@ pub enum Phase {
     Open,
     /// An attempt waits for its timeout.
     Connecting,
-    /// Attempts have timed out in the same way twice, and are no longer simulated one by one.
+    /// Attempts keep timing out in the same way, and are no longer simulated one by one.
     Retrying,
+    /// A server has refused the load balancer, which pauses before it retries.
+    Refused,
     /// A request was not acknowledged, and is retransmitted.
     Unacknowledged,
     /// A request was acknowledged, so the client sends nothing until it has the answer.
     Unanswered,
 }
 
-const PHASES: [Phase; 6] = [
+/// So many attempts in a row are simulated one by one: most failovers end during these.
+const TIMED_ATTEMPTS: u64 = 3;
+
+const PHASES: [Phase; 7] = [
     Phase::Closed,
     Phase::Open,
     Phase::Connecting,
     Phase::Retrying,
+    Phase::Refused,
     Phase::Unacknowledged,
     Phase::Unanswered,
 ];
@@ -33,16 +39,23 @@ const PHASES: [Phase; 6] = [
 variables! {
     pub struct Pooled {
         phase: Counter,
-        /// The two ends of the connection or attempt; the same node without a load balancer.
+        /// The two ends of the connection or attempt; the same node without a load balancer. Among
+        /// servers that all work, the connection's own is not drawn yet.
         entry: SetId = "connection_entry",
         server: SetId = "connection_server",
         /// The entry, if it has dropped the connection without the client's knowledge.
         dropped: SetId,
+        /// The server, while it has not acknowledged the request that a load balancer forwards.
+        unacknowledged: SetId = "unacknowledged_server",
         /// Hosts of the list that have timed out during this search.
         skipped: SetId,
+        /// Attempts in a row that have timed out in the same way.
+        timeouts: Counter,
         connect: Timer,
         read_timeout: Timer,
+        retry_pause: Timer,
         server_timeout: Timer,
+        server_tcp_timeout: Timer,
         tcp_timeout: Timer,
         keepalive: Timer,
         lifetime: Timer,
@@ -61,7 +74,8 @@ type Ends = (Option<Node>, Option<Node>);
 /// What an attempt to connect would do now.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Attempt {
-    Succeeds(Node, Node),
+    /// At this entry.
+    Succeeds(Node),
     Fails,
     Waits(Ends),
 }
@@ -91,6 +105,27 @@ impl<const W: usize> Client<W> {
         }
     }
 
+    /// The servers behind `entry` on which a new connection would wait.
+    fn unresponsive(&self, entry: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        let spread = self.first.spread(None, entry, step);
+        spread.vanished | (spread.open & self.first.unusable(entry, step))
+    }
+
+    /// Makes an attempt. A load balancer with good and bad servers sends it to any of them.
+    fn draw_attempt(&self, step: &mut Step<'_, W>) -> Attempt {
+        let attempt = self.attempt(step);
+        let Attempt::Succeeds(entry) = attempt else {
+            return attempt;
+        };
+        let waits = |server| self.wait((Some(entry), Some(server)), step).is_some();
+        let bad = self.unresponsive(entry, step).filter(waits);
+        let all = bad | self.useful(entry, step);
+        match step.chance(bad.len() as f64 / all.len() as f64) {
+            true => Attempt::Waits((Some(entry), bad.first())),
+            false => attempt,
+        }
+    }
+
     fn attempt(&self, step: &Step<'_, W>) -> Attempt {
         let leg = &self.first;
         let entries = match leg.door {
@@ -101,16 +136,12 @@ impl<const W: usize> Client<W> {
             }
             _ => self.entries(step),
         };
-        let reached = entries & leg.reached(None, step);
-        let useful = |entry| Some(Attempt::Succeeds(entry, self.useful(entry, step).first()?));
-        if let Some(attempt) = reached.iter().find_map(useful) {
-            return attempt;
+        let mut reached = (entries & leg.reached(None, step)).iter();
+        if let Some(entry) = reached.find(|entry| !self.useful(*entry, step).is_empty()) {
+            return Attempt::Succeeds(entry);
         }
         let entry = entries.first();
-        let behind = entry.and_then(|entry| {
-            let spread = leg.spread(None, entry, step);
-            (spread.vanished | (spread.open & leg.unusable(entry, step))).first()
-        });
+        let behind = entry.and_then(|entry| self.unresponsive(entry, step).first());
         let has_address = matches!(leg.door, Door::Address | Door::Dns);
         match self.wait((entry, behind), step) {
             Some(_) if entry.is_some() || has_address => Attempt::Waits((entry, behind)),
@@ -131,13 +162,12 @@ impl<const W: usize> Client<W> {
         let forwarding = &all.forwarding;
         let own = match leg.reached(Some(entry), step).contains(server) {
             false => forwarding.connect_timeout,
-            true if self.is_kept(entry, server, step) => {
-                (leg.unusable(entry, step).contains(server)).then_some(forwarding.server_timeout)?
-            }
+            true if leg.unusable(entry, step).contains(server) => forwarding.server_timeout,
             true => return None,
         };
         let forwards = leg.forwarding(None, step).contains(entry);
-        forwards.then(|| own.map_or(timeout, |own| own.min(timeout)))
+        (forwards && self.is_kept(entry, server, step))
+            .then(|| own.map_or(timeout, |own| own.min(timeout)))
     }
 
     fn is_kept(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
@@ -145,24 +175,46 @@ impl<const W: usize> Client<W> {
         route.is_none_or(|route| step.value(&route.kept).contains(server))
     }
 
+    /// A load balancer that pauses after a refusal, if it is the first since the last connection.
+    fn pausing(&self, step: &Step<'_, W>) -> Option<Node> {
+        let leg = &self.first;
+        leg.balancers.as_ref()?.forwarding.retry_pause?;
+        let is_refused = |entry: &Node| {
+            let spread = leg.spread(None, *entry, step);
+            !(spread.used - spread.open - spread.vanished).is_empty()
+        };
+        let entry = self.entries(step).first().filter(is_refused);
+        entry.filter(|_| matches!(self.phase(step), Phase::Open | Phase::Unanswered))
+    }
+
     /// Drops the connection, and makes a new attempt.
     pub(super) fn reconnect(&self, step: &mut Step<'_, W>) {
         let own = &self.pooled;
-        let (phase, ends) = match self.attempt(step) {
-            Attempt::Succeeds(entry, server) => (Phase::Open, (Some(entry), Some(server))),
-            Attempt::Fails => (Phase::Closed, (None, None)),
-            Attempt::Waits(ends) => (Phase::Connecting, ends),
+        let (phase, entry, servers) = match self.draw_attempt(step) {
+            Attempt::Succeeds(entry) => (Phase::Open, Some(entry), self.useful(entry, step)),
+            Attempt::Waits((entry, server)) => {
+                (Phase::Connecting, entry, NodeSet::from_iter(server))
+            }
+            Attempt::Fails => match self.pausing(step) {
+                None => (Phase::Closed, None, NodeSet::EMPTY),
+                entry => (Phase::Refused, entry, NodeSet::EMPTY),
+            },
         };
         self.enter(phase, step);
-        step.put_private(own.entry, ends.0.into_iter().collect());
-        step.put_private(own.server, ends.1.into_iter().collect());
+        step.put_private(own.entry, NodeSet::from_iter(entry));
+        step.put_private(own.server, servers);
+        self.loss.iter().for_each(|loss| loss.forget(step));
         step.put_private(own.dropped, NodeSet::EMPTY);
+        step.put_private(own.unacknowledged, NodeSet::EMPTY);
         if phase != Phase::Connecting {
             step.put_private(own.skipped, NodeSet::EMPTY);
         }
         self.keep_timers(step);
         step.cancel(own.connect);
-        if let Some(wait) = self.wait(ends, step).filter(|_| phase == Phase::Connecting) {
+        step.set_count(own.timeouts, 0);
+        if phase == Phase::Connecting
+            && let Some(wait) = self.wait(self.ends(step), step)
+        {
             step.arm(own.connect, Delay::Fixed(wait));
         }
     }
@@ -196,7 +248,12 @@ impl<const W: usize> Client<W> {
     fn stalls(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
         let leg = &self.first;
         let answering = (leg.behind(entry, step) & leg.running(step)) - leg.unusable(entry, step);
-        !(answering - leg.stalling(step)).contains(server)
+        !(answering - leg.stalling(step) - step.get(self.pooled.unacknowledged)).contains(server)
+    }
+
+    /// Whether the server's kernel gets what the entry sends.
+    fn acknowledges(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
+        entry == server || self.first.reached(Some(entry), step).contains(server)
     }
 
     /// Whether the far side has closed the connection, or lost it.
@@ -204,6 +261,7 @@ impl<const W: usize> Client<W> {
         let leg = &self.first;
         let heard =
             leg.behind(entry, step) & (leg.running(step) | self.shut_down(leg.listener, step));
+        let heard = heard - step.get(self.pooled.unacknowledged);
         !(step.get(self.up) & listening(leg.front(), step)).contains(entry)
             || (heard - listening(leg.listener, step)).contains(server)
             || !self.is_kept(entry, server, step)
@@ -220,10 +278,31 @@ impl<const W: usize> Client<W> {
         let parting = leg.wired(None, step) & self.shut_down(leg.front(), step);
         let is_news = !step.has(self.pooled.dropped, entry);
         step.insert_private(self.pooled.dropped, entry);
+        step.put_private(self.pooled.unacknowledged, NodeSet::EMPTY);
         let is_told = is_news && (self.can_reply(entry, step) || parting.contains(entry));
         // A host that is shutting down still refuses the next attempt.
         step.put_private(self.pooled.skipped, NodeSet::single(entry).when(is_told));
         is_told
+    }
+
+    /// Draws the connection's server, as far as it has begun to matter.
+    fn locate(&self, step: &mut Step<'_, W>) {
+        let servers = step.get(self.pooled.server);
+        let Some(entry) = self.ends(step).0.filter(|_| servers.len() > 1) else {
+            return;
+        };
+        let troubled = servers.filter(|server| {
+            self.has_ended(entry, server, step)
+                || self.stalls(entry, server, step)
+                || self.of_open(entry, server, step).served.is_empty()
+        });
+        if !troubled.is_empty() {
+            let mut weights = vec![1.0; troubled.len()];
+            weights.extend((troubled != servers).then(|| (servers - troubled).len() as f64));
+            let drawn = troubled.iter().nth(step.choose(&weights));
+            let left = drawn.map_or(servers - troubled, NodeSet::single);
+            step.put_private(self.pooled.server, left);
+        }
     }
 
     /// Brings the connection up to date.
@@ -234,12 +313,15 @@ impl<const W: usize> Client<W> {
             self.must_reconnect(step);
         }
         self.keep_timers(step);
+        self.watch_loss(step);
     }
 
     /// Moves to the phase that the state calls for, unless the client starts over.
     fn must_reconnect(&self, step: &mut Step<'_, W>) -> bool {
+        self.locate(step);
         let (phase, ends) = (self.phase(step), self.ends(step));
         let (entry, server) = match (phase, ends) {
+            (Phase::Refused, _) => return false,
             (Phase::Connecting | Phase::Retrying, _) => {
                 let Some(wait) = self.wait(ends, step) else {
                     return true;
@@ -266,21 +348,24 @@ impl<const W: usize> Client<W> {
         if self.is_reset(entry, step) {
             return true;
         }
-        let next = match (self.arrives(entry, step), waits) {
+        let next = match (self.arrives(entry, step) && !self.is_losing(step), waits) {
             (false, _) => Phase::Unacknowledged,
             (true, true) => Phase::Unanswered,
             (true, false) => Phase::Open,
         };
         self.enter(next, step);
+        if next == Phase::Unanswered && !self.acknowledges(entry, server, step) {
+            step.insert_private(self.pooled.unacknowledged, server);
+        }
         // A pool discards a connection after an error.
         next == Phase::Open && self.of_open(entry, server, step).served.is_empty()
     }
 
     fn keep_timers(&self, step: &mut Step<'_, W>) {
         let (own, settings, leg) = (&self.pooled, &self.settings, &self.first);
+        let phase = self.phase(step);
         let [is_open, is_unacknowledged, is_unanswered] =
-            [Phase::Open, Phase::Unacknowledged, Phase::Unanswered]
-                .map(|one| self.phase(step) == one);
+            [Phase::Open, Phase::Unacknowledged, Phase::Unanswered].map(|one| phase == one);
         let (mut is_held, mut is_probed_in_vain, mut is_misplaced) = (false, false, false);
         if let (Some(entry), Some(server)) = self.ends(step) {
             let is_dropped = step.has(own.dropped, entry);
@@ -291,7 +376,9 @@ impl<const W: usize> Client<W> {
                 && !(self.entries(step).contains(entry)
                     && self.useful(entry, step).contains(server));
         }
-        let server_timeout = (leg.balancers.as_ref()).and_then(|all| all.forwarding.server_timeout);
+        let forwarding = leg.balancers.as_ref().map(|all| &all.forwarding);
+        let server_timeout = forwarding.and_then(|one| one.server_timeout);
+        let retry_pause = forwarding.and_then(|one| one.retry_pause);
         for (timer, delay, runs) in [
             (
                 own.read_timeout,
@@ -308,32 +395,52 @@ impl<const W: usize> Client<W> {
                 server_timeout.map(Delay::Fixed),
                 is_held,
             ),
+            (
+                own.server_tcp_timeout,
+                Some(settings.default_tcp_timeout),
+                !step.get(own.unacknowledged).is_empty(),
+            ),
+            (
+                own.retry_pause,
+                retry_pause.map(Delay::Fixed),
+                phase == Phase::Refused,
+            ),
             (own.keepalive, settings.keepalive, is_probed_in_vain),
             (own.lifetime, settings.lifetime, is_misplaced),
         ] {
             keep(timer, delay.filter(|_| runs), step);
         }
-        (self.retransmissions).keep(step.get(own.entry).when(is_unacknowledged), step);
+        let silent = step.get(own.entry).when(is_unacknowledged) | step.get(own.unacknowledged);
+        self.retransmissions.keep(silent, step);
     }
 
     /// One of the connection's timers has expired.
     pub(super) fn time_out(&self, timer: Timer, step: &mut Step<'_, W>) {
         let (own, ends) = (&self.pooled, self.ends(step));
-        if let Some(entry) = self.retransmissions.fire(timer, step) {
-            if self.is_reset(entry, step) {
+        if let Some((node, entry)) = self.retransmissions.fire(timer, step).zip(ends.0) {
+            if node != entry {
+                if self.acknowledges(entry, node, step) {
+                    step.remove_private(own.unacknowledged, node);
+                }
+            } else if self.is_reset(entry, step) {
                 self.reconnect(step);
-            } else if self.arrives(entry, step) {
+            } else if self.arrives(entry, step) && !self.is_losing(step) {
                 self.enter(Phase::Open, step);
             }
-        } else if timer == own.server_timeout {
+        } else if timer == own.server_timeout || timer == own.server_tcp_timeout {
             if ends.0.is_some_and(|entry| self.close(entry, step)) {
                 self.reconnect(step);
             }
         } else if timer == own.connect {
             step.put_private(own.skipped, step.get(own.skipped) | step.get(own.entry));
-            match self.attempt(step) == Attempt::Waits(ends) {
-                true => self.enter(Phase::Retrying, step),
-                false => self.reconnect(step),
+            let timeouts = step.count(own.timeouts) + 1;
+            if self.attempt(step) != Attempt::Waits(ends) {
+                self.reconnect(step);
+            } else if timeouts < TIMED_ATTEMPTS {
+                self.reconnect(step);
+                step.set_count(own.timeouts, timeouts);
+            } else {
+                self.enter(Phase::Retrying, step);
             }
         } else {
             self.reconnect(step);

@@ -28,14 +28,14 @@ impl<const W: usize> Client<W> {
         self.follow(&self.first, (None, entries), &calls, step)
     }
 
-    /// Requests on the open connection to `server`, through `entry`.
+    /// Requests on the open connection to `server`, through `entry`. Packet loss before the entry
+    /// does not count here, because it stalls the connection.
     pub(super) fn of_open(&self, entry: Node, server: Node, step: &Step<'_, W>) -> Outcome<W> {
         let request = Request {
             timeout: self.settings.timeout,
             connects: false,
         };
-        let success = self.first.in_time((None, entry), request, step)
-            * self.first.in_time((Some(entry), server), request, step)
+        let success = self.first.in_time((Some(entry), server), request, step)
             * self.calls_succeed(server, step);
         let target = NodeSet::single(server);
         Outcome {

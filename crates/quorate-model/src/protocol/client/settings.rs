@@ -3,6 +3,7 @@
 use crate::automaton::{Blueprint, Delay, Nanos};
 use crate::protocol::Site;
 use crate::scenario::error::Result;
+use crate::scenario::path;
 
 pub struct Settings {
     pub is_pooled: bool,
@@ -12,6 +13,8 @@ pub struct Settings {
     pub read_timeout: Option<Delay>,
     /// Until the kernel gives up on data that are not acknowledged.
     pub tcp_timeout: Delay,
+    /// The same without `tcp_user_timeout`, as on a load balancer.
+    pub default_tcp_timeout: Delay,
     pub keepalive: Option<Delay>,
     /// The remaining life of a connection of unknown age.
     pub lifetime: Option<Delay>,
@@ -22,17 +25,16 @@ pub struct Settings {
 impl Settings {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let p = site.parameters;
-        let unless_off = |path| Ok(Some(p.duration(path)?).filter(|time| *time > Nanos::ZERO));
+        let unless_off = |key| Ok(Some(p.duration(key)?).filter(|time| *time > Nanos::ZERO));
         let limit: Result<Option<Nanos>> = unless_off("tcp_user_timeout");
+        let default_tcp_timeout = site.delay("tcp_retransmission_timeout", blueprint)?;
         Ok(Settings {
             is_pooled: p.word("connections", &[("new", false), ("pooled", true)])?,
-            timeout: unless_off("timeout")?.unwrap_or(blueprint.gray.client_timeout),
+            timeout: path::request_timeout(p, blueprint.gray.client_timeout)?,
             connect_timeout: p.positive_duration("connect_timeout")?,
             read_timeout: unless_off("read_timeout")?.map(Delay::Fixed),
-            tcp_timeout: match limit? {
-                Some(limit) => Delay::Fixed(limit),
-                None => site.delay("tcp_retransmission_timeout", blueprint)?,
-            },
+            tcp_timeout: limit?.map_or(default_tcp_timeout, Delay::Fixed),
+            default_tcp_timeout,
             keepalive: unless_off("tcp_keepalive")?.map(Delay::Fixed),
             lifetime: unless_off("max_lifetime")?.map(Delay::phase),
             dns: Delay::after(p.duration("dns.detection")?, p.duration("dns.ttl")?),

@@ -100,6 +100,7 @@ pub struct Haproxy<const W: usize> {
     /// Does the first retry go elsewhere, or the last?
     quick_retry: bool,
     detour: Detour,
+    retries: u64,
     connect_timeout: Nanos,
     /// Does who answers at once, and badly, get every request? Does who hangs get none?
     draws: bool,
@@ -287,6 +288,7 @@ impl<const W: usize> Haproxy<W> {
             redispatch,
             quick_retry,
             detour: pool::detour(attempts, connect_timeout),
+            retries: retries as u64,
             connect_timeout,
             draws,
             fills: draws || fills,

@@ -8,11 +8,15 @@ use crate::protocol::pool::{Detour, Forwarding, Members, Pool, Route};
 /// The longest pause before a retry on the same server (HD `retries`).
 const TURN_AROUND: Nanos = Nanos(1_000_000_000);
 
+fn retry_pause(connect: Nanos) -> Nanos {
+    connect.min(TURN_AROUND)
+}
+
 /// `attempts`: connections to the failed server before another one is tried.
 pub fn detour(attempts: u64, connect: Nanos) -> Detour {
     Detour {
         black_hole: connect.times(attempts),
-        refusal: connect.min(TURN_AROUND).times(attempts.saturating_sub(1)),
+        refusal: retry_pause(connect).times(attempts.saturating_sub(1)),
     }
 }
 
@@ -48,7 +52,11 @@ impl<const W: usize> Haproxy<W> {
                     name: self.name.clone(),
                     process: Some(self.process),
                     detour: self.redispatch.then_some(self.detour),
-                    connect_timeout: Some(self.connect_timeout),
+                    retry_pause: (self.retries > 0).then(|| retry_pause(self.connect_timeout)),
+                    connect_timeout: Some(match self.redispatch {
+                        true => self.detour.black_hole,
+                        false => self.connect_timeout.times(self.retries + 1),
+                    }),
                     server_timeout: Some(self.sessions.patience),
                 },
             },

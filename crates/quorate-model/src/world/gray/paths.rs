@@ -12,8 +12,6 @@ use crate::world::WorldSignals;
 
 /// The name of the automaton.
 pub const GRAY_PATHS: &str = "gray.paths";
-/// Rarer silences, per second, are ignored: about one in 30,000 years of packet loss.
-const MIN_RATE: f64 = 1e-12;
 
 /// The heartbeats from one node to another, or between the two if they need an answer.
 #[derive(Clone, Copy)]
@@ -88,7 +86,7 @@ impl<const W: usize> Watched<W> {
             self.fall_silent(beat, gap, step);
         }
         let silences = is_impaired.then(|| detector.silences(path)).flatten();
-        let rate = silences.map(|all| all.rate).filter(|rate| *rate > MIN_RATE);
+        let rate = silences.map(|all| all.rate);
         if step.has(self.silent.at(to), from) && (rate.is_some() || gap.is_some()) {
             return;
         }
@@ -225,8 +223,7 @@ impl<const W: usize> Automaton<W> for Paths<W> {
                 step.mark(Mark::Return);
                 watched.follow(beat, &path, self.unit, step);
             } else if let Some(silences) = watched.monitor.detector.silences(&path) {
-                let (lengths, weights): (Vec<f64>, Vec<f64>) = silences.lengths.into_iter().unzip();
-                watched.fall_silent(beat, lengths[step.choose(&weights)], step);
+                watched.fall_silent(beat, silences.draw(step), step);
             }
             self.publish(watched, step);
         }

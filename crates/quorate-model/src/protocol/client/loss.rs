@@ -1,0 +1,92 @@
+//! Packet loss between the clients and their entry. It stalls a pooled connection while one
+//! retransmission after another is lost. Only stalls that outlast a request's timeout are simulated.
+
+use super::Client;
+use super::pooled::Phase;
+use crate::automaton::gray::{Detector, Gray, Path, Transport};
+use crate::automaton::{
+    Blueprint, Delay, Distribution, Mark, Nanos, Node, NodeSet, SetId, Step, Timer,
+};
+use quorate_core::variables;
+
+/// Exists only if the network can lose packets.
+pub struct Loss<const W: usize> {
+    gray: Gray<W>,
+    detector: Detector,
+    /// An exponential second, which is scaled to the rate of stalls.
+    unit: Delay,
+    own: Own,
+}
+
+variables! {
+    struct Own {
+        /// The entry, while retransmissions to it are lost.
+        losing: SetId,
+        /// The start of the next stall, or the last loss of this one.
+        loss: Timer,
+    }
+}
+
+impl<const W: usize> Loss<W> {
+    pub fn new(name: &str, timeout: Nanos, blueprint: &mut Blueprint<W>) -> Option<Self> {
+        blueprint.gray.wired?;
+        Some(Loss {
+            gray: blueprint.gray.clone(),
+            detector: Detector {
+                transport: Transport::Request,
+                interval: Detector::BUSY_INTERVAL,
+                timeout,
+            },
+            unit: blueprint.delay(&Distribution::Exponential { mean: 1.0 }),
+            own: Own::register(name, blueprint),
+        })
+    }
+
+    fn path(&self, entry: Node, step: &Step<'_, W>) -> Path {
+        self.gray.path(None, Some(entry), step)
+    }
+
+    pub fn forget(&self, step: &mut Step<'_, W>) {
+        step.cancel(self.own.loss);
+        step.put_private(self.own.losing, NodeSet::EMPTY);
+    }
+}
+
+impl<const W: usize> Client<W> {
+    pub(super) fn is_losing(&self, step: &Step<'_, W>) -> bool {
+        (self.loss.as_ref()).is_some_and(|loss| !step.get(loss.own.losing).is_empty())
+    }
+
+    pub(super) fn watch_loss(&self, step: &mut Step<'_, W>) {
+        let Some(loss) = &self.loss else { return };
+        let is_losing = self.is_losing(step);
+        let entry = (self.ends(step).0).filter(|_| is_losing || self.phase(step) == Phase::Open);
+        match entry.and_then(|entry| loss.detector.silences(&loss.path(entry, step))) {
+            None => loss.forget(step),
+            Some(_) if is_losing => {}
+            Some(stalls) => {
+                super::keep(loss.own.loss, Some(loss.unit), step);
+                step.pace(loss.own.loss, stalls.rate);
+            }
+        }
+    }
+
+    /// Begins or ends the losses of a stall, if this is their timer.
+    pub(super) fn lose(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
+        let Some(loss) = self.loss.as_ref().filter(|loss| timer == loss.own.loss) else {
+            return false;
+        };
+        if self.is_losing(step) {
+            loss.forget(step);
+            step.mark(Mark::Return);
+        } else if let Some(entry) = self.ends(step).0
+            && let Some(stalls) = loss.detector.silences(&loss.path(entry, step))
+        {
+            let length = Nanos::from_seconds(stalls.draw(step)) - loss.detector.interval;
+            step.insert_private(loss.own.losing, entry);
+            step.arm(timer, Delay::Fixed(length));
+            step.mark(Mark::Fault);
+        }
+        true
+    }
+}
