@@ -8,6 +8,7 @@ use super::progress::Progress;
 use super::{Ending, Outcome, invocation, output, presentation};
 use crate::api::audit::is_scenario;
 use crate::api::{self, Audit, AuditOptions, FindingSeverity};
+use crate::cli::say;
 use crate::render::audit as report;
 use crate::render::audit_summary;
 use clap::{Args, ValueEnum};
@@ -129,7 +130,9 @@ fn next(audit: &Audit, arguments: &AuditArguments) -> Option<Next> {
 fn explain_rule(code: &str) -> Outcome {
     let harmless = ["explain", "no-progress", "quiet", "threads", "verbose"];
     for option in invocation::typed().filter(|option| !harmless.contains(option)) {
-        eprintln!("warning: --{option} has no effect: --explain only prints a rule");
+        say::warning(format_args!(
+            "--{option} has no effect: --explain only prints a rule"
+        ));
     }
     output::print(&api::audit_rule(code)?)?;
     Ok(Ending::Ok)

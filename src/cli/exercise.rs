@@ -11,6 +11,7 @@ mod source_map;
 use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output};
+use crate::cli::say;
 use crate::lab::course;
 use crate::lab::exercise::{self, Exercise};
 use crate::lab::key::Key;
@@ -107,11 +108,11 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     if let Some(file) = &arguments.save {
         let owner = saved(file, &student)?.student.trim().to_owned();
         if owner != student {
-            eprintln!(
-                "warning: no --student is given, so this answer is booked to {}, whose file {} is",
+            say::warning(format_args!(
+                "no --student is given, so this answer is booked to {}, whose file {} is",
                 terminal(&owner),
                 file.display()
-            );
+            ));
             student = owner;
         }
     }
@@ -211,7 +212,7 @@ fn ask(key: &Key, language: &str) -> Result<String, Failure> {
     progress::release();
     let stdin = std::io::stdin();
     loop {
-        eprint!("> ");
+        say::unterminated("> ");
         let _ = std::io::stderr().flush();
         let mut line = String::new();
         let read = stdin.lock().read_line(&mut line);
@@ -220,12 +221,12 @@ fn ask(key: &Key, language: &str) -> Result<String, Failure> {
             return Err(Failure::Other(message));
         }
         match line.trim() {
-            "" | "?" => eprintln!("{}", terminal(&key.task.hint)),
+            "" | "?" => say::always(terminal(&key.task.hint)),
             // Without a terminal there is no second prompt.
             said if key.accepts(said).is_some() || !stdin.is_terminal() => {
                 return Ok(said.to_owned());
             }
-            _ => eprintln!("{}", report::not_understood(language)),
+            _ => say::always(report::not_understood(language)),
         }
     }
 }

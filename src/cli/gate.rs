@@ -123,7 +123,7 @@ pub fn gate(arguments: &GateArguments) -> Outcome {
             let _ = std::fs::remove_file(folder.join("gate.json"));
         }
         if let Err(also) = arguments.save(output.as_ref(), &markdown, &junit) {
-            eprintln!("warning: {also}");
+            say::warning(also);
         }
     })?;
     let json = output::json(&report);

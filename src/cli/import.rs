@@ -109,9 +109,7 @@ pub fn import(arguments: &ImportArguments) -> Outcome {
     )?;
     if arguments.format == ImportFormat::Json {
         if arguments.output.is_some() {
-            eprintln!(
-                "warning: --output has no effect: --format json includes the scenario in the JSON"
-            );
+            say::warning("--output has no effect: --format json includes the scenario in the JSON");
         }
         output::print(&output::json(&import))?;
         return Ok(Ending::Ok);

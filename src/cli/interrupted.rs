@@ -1,6 +1,7 @@
 //! Marks what a command prints after a signal, whichever phase the signal has reached.
 
 use super::{invocation, progress};
+use crate::cli::say;
 use serde_json::Value;
 use std::borrow::Cow;
 use std::io::Write;
@@ -46,11 +47,11 @@ fn marked_json(text: &str) -> Cow<'_, str> {
 /// read it, and on stderr where it would break a format such as CSV.
 pub(super) fn close() {
     if !PRINTED.load(Ordering::Relaxed) {
-        eprintln!("interrupted");
+        say::always("interrupted");
     } else if matches!(invocation::format(), Some("human" | "md")) {
         // The reader may be gone.
         let _ = writeln!(std::io::stdout(), "\n{CLOSING_LINE}");
     } else {
-        eprintln!("{CLOSING_LINE}");
+        say::always(CLOSING_LINE);
     }
 }

@@ -305,11 +305,11 @@ fn complain(failure: Failure) {
             let handler = miette::GraphicalReportHandler::new_themed(theme).with_width(100);
             let mut text = String::new();
             match handler.render_report(&mut text, error.as_ref()) {
-                Ok(()) => eprint!("{text}"),
-                Err(_) => eprintln!("error: {error}"),
+                Ok(()) => say::unterminated(text),
+                Err(_) => say::always(format_args!("error: {error}")),
             }
         }
-        Failure::Other(message) => eprintln!("error: {message}"),
-        Failure::Interrupted => eprintln!("{failure}"),
+        Failure::Other(message) => say::always(format_args!("error: {message}")),
+        Failure::Interrupted => say::always(failure),
     }
 }

@@ -166,7 +166,12 @@ fn list_family(family: &str) -> Option<String> {
 /// Asks what the command line leaves open. Enter takes what stands in brackets.
 fn ask(arguments: &mut NewArguments, answers: &mut dyn BufRead) -> Result<(), Failure> {
     for (number, template) in TEMPLATES.iter().enumerate() {
-        eprintln!("  {} {:18} {}", number + 1, template.name, template.about);
+        say::always(format_args!(
+            "  {} {:18} {}",
+            number + 1,
+            template.name,
+            template.about
+        ));
     }
     let template = question(
         answers,
@@ -212,7 +217,7 @@ fn question<T>(
     read: impl Fn(&str) -> Result<T, String>,
 ) -> Result<T, Failure> {
     loop {
-        eprint!("{text} [{usual}] ");
+        say::unterminated(format_args!("{text} [{usual}] "));
         let mut line = String::new();
         let length = answers.read_line(&mut line);
         if length.map_err(|error| format!("cannot read the answer: {error}"))? == 0 {
@@ -225,7 +230,7 @@ fn question<T>(
         let answer = line.trim();
         match read(if answer.is_empty() { usual } else { answer }) {
             Ok(value) => return Ok(value),
-            Err(why) => eprintln!("{why}"),
+            Err(why) => say::always(why),
         }
     }
 }

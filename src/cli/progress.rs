@@ -136,7 +136,7 @@ impl crate::study::Host for Progress {
     }
 
     fn warn(&self, text: &str) {
-        self.bar.suspend(|| eprintln!("warning: {text}"));
+        self.bar.suspend(|| say::warning(text));
     }
 }
 
@@ -187,7 +187,7 @@ pub fn stop_after(limit: Option<Nanos>) {
     std::thread::spawn(move || {
         std::thread::sleep(Duration::from_secs_f64(limit.seconds()));
         if !stop.swap(true, Ordering::Relaxed) {
-            eprintln!("time limit reached: run the same command again to resume");
+            say::always("time limit reached: run the same command again to resume");
         }
     });
 }
@@ -215,7 +215,7 @@ fn end_if_nothing_is_lost() {
     std::thread::sleep(GRACE);
     let ends = AT_STAKE.compare_exchange(NOTHING, ENDING, Ordering::AcqRel, Ordering::Acquire);
     if ends.is_ok() {
-        eprintln!("{}", RunError::Interrupted);
+        say::always(RunError::Interrupted);
         std::process::exit(130);
     }
 }

@@ -3,6 +3,8 @@
 
 use crate::api::{Diagnostic, Severity};
 use quorate_core::diagnostic::{Language, Wording};
+use std::fmt::Display;
+use std::io::Write;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 /// Diagnostics as the command line shows them: `rel_err` is `--rel-err`.
@@ -32,17 +34,31 @@ pub fn is_quiet() -> bool {
     LEVEL.load(Ordering::Relaxed) == QUIET
 }
 
+/// Prints a line, also with `-q`.
+pub fn always(text: impl Display) {
+    unterminated(format_args!("{text}\n"));
+}
+
+/// Unlike `eprint!`, this lets the command finish its files if the reader has gone (`2>&1 | head`).
+pub fn unterminated(text: impl Display) {
+    let _ = write!(std::io::stderr(), "{text}");
+}
+
+pub fn warning(text: impl Display) {
+    always(format_args!("warning: {text}"));
+}
+
 /// Something good to know.
 pub fn note(text: &str) {
     if !is_quiet() {
-        eprintln!("{text}");
+        always(text);
     }
 }
 
 /// What is being done, for those who ask.
 pub fn detail(text: impl FnOnce() -> String) {
     if LEVEL.load(Ordering::Relaxed) == VERBOSE {
-        eprintln!("{}", text());
+        always(text());
     }
 }
 
@@ -59,6 +75,6 @@ pub(super) fn diagnostic(diagnostic: &Diagnostic) {
     };
     match diagnostic.severity {
         Severity::Note => note(&format!("note: {text}")),
-        _ => eprintln!("warning: {text}"),
+        _ => warning(text),
     }
 }

@@ -4,7 +4,7 @@
 use crate::support::cases as scenarios;
 mod types;
 
-use crate::support::program::{folder, run, succeeds, with_input};
+use crate::support::program::{folder, quorate, run, succeeds, with_input};
 use quorate::report::files::schema;
 use quorate::scenario::read;
 use serde_json::{Value, json};
@@ -42,6 +42,20 @@ fn a_scenario_comes_through_a_pipe() {
     assert_eq!(services(&ran.stdout), services(&file));
     let wrong = with_input(&["check", "-"], "schema = 1\nname = \"x\"\nnodes = 3\n");
     assert_eq!(wrong.code, Some(2));
+}
+
+#[test]
+fn results_are_written_although_nobody_reads_the_messages() {
+    let place = folder("closed-pipe");
+    let (reader, writer) = std::io::pipe().expect("a pipe");
+    drop(reader);
+    let mut command = quorate(&["compare", "@full-copy/textbook", "@full-copy/1-node", "-v"]);
+    command
+        .args(["--replications", "10", "--out"])
+        .arg(&place)
+        .stdout(writer.try_clone().expect("a pipe"));
+    assert!(command.stderr(writer).status().expect("it runs").success());
+    assert!(place.join("report.html").exists());
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use super::scores::{self, Score};
 use crate::cli::progress::{self, Progress};
+use crate::cli::say;
 use crate::cli::{Ending, Failure, Outcome, output};
 use crate::lab::exercise::{self, Exercise};
 use crate::lab::key::Key;
@@ -98,7 +99,7 @@ pub(super) fn collect(arguments: &CollectArguments) -> Outcome {
 }
 
 fn warn(text: &str) {
-    eprintln!("warning: {}", terminal(text));
+    say::warning(terminal(text));
 }
 
 /// The results in a folder, one for each student. A file counts by its content, not by its name.

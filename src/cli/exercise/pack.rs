@@ -87,11 +87,11 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
     let names: Vec<&str> = files.iter().map(ExerciseFile::name).collect();
     let earlier = page.exercises.iter().filter_map(|one| one["name"].as_str());
     for name in earlier.filter(|name| !names.contains(name)) {
-        eprintln!(
-            "warning: {} was in {} and is left out; name its file to keep it",
+        say::warning(format_args!(
+            "{} was in {} and is left out; name its file to keep it",
             terminal(name),
             lab.display()
-        );
+        ));
     }
     say::note(&format!(
         "wrote {output}: the lab with {}",

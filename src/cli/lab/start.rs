@@ -4,6 +4,7 @@ use crate::api::{Design, DesignOptions, Source};
 use crate::cli::Failure;
 use crate::cli::exercise::file::ExerciseFile;
 use crate::cli::exercise::pack::Page;
+use crate::cli::say;
 use crate::lab::opened::{self, Opened};
 use serde_json::{Value, json};
 use std::path::Path;
@@ -67,7 +68,7 @@ impl Start {
     /// The same for a scenario. An invalid one is opened too, since the page shows the error.
     fn scenario(&mut self, path: &Path, source: &Source) -> (String, Vec<String>) {
         if let Err(error) = Design::load(source.clone(), &DesignOptions::default()) {
-            eprintln!("warning: {}: {error}", source.name());
+            say::warning(format_args!("{}: {error}", source.name()));
         }
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
         self.hash = link(&json!({ "text": source.text(), "name": name }));
