@@ -258,6 +258,16 @@ fn an_outage_of_the_right_length_at_another_time_gets_a_caution() {
 }
 
 #[test]
+fn probes_that_fail_now_and_then_get_a_caution() {
+    let drill = Drill::new("partial", 1);
+    let is_flaky = |t: f64| t >= 40.0 && (5.0 * t).round() % 2.0 == 1.0;
+    let text = drill.text(plain(60, |t| as_predicted(t) || is_flaky(t)), &[]);
+    assert!(text.contains("50 probes failed"), "{text}");
+    let text = drill.text(plain(60, as_predicted), &[]);
+    assert!(!text.contains("probes failed"), "{text}");
+}
+
+#[test]
 fn errors_say_what_to_do() {
     let drill = Drill::new("errors", 1);
     let good = plain(60, as_predicted);

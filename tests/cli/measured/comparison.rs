@@ -87,6 +87,16 @@ fn a_miss_of_the_median_may_lie_in_the_range() {
 }
 
 #[test]
+fn the_range_has_the_lengths_that_occur() {
+    let lengths = [6.0, 6.0, 50.0];
+    let runs = lengths.map(|length_s| run(&[(20.0, 20.0 + length_s)]));
+    for (measured_s, verdict) in [(50.3, InRange), (28.0, Disagrees), (51.0, Disagrees)] {
+        let found = compare_outages(&log(&[(20.0, 20.0 + measured_s)]), &runs);
+        assert_eq!(found.verdict, verdict, "{measured_s}");
+    }
+}
+
+#[test]
 fn predicted_outages_are_measured_like_the_log() {
     assert!(
         compare_outages(&log(&[]), &[run(&[(20.0, 20.6)])])

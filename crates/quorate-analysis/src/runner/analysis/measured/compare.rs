@@ -13,7 +13,7 @@ const CLOCK_ERROR_S: f64 = 1.0;
 /// A log must go on for this long after the last fault and recovery, or for half of what remains.
 const AFTERMATH_S: f64 = 30.0;
 /// The share of runs below the predicted range, and above it.
-const TAIL: f64 = 0.05;
+pub(super) const TAIL: f64 = 0.05;
 
 /// An outage, in seconds from the start of the script.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
@@ -218,7 +218,13 @@ impl OutageComparison {
             agreement: Agreement::Disagrees,
         };
         let is_near = to_milliseconds((measured_s - predicted.median_s).abs()) <= row.tolerance_s;
-        let is_in_range = (predicted.low_s..=predicted.high_s).contains(&measured_s);
+        // A gap between successes exceeds its outage by up to two intervals.
+        let longest_s = predicted.high_s + 2.0 * self.probe_interval_s;
+        // Outages often take one of a few lengths, and none of those between.
+        let is_like =
+            |run: &Share| (measured_s - run.down_s).abs() <= least_s.max(TOLERANCE * run.down_s);
+        let is_in_range =
+            (predicted.low_s..=longest_s).contains(&measured_s) && runs.iter().any(is_like);
         if is_near && row.measured_recovered == row.predicted_recovered() {
             row.agreement = Agreement::Agrees;
         } else if is_in_range && share_of(measured.is_open) >= TAIL {

@@ -17,13 +17,15 @@ use crate::diagnostic::{Diagnostic, Language};
 use crate::history::{Clock, ProbeLog};
 use crate::runner::assumptions::Assumed;
 use crate::runner::outcome::SCHEMA;
-use compare::TOLERANCE_S;
+use compare::{TAIL, TOLERANCE_S};
 use numbers::{quantile, to_milliseconds};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
 /// If so many probes precede the first fault and all fail, the log is misread.
 const EARLY_PROBES: usize = 3;
+/// So many failed probes outside the outages are a partial failure.
+const SCATTERED_FAILURES: usize = 10;
 /// The default threshold is the larger of so many seconds and so many probe intervals.
 const THRESHOLD_S: f64 = 0.75;
 const THRESHOLD_INTERVALS: f64 = 3.0;
@@ -136,6 +138,11 @@ pub fn run(
     }
     diagnostics.extend(log.diagnostics.iter().cloned());
     diagnostics.extend(cautions(&comparison, &measured, &runs));
+    let failures = log.probes.iter().filter(|probe| !probe.1);
+    diagnostics.extend(partial_failure(
+        &comparison,
+        failures.map(|probe| in_script(probe.0)),
+    ));
     diagnostics.append(&mut replay.diagnostics);
     Ok(MeasuredReplay {
         schema: SCHEMA,
@@ -231,6 +238,21 @@ fn script_start(
     })
 }
 
+/// Warns if many probes fail, at these times of the script, without making an outage.
+fn partial_failure(
+    result: &OutageComparison,
+    failures: impl Iterator<Item = f64>,
+) -> Option<Diagnostic> {
+    let outages = &result.measured_outages;
+    let is_scattered = |at_s: &f64| {
+        let next = outages.get(outages.partition_point(|one| one.end_s < *at_s));
+        (result.from_s..=result.to_s).contains(at_s) && next.is_none_or(|one| one.start_s > *at_s)
+    };
+    let count = failures.filter(is_scattered).count();
+    (count >= SCATTERED_FAILURES)
+        .then(|| Diagnostic::warning("measured-partial-failure").value("count", count))
+}
+
 fn cautions(
     result: &OutageComparison,
     log: &MeasuredOutages,
@@ -247,8 +269,9 @@ fn cautions(
         let overlaps = |other: &OutageSpan| {
             other.start_s < one.end_s + slack_s && one.start_s < other.end_s + slack_s
         };
+        let alike = runs.iter().filter(|run| run.outages.iter().any(overlaps));
         one.length_s() > result.one_sided_tolerance_s()
-            && !runs.iter().flat_map(|run| &run.outages).any(overlaps)
+            && (alike.count() as f64) < TAIL * runs.len() as f64
     };
     let shifted = result.measured_outages.iter().find(is_shifted);
     let shifted = shifted.filter(|_| result.verdict == Agreement::Agrees);
