@@ -282,23 +282,12 @@ impl<const W: usize> Leg<W> {
         placed.len() as f64 / spread.used.len().max(1) as f64
     }
 
-    /// The probability that packet loss between two places does not make a request late.
-    pub fn in_time(&self, (from, to): (Caller, Node), request: Request, step: &Step<'_, W>) -> f64 {
+    /// The probability that packet loss between two places does not make a new connection's request late.
+    pub fn in_time(&self, (from, to): (Caller, Node), timeout: Nanos, step: &Step<'_, W>) -> f64 {
         let path = (self.gray.as_ref()).map(|gray| gray.path(from, Some(to), step));
-        match path.filter(|path| !path.is_healthy()) {
-            None => 1.0,
-            Some(path) if request.connects => path.connects_within(request.timeout.seconds()),
-            Some(path) => path.answers_within(request.timeout.seconds()),
-        }
+        let lossy = path.filter(|path| !path.is_healthy());
+        lossy.map_or(1.0, |path| path.connects_within(timeout.seconds()))
     }
-}
-
-/// What decides whether a request is late.
-#[derive(Clone, Copy)]
-pub struct Request {
-    pub timeout: Nanos,
-    /// Whether it opens a connection first.
-    pub connects: bool,
 }
 
 /// The servers among which new connections are divided.

@@ -1,5 +1,5 @@
-//! Packet loss between the clients and their entry. It stalls a pooled connection while one
-//! retransmission after another is lost. Only stalls that outlast a request's timeout are simulated.
+//! Packet loss stalls a pooled connection while one retransmission after another is lost. Only stalls
+//! that outlast a request's timeout are simulated, on the worse side of a load balancer.
 
 use super::Client;
 use super::pooled::Phase;
@@ -20,7 +20,7 @@ pub struct Loss<const W: usize> {
 
 variables! {
     struct Own {
-        /// The entry, while retransmissions to it are lost.
+        /// The entry, while retransmissions are lost.
         losing: SetId,
         /// The start of the next stall, or the last loss of this one.
         loss: Timer,
@@ -42,8 +42,23 @@ impl<const W: usize> Loss<W> {
         })
     }
 
-    fn path(&self, entry: Node, step: &Step<'_, W>) -> Path {
-        self.gray.path(None, Some(entry), step)
+    /// The paths before and behind the entry.
+    fn hops(&self, entry: Node, server: Node, step: &Step<'_, W>) -> [Path; 2] {
+        [(None, entry), (Some(entry), server)]
+            .map(|(from, to)| self.gray.path(from, Some(to), step))
+    }
+
+    fn worse_hop(&self, (entry, server): (Node, Node), step: &Step<'_, W>) -> Path {
+        let [before, behind] = self.hops(entry, server, step);
+        match behind.round_trip().loss > before.round_trip().loss {
+            true => behind,
+            false => before,
+        }
+    }
+
+    /// Whether the path from a load balancer to this server is impaired.
+    pub fn impairs(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
+        !self.hops(entry, server, step)[1].is_healthy()
     }
 
     pub fn forget(&self, step: &mut Step<'_, W>) {
@@ -60,8 +75,9 @@ impl<const W: usize> Client<W> {
     pub(super) fn watch_loss(&self, step: &mut Step<'_, W>) {
         let Some(loss) = &self.loss else { return };
         let is_losing = self.is_losing(step);
-        let entry = (self.ends(step).0).filter(|_| is_losing || self.phase(step) == Phase::Open);
-        match entry.and_then(|entry| loss.detector.silences(&loss.path(entry, step))) {
+        let (entry, server) = self.ends(step);
+        let ends = (entry.zip(server)).filter(|_| is_losing || self.phase(step) == Phase::Open);
+        match ends.and_then(|ends| loss.detector.silences(&loss.worse_hop(ends, step))) {
             None => loss.forget(step),
             Some(_) if is_losing => {}
             Some(stalls) => {
@@ -79,8 +95,10 @@ impl<const W: usize> Client<W> {
         if self.is_losing(step) {
             loss.forget(step);
             step.mark(Mark::Return);
-        } else if let Some(entry) = self.ends(step).0
-            && let Some(stalls) = loss.detector.silences(&loss.path(entry, step))
+        } else if let (Some(entry), Some(server)) = self.ends(step)
+            && let Some(stalls) = loss
+                .detector
+                .silences(&loss.worse_hop((entry, server), step))
         {
             let length = Nanos::from_seconds(stalls.draw(step)) - loss.detector.interval;
             step.insert_private(loss.own.losing, entry);

@@ -169,7 +169,7 @@ impl<const W: usize> Client<W> {
                 let entries = self.entries(step);
                 (entries, self.of_new(entries, step))
             }
-            (Phase::Open, Some((entry, server))) => (own, self.of_open(entry, server, step)),
+            (Phase::Open, Some((_, server))) => (own, self.of_open(server, step)),
             // A server that cannot commit still answers reads.
             (Phase::Unanswered, Some((entry, server))) if self.can_reply(entry, step) => {
                 let target = NodeSet::single(server) & self.first.stalling(step);

@@ -1,7 +1,7 @@
 //! The requests that arrive at given nodes: which servers get them, and how many succeed.
 
 use super::Client;
-use super::leg::{Caller, Leg, Request};
+use super::leg::{Caller, Leg};
 use crate::automaton::{Node, NodeSet, Step};
 
 /// What becomes of the requests.
@@ -28,15 +28,9 @@ impl<const W: usize> Client<W> {
         self.follow(&self.first, (None, entries), &calls, step)
     }
 
-    /// Requests on the open connection to `server`, through `entry`. Packet loss before the entry
-    /// does not count here, because it stalls the connection.
-    pub(super) fn of_open(&self, entry: Node, server: Node, step: &Step<'_, W>) -> Outcome<W> {
-        let request = Request {
-            timeout: self.settings.timeout,
-            connects: false,
-        };
-        let success = self.first.in_time((Some(entry), server), request, step)
-            * self.calls_succeed(server, step);
+    /// Requests on the open connection to `server`. Packet loss stalls that instead of failing them.
+    pub(super) fn of_open(&self, server: Node, step: &Step<'_, W>) -> Outcome<W> {
+        let success = self.calls_succeed(server, step);
         let target = NodeSet::single(server);
         Outcome {
             target,
@@ -63,10 +57,6 @@ impl<const W: usize> Client<W> {
         step: &Step<'_, W>,
     ) -> Outcome<W> {
         let timeout = self.settings.timeout;
-        let request = Request {
-            timeout,
-            connects: true,
-        };
         let (ok, mut outcome) = (leg.ok(step), Outcome::NONE);
         for entry in entries {
             let spread = leg.spread(caller, entry, step);
@@ -74,13 +64,13 @@ impl<const W: usize> Client<W> {
             outcome.target |= answering;
             let mut sum = 0.0;
             for server in answering & ok {
-                let success = leg.in_time((Some(entry), server), request, step) * rest(server);
+                let success = leg.in_time((Some(entry), server), timeout, step) * rest(server);
                 outcome.served |= NodeSet::single(server).when(success > 0.0);
                 sum += success;
             }
             outcome.success += sum / spread.open.len().max(1) as f64
                 * leg.placed(spread, timeout)
-                * leg.in_time((caller, entry), request, step);
+                * leg.in_time((caller, entry), timeout, step);
         }
         outcome.success /= entries.len().max(1) as f64;
         outcome

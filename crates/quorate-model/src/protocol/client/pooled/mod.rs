@@ -1,9 +1,12 @@
-//! A connection that a client keeps: how it is opened, how it stalls, and what ends the wait.
+//! A connection that a client keeps: how it stalls, and what ends the wait.
+
+mod attempts;
 
 use super::leg::{Door, frozen, listening};
 use super::{Client, keep};
-use crate::automaton::{Blueprint, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
+use crate::automaton::{Blueprint, Counter, Delay, Node, NodeSet, SetId, Step, Timer};
 use crate::world::process::ProcessSignals;
+use attempts::Attempt;
 use quorate_core::variables;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -71,15 +74,6 @@ impl Pooled {
 /// The entry and the server of a connection or an attempt, as far as it gets.
 type Ends = (Option<Node>, Option<Node>);
 
-/// What an attempt to connect would do now.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Attempt {
-    /// At this entry.
-    Succeeds(Node),
-    Fails,
-    Waits(Ends),
-}
-
 impl<const W: usize> Client<W> {
     pub(super) fn phase(&self, step: &Step<'_, W>) -> Phase {
         PHASES[step.count(self.pooled.phase) as usize]
@@ -92,99 +86,6 @@ impl<const W: usize> Client<W> {
 
     fn enter(&self, phase: Phase, step: &mut Step<'_, W>) {
         step.set_count(self.pooled.phase, phase as u64);
-    }
-
-    /// The servers behind `entry` on which a new connection would be of use.
-    fn useful(&self, entry: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let leg = &self.first;
-        let answering = leg.spread(None, entry, step).open - leg.unusable(entry, step);
-        let ok = (answering & leg.ok(step)).filter(|one| self.calls_succeed(one, step) > 0.0);
-        match ok.is_empty() {
-            true => answering & leg.stalling(step),
-            false => ok,
-        }
-    }
-
-    /// The servers behind `entry` on which a new connection would wait.
-    fn unresponsive(&self, entry: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let spread = self.first.spread(None, entry, step);
-        spread.vanished | (spread.open & self.first.unusable(entry, step))
-    }
-
-    /// Makes an attempt. A load balancer with good and bad servers sends it to any of them.
-    fn draw_attempt(&self, step: &mut Step<'_, W>) -> Attempt {
-        let attempt = self.attempt(step);
-        let Attempt::Succeeds(entry) = attempt else {
-            return attempt;
-        };
-        let waits = |server| self.wait((Some(entry), Some(server)), step).is_some();
-        let bad = self.unresponsive(entry, step).filter(waits);
-        let all = bad | self.useful(entry, step);
-        match step.chance(bad.len() as f64 / all.len() as f64) {
-            true => Attempt::Waits((Some(entry), bad.first())),
-            false => attempt,
-        }
-    }
-
-    fn attempt(&self, step: &Step<'_, W>) -> Attempt {
-        let leg = &self.first;
-        let entries = match leg.door {
-            Door::Hosts => {
-                let (silent, found) = (self.silent_hosts(step), leg.entries(None, step));
-                let skipped = step.get(self.pooled.skipped).when(!found.is_empty());
-                ((silent - skipped) | found).at_most(1)
-            }
-            _ => self.entries(step),
-        };
-        let mut reached = (entries & leg.reached(None, step)).iter();
-        if let Some(entry) = reached.find(|entry| !self.useful(*entry, step).is_empty()) {
-            return Attempt::Succeeds(entry);
-        }
-        let entry = entries.first();
-        let behind = entry.and_then(|entry| self.unresponsive(entry, step).first());
-        let has_address = matches!(leg.door, Door::Address | Door::Dns);
-        match self.wait((entry, behind), step) {
-            Some(_) if entry.is_some() || has_address => Attempt::Waits((entry, behind)),
-            _ => Attempt::Fails,
-        }
-    }
-
-    /// How long an attempt at these ends waits in vain; none if it does not.
-    fn wait(&self, (entry, server): Ends, step: &Step<'_, W>) -> Option<Nanos> {
-        let (leg, timeout) = (&self.first, self.settings.connect_timeout);
-        let Some(entry) = entry else {
-            return self.entries(step).is_empty().then_some(timeout);
-        };
-        if !(leg.reached(None, step) - frozen(leg.front(), step)).contains(entry) {
-            return Some(timeout);
-        }
-        let (server, all) = server.zip(leg.balancers.as_ref())?;
-        let forwarding = &all.forwarding;
-        let own = match leg.reached(Some(entry), step).contains(server) {
-            false => forwarding.connect_timeout,
-            true if leg.unusable(entry, step).contains(server) => forwarding.server_timeout,
-            true => return None,
-        };
-        let forwards = leg.forwarding(None, step).contains(entry);
-        (forwards && self.is_kept(entry, server, step))
-            .then(|| own.map_or(timeout, |own| own.min(timeout)))
-    }
-
-    fn is_kept(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
-        let route = (self.first.balancers.as_ref()).and_then(|all| all.route(entry));
-        route.is_none_or(|route| step.value(&route.kept).contains(server))
-    }
-
-    /// A load balancer that pauses after a refusal, if it is the first since the last connection.
-    fn pausing(&self, step: &Step<'_, W>) -> Option<Node> {
-        let leg = &self.first;
-        leg.balancers.as_ref()?.forwarding.retry_pause?;
-        let is_refused = |entry: &Node| {
-            let spread = leg.spread(None, *entry, step);
-            !(spread.used - spread.open - spread.vanished).is_empty()
-        };
-        let entry = self.entries(step).first().filter(is_refused);
-        entry.filter(|_| matches!(self.phase(step), Phase::Open | Phase::Unanswered))
     }
 
     /// Drops the connection, and makes a new attempt.
@@ -294,7 +195,8 @@ impl<const W: usize> Client<W> {
         let troubled = servers.filter(|server| {
             self.has_ended(entry, server, step)
                 || self.stalls(entry, server, step)
-                || self.of_open(entry, server, step).served.is_empty()
+                || self.of_open(server, step).served.is_empty()
+                || (self.loss.as_ref()).is_some_and(|loss| loss.impairs(entry, server, step))
         });
         if !troubled.is_empty() {
             let mut weights = vec![1.0; troubled.len()];
@@ -358,7 +260,7 @@ impl<const W: usize> Client<W> {
             step.insert_private(self.pooled.unacknowledged, server);
         }
         // A pool discards a connection after an error.
-        next == Phase::Open && self.of_open(entry, server, step).served.is_empty()
+        next == Phase::Open && self.of_open(server, step).served.is_empty()
     }
 
     fn keep_timers(&self, step: &mut Step<'_, W>) {
