@@ -3,7 +3,8 @@
 
 use crate::support::program::{folder, succeeds};
 use quorate::api::{
-    self, Design, MeasuredOptions, NoProgress, OutageComparison, OutageRecord, Source,
+    self, Agreement, ComparedOutage, Design, MeasuredOptions, NoProgress, OutageComparison,
+    OutageRecord, Source,
 };
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -14,6 +15,8 @@ use std::path::{Path, PathBuf};
 const CLIENTS: [&str; 2] = ["new", "pooled"];
 /// Seconds between a client's requests.
 const PERIOD_S: f64 = 0.2;
+/// Simulation runs behind a prediction.
+const RUNS: u64 = 41;
 
 fn measured(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -33,8 +36,9 @@ fn save(name: &str, text: &str) {
 }
 
 /// The imported configuration, with the timeout of the real client and nodes that boot at once.
-fn imported(config: &str) -> Design {
-    let file = folder(&format!("validation-{}", config.replace('/', "-"))).join("stack.toml");
+fn imported(config: &str, test: &str) -> Design {
+    let file =
+        folder(&format!("validation-{test}-{}", config.replace('/', "-"))).join("stack.toml");
     let [input, output] = [&measured(config), &file].map(|path| path.display().to_string());
     succeeds(&["import", &input, "-o", &output]);
     let design = Design::from_path(file).and_then(|one| one.with("client_timeout", "2s"));
@@ -44,7 +48,13 @@ fn imported(config: &str) -> Design {
 }
 
 /// The prediction for a script, beside a client that saw these outages.
-fn compare(design: &Design, script: &str, service: &str, gaps: &[(f64, f64)]) -> OutageComparison {
+fn compare(
+    design: &Design,
+    script: &str,
+    service: &str,
+    gaps: &[(f64, f64)],
+    runs: u64,
+) -> OutageComparison {
     let script = Source::from_path(measured(script)).expect(script);
     let table: toml::Table = script.text().parse().expect("TOML");
     let until = table["until"]
@@ -66,7 +76,7 @@ fn compare(design: &Design, script: &str, service: &str, gaps: &[(f64, f64)]) ->
     }
     let mut options = MeasuredOptions::default();
     options.service = Some(service.to_owned());
-    options.replications = Some(41);
+    options.replications = Some(runs);
     let log = OutageRecord::from_bytes("client.csv", log);
     let result = api::replay_measured(design, &script, &log, &options, &NoProgress::default());
     result.expect(service).comparison
@@ -104,7 +114,7 @@ fn single_faults_agree_as_often_as_the_validation_page_says() {
         let (config, _) = experiment.split_once('-').expect("CONFIG-FAULT");
         let design = designs
             .entry(config)
-            .or_insert_with(|| imported(&format!("stack/config/{config}")));
+            .or_insert_with(|| imported(&format!("stack/config/{config}"), "single"));
         let mut design = design.with("clients.connections", client).expect(client);
         if experiment.ends_with("_sst") {
             // The real node lost its state, which a fault script cannot say.
@@ -115,6 +125,7 @@ fn single_faults_agree_as_often_as_the_validation_page_says() {
             &format!("stack/faults/{experiment}.toml"),
             system,
             &[],
+            RUNS,
         );
         let predicted_s = found.predicted.median_s;
         let recovers = found.predicted_outages.iter().all(|one| one.recovered);
@@ -131,7 +142,7 @@ fn single_faults_agree_as_often_as_the_validation_page_says() {
     }
     save("experiments.csv", &table);
     assert_eq!(cases.len(), 2 * 45);
-    for (client, most) in [("new", 3), ("pooled", 9)] {
+    for (client, most) in [("new", 3), ("pooled", 7)] {
         assert!(misses[client].len() <= most, "{}", misses[client].concat());
     }
 }
@@ -146,29 +157,28 @@ struct Outage {
     end_s: f64,
 }
 
-/// One design of the soak test, as one kind of client of one database saw it.
-#[derive(Default)]
-struct Totals {
-    measured_s: f64,
-    predicted_s: f64,
-    outages: usize,
-    agreeing: usize,
-}
+/// The design, the database and the kind of client; the part of the schedule.
+type LogKey = ([String; 3], u8);
 
-/// The totals by design, database and client.
-fn soak(seed: &str) -> BTreeMap<[String; 3], Totals> {
-    let mut logs: BTreeMap<_, Vec<(f64, f64)>> = BTreeMap::new();
-    for one in rows::<Outage>(&format!("soak/{seed}/outages.csv")) {
+/// The outages of each client.
+fn soak_logs(file: &str) -> BTreeMap<LogKey, Vec<(f64, f64)>> {
+    let mut logs: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for one in rows::<Outage>(&format!("soak/{file}")) {
         let key = ([one.design, one.system, one.client], one.part);
         logs.entry(key).or_default().push((one.start_s, one.end_s));
     }
+    logs
+}
+
+/// The comparisons for the logs in a seed's file of outages.
+fn soak(seed: &str, file: &str, runs: u64) -> BTreeMap<LogKey, OutageComparison> {
     let mut designs = BTreeMap::new();
-    let mut totals: BTreeMap<_, Totals> = BTreeMap::new();
-    let mut table = "design,part,system,client,at_s,measured_s,predicted_s,agrees\n".to_owned();
-    for ((key @ [name, system, client], part), gaps) in &logs {
+    let mut found = BTreeMap::new();
+    for (key, gaps) in soak_logs(&format!("{seed}/{file}")) {
+        let ([name, system, client], part) = &key;
         let design = designs
-            .entry(name)
-            .or_insert_with(|| imported(&format!("soak/config/{name}")));
+            .entry(name.clone())
+            .or_insert_with(|| imported(&format!("soak/config/{name}"), seed));
         let mut design = design.with("clients.connections", client).expect(client);
         if client == "pooled" {
             design = design.with("clients.read_timeout", "30s").expect("a time");
@@ -177,49 +187,92 @@ fn soak(seed: &str) -> BTreeMap<[String; 3], Totals> {
             design = design.with("postgresql.release", "3.0.2").expect(name);
         }
         let script = format!("soak/{seed}/faults/{name}-{part}.toml");
-        let found = compare(&design, &script, system, gaps);
-        let total = totals.entry(key.clone()).or_default();
-        total.measured_s += found.measured_s;
-        total.predicted_s += found.predicted.median_s;
-        for row in &found.rows {
-            let (measured_s, predicted_s) = (row.measured_s, row.predicted.median_s);
-            if measured_s == 0.0 && predicted_s == 0.0 {
-                continue;
-            }
-            let agrees = is_close(predicted_s, measured_s);
-            total.outages += 1;
-            total.agreeing += usize::from(agrees);
-            let at_s = row.step.at_s;
-            let _ = writeln!(
-                table,
-                "{name},{part},{system},{client},{at_s:.1},{measured_s:.1},{predicted_s:.1},{agrees}"
-            );
-        }
+        let comparison = compare(&design, &script, system, &gaps, runs);
+        found.insert(key, comparison);
     }
-    save("soak.csv", &table);
-    totals
+    found
+}
+
+#[derive(Default)]
+struct Totals {
+    measured_s: f64,
+    predicted_s: f64,
+    outages: usize,
+    agreeing: usize,
+    /// Outages that agree, or lie in the predicted range.
+    in_range: usize,
 }
 
 #[test]
 fn the_soak_test_agrees_as_well_as_the_validation_page_says() {
-    let totals = soak("seed-1");
-    let mut table = "design,system,client,measured_s,predicted_s,agreeing,outages\n".to_owned();
-    let (mut close, mut agreeing, mut outages) = (0, 0, 0);
-    let mut sizes: BTreeMap<&str, [f64; 2]> = BTreeMap::new();
-    for (key, one) in &totals {
-        let (name, measured_s, predicted_s) = (key.join(","), one.measured_s, one.predicted_s);
-        let counts = format!("{},{}", one.agreeing, one.outages);
-        let _ = writeln!(table, "{name},{measured_s:.0},{predicted_s:.0},{counts}");
-        close += usize::from((predicted_s / measured_s - 1.0).abs() <= 0.15);
-        (agreeing, outages) = (agreeing + one.agreeing, outages + one.outages);
-        let size = sizes.entry(&key[0]).or_default();
-        *size = [size[0] + measured_s, size[1] + predicted_s];
+    let mut totals: BTreeMap<String, Totals> = BTreeMap::new();
+    let mut table = "design,part,system,client,at_s,measured_s,predicted_s,agrees\n".to_owned();
+    for ((key, part), found) in soak("seed-2", "outages.csv", RUNS) {
+        let [name, system, client] = &key;
+        let outages =
+            (found.rows.iter()).filter(|row| row.measured_s + row.predicted.median_s > 0.0);
+        let agrees = |row: &&ComparedOutage| is_close(row.predicted.median_s, row.measured_s);
+        for row in outages.clone() {
+            let (at_s, measured_s) = (row.step.at_s, row.measured_s);
+            let cells = format!("{at_s:.1},{measured_s:.1},{:.1}", row.predicted.median_s);
+            let _ = writeln!(
+                table,
+                "{name},{part},{system},{client},{cells},{}",
+                agrees(&row)
+            );
+        }
+        let is_in_range =
+            |row: &&ComparedOutage| agrees(row) || row.agreement != Agreement::Disagrees;
+        for group in [key.join(" "), name.clone(), "all".to_owned()] {
+            let total = totals.entry(group).or_default();
+            total.measured_s += found.measured_s;
+            total.predicted_s += found.predicted.median_s;
+            total.outages += outages.clone().count();
+            total.agreeing += outages.clone().filter(agrees).count();
+            total.in_range += outages.clone().filter(is_in_range).count();
+        }
+    }
+    save("soak.csv", &table);
+    let mut table = "group,measured_s,predicted_s,agreeing,in_range,outages\n".to_owned();
+    for (group, one) in &totals {
+        let (measured_s, predicted_s) = (one.measured_s, one.predicted_s);
+        let counts = format!("{},{},{}", one.agreeing, one.in_range, one.outages);
+        let _ = writeln!(table, "{group},{measured_s:.0},{predicted_s:.0},{counts}");
     }
     save("soak-totals.csv", &table);
-    assert!(totals.len() == 14 && close >= 11, "{table}");
-    assert!(100 * agreeing >= 72 * outages, "{table}");
-    for side in [0, 1] {
-        let [two, three, four] = ["two", "three", "four"].map(|size| sizes[size][side]);
-        assert!(two > three && three > four, "{table}");
+    for (name, least) in [
+        ("two", 0.95),
+        ("three", 0.75),
+        ("four", 0.73),
+        ("patroni", 0.72),
+    ] {
+        let share = totals[name].predicted_s / totals[name].measured_s;
+        assert!((least..1.15).contains(&share), "{name}\n{table}");
     }
+    let [two, three, four, all] = ["two", "three", "four", "all"].map(|name| &totals[name]);
+    assert!(two.measured_s > three.measured_s && three.measured_s > four.measured_s);
+    assert!(
+        two.predicted_s > three.predicted_s && three.predicted_s > four.predicted_s,
+        "{table}"
+    );
+    assert!(100 * all.agreeing >= 73 * all.outages, "{table}");
+    assert!(100 * all.in_range >= 85 * all.outages, "{table}");
+}
+
+/// This limits how many single outages any model can predict.
+#[test]
+fn a_repeated_schedule_agrees_with_itself_in_three_of_four_outages() {
+    let files = ["outages.csv", "outages-repeated.csv"];
+    let [first, second] = files.map(|file| soak("seed-1", file, 1));
+    let mut pairs: BTreeMap<_, [f64; 2]> = BTreeMap::new();
+    for (side, logs) in [first, second].iter().enumerate() {
+        for (key, found) in logs {
+            for row in found.rows.iter().filter(|row| row.measured_s > 0.0) {
+                let step = (key.clone(), row.step.at_s.to_bits());
+                pairs.entry(step).or_default()[side] = row.measured_s;
+            }
+        }
+    }
+    let agreeing = pairs.values().filter(|[one, other]| is_close(*one, *other));
+    assert_eq!((agreeing.count(), pairs.len()), (335, 453));
 }
