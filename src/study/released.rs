@@ -103,8 +103,9 @@ mod tests {
     use super::*;
 
     /// Files whose meaning was changed on purpose. Stored sweeps that use them are computed again.
-    const CORRECTED: [&str; 25] = [
+    const CORRECTED: [&str; 26] = [
         "models/corosync.toml",
+        "models/galera.toml",
         "models/profiles/data-centre.toml",
         "models/profiles/on-premises.toml",
         "models/redis_sentinel.toml",
