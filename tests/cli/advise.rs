@@ -282,6 +282,7 @@ process = { haproxy = {}, app = {} }
 protocol.haproxy = { kind = "haproxy", servers = "web", check.ok = "proc.app" }
 clients.connections = "pooled"
 service.work.path = ["haproxy", "proc.app"]
+service.listed.path = ["hosts", "proc.app"]
 "#,
     r#"
 node = [ { name = "server", count = 3, zones = 3 } ]

@@ -197,7 +197,7 @@ schema = 1
 name = "cache"
 node = [{ name = "server", count = 3 }]
 process = { redis_server = {}, redis_sentinel = {} }
-protocol.cache.kind = "redis_sentinel"
+protocol.cache = { kind = "redis_sentinel", never_promoted = "server3" }
 service.write.up = "any(cache.writable)"
 "#;
     let faults = script(
