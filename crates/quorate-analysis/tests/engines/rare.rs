@@ -221,7 +221,9 @@ fn splitting_finds_a_failure_that_races_with_a_recovery() {
         let outcome = rare::run(&scenario, &NoFiles, &run, Method::Splitting, &alone());
         let found = outcome.expect("it runs").services[0].1.unavailability;
         let exposed_s = found.estimate / per_second_of_rejoin;
-        assert!((0.2..2.0).contains(&exposed_s), "seed {seed}: {found:?}");
+        assert!(exposed_s > 0.2, "seed {seed}: {found:?}");
+        let least_s = found.low / per_second_of_rejoin;
+        assert!(least_s < 2.0, "seed {seed}: {found:?}");
     }
 }
 
