@@ -13,6 +13,13 @@ fn template(test: &str, name: &str) -> String {
     path.to_string_lossy().into_owned()
 }
 
+/// In so brief a simulation `--set` would seem to have no effect, and start a long search for one.
+fn variant(design: &str, settings: &str) -> String {
+    let path = design.replace("design.toml", "variant.toml");
+    std::fs::write(&path, format!("extends = 'design.toml'\n{settings}\n")).unwrap();
+    path
+}
+
 fn result(command: &[&str]) -> Value {
     let text = succeeds(&[command, &BRIEF, &["--format=json"]].concat());
     serde_json::from_str(&text).unwrap()
@@ -55,17 +62,18 @@ fn phases_follow_the_configured_timers() {
     // A BACKUP waits for three intervals after the last advertisement, which is half an interval old.
     let pair = template("timers", "pair");
     for interval in [1.0, 4.0] {
-        let set = format!("--set=protocol.keepalived.advert_int={interval}s");
-        let phases = &failover(&pair, "web", &[&set])["phases"];
+        let timed = variant(
+            &pair,
+            &format!("protocol.keepalived.advert_int = '{interval}s'"),
+        );
+        let phases = &failover(&timed, "web", &[])["phases"];
         assert_within(&phases["detection"], 2.5 * interval, 0.05 * interval);
         assert_eq!(phases["fencing"], 0.0);
     }
     // The guest starts in the next round of 10 s.
-    let set = [
-        "--set=protocol.ha.fence_delay=80s",
-        "--set=protocol.ha.guest.vm100.start=100s",
-    ];
-    let phases = &failover(&template("timers", "proxmox"), "vm", &set)["phases"];
+    let timers = "protocol.ha = { fence_delay = '80s', guest.vm100.start = '100s' }";
+    let timed = variant(&template("timers", "proxmox"), timers);
+    let phases = &failover(&timed, "vm", &[])["phases"];
     assert_within(&phases["fencing"], 80.0, 1e-6);
     assert_within(&phases["promotion"], 105.0, 5.0);
 }

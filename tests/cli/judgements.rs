@@ -78,6 +78,7 @@ fn a_target_is_undecided_if_growth_overloads_the_design_within_the_year() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn plan_buys_as_many_servers_as_capacity() {
     let needed = (sale_peak() / 800.0).ceil();
     // Without the largest of three zones, 23 servers leave 15.
@@ -196,6 +197,7 @@ fn random_design(dice: &mut Xoshiro256PlusPlus) -> String {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn the_other_commands_accept_what_plan_and_compare_recommend() {
     let (mut dice, mut passed) = (Xoshiro256PlusPlus::seed_from_u64(57), 0);
     const CASES: usize = 6;

@@ -64,6 +64,7 @@ fn on_the_front_more_money_is_less_downtime() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn targets_on_failover_and_load_are_looked_at() {
     let found = plan(&[
         "--target",

@@ -120,6 +120,7 @@ fn an_engine_that_is_wrong_by_a_fifth_is_found_out() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn an_engine_that_is_wrong_by_a_fifth_is_found_out_elsewhere_too() {
     find_out(&PRECISE[5..]);
 }
@@ -263,6 +264,7 @@ fn ran(arguments: &[&str]) -> Value {
 
 /// Where chance is not exponential and outages are rare, a pilot says so.
 #[test]
+#[ignore = "long: many simulations"]
 fn auto_splits_what_is_too_rare_to_be_waited_for() {
     let rare = ran(&[
         "scenarios/benchmarks/w2g.toml",

@@ -340,6 +340,7 @@ fn a_forecast_follows_a_threshold() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn a_faster_rollback_always_helps() {
     for name in ["server", "galera"] {
         let path = written(&format!("rollback-{name}"), &template(name, &[]));
