@@ -19,7 +19,7 @@ jobs:
     container:
       image: rust:1.95-bookworm
       options: --init
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -36,6 +36,8 @@ jobs:
       - name: Collect the archive, the wheel and the lab
         if: github.ref_type == 'tag'
         run: |
+          rm -r target/archive
+          .ci/long release
           python3 -m venv target/venv
           target/venv/bin/pip wheel --no-deps --wheel-dir target/archive ./python
           cp lab/dist/quorate-lab.html target/archive/
@@ -52,7 +54,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [statistics, coverage, incidents, explore, scenarios, load, fuzz, install]
+        group: [statistics, coverage, incidents, explore, scenarios, commands, load, fuzz, install]
     steps:
       - uses: actions/checkout@v4
         with:
