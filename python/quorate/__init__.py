@@ -15,6 +15,7 @@ from ._capacity import Bottleneck, Capacity, Headroom, Purchase, capacity
 from ._configuration import Audit, ConfigurationValue, Finding, Import
 from ._decision import Decision, DesignFigures, FailoverTime
 from ._demand import DemandFit, OneOffPeak
+from ._disaster import DisasterRecovery
 from ._errors import EngineError, QuorateWarning, ScenarioError
 from ._estimate import Estimate, Quantiles
 from ._fit import CorrelatedFailure, FailureCause, Fit, Fitted, Recurring
@@ -97,6 +98,7 @@ __all__ = [
     "DesignFigures",
     "Diagnostic",
     "Difference",
+    "DisasterRecovery",
     "Effect",
     "Effort",
     "Engine",

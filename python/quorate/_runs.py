@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
+from . import _disaster
 from ._decision import Decision, FailoverTime
 from ._estimate import Estimate, Quantiles, optional
 from ._forecast import ForecastBasis, Forecasted, Odds, input_shares, with_forecasts
@@ -245,6 +246,11 @@ class Run(Result, Named[Service], Table):
 
     def _named(self) -> dict[str, Service]:
         return self.services
+
+    @property
+    def disaster_recovery(self) -> dict[str, _disaster.DisasterRecovery]:
+        """RPO, RTO and permanent loss, by the name of the data set."""
+        return _disaster.of_run(self.raw)
 
     @property
     def scenario(self) -> str:

@@ -22,6 +22,20 @@ def test_lost_writes(pair):
     assert quorate.run(pair, engine="simulate")["both"].lost_seconds is None
 
 
+def test_disaster_recovery(tmp_path):
+    scenario = tmp_path / "orders.toml"
+    scenario.write_text("""
+        schema = 1
+        name = "orders"
+        node = [{ name = "db" }]
+        service.db.up = "any(node.up)"
+        data.orders = { on = "db", mistakes = "10y", site_loss = "never" }
+    """)
+    orders = quorate.run(scenario, replications=10).disaster_recovery["orders"]
+    assert orders.permanent_loss == pytest.approx(1 - math.exp(-0.1))
+    assert orders.rpo is None
+
+
 def test_estimates(pair):
     site = quorate.run(pair, engine="simulate")["both"]
     down = site.unavailability

@@ -80,7 +80,12 @@ pub fn check(
         regions: declared(scenario.regions()),
         dependencies: (scenario.dependencies.iter().map(|one| one.name.clone())).collect(),
         scenario: scenario.name.clone(),
-        nodes: scenario.nodes.iter().map(|one| one.name.clone()).collect(),
+        nodes: (scenario
+            .nodes
+            .iter()
+            .filter(|_| scenario.has_nodes)
+            .map(|one| one.name.clone()))
+        .collect(),
         processes: (scenario
             .declared_processes()
             .iter()

@@ -18,6 +18,7 @@ use quorate_analysis::runner::RunError;
 use quorate_analysis::runner::analysis::decision::{self, Decision, Entrant, Question};
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::description::Description;
+use quorate_analysis::runner::disaster;
 use quorate_analysis::runner::failover;
 use quorate_analysis::runner::forecaster::Forecaster;
 use quorate_analysis::runner::main_service;
@@ -206,6 +207,8 @@ pub fn compare(
             forecaster.complete(&mut outcome, (scenario, design.files()), &Silent(progress))?;
         }
         failover::add(&mut outcome, (scenario, design.files()), progress.stop());
+        outcome.disaster_recovery =
+            disaster::of((scenario, design.files()), outcome.seed, progress.stop());
         run::complete(&mut outcome, diagnostics, config.relative_error);
         let is_interrupted = outcome.interrupted;
         outcomes.push(outcome);

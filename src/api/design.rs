@@ -163,6 +163,14 @@ impl Design {
         &self.0.scenario
     }
 
+    /// Refuses a scenario of dependencies alone.
+    pub(super) fn needs_nodes(&self) -> Result<(), Error> {
+        match self.scenario().has_nodes {
+            true => Ok(()),
+            false => Err(Error::invalid(Diagnostic::error("plan-without-nodes"))),
+        }
+    }
+
     pub(crate) fn files(&self) -> &(dyn Files + Send + Sync) {
         self.0.files.as_ref()
     }

@@ -114,7 +114,7 @@ fn warnings(
     Ok(warnings)
 }
 
-/// Sizes, labels and prices appear in results, whether or not they change a figure.
+/// Sizes, labels, prices and data sets appear in results, whether or not they change a figure.
 fn is_visible(path: &str) -> bool {
     [
         "nodes",
@@ -126,6 +126,7 @@ fn is_visible(path: &str) -> bool {
     .contains(&path)
         || path.ends_with(".count")
         || path.starts_with("claim.")
+        || path.starts_with("data.")
 }
 
 /// Whether reading the design has already produced a warning about this path.

@@ -76,7 +76,7 @@ pub fn load(
     options.validate()?;
     let scenario = design.scenario();
     let question = Question {
-        most: options.most.unwrap_or(match scenario.nodes.len() {
+        most: options.most.unwrap_or(match scenario.machines() {
             nodes @ ..=SMALL_CLUSTER => nodes,
             _ => DEFAULT_MOST,
         }),
@@ -90,6 +90,14 @@ pub fn load(
     let mut capacity =
         analysis::survey_unless(scenario, design.files(), &question, progress.stop())?;
     capacity.diagnostics = design.diagnostics().to_vec();
+    for (shares, is_memory) in scenario.vms.allocated().into_iter().zip([true, false]) {
+        capacity
+            .diagnostics
+            .extend(shares.map(|[all_up, one_lost]| {
+                let note = Diagnostic::note("load-vm-allocation").value("is_memory", is_memory);
+                note.value("all_up", all_up).value("one_lost", one_lost)
+            }));
+    }
     let autoscaled = scenario.autoscaled_services();
     if !autoscaled.is_empty() {
         (capacity.diagnostics)

@@ -254,6 +254,7 @@ pub use quorate_analysis::runner::analysis::latency_target::LatencyTarget;
 pub use quorate_analysis::runner::analysis::plan::peak::BusiestHour;
 pub use quorate_analysis::runner::analysis::plan::{TargetKind, Unknown as UnknownTarget};
 pub use quorate_analysis::runner::analysis::solve_for::demand::HighestDemand;
+pub use quorate_analysis::runner::disaster::{DisasterCause, DisasterKind, DisasterRecovery};
 pub use solve_for::{SolveForOptions, solve_for};
 
 // Continuous integration: gate.

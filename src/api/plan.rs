@@ -180,6 +180,7 @@ pub fn plan(
     progress: &dyn Progress,
 ) -> Result<PlanReport, Error> {
     options.validate()?;
+    design.needs_nodes()?;
     let progress = &WithRows(progress);
     let downtime_cost = options
         .downtime_cost
@@ -289,7 +290,16 @@ fn utilisation_limit(goal: &Goal, options: &PlanOptions) -> Option<(f64, usize)>
     if options.lost_area.is_some() {
         return Some((options.utilisation.unwrap_or(scenario.load.limit), 0));
     }
-    let stated = stated_limit(scenario).map(|limit| (limit, options.latency_lost.unwrap_or(0)));
+    // Requests wait for a processor, but what does not fit into memory cannot run.
+    let planned = scenario
+        .services
+        .iter()
+        .find(|one| one.name == goal.service);
+    let needs_memory = planned
+        .and_then(|one| one.demand.as_ref())
+        .is_some_and(|one| one.work.memory > 0.0);
+    let limit = stated_limit(scenario).or(needs_memory.then_some(1.0));
+    let stated = limit.map(|limit| (limit, options.latency_lost.unwrap_or(0)));
     (options.utilisation.map(|limit| (limit, options.lost))).or(stated)
 }
 

@@ -5,8 +5,8 @@ use super::{SimulationOptions, settings};
 use quorate_analysis::report::text::table;
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::description::Description;
-use quorate_analysis::runner::failover;
 use quorate_analysis::runner::forecaster::Forecaster;
+use quorate_analysis::runner::{disaster, failover};
 use quorate_core::diagnostic::Diagnosed;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -73,6 +73,8 @@ pub fn run(design: &Design, options: &RunOptions, progress: &dyn Progress) -> Re
         forecaster.complete(&mut outcome, uncertain, progress)?;
     }
     failover::add(&mut outcome, (scenario, design.files()), progress.stop());
+    outcome.disaster_recovery =
+        disaster::of((scenario, design.files()), config.seed, progress.stop());
     complete(&mut outcome, diagnostics, config.relative_error);
     Ok(Run {
         outcome,

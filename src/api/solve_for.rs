@@ -80,6 +80,9 @@ pub fn solve_for(
     let (base, service, target) = (&goal.design, goal.service.as_str(), goal.availability);
     let (scenario, simulation) = (base.scenario(), &options.simulation);
     let variable = Variable::named(&options.what, &base.variant(), scenario, service)?;
+    if matches!(variable, Variable::Tiers | Variable::Count { .. }) {
+        design.needs_nodes()?;
+    }
     let about_design = base.diagnostics_checked(simulation, progress);
     let config = simulation.request().effort(scenario, SEARCH_REPLICATIONS);
     let question = Question {

@@ -246,6 +246,7 @@ impl GateArguments {
         let worst = report.checks.iter().min_by_key(|check| check.verdict)?;
         let next = match (worst.verdict, worst.kind, &self.against) {
             (GateVerdict::Pass, ..) | (_, GateCheckKind::Presence, _) => return None,
+            _ if matches!(worst.measure, GateMeasure::Rpo | GateMeasure::Rto) => return None,
             _ if !path.is_dir()
                 && (worst.measure == GateMeasure::Utilisation || report.is_outgrown()) =>
             {

@@ -275,7 +275,29 @@ fn tables_and_wrong_usage() {
 }
 
 /// Designs that lack something: with the shipped ones they call for every change there is.
-const LACKING: [&str; 12] = [
+const LACKING: [&str; 16] = [
+    r#"
+node = [{ name = "host", count = 3 }, { name = "vm", hosts = "host" }]
+process = { ceph_osd.on = "host", ceph_mon.on = "host" }
+protocol.ceph = { kind = "ceph", on = "host" }
+service.work.up = "any(ceph.available) and any(node.up & vm)"
+"#,
+    r#"
+zones = 2
+node = [{ name = "db", count = 3 }]
+service.work.up = "majority(node.up)"
+"#,
+    r#"
+zones = 2
+node = [{ name = "db", count = 2 }, { name = "witness" }]
+service.work.up = "majority(node.up)"
+"#,
+    r#"
+node = [{ name = "host", count = 3 }, { name = "vm", count = 3, hosts = "host", restart_after = "1min" }]
+process.etcd.on = "vm"
+protocol.etcd = { kind = "etcd", on = "vm" }
+service.work.up = "any(etcd.writable)"
+"#,
     r#"
 node = [ { name = "web", count = 2 } ]
 process = { haproxy = {}, app = {} }

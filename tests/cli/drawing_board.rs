@@ -157,7 +157,7 @@ fn every_slider_of_every_template_reaches_both_ends() {
 #[test]
 fn a_witness_decides_whether_two_machines_survive_the_loss_of_one() {
     let mut refused = Vec::new();
-    for one in &TEMPLATES {
+    for one in TEMPLATES.iter().filter(|one| one.range.0 <= 2) {
         let mut pair = template(one.name, 2);
         match one.name {
             "three-tier" => pair = ok(without(&pair, "db3")),

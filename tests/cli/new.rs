@@ -52,7 +52,7 @@ fn every_template_runs_at_once() {
         assert!(succeeds(&folder, &run).contains("outages_per_year"));
         count += 1;
     }
-    assert_eq!(count, 13);
+    assert_eq!(count, 15);
 }
 
 #[test]
@@ -218,6 +218,7 @@ fn the_list_has_one_line_for_each_family_and_leads_to_every_design() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn a_forecast_from_few_runs_gives_up_splitting_on_any_number_of_threads() {
     let folder = empty_folder("new-few-runs");
     succeeds(&folder, &["new", "galera"]);

@@ -1,5 +1,6 @@
 //! Checks through the commands that designs keep their meaning and that no input is ignored.
 
+mod backups;
 mod dependencies;
 mod designs;
 mod diagnostics;
@@ -11,6 +12,7 @@ mod program;
 mod properties;
 mod resize;
 mod unused;
+mod vms;
 mod zones;
 
 use program::{Ran, with_input};
@@ -32,6 +34,18 @@ fn json(command: &str, scenario: &str, more: &[&str]) -> Value {
 /// The scenario of a template without a profile, with options of `quorate new`.
 fn template(name: &str, options: &[&str]) -> String {
     program::succeeds(&[&["new", name, "--profile=none", "-o", "-"], options].concat())
+}
+
+/// A template of three nodes that lists them in site components, as earlier releases wrote it.
+fn in_listed_sites(name: &str, group: &str, sites: &[&[usize]]) -> String {
+    let site = |(number, members): (usize, &&[usize])| {
+        let nodes = Vec::from_iter(members.iter().map(|member| format!("{group}{member}")));
+        format!(
+            "\n[[component]]\nname = 'site{number}'\nkind = 'site'\nnodes = {nodes:?}\n\
+             mtbf = '5y'\nmttr = '4h'\n"
+        )
+    };
+    template(name, &["--nodes=3"]) + &String::from_iter((1..).zip(sites).map(site))
 }
 
 /// A message without its line breaks and the frame around it.

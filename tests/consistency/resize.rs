@@ -48,7 +48,7 @@ fn refusal(scenario: &str, count: usize) -> String {
 
 #[test]
 fn five_nodes_in_two_sites_fail_with_the_site_that_holds_the_majority() {
-    let three = template("patroni", &["--nodes", "3", "--sites", "2"]);
+    let three = crate::in_listed_sites("patroni", "db", &[&[1, 3], &[2]]);
     let run = json(
         "run",
         &three,
@@ -242,7 +242,11 @@ fn a_fixed_threshold_that_was_a_majority_is_pointed_out() {
 #[test]
 fn a_sweep_says_where_the_nodes_went() {
     let file = program::folder("resize-sweep").join("two-sites.toml");
-    std::fs::write(&file, template("etcd", &["--nodes", "3", "--sites", "2"])).expect("written");
+    std::fs::write(
+        &file,
+        crate::in_listed_sites("etcd", "etcd", &[&[1, 3], &[2]]),
+    )
+    .expect("written");
     let file = file.to_str().expect("text");
     let ran = program::run(&["sweep", file, "--set", "nodes=3,5", "--replications", "2"]);
     assert!(ran.stderr.contains("site1 has"), "{}", ran.stderr);

@@ -124,8 +124,15 @@ fn a_set_that_changes_nothing() {
 #[test]
 fn a_node_that_stands_in_no_site() {
     let five =
-        template("patroni", &["--nodes", "3", "--sites", "2"]).replace("count = 3", "count = 5");
+        crate::in_listed_sites("patroni", "db", &[&[1, 3], &[2]]).replace("count = 3", "count = 5");
     assert_warns(&five, &[], "site outages have no effect on db4, db5");
+}
+
+#[test]
+fn a_witness_that_stands_in_no_site() {
+    let sites = crate::in_listed_sites("patroni", "db", &[&[1, 3], &[2]]);
+    let witness = format!("{sites}[[node]]\nname = 'witness'\n");
+    assert_warns(&witness, &[], "no site lists `witness`");
 }
 
 #[test]

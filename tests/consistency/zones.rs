@@ -83,6 +83,39 @@ fn zones_fail_independently_at_any_size() {
 }
 
 #[test]
+fn a_failed_link_stops_a_cluster_only_if_it_leaves_no_majority() {
+    let on_sites = |nodes: &str| {
+        let etcd = crate::template("etcd", &["--sites=2", nodes, "--mtbf=250y", "--mttr=1min"]);
+        let only_links = ["--set=environment.zones.mtbf=never", "--replications=2000"];
+        let run = json("run", &etcd, &only_links);
+        run["services"]["write"]["downtime_s_per_year"]["estimate"].as_f64()
+    };
+    // One hour in two years.
+    assert!((1500.0..2100.0).contains(&on_sites("--nodes=4").expect("a number")));
+    assert!(on_sites("--nodes=3") < Some(10.0));
+}
+
+#[test]
+fn a_witness_has_a_stated_site_and_advise_prices_a_third() {
+    let stretched = crate::template("proxmox", &["--sites=2", "--nodes=2"]);
+    let details = ask("run", &stretched, &["--details", "--replications=10"]).stdout;
+    assert!(
+        details.contains("witness qdevice: at the site zone1"),
+        "{details}"
+    );
+    let advice = json("advise", &stretched, &["--effort=quick"]);
+    let mut changes = advice["changes"].as_array().expect("a list").iter();
+    let moved = changes.find(|one| one["id"] == "witness-at-third-site");
+    let moved = moved.expect("that change");
+    assert_eq!(moved["cost_per_year"], 6700.0);
+    // The site of the witness is down for 4 h in 5 years.
+    assert!(
+        moved["saved_minutes_per_year"]["estimate"].as_f64() > Some(40.0),
+        "{moved}"
+    );
+}
+
+#[test]
 fn a_region_takes_down_all_its_zones() {
     let region = "--set=environment.region={ mtbf = \"999h\", mttr = { dist = \"exponential\", mean = \"1h\" } }";
     let six = ["--set=nodes=6", region];
@@ -168,7 +201,7 @@ fn guesses_and_idle_inputs_get_a_warning() {
     ] {
         assert!(codes(scenario, &[set]).contains(&code.to_owned()), "{set}");
     }
-    let sites = crate::template("patroni", &["--sites=3"]);
+    let sites = crate::in_listed_sites("patroni", "db", &[&[1], &[2], &[3]]);
     let said = codes(&sites, &["--profile=cloud-vm"]);
     assert!(said.contains(&"design-profile-one-zone".to_owned()));
 }

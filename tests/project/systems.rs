@@ -23,8 +23,9 @@ const DATA_FILES: [&str; 13] = [
     "template.jinja",
     "words.toml",
 ];
-const COMMON_FILES: [&str; 4] = [
+const COMMON_FILES: [&str; 5] = [
     "cost.toml",
+    "hyperconverged.template.jinja",
     "load.toml",
     "machines.jinja",
     "three-tier.template.jinja",

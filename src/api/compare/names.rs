@@ -54,13 +54,8 @@ pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
 
 /// `2 nodes + witness`.
 fn machines(design: &Design) -> BTreeSet<String> {
-    let (scenario, described) = (design.scenario(), Description::of(design.scenario()));
-    let witnesses = scenario
-        .groups
-        .iter()
-        .filter(|group| described.is_witness(&group.name))
-        .count();
-    let servers = counted(scenario.nodes.len() - witnesses, "node");
+    let (servers, witnesses) = Description::of(design.scenario()).servers_and_witnesses();
+    let servers = counted(servers, "node");
     BTreeSet::from([match witnesses {
         0 => servers,
         1 => format!("{servers} + witness"),

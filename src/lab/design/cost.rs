@@ -18,18 +18,10 @@ pub(super) struct Cost {
 impl Cost {
     pub fn of(scenario: &Scenario) -> Result<Cost, Failed> {
         let prices = Costs::built_in()?;
-        let described = Description::of(scenario);
-        let groups = described.nodes.iter();
-        let witnesses = groups
-            .filter(|one| described.is_witness(&one.group))
-            .count();
+        let (servers, witnesses) = Description::of(scenario).servers_and_witnesses();
         let mut items = Vec::new();
         for (label, item, count) in [
-            (
-                "board-cost-machines",
-                "node",
-                scenario.nodes.len() - witnesses,
-            ),
+            ("board-cost-machines", "node", servers),
             ("board-cost-witnesses", "small_machine", witnesses),
         ] {
             if count > 0 {

@@ -9,12 +9,14 @@ use quorate_core::scenario::library;
 use serde_json::{Map, Value, json};
 
 /// The reference of the format: what a field means is said there and nowhere else.
-const REFERENCE: [&str; 7] = [
+const REFERENCE: [&str; 9] = [
     include_str!("../../../docs/reference/scenario/README.md"),
     include_str!("../../../docs/reference/scenario/values.md"),
     include_str!("../../../docs/reference/scenario/hardware.md"),
     include_str!("../../../docs/reference/scenario/software.md"),
     include_str!("../../../docs/reference/scenario/services.md"),
+    include_str!("../../../docs/reference/scenario/virtual-machines.md"),
+    include_str!("../../../docs/reference/scenario/backups.md"),
     include_str!("../../../docs/reference/load.md"),
     include_str!("../../../docs/reference/overload.md"),
 ];
@@ -149,6 +151,18 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("failure_pace", Any),
             ("repair_pace", Any),
             ("votes", Whole(0, 1000)),
+            ("hosts", Names),
+            ("memory", Any),
+            ("cores", Any),
+            ("overcommit", Any),
+            ("priority", Whole(-1000, 1000)),
+            ("anti_affinity", Word(&["none", "soft", "hard"])),
+            ("restart_after", Distribution),
+            ("manager", Text),
+            ("migrate", Flag),
+            ("failback", Distribution),
+            ("storage", Text),
+            ("storage_timeout", Time),
         ],
     ),
     (
@@ -157,7 +171,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
         "`[[component]]`",
         &[
             ("name", Text),
-            ("kind", Word(&["power", "switch", "site"])),
+            ("kind", Word(&["power", "switch", "site", "storage"])),
             ("nodes", Names),
             ("mtbf", Time),
             ("mttr", Time),
@@ -173,6 +187,25 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     ("zone", Form::Named, "`[zone.NAME]`", ZONE),
     ("region", Form::Named, "`[region.NAME]`", OUTAGES),
     ("dependency", Form::Named, "`[dependency.NAME]`", OUTAGES),
+    (
+        "data",
+        Form::Named,
+        "`[data.NAME]`",
+        &[
+            ("on", Names),
+            ("copies", Whole(1, 1024)),
+            ("services", Names),
+            ("rpo", Time),
+            ("rto", Time),
+            ("destroyed", Share),
+            ("mistakes", Distribution),
+            ("site_loss", Distribution),
+            ("rebuild", Time),
+            ("replace_site", Time),
+            ("start_over", Time),
+            ("backup", Any),
+        ],
+    ),
     (
         "shock",
         Form::List,

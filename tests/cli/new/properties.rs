@@ -25,7 +25,13 @@ fn results(text: &str, profile: &str, set: &[(&str, &str)], runs: u64) -> Vec<Va
 #[test]
 fn an_unused_process_changes_nothing() {
     for_each_design(|text, profile, what| {
-        let more = format!("{text}\n[process.exporter]\nstart = '80s'\n");
+        // Beside VMs, a process must say where it runs.
+        let on = if text.contains("\nhosts = ") {
+            "on = 'pve'"
+        } else {
+            ""
+        };
+        let more = format!("{text}\n[process.exporter]\nstart = '80s'\n{on}\n");
         let [before, after] = [text, &more].map(|one| results(one, profile, &[], 2));
         for (before, after) in before.iter().zip(&after) {
             for key in ["unavailability", "outages_per_year", "root_causes"] {

@@ -8,7 +8,7 @@ use crate::diagnostic::Language;
 use crate::protocol::{self, CATALOGUE};
 use crate::scenario::advice::Costs;
 use crate::scenario::defaults::presets;
-use crate::scenario::{ComponentKind, ProtocolSpec, Scenario};
+use crate::scenario::{ComponentKind, ProtocolSpec, Scenario, zones};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -16,10 +16,6 @@ use std::collections::BTreeMap;
 const MAX_SITES: usize = 6;
 /// A longer title of a protocol is a sentence, not the name of a product.
 const MAX_TITLE_WORDS: usize = 3;
-/// The last words of parameters that name a node which votes and holds no data.
-const WITNESS_PARAMETERS: [&str; 4] = ["witness", "arbiters", "arbitrators", "host"];
-/// Group names that say the same.
-const WITNESS_GROUPS: [&str; 2] = ["witness", "arbit"];
 
 /// The structure of a design and its failure model. Times are means; `None` is never.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -45,6 +41,9 @@ pub struct Description {
     /// The availability targets of the services that have one.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub targets: BTreeMap<String, f64>,
+    /// Whether a data set has a target for its RPO or RTO.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_recovery_targets: bool,
     /// The service that is marked as the main one, or the only one.
     pub main_service: Option<String>,
     /// The number of services with a demand.
@@ -61,6 +60,8 @@ pub struct Nodes {
     pub count: u64,
     pub site: Option<String>,
     pub witness: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_virtual: bool,
     pub systems: Vec<String>,
     /// Processes that belong to none of the systems.
     pub processes: Vec<String>,
@@ -126,6 +127,7 @@ impl Description {
             includes: includes(scenario),
             labels: scenario.labels.clone(),
             targets: scenario.targets.clone(),
+            has_recovery_targets: scenario.has_recovery_targets(),
             main_service: scenario.main_service().map(|main| main.name.clone()),
             demands: scenario.behaviours().count(),
             is_static: scenario
@@ -162,13 +164,27 @@ impl Description {
         let only_votes = |one: &Nodes| {
             one.group == group && one.witness && one.systems.len() <= 1 && one.processes.is_empty()
         };
-        let is_named = WITNESS_GROUPS.iter().any(|word| group.starts_with(word));
+        let is_named = zones::is_witness_name(group);
         self.size_of(group) == 1 && (is_named || self.nodes.iter().any(only_votes))
+    }
+
+    fn machines(&self) -> impl Iterator<Item = &Nodes> {
+        self.nodes.iter().filter(|one| !one.is_virtual)
+    }
+
+    /// The numbers of servers and of witnesses that must be bought.
+    pub fn servers_and_witnesses(&self) -> (usize, usize) {
+        let witnesses = self.machines().filter(|one| self.is_witness(&one.group));
+        let (all, witnesses) = (
+            self.machines().map(|one| one.count as usize),
+            witnesses.count(),
+        );
+        (all.sum::<usize>() - witnesses, witnesses)
     }
 
     /// The size of the first group of several servers, or else the number of single servers.
     pub(crate) fn servers(&self) -> u64 {
-        let servers = self.nodes.iter().filter(|one| !self.is_witness(&one.group));
+        let servers = self.machines().filter(|one| !self.is_witness(&one.group));
         let sizes = Vec::from_iter(servers.map(|one| self.size_of(&one.group)));
         let several = sizes.iter().copied().find(|size| *size > 1);
         several.unwrap_or_else(|| sizes.iter().sum())
@@ -176,7 +192,10 @@ impl Description {
 
     /// The item of the price list for a machine of this group.
     pub fn item(&self, group: &str, costs: &Costs) -> String {
-        costs.machine_item(group, self.is_witness(group))
+        match self.machines().any(|one| one.group == group) {
+            true => costs.machine_item(group, self.is_witness(group)),
+            false => costs.vm_item(group),
+        }
     }
 
     /// The yearly cost of all machines; an error names an item that the price list lacks.
@@ -212,7 +231,7 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
     let systems: Vec<System<'_>> = scenario.systems().map(System::of).collect();
     let is_own = |process: &str| !systems.iter().any(|one| one.texts.contains(&process));
     let mut all: Vec<Nodes> = Vec::new();
-    for (index, node) in scenario.nodes.iter().enumerate() {
+    for (index, node) in (scenario.nodes.iter().enumerate()).filter(|_| scenario.has_nodes) {
         let group = (scenario.groups.get(node.group)).map_or(&node.name, |group| &group.name);
         let processes = scenario.declared_processes().iter();
         let processes = processes.filter(|process| process.nodes.contains(&index));
@@ -220,13 +239,15 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
         let is_this = |name: &&str| name == group || *name == node.name || processes.contains(name);
         let votes_in = |system: &System<'_>| system.witnesses.iter().any(is_this);
         let is_in = |system: &&System<'_>| system.nodes.contains(&index) || votes_in(system);
-        let site = sites.iter().find(|site| site.nodes.contains(&index));
+        let site = sites
+            .iter()
+            .find(|site| site.nodes.contains(&scenario.machine_of(index)));
         let one = Nodes {
             group: group.clone(),
             count: 0,
             site: site.map(|site| site.name.clone()),
-            witness: systems.iter().any(votes_in)
-                || WITNESS_GROUPS.iter().any(|word| group.starts_with(word)),
+            witness: systems.iter().any(votes_in) || zones::is_witness_name(group),
+            is_virtual: !scenario.is_server(index),
             systems: (systems.iter().filter(is_in))
                 .map(|system| system.title.to_owned())
                 .collect(),
@@ -271,9 +292,6 @@ impl<'a> System<'a> {
             let paths = parameters.iter().map(|(path, _)| path);
             paths.filter_map(|path| Some((path, parameters.text_if_any(path)?)))
         };
-        let names_witness = |(path, _): &(&str, &str)| {
-            WITNESS_PARAMETERS.contains(&path.rsplit('.').next().unwrap_or(path))
-        };
         // A model with presets stands for several products; only the instance name tells which.
         let is_one_product = (CATALOGUE.iter())
             .any(|(kind, model)| *kind == spec.kind && presets(model).next().is_none());
@@ -283,8 +301,8 @@ impl<'a> System<'a> {
             title: title.unwrap_or(&spec.name),
             nodes: &spec.nodes,
             texts: texts().map(|(_, text)| text).collect(),
-            witnesses: (texts().filter(names_witness))
-                .flat_map(|(_, text)| text.split(['{', '}', ',', ' ', '|']))
+            witnesses: texts()
+                .flat_map(|(path, text)| zones::witnesses_in(path, text))
                 .collect(),
         }
     }

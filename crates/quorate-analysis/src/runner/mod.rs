@@ -18,6 +18,7 @@ mod chain_causes;
 pub mod conditions;
 pub mod data_loss;
 pub mod description;
+pub mod disaster;
 pub mod failover;
 pub mod failover_time;
 mod failure;
@@ -44,6 +45,7 @@ pub mod solve;
 #[cfg(test)]
 mod testing;
 mod trace_sampling;
+mod without_causes;
 mod year;
 
 use crate::automaton::Nanos;

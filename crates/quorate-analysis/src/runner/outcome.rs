@@ -3,6 +3,7 @@
 use super::RunConfig;
 use super::causes::Causes;
 use super::data_loss::{DataLossOutcome, LostWrites};
+use super::disaster::DisasterRecovery;
 use super::failover_time::Crashes;
 use super::forecast::{Forecast, ForecastBasis};
 use super::incidents::risks::Risk;
@@ -101,6 +102,9 @@ pub struct RunOutcome {
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
     #[serde(default, deserialize_with = "saved::in_order")]
     pub data_loss: Vec<(String, DataLossOutcome)>,
+    /// RPO, RTO and permanent loss of each data set, as `run` and `compare` find them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub disaster_recovery: Vec<DisasterRecovery>,
     /// How busy nodes are; where there are demands.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub load: Option<NodesOutcome>,
@@ -173,6 +177,7 @@ impl RunOutcome {
             services: Vec::new(),
             maintenance: Vec::new(),
             data_loss: Vec::new(),
+            disaster_recovery: Vec::new(),
             load: None,
             tallies: BTreeMap::new(),
             tally_means: BTreeMap::new(),
@@ -295,6 +300,7 @@ pub fn is_static_model(scenario: &Scenario) -> bool {
         && scenario.maintenances.is_empty()
         && scenario.human_errors.is_empty()
         && scenario.dependencies.is_empty()
+        && scenario.vms.is_empty()
         && !scenario.placement.is_declared
 }
 

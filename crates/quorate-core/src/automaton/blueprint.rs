@@ -160,7 +160,44 @@ pub struct Blueprint<const W: usize> {
     pub gray: Gray<W>,
     #[doc(hidden)]
     pub subscriptions: Subscriptions<W>,
+    /// The name of each cluster manager that restarts VMs, with the sets that it shares with them.
+    #[doc(hidden)]
+    pub vm_managers: Vec<(String, ManagedVms)>,
+    /// The nodes that are virtual machines.
+    #[doc(hidden)]
+    pub vms: NodeSet<W>,
     pub(super) owner: Owner,
+}
+
+/// What a cluster manager and the virtual machines on its hosts tell each other. All are sets of
+/// hosts.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct ManagedVms {
+    /// From the VMs: hosts to which some are assigned.
+    pub occupied: SetId,
+    /// From the VMs: hosts on which some wait to be started.
+    pub waiting: SetId,
+    /// Hosts that it has given up: their VMs are assigned anew.
+    pub released: SetId,
+    /// Hosts to which it can assign VMs.
+    pub eligible: SetId,
+    /// Hosts on which it starts the VMs that wait.
+    pub starting: SetId,
+    /// Hosts on which it stops all VMs.
+    pub stopping: SetId,
+}
+
+impl ManagedVms {
+    /// The sets that the manager reads.
+    pub fn requests(self) -> [SetId; 2] {
+        [self.occupied, self.waiting]
+    }
+
+    /// The sets that it writes.
+    pub fn decisions(self) -> [SetId; 4] {
+        [self.released, self.eligible, self.starting, self.stopping]
+    }
 }
 
 impl<const W: usize> Blueprint<W> {
@@ -183,6 +220,8 @@ impl<const W: usize> Blueprint<W> {
             sites: Vec::new(),
             gray: Gray::default(),
             subscriptions: Subscriptions::default(),
+            vm_managers: Vec::new(),
+            vms: NodeSet::EMPTY,
             owner: Owner(0),
         }
     }
@@ -211,6 +250,12 @@ impl<const W: usize> Blueprint<W> {
     /// Every node.
     pub fn all_nodes(&self) -> NodeSet<W> {
         NodeSet::first_n(self.nodes())
+    }
+
+    /// The nodes that are not virtual machines.
+    #[doc(hidden)]
+    pub fn machines(&self) -> NodeSet<W> {
+        self.all_nodes() - self.vms
     }
 
     /// A signal: a node set that scenario expressions may name.

@@ -23,6 +23,16 @@ pub struct Operations {
     pub listener: Option<String>,
     pub stalls: BTreeMap<String, String>,
     pub hosts: Option<Hosts>,
+    pub vms: Option<ManagesVms>,
+    pub storage: Option<String>,
+    pub copies: Option<String>,
+}
+
+/// How a cluster manager treats nodes that are virtual machines.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ManagesVms {
+    pub migrates: Option<toml::Table>,
 }
 
 /// The signals of a system that can be the load balancer in a path.

@@ -49,7 +49,8 @@ impl Scenario {
             component.ages.get_or_insert(ages);
         }
         for one in &mut self.dependencies {
-            one.ages = Some(Ages::of(&one.failure, !one.repair.is_never(), all));
+            let ages = Ages::of(&one.failure, !one.repair.is_never(), all);
+            one.ages.get_or_insert(ages);
         }
     }
 

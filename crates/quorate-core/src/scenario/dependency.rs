@@ -1,4 +1,5 @@
-//! External and managed services. They have no nodes, and nothing in the scenario affects them.
+//! Parts without nodes, which nothing in the scenario affects: external and managed services,
+//! shared storage, and the restores of a data set.
 
 use super::ages::Ages;
 use crate::automaton::Distribution;
@@ -16,12 +17,17 @@ pub struct Dependency {
     pub repair: Distribution,
     /// Always settled in a scenario that has been read.
     pub ages: Option<Ages>,
+    /// Whether it belongs to the design, and so is no external service.
+    pub is_component: bool,
 }
 
 impl Dependency {
-    /// `dependency.NAME`, which also names its automaton.
+    /// `dependency.NAME` or `component.NAME`, which also names its automaton.
     pub fn signal(&self) -> String {
-        format!("{DEPENDENCY}.{}", self.name)
+        match self.is_component {
+            true => format!("component.{}", self.name),
+            false => format!("{DEPENDENCY}.{}", self.name),
+        }
     }
 }
 

@@ -22,6 +22,8 @@ pub struct Environment {
     pub unused: Vec<String>,
     /// The name of the maintenance task of `upgrades`.
     pub upgrades: Option<String>,
+    /// The partitions that cut only the link between their two groups, and no client.
+    pub site_links: Vec<String>,
     pub hangs: Option<Hangs>,
     pub failover: Option<Failover>,
     /// The revision of the models in which the failure profile, or its base, last changed.

@@ -8,6 +8,8 @@ pub mod advice;
 pub mod ages;
 pub mod claims;
 pub mod coverage;
+#[doc(hidden)]
+pub mod data_set;
 pub mod defaults;
 pub mod delay;
 pub mod dependency;
@@ -63,8 +65,11 @@ pub mod transition;
 pub mod units;
 mod unplaced;
 mod unused;
+#[doc(hidden)]
+pub mod vms;
 pub mod waits;
-mod zones;
+#[doc(hidden)]
+pub mod zones;
 
 use crate::automaton::{Distribution, Nanos};
 use crate::data::words::Text;
@@ -153,12 +158,19 @@ pub struct Scenario {
     pub ages: Option<Ages>,
     /// All nodes, in order.
     pub nodes: Vec<NodeSpec>,
+    /// False for a scenario of dependencies alone. It has one node, which stands for its clients.
+    #[doc(hidden)]
+    pub has_nodes: bool,
+    #[doc(hidden)]
+    pub vms: vms::Vms,
+    #[doc(hidden)]
+    pub data_sets: Vec<data_set::DataSet>,
     /// Groups of nodes by name; each `[[node]]` table with a count makes one.
     pub groups: Vec<Group>,
     /// The availability zones and regions of the nodes.
     #[doc(hidden)]
     pub placement: zones::Placement,
-    /// External and managed services.
+    /// External and managed services, shared storage, and the restores of data sets.
     #[doc(hidden)]
     pub dependencies: Vec<dependency::Dependency>,
     /// Crews that repair nodes.
@@ -266,7 +278,7 @@ impl Scenario {
 /// else by their order.
 pub fn name_apart<'a>(scenarios: impl Iterator<Item = &'a mut Scenario>) {
     let mut scenarios: Vec<&mut Scenario> = scenarios.collect();
-    let sized = |one: &&mut Scenario| (one.name.clone(), one.nodes.len());
+    let sized = |one: &&mut Scenario| (one.name.clone(), one.machines());
     let all = Vec::from_iter(scenarios.iter().map(sized));
     for (index, scenario) in scenarios.iter_mut().enumerate() {
         let (name, nodes) = &all[index];

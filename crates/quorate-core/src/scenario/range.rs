@@ -15,10 +15,11 @@ pub const UPPER_SCORE: f64 = 1.644_853_626_951_472_2;
 const MAX_RANGES: usize = 256;
 
 /// Keys whose values are probabilities, whatever the ends of their range.
-const PROBABILITIES: [&str; 9] = [
+const PROBABILITIES: [&str; 10] = [
     "availability",
     "beta",
     "coverage",
+    "destroyed",
     "fail_on_demand",
     "hits",
     "loss",
@@ -48,7 +49,15 @@ const FACTORS: [&str; 18] = [
     "weekend",
 ];
 /// Keys that say how a design is run and judged. They are chosen, not estimated.
-const CHOSEN: [&str; 5] = ["run", "claimed", "documented", "latency", "limit"];
+const CHOSEN: [&str; 7] = [
+    "run",
+    "claimed",
+    "documented",
+    "latency",
+    "limit",
+    "rpo",
+    "rto",
+];
 
 /// An uncertain input: the central 90% interval of a lognormal or logit-normal belief.
 #[derive(Clone, Debug, PartialEq)]

@@ -18,6 +18,18 @@ const SYNONYMS: &[(&str, &str, &str)] = &[
         "server host machine",
     ),
     (
+        "hosts",
+        "the nodes on which these virtual machines run",
+        "host hypervisor runs_on on",
+    ),
+    ("memory", "the size of the memory", "ram mem"),
+    ("cores", "the number of CPU cores", "cpu vcpu"),
+    (
+        "data",
+        "a data set, whose table holds its backups, RPO and RTO",
+        "backup disaster_recovery",
+    ),
+    (
         "zones",
         "the availability zones that nodes are spread over",
         "availability_zone az",
@@ -29,8 +41,8 @@ const SYNONYMS: &[(&str, &str, &str)] = &[
     ),
     (
         "component",
-        "a failure domain: a site, power feed or switch",
-        "failure_domain site rack",
+        "a failure domain: a site, power feed, switch or storage",
+        "failure_domain site rack storage",
     ),
     (
         "shock",

@@ -2,6 +2,28 @@
 
 use super::{ComponentKind, Group, Scenario};
 
+/// The beginnings of the names of groups that only break ties.
+const WITNESS_NAMES: [&str; 2] = ["witness", "arbit"];
+/// The last words of parameters that name a node which votes and holds no data.
+const WITNESS_PARAMETERS: [&str; 6] = [
+    "witness",
+    "witness_host",
+    "arbiters",
+    "arbitrators",
+    "host",
+    "tiebreaker",
+];
+
+pub fn is_witness_name(group: &str) -> bool {
+    WITNESS_NAMES.iter().any(|word| group.starts_with(word))
+}
+
+/// The nodes, groups and processes that a parameter names as witnesses.
+pub fn witnesses_in<'a>(path: &str, text: &'a str) -> impl Iterator<Item = &'a str> + use<'a> {
+    let names_them = WITNESS_PARAMETERS.contains(&path.rsplit('.').next().unwrap_or(path));
+    (text.split(['{', '}', ',', ' ', '|'])).filter(move |_| names_them)
+}
+
 /// Where the nodes are. After a group has shrunk, a zone or region may be empty.
 #[derive(Clone, Debug, Default)]
 pub struct Placement {
@@ -48,6 +70,14 @@ impl Scenario {
         let mut regions = self.placement.regions.clone();
         regions.retain(|region| !region.members.is_empty());
         regions
+    }
+
+    /// The places that can be destroyed one by one: zones, or else regions.
+    #[doc(hidden)]
+    pub fn sites(&self) -> Vec<Group> {
+        Some(self.zones())
+            .filter(|zones| !zones.is_empty())
+            .unwrap_or_else(|| self.regions())
     }
 
     /// All names that stand for several nodes: groups, zones and regions.

@@ -88,8 +88,10 @@ impl Components {
                 add(name, Kind::Process, Test::InBoth(up, works, node));
             }
         }
-        let dependencies = list.len();
-        list.extend(scenario.dependencies.iter().filter_map(|one| {
+        let (own, external): (Vec<_>, Vec<_>) =
+            (scenario.dependencies.iter()).partition(|one| one.is_component);
+        let dependencies = list.len() + own.len();
+        list.extend(own.into_iter().chain(external).filter_map(|one| {
             Some(Component {
                 name: one.name.clone(),
                 kind: Kind::Shared,

@@ -22,6 +22,8 @@ pub enum Loss {
 const FIRST_LOSS: Nanos = Nanos(3_600_000_000_000);
 /// Time allowed for reactions: one day. A cluster that is still cycling is read as it is then.
 const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
+/// A service that has recovered and then worked for this long has completed its failover.
+const SETTLED: Nanos = Nanos(300_000_000_000);
 /// Number of events after which a reaction counts as endless.
 const MAX_EVENTS: u64 = 10_000_000;
 
@@ -78,7 +80,7 @@ pub fn after_return<const W: usize>(
 /// How a service came back after the loss of a node.
 #[derive(Clone, Debug, Default)]
 pub struct Recovery {
-    /// From the loss until the service works for good; zero if it was not interrupted.
+    /// From the loss until the service works again for good, or for five minutes; zero if it was not interrupted.
     pub time: Nanos,
     /// The critical path, which covers that time.
     pub waits: Vec<Wait>,
@@ -173,14 +175,19 @@ impl<'m, const W: usize> Injector<'m, W> {
         let (model, restorations) = (event_loop.model(), event_loop.restorations());
         recoveries.fill(None);
         trace.begin(event_loop);
+        let mut completed = vec![None; recoveries.len()];
         loop {
-            for (service, recovery) in model.services().iter().zip(&mut *recoveries) {
+            let time = event_loop.now().since(trace.began());
+            let is_settled =
+                |one: &Recovery| one.time > Nanos::ZERO && time.since(one.time) > SETTLED;
+            let each = model.services().iter().zip(&mut *recoveries);
+            for ((service, recovery), completed) in each.zip(&mut completed) {
                 if service.read(event_loop.state()).is_down() {
-                    *recovery = None;
+                    *completed = recovery.take().filter(is_settled).or(completed.take());
                 } else if recovery.is_none() && event_loop.restorations() == restorations {
-                    *recovery = Some(Recovery {
-                        time: event_loop.now().since(trace.began()),
-                        waits: trace.waits(model),
+                    *recovery = completed.take().or_else(|| {
+                        let waits = trace.waits(model);
+                        Some(Recovery { time, waits })
                     });
                 }
             }

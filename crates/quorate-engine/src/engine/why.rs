@@ -11,6 +11,7 @@ use super::units::Units;
 use crate::automaton::{NodeSet, Reason, SetId, State, Timer};
 use crate::model::Model;
 use crate::protocol::SOMEBODY;
+use crate::scenario::vms::VMS;
 use crate::world::gray::faults::GRAY_FAULTS;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -70,9 +71,11 @@ impl<const W: usize> RuleFinder<W> {
                 upstream[reader] |= authors;
             }
         }
+        // A VM is down for a reason: its manager, its storage or a lack of room.
+        let vms = model.automata().position(|one| one.name() == VMS);
         for (position, automaton) in model.automata().enumerate() {
             if SLICE_BOUNDARY.contains(&automaton.name()) {
-                upstream[position] = 0;
+                upstream[position] = vms.map_or(0, |vms| 1 << vms);
             }
         }
         for by in 0..upstream.len() {
@@ -128,6 +131,15 @@ impl<const W: usize> RuleFinder<W> {
             let mut held = model.reasons(part, state);
             if purpose == Purpose::Timeline {
                 held.extend(model.further_reason(part, state));
+            }
+            if model
+                .automata()
+                .nth(part)
+                .is_some_and(|one| one.name() == VMS)
+            {
+                let blame = &model.services()[service].blame;
+                let needed = blame.candidates(state, model.blueprint());
+                held.retain(|one| one.nodes.intersects(needed));
             }
             let held = held.into_iter();
             let matters = |id: &SetId| {

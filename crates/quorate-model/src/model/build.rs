@@ -5,6 +5,7 @@ mod gray;
 mod load;
 mod pace;
 mod upkeep;
+mod vms;
 mod width;
 
 use super::blame;
@@ -35,6 +36,7 @@ use crate::world::planned::MaintenanceSignals;
 use crate::world::process::{ProcessSignals, Processes};
 use crate::world::shock::{Partitions, Shocks};
 use crate::world::transition::Place;
+use crate::world::vms::{Guests, VirtualMachines};
 use std::cell::RefCell;
 pub use width::{model, set_width, with_width};
 
@@ -59,6 +61,8 @@ struct Builder<'a, const W: usize> {
     groups: Groups<W>,
     automata: Vec<Box<dyn Automaton<W>>>,
     nodes: Option<Nodes<W>>,
+    guests: Option<Guests<W>>,
+    vms: Option<(usize, VirtualMachines<W>)>,
     processes: Option<Processes<W>>,
     process_owner: usize,
     protocols: Vec<(usize, Box<dyn Protocol<W>>)>,
@@ -104,6 +108,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         let names = scenario.nodes.iter().map(|n| n.name.clone()).collect();
         let mut blueprint = Blueprint::new(names);
         blueprint.set_ages(scenario.ages);
+        blueprint.vms = blueprint.all_nodes() - NodeSet::first_n(scenario.machines());
         let sites = scenario.zones().into_iter().chain(scenario.regions());
         blueprint.set_sites(sites.map(|site| node_set(&site.members)).collect());
         let all = blueprint.all_nodes();
@@ -132,6 +137,8 @@ impl<'a, const W: usize> Builder<'a, W> {
             },
             automata: Vec::new(),
             nodes: None,
+            guests: None,
+            vms: None,
             processes: None,
             process_owner: 0,
             protocols: Vec::new(),
@@ -178,8 +185,13 @@ impl<'a, const W: usize> Builder<'a, W> {
             &scenario.crews,
         );
         self.healthy = Some(nodes.healthy());
-        self.powered = Some(powered);
         self.nodes = Some(nodes);
+        // The power of a VM also depends on its host.
+        let powered = match scenario.vms.is_empty() {
+            true => powered,
+            false => self.blueprint.private_set("node.supplied"),
+        };
+        self.powered = Some(powered);
         self.add(Placeholder);
         if let Some(attended) = attended {
             self.claim_owner();
@@ -192,7 +204,10 @@ impl<'a, const W: usize> Builder<'a, W> {
             self.blueprint.private_set("net.weather_clients"),
         );
         let wired = self.wired_network();
-        let network = Network::new(&mut self.blueprint, &wired, connected, weather);
+        let mut network = Network::new(&mut self.blueprint, &wired, connected, weather);
+        self.guests = (!scenario.vms.is_empty())
+            .then(|| Guests::register(&scenario.vms, &mut self.blueprint));
+        let listed = (self.guests).map(|guests| network.carry(guests, &mut self.blueprint));
         self.add(network);
         if !scenario.components.is_empty() {
             self.claim_owner();
@@ -204,6 +219,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             );
             self.add(components);
         }
+        self.virtual_machines(powered);
         if !scenario.shocks.is_empty() {
             self.claim_owner();
             let shocks = Shocks::new(&mut self.blueprint, &scenario.shocks);
@@ -214,7 +230,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             let (sides, clients) = weather;
             let partitions =
                 Partitions::new(&mut self.blueprint, sides, clients, &scenario.partitions);
-            self.add(partitions);
+            self.add(partitions.within(scenario, listed));
         }
         if !scenario.processes.is_empty() {
             self.process_signals = scenario
@@ -335,6 +351,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         }
         self.narrow_coverages()?;
         self.link_paces()?;
+        self.link_virtual_machines()?;
         if let Some(mut processes) = self.processes.take() {
             for (index, spec) in self.scenario.processes.iter().enumerate() {
                 if let Some(ready) = &spec.ready {
@@ -443,6 +460,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             .iter()
             .map(|spec| {
                 let mut up = self.unless_failover_failed(spec, compile(&spec.up, &spec.up_origin)?);
+                up = self.unless_restoring(spec, up);
                 if with_overload {
                     up = self.unless_overloaded(spec, up);
                 }

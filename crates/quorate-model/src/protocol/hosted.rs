@@ -1,5 +1,7 @@
 //! Something that a cluster manager runs on one node at a time: a guest or a clustered role.
 
+pub(crate) use crate::world::timer::keep;
+
 use super::Site;
 use super::optional_set::OptionalSet;
 use super::software::Software;
@@ -45,20 +47,6 @@ variables! {
     }
 }
 
-/// Keeps a timer running exactly while it is wanted.
-pub(crate) fn keep<const W: usize>(
-    timer: Timer,
-    wanted: bool,
-    delay: Delay,
-    step: &mut Step<'_, W>,
-) {
-    if !wanted {
-        step.cancel(timer);
-    } else if !step.is_armed(timer) {
-        step.arm(timer, delay);
-    }
-}
-
 /// Adds nodes to a private set, after removing others.
 pub(crate) fn change<const W: usize>(
     id: SetId,
@@ -77,17 +65,22 @@ pub(crate) fn any_of<const W: usize>(nodes: NodeSet<W>, step: &mut Step<'_, W>) 
     }
 }
 
-/// The names in the table `family`, which must not be empty or hide one of the `taken` signals.
+/// The names in the table `family`, which must not hide one of the `taken` signals. Only a manager
+/// that `has_vms` may have none.
 pub(crate) fn names<'a>(
     site: &Site<'a>,
     family: &str,
     taken: super::Meanings,
+    has_vms: bool,
 ) -> Result<&'a [String]> {
     let p = site.parameters;
     let names = p.names(family);
-    if names.is_empty() {
+    if names.is_empty() && !has_vms {
         let error = p.error("process", format!("`{}` has no {family}", site.name));
-        return Err(error.help(format!("add [protocol.{}.{family}.NAME]", site.name)));
+        return Err(error.help(format!(
+            "add [protocol.{0}.{family}.NAME], or manager = \"{0}\" to a group of VMs",
+            site.name
+        )));
     }
     for name in names {
         let is_signal = taken.iter().any(|(signal, _)| signal == name);

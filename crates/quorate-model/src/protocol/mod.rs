@@ -4,6 +4,7 @@
 //! A protocol is a type that implements [`Protocol`] and [`Automaton`], with a `mod` line and an entry
 //! in the table below. `docs/contributing/first-protocol.md` is the checklist for adding one.
 
+use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::evaluate::{Groups, Set};
 use crate::automaton::gray::{Channel, Detector};
 use crate::automaton::{Automaton, Blueprint, Delay, Node, NodeSet, TimerClass};
@@ -16,6 +17,7 @@ use membership::Membership;
 use std::cell::RefCell;
 
 pub mod by_node;
+mod ceph;
 mod client;
 pub mod cloudstack;
 mod connection;
@@ -96,6 +98,7 @@ macro_rules! protocols {
 }
 
 protocols! {
+    "ceph" => ceph::Ceph,
     "client" => client::Client,
     "cloudstack" => cloudstack::Cloudstack,
     "copysets" => copysets::Copysets,
@@ -305,6 +308,12 @@ impl Site<'_> {
         let mut site = self.clone();
         (site.signals.reach, site.signals.severed) = (channel.reach, channel.severed);
         site
+    }
+
+    /// The sets that it shares with the VMs that name it as their `manager`, if there are any.
+    pub(crate) fn vms<const W: usize>(&self, blueprint: &Blueprint<W>) -> Option<ManagedVms> {
+        let mut managers = blueprint.vm_managers.iter();
+        managers.find(|one| one.0 == self.name).map(|one| one.1)
     }
 
     /// Some rules of the protocol wait for a person.

@@ -19,6 +19,7 @@
 //! scripts, in which no round begins by itself.
 
 use super::planned::{FaultSigns, MaintenanceSignals};
+use super::vms::Guests;
 use crate::automaton::evaluate::{Set, Test};
 use crate::automaton::narration::Narrator;
 use crate::automaton::{
@@ -119,6 +120,7 @@ pub struct Maintenance<const W: usize> {
     occupied: Option<Set<W>>,
     /// The nodes where an affected process is gone, and does not return by itself.
     dead: Option<SetId>,
+    guests: Option<Guests<W>>,
     wrong_node: f64,
     every: Delay,
     first: Delay,
@@ -199,6 +201,7 @@ impl<const W: usize> Maintenance<W> {
             drain: None,
             occupied: None,
             dead: None,
+            guests: None,
             bad,
             wrong_node: spec.wrong_node,
             every: blueprint.delay(&spec.every),
@@ -250,6 +253,11 @@ impl<const W: usize> Maintenance<W> {
     /// A node in this set has failed to come back, and is left to the operator on call.
     pub(crate) fn give_up_on(&mut self, dead: SetId) {
         self.dead = Some(dead);
+    }
+
+    /// The VMs of a host are under maintenance with it, until they work again.
+    pub(crate) fn wait_for(&mut self, guests: Option<Guests<W>>) {
+        self.guests = guests;
     }
 
     /// Begins the work on nodes that are empty, and gives back those that are done.
@@ -376,7 +384,11 @@ impl<const W: usize> Maintenance<W> {
     }
 
     fn stop(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.put(self.own.at_work, step.get(self.own.at_work) | nodes);
+        let guests = (self.guests).map_or(NodeSet::EMPTY, |guests| guests.on(nodes, step));
+        step.put(
+            self.own.at_work,
+            step.get(self.own.at_work) | nodes | guests,
+        );
         step.put_private(self.stopped, nodes);
         // A task that stands for bad releases alone has no planned stop before them.
         let is_only_bad = self.bad.as_ref().is_some_and(|bad| bad.probability >= 1.0);
@@ -548,6 +560,7 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
         let mut reads = self.trouble.reads();
         reads.extend(self.affected.iter().map(|(_, _, active)| *active));
         reads.extend(self.dead);
+        reads.extend(self.guests.iter().flat_map(Guests::sets));
         let drained = self.drain.iter().flat_map(|drain| &drain.drained);
         reads.extend(drained.map(|(_, signal)| *signal));
         self.occupied.iter().for_each(|set| set.signals(&mut reads));

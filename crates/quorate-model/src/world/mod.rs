@@ -21,8 +21,10 @@ pub mod planned;
 pub mod process;
 pub mod shock;
 mod start_limit;
+pub(crate) mod timer;
 pub mod transition;
 mod versions;
+pub(crate) mod vms;
 pub mod workload;
 
 use crate::automaton::SetId;

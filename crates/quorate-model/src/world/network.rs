@@ -3,8 +3,12 @@
 //! The network knows paths, not whether the machines at their ends run: that is
 //! `node.running`. So nothing here happens when a node fails, and a model pays
 //! for the network only when a cable or a switch is touched.
+//!
+//! A virtual machine has the paths of its host, less its own cuts, and always reaches the VMs
+//! beside it. A partition that lists it puts it on that side, wherever its host is.
 
 use super::WorldSignals;
+use super::vms::Guests;
 use crate::automaton::{
     Automaton, Blueprint, Command, Mark, Node, NodeSet, SetId, Sets, Step, Timer,
 };
@@ -32,6 +36,16 @@ pub struct Network<const W: usize> {
     /// Nodes cut off from the clients by a partition or a cut path.
     client_side: SetId,
     client_blocked: SetId,
+    hosting: Option<Hosting<W>>,
+}
+
+/// What a network with virtual machines has besides.
+struct Hosting<const W: usize> {
+    guests: Guests<W>,
+    /// The VMs that the partition of a script lists.
+    listed: SetId,
+    /// The nodes with a side of their own in the spontaneous partitions; empty while there is none.
+    listed_by_weather: SetId,
 }
 
 impl<const W: usize> Network<W> {
@@ -57,21 +71,79 @@ impl<const W: usize> Network<W> {
             blocked: blueprint.private_sets("net.blocked"),
             client_side: blueprint.private_set("net.client_side"),
             client_blocked: blueprint.private_set("net.client_blocked"),
+            hosting: None,
         }
+    }
+
+    /// Lets VMs follow their hosts. Returns the set in which spontaneous partitions list their nodes.
+    pub(crate) fn carry(&mut self, guests: Guests<W>, blueprint: &mut Blueprint<W>) -> SetId {
+        let hosting = self.hosting.insert(Hosting {
+            guests,
+            listed: blueprint.private_set("net.listed"),
+            listed_by_weather: blueprint.private_set("net.listed_by_weather"),
+        });
+        hosting.listed_by_weather
+    }
+
+    fn update_with_vms(&self, hosting: &Hosting<W>, open: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (guests, machines) = (hosting.guests, self.all - hosting.guests.vms);
+        // A set in which every VM that is not among `own` is where its host is.
+        let followed = |set: NodeSet<W>, own: NodeSet<W>, step: &Step<'_, W>| {
+            (set & own) | (guests.on(set, step) - own)
+        };
+        let listed = [hosting.listed, hosting.listed_by_weather].map(|id| step.get(id) | machines);
+        let side = |node: Node, host: Node, step: &Step<'_, W>| {
+            let layers = [self.side, self.weather.0].into_iter().zip(listed);
+            layers.fold(open, |both, (sides, own)| {
+                let anchor = if own.contains(node) { node } else { host };
+                both & followed(step.get(sides.at(anchor)), own, step)
+            })
+        };
+        for machine in machines {
+            let local = guests.on(NodeSet::single(machine), step).with(machine);
+            let peers = (open - step.get(self.blocked.at(machine))).when(open.contains(machine));
+            let wired = local | followed(peers, machines, step);
+            let usual_side = side(machine, machine, step);
+            for node in local {
+                let side = match node != machine && listed.iter().any(|own| own.contains(node)) {
+                    true => side(node, machine, step),
+                    false => usual_side,
+                };
+                let others = (wired & side) - step.get(self.blocked.at(node));
+                self.set_reach(node, others.when(open.contains(node)), step);
+            }
+        }
+        let open = open - step.get(self.client_blocked);
+        let layers = [self.client_side, self.weather.1].into_iter().zip(listed);
+        let clients = layers.fold(open & followed(open, machines, step), |all, (side, own)| {
+            all & followed(step.get(side), own, step)
+        });
+        step.put(self.clients, clients);
+    }
+
+    fn set_reach(&self, node: Node, others: NodeSet<W>, step: &mut Step<'_, W>) {
+        let reach = others.with(node);
+        step.put(self.reach.at(node), reach);
+        step.assign(self.severed, node, reach != self.all);
+    }
+
+    /// Whether every path worked and still does, so that a move of a VM changes nothing.
+    fn stays_whole(&self, hosting: &Hosting<W>, step: &Step<'_, W>) -> bool {
+        (step.get(self.severed) | step.get(hosting.listed_by_weather)).is_empty()
+            && step.get(self.clients) & step.get(self.connected) == self.all
     }
 
     fn update(&self, step: &mut Step<'_, W>) {
         let carrier = step.get(self.connected) - step.get(self.unplugged);
         let open = carrier - step.get(self.filtered);
         step.put(self.carrier, carrier);
+        if let Some(hosting) = &self.hosting {
+            return self.update_with_vms(hosting, open, step);
+        }
         for node in self.all {
-            let mut reach = NodeSet::single(node);
-            if open.contains(node) {
-                let side = step.get(self.side.at(node)) & step.get(self.weather.0.at(node));
-                reach |= (side & open) - step.get(self.blocked.at(node));
-            }
-            step.put(self.reach.at(node), reach);
-            step.assign(self.severed, node, reach != self.all);
+            let side = step.get(self.side.at(node)) & step.get(self.weather.0.at(node));
+            let others = (side & open) - step.get(self.blocked.at(node));
+            self.set_reach(node, others.when(open.contains(node)), step);
         }
         let clients = step.get(self.client_side) & step.get(self.weather.1) & open;
         step.put(self.clients, clients - step.get(self.client_blocked));
@@ -89,6 +161,9 @@ impl<const W: usize> Network<W> {
                 .copied()
                 .unwrap_or(self.all - named);
             step.put(self.side.at(node), side);
+        }
+        if let Some(hosting) = &self.hosting {
+            step.put_private(hosting.listed, named);
         }
         step.put(self.client_side, clients);
         step.mark(Mark::Fault);
@@ -152,7 +227,9 @@ impl<const W: usize> Automaton<W> for Network<W> {
 
     fn reads(&self) -> Vec<SetId> {
         let sides = self.all.iter().map(|node| self.weather.0.at(node));
-        sides.chain([self.connected, self.weather.1]).collect()
+        let hosting = self.hosting.iter();
+        let of_vms = hosting.flat_map(|one| one.guests.sets().chain([one.listed_by_weather]));
+        (sides.chain([self.connected, self.weather.1]).chain(of_vms)).collect()
     }
 
     fn writes(&self) -> Vec<SetId> {
@@ -173,7 +250,9 @@ impl<const W: usize> Automaton<W> for Network<W> {
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
-        self.update(step);
+        if !(self.hosting.as_ref()).is_some_and(|hosting| self.stays_whole(hosting, step)) {
+            self.update(step);
+        }
     }
 
     fn fire(&self, _timer: Timer, _step: &mut Step<'_, W>) {}

@@ -97,6 +97,7 @@ pub struct Processes<const W: usize> {
     up: SetId,
     running: SetId,
     seen_up: SetId,
+    vms: NodeSet<W>,
     processes: Vec<Process<W>>,
     /// The sets of [`Self::watch_dead`], each with its processes.
     dead: Vec<(SetId, Vec<usize>)>,
@@ -172,6 +173,7 @@ impl<const W: usize> Processes<W> {
             up: world.up,
             running: world.running,
             seen_up: blueprint.private_set("proc.seen_up"),
+            vms: blueprint.vms,
             processes,
             dead: Vec::new(),
         }
@@ -334,7 +336,10 @@ impl<const W: usize> Processes<W> {
             self.follow_pace(p, NodeSet::single(node), step);
         }
         self.update_works(p, step);
-        step.mark(Mark::Return);
+        // A VM that starts its software on another host is failing over, not being repaired.
+        if !self.vms.contains(node) {
+            step.mark(Mark::Return);
+        }
         if (p.ready.as_ref()).is_none_or(|ready| step.value(ready).contains(node)) {
             self.become_active(index, node, step);
         }

@@ -10,7 +10,7 @@ use crate::automaton::{
     Alike, Automaton, Blueprint, Command, Delay, Mark, Node, NodeCommand, NodeSet, SetId, Sets,
     Step, StreamId, Timer, TimerClass,
 };
-use crate::scenario::{Hits, PartitionSpec, Shock, Split};
+use crate::scenario::{Hits, PartitionSpec, Scenario, Shock, Split};
 
 /// The automaton of all shocks.
 pub struct Shocks<const W: usize> {
@@ -99,8 +99,12 @@ impl<const W: usize> Automaton<W> for Shocks<W> {
 /// scripts cut, so that the end of one trouble does not undo another.
 pub struct Partitions<const W: usize> {
     all: NodeSet<W>,
+    /// The nodes that are not VMs.
+    machines: NodeSet<W>,
     sides: Sets,
     clients: SetId,
+    /// With VMs: the nodes that have a side of their own, while the network is split.
+    listed: Option<SetId>,
     partitions: Vec<Weather<W>>,
 }
 
@@ -114,6 +118,13 @@ struct Weather<const W: usize> {
     split_now: SetId,
     split: Split,
     groups: Vec<NodeSet<W>>,
+    /// Whether its two groups lose only each other.
+    is_link: bool,
+}
+
+fn halves<const W: usize>(nodes: NodeSet<W>) -> Vec<NodeSet<W>> {
+    let half = nodes.at_most(nodes.len().div_ceil(2));
+    vec![half, nodes - half]
 }
 
 impl<const W: usize> Partitions<W> {
@@ -126,7 +137,6 @@ impl<const W: usize> Partitions<W> {
         partitions: &[PartitionSpec],
     ) -> Self {
         let all = blueprint.all_nodes();
-        let half: NodeSet<W> = all.iter().take(all.len().div_ceil(2)).collect();
         let partitions = partitions
             .iter()
             .map(|spec| Weather {
@@ -136,9 +146,10 @@ impl<const W: usize> Partitions<W> {
                 lasts_stream: blueprint.stream(&spec.name, "lasts"),
                 split_now: blueprint.private_set(&format!("{}.split", spec.name)),
                 split: spec.split.clone(),
+                is_link: false,
                 groups: match &spec.split {
                     Split::OneNode => Vec::new(),
-                    Split::Halves => vec![half, all - half],
+                    Split::Halves => halves(all),
                     Split::Groups(groups) => {
                         let nodes =
                             |group: &Vec<usize>| group.iter().map(|&i| Node(i as u16)).collect();
@@ -149,17 +160,32 @@ impl<const W: usize> Partitions<W> {
             .collect();
         Partitions {
             all,
+            machines: all,
             sides,
             clients,
+            listed: None,
             partitions,
         }
+    }
+
+    /// These partitions of a scenario with its links between sites, and with its VMs if there is a
+    /// set for the `listed` nodes.
+    pub(crate) fn within(mut self, scenario: &Scenario, listed: Option<SetId>) -> Self {
+        (self.machines, self.listed) = (NodeSet::first_n(scenario.machines()), listed);
+        for (weather, spec) in self.partitions.iter_mut().zip(&scenario.partitions) {
+            weather.is_link = scenario.environment.site_links.contains(&spec.name);
+            if spec.split == Split::Halves {
+                weather.groups = halves(self.machines);
+            }
+        }
+        self
     }
 
     fn begin_split(&self, weather: &Weather<W>, step: &mut Step<'_, W>) {
         step.arm_from(weather.timer, &weather.lasts, weather.lasts_stream);
         let mark = match weather.split {
             Split::OneNode => {
-                let nodes: Vec<Node> = self.all.iter().collect();
+                let nodes: Vec<Node> = self.machines.iter().collect();
                 let even = vec![1.0; nodes.len()];
                 NodeSet::single(nodes[step.choose(&even)])
             }
@@ -171,16 +197,23 @@ impl<const W: usize> Partitions<W> {
 
     /// Who is on whose side, with all splits of this moment.
     fn update(&self, step: &mut Step<'_, W>) {
-        let mut clients = self.all;
+        let (mut clients, mut listed) = (self.all, NodeSet::EMPTY);
         let mut sides = vec![self.all; self.all.len()];
         for weather in &self.partitions {
             let mark = step.get(weather.split_now);
             let groups = match weather.split {
                 _ if mark.is_empty() => continue,
-                Split::OneNode => vec![self.all - mark, mark],
+                Split::OneNode => vec![self.machines - mark, mark],
                 _ => weather.groups.clone(),
             };
             let named = groups.iter().fold(NodeSet::EMPTY, |all, g| all | *g);
+            listed |= named | self.machines;
+            if weather.is_link {
+                for (group, node) in groups.iter().flat_map(|g| g.iter().map(move |n| (g, n))) {
+                    sides[node.index()] -= named - *group;
+                }
+                continue;
+            }
             for node in self.all {
                 let side = groups.iter().find(|group| group.contains(node));
                 sides[node.index()] &= side.copied().unwrap_or(self.all - named);
@@ -191,6 +224,9 @@ impl<const W: usize> Partitions<W> {
             step.put(self.sides.at(node), sides[node.index()]);
         }
         step.put(self.clients, clients);
+        if let Some(id) = self.listed {
+            step.put(id, listed);
+        }
     }
 }
 
@@ -205,7 +241,7 @@ impl<const W: usize> Automaton<W> for Partitions<W> {
 
     fn writes(&self) -> Vec<SetId> {
         let sides = self.all.iter().map(|node| self.sides.at(node));
-        sides.chain([self.clients]).collect()
+        sides.chain([self.clients]).chain(self.listed).collect()
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {

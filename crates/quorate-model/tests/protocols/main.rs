@@ -6,6 +6,7 @@ mod each_kind;
 mod support;
 
 mod blocks;
+mod ceph;
 mod cloudstack;
 mod corosync;
 mod daemons;
@@ -28,3 +29,4 @@ mod redis_cluster;
 mod redis_sentinel;
 mod shipped_clusters;
 mod slurm;
+mod vms;

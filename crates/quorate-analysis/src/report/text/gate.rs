@@ -210,6 +210,12 @@ impl<'a> Words<'a> {
             (_, _, Some(GateMethod::Identical)) => message("gate-identical"),
             (_, Pass, Some(GateMethod::Capacity)) => message("gate-limit-met"),
             (_, Fail, Some(GateMethod::Capacity)) => message("gate-limit-missed"),
+            (_, Pass, Some(GateMethod::Recovery)) => message("gate-recovery-met"),
+            (_, Undecided, Some(GateMethod::Recovery)) => message("gate-recovery-unknown"),
+            (_, Fail, Some(GateMethod::Recovery)) => match check.value {
+                Some(_) => message("gate-recovery-missed"),
+                None => message("gate-recovery-impossible"),
+            },
             (Target, Undecided, _) if self.report.is_outgrown() => message("gate-target-outgrown"),
             (Target, Pass, _) => message("gate-target-met"),
             (Target, Fail, _) => message("gate-target-missed"),
@@ -259,6 +265,7 @@ impl<'a> Words<'a> {
             _ if open().all(|check| check.method == Some(GateMethod::Solve)) => {
                 message("gate-advice-solved")
             }
+            _ if open().all(|check| check.method == Some(GateMethod::Recovery)) => return None,
             Some(all) => {
                 let seconds = all.into_iter().fold(1.0, f64::max);
                 message("gate-advice-tolerance").value("tolerance", typed(seconds))
@@ -314,7 +321,7 @@ impl<'a> Words<'a> {
             }
         }
         let is_sampled = |method: &GateMethod| match method {
-            GateMethod::Identical | GateMethod::Capacity => false,
+            GateMethod::Identical | GateMethod::Capacity | GateMethod::Recovery => false,
             GateMethod::Solve => report.over_ranges,
             _ => true,
         };
@@ -387,6 +394,8 @@ impl<'a> Words<'a> {
         let name = match (check.kind, check.measure) {
             (Presence, _) => message("gate-check-presence"),
             (_, Utilisation) => message("gate-check-utilisation"),
+            (_, Rpo) => message("disaster-rpo"),
+            (_, Rto) => message("disaster-rto"),
             (Target, Time) => message("gate-check-availability"),
             (Target, Requests) => message("gate-check-successful"),
             (Target, Latency) => message("gate-check-fast"),
@@ -405,6 +414,9 @@ impl<'a> Words<'a> {
         };
         if check.measure == GateMeasure::Utilisation {
             return digits::utilisation(value.estimate);
+        }
+        if check.method == Some(GateMethod::Recovery) {
+            return digits::duration(&value);
         }
         if let Some(share) = check.target_probability {
             let cell = forecast::probability_cell;
@@ -463,6 +475,9 @@ impl<'a> Words<'a> {
             }
             (_, _, Some(limit)) if check.measure == GateMeasure::Utilisation => {
                 digits::utilisation(limit)
+            }
+            (_, _, Some(limit)) if check.method == Some(GateMethod::Recovery) => {
+                digits::duration(&digits::exact(limit))
             }
             (_, _, Some(limit)) => match self.report.tolerance.zip(check.baseline) {
                 // A fraction of a baseline that was hardly seen is not a known amount.
@@ -531,5 +546,6 @@ fn method_name(method: GateMethod) -> Diagnostic {
         GateMethod::Forecast => message("gate-method-forecast"),
         GateMethod::Incidents => message("gate-method-incidents"),
         GateMethod::Capacity => message("gate-method-capacity"),
+        GateMethod::Recovery => message("gate-method-recovery"),
     }
 }

@@ -13,6 +13,7 @@ pub mod data_loss;
 pub mod decision;
 #[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub mod digits;
+mod disaster;
 pub mod explain;
 pub mod explore;
 #[cfg(feature = "history")]

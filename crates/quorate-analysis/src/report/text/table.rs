@@ -1,5 +1,6 @@
 //! Tables for people, at most 100 columns wide.
 
+use super::disaster;
 use super::forecast::{self, Spread};
 use super::forecast_table::{self, AT_CENTRAL_VALUES};
 use super::layout::{self, WIDTH, all_services, folded, plain_table};
@@ -52,6 +53,7 @@ pub fn run_worded(outcome: &RunOutcome, wording: Wording) -> String {
     }
     text.push_str(&planned::tables(std::slice::from_ref(outcome)));
     text.push_str(&data_loss::table(std::slice::from_ref(outcome)));
+    text.push_str(&disaster::table(std::slice::from_ref(outcome), wording));
     text.push_str(&load::of_run(outcome));
     text.push_str(&tallies(outcome));
     text.push_str(&folded(&remarks(std::slice::from_ref(outcome), wording)));
@@ -90,6 +92,7 @@ pub fn comparison_worded(comparison: &Comparison, wording: Wording) -> String {
     text.push_str(&by_cause::tables(&comparison.designs));
     text.push_str(&planned::tables(&comparison.designs));
     text.push_str(&data_loss::table(&comparison.designs));
+    text.push_str(&disaster::table(&comparison.designs, wording));
     text.push_str(&differences(comparison));
     text.push_str(&requests::comparison(comparison));
     text.push_str(&folded(&remarks(&comparison.designs, wording)));

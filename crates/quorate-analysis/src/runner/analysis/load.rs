@@ -10,6 +10,7 @@
 pub mod state;
 pub mod year;
 
+use super::loss_scope;
 use crate::automaton::{Node, NodeSet};
 use crate::diagnostic::Diagnostic;
 use crate::engine::budget;
@@ -307,7 +308,7 @@ fn survey_with_width<const W: usize>(
             scenario.name
         )));
     };
-    let bearers: Vec<Node> = load.bearers().iter().collect();
+    let bearers = Vec::from_iter(loss_scope::machines_with_load(scenario, load));
     let most = question.most.min(bearers.len().saturating_sub(1));
     let context = Context {
         model: &model,

@@ -1,8 +1,10 @@
 //! Which nodes a capacity analysis loses, where these are not all: it only loses those that carry load.
 
+use crate::automaton::{Node, NodeSet};
 use crate::diagnostic::{Diagnostic, message};
 use crate::model::{Model, build, with_width};
 use crate::scenario::{Files, Scenario};
+use crate::world::load::Load;
 use serde::{Deserialize, Serialize};
 
 /// Names in a sentence at most.
@@ -23,7 +25,7 @@ impl LossScope {
         let serving = with_width!(scenario, W => serving_nodes::<W>(scenario, files))?;
         let group_of = |node: usize| scenario.nodes[node].group;
         let (mut tested, mut untested) = (Vec::new(), Vec::new());
-        for (index, node) in scenario.nodes.iter().enumerate() {
+        for (index, node) in scenario.nodes[..scenario.machines()].iter().enumerate() {
             let group = (scenario.groups.get(node.group)).map_or(&node.name, |group| &group.name);
             let is_group_tested = serving.iter().any(|&other| group_of(other) == node.group);
             let (names, name) = match (serving.contains(&index), is_group_tested) {
@@ -59,6 +61,15 @@ impl LossScope {
 
 fn serving_nodes<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Option<Vec<usize>> {
     let model: Model<W> = build::model(scenario, files).ok()?;
-    let nodes = model.load()?.bearers();
-    Some(nodes.iter().map(|node| node.index()).collect())
+    let nodes = machines_with_load(scenario, model.load()?);
+    Some(nodes.iter().map(Node::index).collect())
+}
+
+/// The nodes that carry load, with their hosts in place of VMs.
+pub(super) fn machines_with_load<const W: usize>(
+    scenario: &Scenario,
+    load: &Load<W>,
+) -> NodeSet<W> {
+    let machines = (scenario.vms).machines_under(load.bearers().iter().map(Node::index));
+    machines.into_iter().map(|node| Node(node as u16)).collect()
 }

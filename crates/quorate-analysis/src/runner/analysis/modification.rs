@@ -214,10 +214,12 @@ pub(crate) fn placement(before: &Scenario, after: &Scenario) -> Vec<Diagnostic> 
     after.diagnostics.iter().filter(is_new).cloned().collect()
 }
 
-/// One node more in each group, and one fewer where two or more are left.
+/// One server more in each group, and one fewer where two or more are left.
 pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
     let (mut found, described) = (Vec::new(), Description::of(scenario));
-    for (index, (group, now)) in group_sizes(scenario).into_iter().enumerate() {
+    let mut groups = group_sizes(scenario);
+    groups.retain(|(name, _)| scenario.has_nodes && !scenario.vms.has_group(name));
+    for (index, (group, now)) in groups.into_iter().enumerate() {
         let mut add = |id: &str, word: &str, count: u64| {
             found.push(Modification {
                 id: match index {

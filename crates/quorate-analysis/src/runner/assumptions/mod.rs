@@ -2,9 +2,11 @@
 //!
 //! See docs/reference/output.md#assumptions.
 
+mod entry;
 mod gray;
 mod merge;
 mod omitted;
+mod placement;
 mod stated;
 mod systems;
 
@@ -127,8 +129,9 @@ impl Assumed {
 
     /// The simplifications of models that can change the answer, each with its `effect`.
     pub(crate) fn decisive_omissions(&self) -> impl Iterator<Item = &Diagnostic> {
-        let of_systems = self.not_modelled.iter().filter(|one| one.is(systems::CODE));
-        of_systems.filter(|one| one.values.contains_key("effect"))
+        self.not_modelled
+            .iter()
+            .filter(|one| one.values.contains_key("effect"))
     }
 
     /// For a result that covers the demand of every date.

@@ -1,6 +1,6 @@
 //! The causes of downtime that a scenario does not have, the most common in practice first.
 
-use super::{Basis, gray};
+use super::{Basis, gray, placement};
 use crate::automaton::Distribution;
 use crate::diagnostic::Diagnostic;
 use crate::scenario::environment::Role;
@@ -129,7 +129,8 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         .chain(always);
     // This comes first, so that a summary never abridges it.
     let reactions = gray::unknown_reactions(scenario, basis).into_iter();
-    reactions.chain(codes.map(Diagnostic::note)).collect()
+    let all = reactions.chain(codes.map(Diagnostic::note));
+    all.chain(placement::omitted(scenario, basis)).collect()
 }
 
 /// Whether a task releases software with a role. Without an environment, only the daemons of
@@ -151,7 +152,7 @@ fn changes(scenario: &Scenario, task: &MaintenanceSpec, role: Role) -> bool {
 /// Whether the nodes are in several sites or zones, and no burst of failures spans them.
 fn has_only_local_bursts(scenario: &Scenario) -> bool {
     let mut zones = scenario.zones();
-    zones.retain(|zone| zone.members.len() < scenario.nodes.len());
+    zones.retain(|zone| zone.members.len() < scenario.machines());
     let crosses = |shock: &Shock, zone: &Group| {
         let inside = shock.nodes.iter().filter(|one| zone.members.contains(one));
         (1..shock.nodes.len()).contains(&inside.count())

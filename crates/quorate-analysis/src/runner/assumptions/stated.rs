@@ -1,6 +1,7 @@
 //! The inputs and simplifications on which a result rests.
 
-use super::{Basis, gray, omitted};
+use super::entry::{mean, named, rounded};
+use super::{Basis, gray, omitted, placement};
 use crate::automaton::Distribution;
 use crate::data::parameters::Evidence;
 use crate::diagnostic::{Diagnostic, message};
@@ -46,6 +47,7 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         });
         all.extend(transitions);
     }
+    all.extend(placement::stated(scenario, basis));
     all.extend(scenario.protocols.iter().filter_map(evidence));
     all.extend(scenario.protocols.iter().filter_map(arp_cache));
     let services = || scenario.services.iter();
@@ -131,19 +133,6 @@ fn source_of_rates(profile: &str, sources: RateSources) -> Diagnostic {
         .value("own", own)
 }
 
-fn named(code: &str, name: &str) -> Diagnostic {
-    Diagnostic::note(code).value("name", name)
-}
-
-/// Six significant digits, so that equal inputs give equal entries. Infinity becomes `null`.
-fn rounded(number: f64) -> f64 {
-    format!("{number:.5e}").parse().unwrap_or(number)
-}
-
-fn mean(time: &Distribution) -> f64 {
-    rounded(time.mean())
-}
-
 /// The name of a distribution in a scenario.
 fn family(time: &Distribution) -> &'static str {
     match time {
@@ -178,7 +167,7 @@ fn rates(code: &str, name: &str, failure: &Distribution, repair: &Distribution) 
 
 fn nodes(scenario: &Scenario) -> Vec<Diagnostic> {
     let mut all = Vec::new();
-    for group in &scenario.groups {
+    for group in scenario.groups.iter().filter(|_| scenario.has_nodes) {
         let Some(node) = group.members.first().map(|first| &scenario.nodes[*first]) else {
             continue;
         };
@@ -218,8 +207,14 @@ fn shared_faults(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
         let entry = named("assumed-partition", &one.name).value("every_s", mean(&one.every));
         entry.value("lasts_s", mean(&one.lasts))
     });
-    let dependencies = (scenario.dependencies.iter())
-        .map(|one| rates("assumed-dependency", &one.name, &one.failure, &one.repair));
+    let dependencies = scenario.dependencies.iter().map(|one| {
+        let code = match one.is_component {
+            _ if scenario.data_sets.iter().any(|data| data.name == one.name) => "assumed-restores",
+            true => "assumed-storage",
+            false => "assumed-dependency",
+        };
+        rates(code, &one.name, &one.failure, &one.repair)
+    });
     components
         .chain(shocks)
         .chain(partitions)
@@ -333,7 +328,9 @@ fn failovers(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     }));
     if scenario.nodes.len() > 1 && all.is_empty() {
         all.push(match scenario.protocols.is_empty() {
-            true if scenario.coverages.is_empty() => Diagnostic::note("assumed-instant-failover"),
+            true if scenario.coverages.is_empty() && scenario.vms.is_empty() => {
+                Diagnostic::note("assumed-instant-failover")
+            }
             _ => Diagnostic::note("assumed-failovers-work"),
         });
     }

@@ -71,6 +71,7 @@ fn context(
         basis => name,
         faults => Vec::from_iter(faults),
         zones => zones.len(),
+        manages_vms => (scenario.vms.groups.iter()).any(|one| one.manager() == Some(&protocol.name)),
         on_paths => scenario.is_on_paths(protocol),
         has_demand => scenario.services.iter().any(|one| one.demand.is_some()),
         ..facts::of(scenario, protocol)

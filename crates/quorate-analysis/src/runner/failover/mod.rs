@@ -70,7 +70,8 @@ fn measure<const W: usize>(
     seed: u64,
     stop: &AtomicBool,
 ) -> Option<BTreeMap<String, Crashes>> {
-    let groups = Vec::from_iter(scenario.nodes.iter().map(|node| node.group));
+    let machines = &scenario.nodes[..scenario.machines()];
+    let groups = Vec::from_iter(machines.iter().map(|node| node.group));
     (groups.len() <= MAX_NODES && !scenario.services.is_empty()).then_some(())?;
     let model: Model<W> = build::model(scenario, files).ok()?;
     let mut reliable = Injector::new(&model, seed, stop);

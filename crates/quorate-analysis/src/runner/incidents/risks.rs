@@ -164,7 +164,7 @@ fn row(stratum: &Stratum, (scenario, names): (&Scenario, &Names)) -> Row {
             (true, true) => ("failed_maintenance", name.to_owned()),
         },
         ("human_error", _) => ("human_error", name.to_owned()),
-        ("coverage", _) => ("failed_failover", String::new()),
+        ("coverage" | "vm", _) => ("failed_failover", String::new()),
         _ if scenario.coverages.iter().any(|one| one.name == *automaton) => {
             ("failed_failover", automaton.clone())
         }
@@ -181,11 +181,15 @@ fn is_always_bad(task: &MaintenanceSpec) -> bool {
 fn is_common(scenario: &Scenario, kind: &str, subject: &str) -> bool {
     match kind {
         "dependency" => true,
-        "component" => (scenario.components.iter()).any(|one| {
-            one.name == subject
-                && one.redundancy.is_none()
-                && one.nodes.len() == scenario.nodes.len()
-        }),
+        "component" => {
+            let mut components = scenario.components.iter();
+            (scenario.dependencies.iter()).any(|one| one.name == subject)
+                || components.any(|one| {
+                    one.name == subject
+                        && one.redundancy.is_none()
+                        && scenario.is_under_all_nodes(one)
+                })
+        }
         // A rolling release may be rolled back before it reaches the last of many nodes.
         "bad_release" => (scenario.maintenances.iter()).any(|one| {
             let is_at_once = one.batch >= one.nodes.len() && (one.batch > 1 || is_always_bad(one));

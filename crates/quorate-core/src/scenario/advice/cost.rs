@@ -8,6 +8,8 @@ use crate::scenario::reader::Reader;
 const PRICES: &str = crate::data::text("common", "cost.toml");
 const NAME: &str = "models/common/cost.toml";
 
+const VM: &str = "vm";
+
 /// A price list.
 #[derive(Clone, Debug)]
 pub struct Costs {
@@ -70,13 +72,27 @@ impl Costs {
         listed.unwrap_or_else(|| "node".to_owned())
     }
 
+    /// The same for a VM, which is free unless the list has `node_GROUP` or `vm`.
+    #[doc(hidden)]
+    pub fn vm_item(&self, group: &str) -> String {
+        match self.machine_item(group, false) {
+            item if item == "node" => VM.to_owned(),
+            own => own,
+        }
+    }
+
     /// What items cost in a year, what is paid once spread over the years; an item that
     /// the list does not have is an error in words.
     pub fn per_year(&self, items: &[(String, f64)]) -> std::result::Result<f64, String> {
         items
             .iter()
             .map(|(name, count)| {
-                let found = self.prices.iter().find(|(known, _)| known == name);
+                let listed = |name: &str| self.prices.iter().find(|(known, _)| known == name);
+                // Price lists of earlier releases have no further site.
+                let found = listed(name).or_else(|| listed("node").filter(|_| name == "site"));
+                if found.is_none() && name == VM {
+                    return Ok(0.0);
+                }
                 let (_, price) = found.ok_or_else(|| {
                     let known = self.prices.iter().map(|(known, _)| known);
                     let help = suggestion(name, known).unwrap_or_default();

@@ -3,17 +3,26 @@
 use crate::scenario::document::{Item, Table, Value};
 use crate::scenario::read::clients;
 use crate::scenario::read::settings::ranges;
-use crate::scenario::{Files, delay, expression, path, reader};
+use crate::scenario::{Files, delay, expression, path, reader, zones};
 use serde::Serialize;
 use serde_json::{Map, Value as Json};
+use std::collections::BTreeSet;
 
 /// A design as the templates of changes see it.
 #[derive(Clone, Debug, Serialize)]
 pub struct Surroundings {
     name: String,
-    /// All nodes by name.
+    /// The physical nodes by name, and their groups.
     nodes: Vec<String>,
     groups: Vec<NodeGroup>,
+    /// The groups of virtual machines.
+    vms: Vec<NodeGroup>,
+    /// The groups that only break ties.
+    witnesses: Vec<String>,
+    /// In a design with two zones or two regions: the key that spreads nodes over them.
+    two_sites: Vec<&'static str>,
+    /// The top-level `zones` and `regions`.
+    spread: Json,
     operators: Vec<String>,
     /// The same with their tables.
     people: Vec<Named>,
@@ -159,7 +168,25 @@ impl Surroundings {
                 |instance: &Instance| instance.process == process.name && asks_for(&instance.name);
             process.serves = asks_for(&process.name) || protocols.iter().any(runs);
         }
+        let is_vm = |group: &&NodeGroup| !group.settings["hosts"].is_null();
+        let (vms, servers): (Vec<_>, Vec<_>) = groups.iter().partition(is_vm);
+        let spread = SITE_KEYS.map(|key| (key.to_owned(), whole.get(key).map_or(Json::Null, json)));
+        let spread = Json::Object(spread.into_iter().collect());
+        let mut named = Vec::new();
+        (protocols.iter()).for_each(|one| witnesses_in("", &one.settings, &mut named));
+        let only_votes = |group: &&&NodeGroup| {
+            let is_named = |name: &String| named.contains(&name.as_str());
+            let names = group.nodes.iter().chain([&group.name]);
+            group.count == 1 && (zones::is_witness_name(&group.name) || names.clone().any(is_named))
+        };
+        let witnesses = servers.iter().filter(only_votes);
         Surroundings {
+            witnesses: witnesses.map(|group| group.name.clone()).collect(),
+            two_sites: Vec::from_iter(two_sites(&spread, &servers)),
+            spread,
+            nodes: servers.iter().flat_map(|one| one.nodes.clone()).collect(),
+            groups: servers.into_iter().cloned().collect(),
+            vms: vms.into_iter().cloned().collect(),
             name: whole
                 .get("name")
                 .map(json)
@@ -181,8 +208,6 @@ impl Surroundings {
             maintenances: tables("maintenance"),
             environment: (whole.get("environment")).map_or(Json::Object(Map::new()), json),
             protocols,
-            groups,
-            nodes,
             processes,
         }
     }
@@ -192,6 +217,35 @@ impl Surroundings {
         self.protocols
             .iter()
             .filter(move |instance| kind.split(' ').any(|one| instance.kind == one))
+    }
+}
+
+const SITE_KEYS: [&str; 2] = ["regions", "zones"];
+
+/// The outermost of [`SITE_KEYS`] that spreads the nodes, if it names exactly two places.
+fn two_sites(spread: &Json, groups: &[&NodeGroup]) -> Option<&'static str> {
+    let places = |key: &'static str| {
+        let of_groups = groups.iter().map(|group| &group.settings[key]);
+        let names = of_groups
+            .chain([&spread[key]])
+            .flat_map(|written| match written.as_u64() {
+                Some(count) => (1..=count)
+                    .map(|n| format!("{}{n}", &key[..key.len() - 1]))
+                    .collect(),
+                None => words(written).unwrap_or_default(),
+            });
+        (key, BTreeSet::from_iter(names).len())
+    };
+    let (key, count) = SITE_KEYS.map(places).into_iter().find(|one| one.1 > 0)?;
+    (count == 2).then_some(key)
+}
+
+/// Adds what the settings of a protocol name as witnesses.
+fn witnesses_in<'a>(key: &str, settings: &'a Json, found: &mut Vec<&'a str>) {
+    match settings {
+        Json::String(text) => found.extend(zones::witnesses_in(key, text)),
+        Json::Object(table) => (table.iter()).for_each(|(key, one)| witnesses_in(key, one, found)),
+        _ => {}
     }
 }
 

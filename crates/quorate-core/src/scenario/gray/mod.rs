@@ -174,6 +174,11 @@ impl Effect {
         self.direction().is_some()
     }
 
+    /// Whether the VMs on a node have it too.
+    pub fn reaches_guests(&self) -> bool {
+        self.is_of_network() || matches!(self, Effect::Pause { process: None, .. })
+    }
+
     /// Whether its outcome depends on `client_timeout`.
     pub fn delays_requests(&self) -> bool {
         matches!(

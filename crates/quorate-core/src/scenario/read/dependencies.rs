@@ -37,6 +37,7 @@ pub(super) fn dependencies(
             failure,
             repair: repair.unwrap_or(Distribution::Never),
             ages: None,
+            is_component: false,
         });
     }
     Ok(all)

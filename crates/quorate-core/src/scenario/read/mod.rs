@@ -4,6 +4,7 @@
 mod ages;
 pub(super) mod clients;
 mod coverage;
+mod data_sets;
 mod demand;
 mod dependencies;
 mod environment;
@@ -25,6 +26,8 @@ pub mod settings;
 mod traffic;
 mod transition;
 mod trouble;
+mod vm_tables;
+mod vms;
 pub(super) mod zones;
 
 use super::document::{self, Item, Value};
@@ -41,6 +44,7 @@ use crate::diagnostic::Diagnostic;
 use fingerprint::{Witness, fingerprint};
 pub use names::WORLD;
 use names::{Names, NodeNames};
+pub(super) use nodes::COMMON_CAUSE;
 use overlap::Overlaps;
 use profile::Profile;
 use std::sync::Arc;
@@ -103,7 +107,10 @@ fn merged_at(
         );
     }
     let mut item = extend::whole(item, around.files)?;
+    vm_tables::put_last(&mut item);
     let applied = overrides::apply_all(&mut item, around.overrides)?;
+    // An override may add a group.
+    vm_tables::put_last(&mut item);
     check_kind(&item, name)?;
     let r = Reader::new(&item, "a scenario")?;
     check_schema(&r)?;
@@ -260,8 +267,15 @@ fn read_at(
         arithmetic: r.flag_if_any("arithmetic")?,
         run: run::settings(&r)?,
         ages: ages::ages(&r)?,
+        has_nodes: item.child("node").is_some(),
+        vms: Default::default(),
+        data_sets: Vec::new(),
         placement: Default::default(),
-        dependencies: dependencies::dependencies(&r, &mut names, files)?,
+        dependencies: [
+            dependencies::dependencies(&r, &mut names, files)?,
+            trouble.storage,
+        ]
+        .concat(),
         crews,
         components: trouble.components,
         shocks: trouble.shocks,
@@ -299,6 +313,8 @@ fn read_at(
     if let Some(inputs) = inputs {
         *inputs = witness.inputs(text, around, &profile, &scenario.protocols, &applied);
     }
+    let of_vms = vms::read(&r, &mut scenario, &node_sets, files)?;
+    vms::remove_from_hardware(&mut scenario, &item);
     let mut overlaps = Overlaps::new(&item, of_profile);
     let own_shocks = profile_shocks..scenario.shocks.len();
     let parts = (&mut layout, &mut names, &mut overlaps);
@@ -309,6 +325,7 @@ fn read_at(
     let is_of_profile = |index| !own_shocks.contains(&index);
     zones::bursts::localise(&mut scenario, is_of_profile, &mut names, r.origin())?;
     let of_gray_failures = gray_failures(&r, &mut scenario, (&mut names, &mut overlaps), files)?;
+    data_sets::read(&r, &mut scenario, &mut names)?;
     people::check_number_of_parts(&r, number_of_parts(&scenario))?;
     let unused_sections = pending.settle(&mut scenario, &mut ranges);
     scenario.uncertainty = uncertainty(ranges, name, text, around);
@@ -318,6 +335,7 @@ fn read_at(
     warnings.extend(overlaps.warnings());
     warnings.extend(unused_sections);
     warnings.extend(of_software);
+    warnings.extend(of_vms);
     warnings.extend(of_zones);
     warnings.extend(of_gray_failures);
     warnings.extend(applied.superseded);
@@ -342,7 +360,11 @@ fn gray_failures(
     let mut own = Vec::new();
     for (name, origin, item) in names::named_tables(r, "gray_failure")? {
         names.claim(name, origin, "a gray failure")?;
-        own.push(gray::read::random(name, item, scenario, files)?);
+        let mut fault = gray::read::random(name, item, scenario, files)?;
+        if fault.effect.reaches_guests() {
+            scenario.vms.remove_guests(&mut fault.nodes);
+        }
+        own.push(fault);
     }
     let warnings = gray::warnings::all(&Vec::from_iter(&own), scenario);
     environment::gray::settle(&own, scenario, (names, overlaps), r.origin())?;
@@ -358,6 +380,7 @@ fn number_of_parts(scenario: &Scenario) -> usize {
         + scenario.dependencies.len()
         + scenario.signals.len()
         + scenario.operators.len()
+        + usize::from(!scenario.vms.is_empty())
         + usize::from(!scenario.counters.is_empty())
         + usize::from(scenario.environment.hangs.is_some())
         + usize::from(scenario.environment.failover.is_some())

@@ -3,10 +3,11 @@
 use super::names::{Names, check_name};
 use super::profile::Profile;
 use super::{MAX_ENTRIES, Surroundings};
-use super::{ages, pace, zones};
+use super::{ages, pace, vm_tables, zones};
 use crate::automaton::{Distribution, MAX_NODES};
 use crate::scenario::ages::Ages;
-use crate::scenario::document::Item;
+use crate::scenario::dependency::DEPENDENCY;
+use crate::scenario::document::{self, Item};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::hours::Hours;
 use crate::scenario::mean_times::{MTBF, MTTR};
@@ -25,7 +26,9 @@ const ORDERS: [(&str, CrewOrder); 2] = [
 /// The most votes that one node can have.
 const MAX_VOTES: i64 = 1000;
 /// The name of the common cause that a profile's `beta` stands for.
-pub(super) const COMMON_CAUSE: &str = "common_cause";
+pub(in crate::scenario) const COMMON_CAUSE: &str = "common_cause";
+/// The only node of a scenario of dependencies alone: sets need a member.
+const CLIENT: &str = "name = \"client\"";
 
 /// Reads all `[[crew]]` tables.
 pub fn crews(r: &Reader<'_>) -> Result<Vec<Crew>> {
@@ -77,6 +80,14 @@ struct NodeTable {
 
 type NodesAndGroups = (Vec<NodeSpec>, Vec<Group>, Vec<Component>);
 
+/// The `[[node]]` tables. Only a scenario with dependencies may have none.
+pub(super) fn tables<'a>(r: &Reader<'a>) -> Result<&'a [Item]> {
+    match (r.item("node"), r.item(DEPENDENCY)) {
+        (None, Some(_)) => Ok(&[]),
+        _ => reader::list(r.required("node")?),
+    }
+}
+
 /// Reads all `[[node]]` tables: nodes, groups and common causes of failure.
 pub fn nodes(
     r: &Reader<'_>,
@@ -85,10 +96,21 @@ pub fn nodes(
     names: &mut Names,
     around: &Surroundings<'_>,
 ) -> Result<NodesAndGroups> {
-    let list = r.required("node")?;
+    let items = tables(r)?;
+    let Some(list) = r.item("node") else {
+        let item = document::parse("clients", CLIENT)?;
+        let table = node_table(&item, &Profile::NONE, crews, names, around, 0)?;
+        return Ok(assemble(vec![table]));
+    };
     let mut tables = Vec::new();
     let mut total = 0;
-    for item in reader::list(list)? {
+    for item in items {
+        // A profile describes hardware, which a VM shares with its host.
+        let profile = if vm_tables::is_vm(item) {
+            &Profile::NONE
+        } else {
+            profile
+        };
         let table = node_table(item, profile, crews, names, around, total)?;
         total += table.node_names.len();
         tables.push(table);
@@ -193,7 +215,7 @@ fn node_table(
         name: name.to_owned(),
         node_names,
         beta,
-        as_profile: !own_failure && own_beta.is_none(),
+        as_profile: !own_failure && own_beta.is_none() && !vm_tables::is_vm(item),
         failure: failure(&t, profile, &repair, around)?,
         ages: match t.item("ages").or(profile.node_default("ages")) {
             Some(item) => Some(ages::word(item)?),
@@ -202,6 +224,7 @@ fn node_table(
         repair,
         boot: match t.item("boot").or(profile.node_default("boot")) {
             Some(item) => delay::distribution(item, around.files)?,
+            None if vm_tables::is_vm(item) => vm_tables::BOOT,
             None => Distribution::Deterministic { value: 0.0 },
         },
         repair_hours: repair_hours(&t, profile)?,
@@ -214,6 +237,7 @@ fn node_table(
     let _ = (t.item(zones::ZONES), t.item(zones::REGIONS));
     // `sizes` reads it.
     let _ = t.item("size");
+    vm_tables::check_keys(&t)?;
     t.finish()?;
     Ok(table)
 }
@@ -221,8 +245,7 @@ fn node_table(
 /// The capacity of each node, in standard servers.
 pub(super) fn sizes(r: &Reader<'_>, nodes: &[NodeSpec]) -> Result<Vec<f64>> {
     let size = |item| super::traffic::size(&Reader::new(item, "a node")?);
-    let tables = reader::list(r.required("node")?)?.iter();
-    let sizes: Vec<f64> = tables.map(size).collect::<Result<_>>()?;
+    let sizes: Vec<f64> = tables(r)?.iter().map(size).collect::<Result<_>>()?;
     let size = |node: &NodeSpec| sizes.get(node.group).copied().unwrap_or(1.0);
     Ok(nodes.iter().map(size).collect())
 }

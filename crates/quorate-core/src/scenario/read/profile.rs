@@ -1,6 +1,6 @@
 //! Failure profiles: defaults for nodes, and trouble that nodes share.
 
-use super::{Surroundings, environment};
+use super::{Surroundings, environment, vm_tables};
 use crate::diagnostic::Diagnostic;
 use crate::scenario::document::{self, Entry, Item, Table, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError, SourceText};
@@ -27,26 +27,27 @@ pub struct Profile {
 }
 
 impl Profile {
+    pub(super) const NONE: Profile = Profile {
+        name: None,
+        texts: Vec::new(),
+        item: None,
+    };
+
     /// The profile that the command line or the scenario names.
     pub fn find(r: &Reader<'_>, around: &Surroundings<'_>) -> Result<Profile> {
         let own = r.item("profile");
         let (name, origin) = match (around.profile, own) {
             (Some(name), _) => (name.to_owned(), argument(name)),
             (None, Some(item)) => (reader::text(item)?.to_owned(), item.origin.clone()),
-            (None, None) => {
-                return Ok(Profile {
-                    name: None,
-                    texts: Vec::new(),
-                    item: None,
-                });
-            }
+            (None, None) => return Ok(Profile::NONE),
         };
         let (item, texts) = load(&name, &origin, origin.is_typed(), around, 0)?;
         check(&item)?;
         Ok(Profile {
             name: Some(name),
             texts,
-            item: Some(item),
+            // Without nodes it has nothing to describe.
+            item: r.item("node").and(Some(item)),
         })
     }
 
@@ -130,7 +131,7 @@ impl Profile {
         let Some(Value::Array(nodes)) = scenario.at_mut("node").map(|list| &mut list.value) else {
             return Ok(());
         };
-        for node in nodes {
+        for node in nodes.iter_mut().filter(|node| !vm_tables::is_vm(node)) {
             for key in ["failure", "repair", "boot"] {
                 if let (Some(own), Some(default)) = (node.at_mut(key), self.node_default(key))
                     && let Some(part) = range::mergeable(own)
@@ -150,10 +151,12 @@ impl Profile {
         let Some(name) = &self.name else {
             return Vec::new();
         };
-        let nodes = scenario
-            .child("node")
-            .and_then(|list| reader::list(list).ok());
-        let nodes = nodes.unwrap_or_default();
+        if self.item.is_none() {
+            return vec![
+                Diagnostic::warning("design-profile-without-nodes").value("profile", name),
+            ];
+        }
+        let nodes = servers(scenario);
         let mut overridden = Vec::new();
         let mut added = SHARED.iter().chain([&environment::KEY]);
         let mut is_used = added.any(|key| self.top(key).is_some());
@@ -170,7 +173,7 @@ impl Profile {
                 !is_part && !own.origin.is_typed()
             };
             let wins = |node: &&Item| keys.iter().any(|key| node.child(key).is_some_and(is_whole));
-            let groups: Vec<&str> = nodes.iter().filter(wins).filter_map(Item::name).collect();
+            let groups = Vec::from_iter(nodes.iter().copied().filter(wins).filter_map(Item::name));
             is_used |= groups.len() < nodes.len();
             if !groups.is_empty() {
                 let field = Diagnostic::note("design-field-of-groups").value("field", what);
@@ -198,15 +201,12 @@ impl Profile {
     /// Where the nodes of `scenario` get their mean times, before they are completed.
     pub(super) fn rate_sources(&self, scenario: &Item) -> RateSources {
         const MEANS: [&str; 6] = ["mean", "median", "rate", "scale", "factor", "value"];
-        let nodes = scenario
-            .child("node")
-            .and_then(|list| reader::list(list).ok());
         // A node that never fails has no rates.
         let fails = |node: &&Item| {
             let failure = node.child("failure").map(|own| &own.value);
             !matches!(failure, Some(Value::Text(text)) if text == "never")
         };
-        let nodes = Vec::from_iter(nodes.unwrap_or_default().iter().filter(fails));
+        let nodes = Vec::from_iter(servers(scenario).into_iter().filter(fails));
         // A shape alone leaves the mean to the profile.
         let sets_mean = |own: &Item| {
             let mut keys = MEANS.iter().chain(&["dist"]);
@@ -283,8 +283,16 @@ fn is_overridden(scenario: &Item, key: &str) -> bool {
     };
     let is_whole = |own: &Item| range::mergeable(own).is_none() || own.child("dist").is_some();
     let has_own = |node: &Item| keys.iter().any(|key| node.child(key).is_some_and(is_whole));
-    let nodes = scenario.child("node").map(reader::list);
-    matches!(nodes, Some(Ok(nodes)) if nodes.iter().all(has_own))
+    servers(scenario).into_iter().all(has_own)
+}
+
+/// The `[[node]]` tables that a profile applies to.
+fn servers(scenario: &Item) -> Vec<&Item> {
+    let tables = scenario
+        .child("node")
+        .and_then(|list| reader::list(list).ok());
+    let tables = tables.unwrap_or_default().iter();
+    tables.filter(|table| !vm_tables::is_vm(table)).collect()
 }
 
 /// `whole` with the fields of `part`. A distribution without a `mean` field, such as a mixture, is

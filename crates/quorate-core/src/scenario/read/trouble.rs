@@ -5,6 +5,7 @@ use super::names::{Names, NodeNames};
 use super::overlap::REPLACES;
 use super::{MAX_ENTRIES, Surroundings, ages};
 use crate::automaton::{Distribution, MAX_NODES};
+use crate::scenario::dependency::Dependency;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::mean_times::{MTBF, MTTR};
@@ -14,11 +15,21 @@ use crate::scenario::{
 };
 use std::collections::BTreeMap;
 
+/// Storage takes neither power nor network from nodes.
+const KINDS: [(&str, Option<ComponentKind>); 4] = [
+    ("power", Some(ComponentKind::Power)),
+    ("switch", Some(ComponentKind::Switch)),
+    ("site", Some(ComponentKind::Site)),
+    ("storage", None),
+];
+
 /// What several nodes suffer together.
 #[derive(Default)]
 pub struct SharedFaults {
     /// Shared components.
     pub components: Vec<Component>,
+    /// Components of kind `storage`.
+    pub storage: Vec<Dependency>,
     /// Events that hit several nodes at one instant.
     pub shocks: Vec<Shock>,
     /// Spontaneous partitions.
@@ -37,8 +48,13 @@ impl SharedFaults {
         for item in tables(r, "component")? {
             let t = Reader::new(item, "a component")?;
             let name = names.claim_field(&t, "a component")?;
-            self.components.push(component(&t, name, places, around)?);
-            t.flag_if_any(REPLACES)?;
+            match reader::word(t.required("kind")?, &KINDS)? {
+                Some(kind) => {
+                    (self.components).push(component(&t, name, kind, places, around)?);
+                    t.flag_if_any(REPLACES)?;
+                }
+                None => (self.storage).push(storage(&t, name, around)?),
+            }
             t.finish()?;
         }
         for item in tables(r, "shock")? {
@@ -69,18 +85,30 @@ fn tables<'a>(r: &Reader<'a>, key: &str) -> Result<&'a [Item]> {
         .map_or(Ok(&[][..]), |item| reader::list_up_to(item, MAX_ENTRIES))
 }
 
+/// A component of kind `storage`. Those that use it name it, so it has no nodes.
+fn storage(t: &Reader<'_>, name: String, around: &Surroundings<'_>) -> Result<Dependency> {
+    if let Some(item) = t.item("nodes") {
+        let message = "a storage component has no `nodes`";
+        return Err(ScenarioError::at(&item.origin, message, "does not apply").help(format!(
+            "write storage = \"{name}\" in a group of VMs, or any(component.{name}) in a service"
+        )));
+    }
+    Ok(Dependency {
+        name,
+        failure: delay::interval(MTBF.required(t)?, around.files)?,
+        repair: delay::distribution(MTTR.required(t)?, around.files)?,
+        ages: ages::ages(t)?,
+        is_component: true,
+    })
+}
+
 fn component(
     t: &Reader<'_>,
     name: String,
+    kind: ComponentKind,
     places: &NodeNames<'_>,
     around: &Surroundings<'_>,
 ) -> Result<Component> {
-    const KINDS: [(&str, ComponentKind); 3] = [
-        ("power", ComponentKind::Power),
-        ("switch", ComponentKind::Switch),
-        ("site", ComponentKind::Site),
-    ];
-    let kind = reader::word(t.required("kind")?, &KINDS)?;
     let battery_item = t.item("battery");
     if let (ComponentKind::Switch, Some(item)) = (kind, battery_item) {
         return Err(ScenarioError::at(

@@ -40,6 +40,7 @@ impl Resize {
         let components = components.map(|c| (&c.name, &c.nodes));
         let shocks = scenario.shocks.iter().map(|s| (&s.name, &s.nodes));
         let sides = scenario.partitions.iter().filter_map(|p| match &p.split {
+            _ if scenario.environment.site_links.contains(&p.name) => None,
             Split::Groups(sides) => Some((&p.name, sides.first()?)),
             Split::OneNode | Split::Halves => None,
         });

@@ -15,6 +15,11 @@ use std::collections::BTreeSet;
 pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> {
     let mut read = BTreeSet::new();
     collect_words(document, &mut read);
+    // A group of VMs may give the name of its storage in place of the signal.
+    let mut names = Vec::new();
+    let of_vms = scenario.vms.groups.iter().flat_map(|group| &group.storage);
+    of_vms.for_each(|located| located.expression.names(&mut names));
+    read.extend(names.iter().map(|name| name.text.as_str()));
     let mut warnings = Vec::new();
     for protocol in &scenario.protocols {
         let pool = parameters::of(&protocol.kind).pool.as_ref();
@@ -46,8 +51,13 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
         }
     }
     for one in &scenario.dependencies {
-        if !read.contains(one.signal().as_str()) {
-            warnings.push(Diagnostic::warning("design-dependency-unused").value("name", &one.name));
+        let is_of_data = scenario.data_sets.iter().any(|data| data.name == one.name);
+        if !is_of_data && !read.contains(one.signal().as_str()) {
+            let warning = match one.is_component {
+                true => Diagnostic::warning("design-storage-unused"),
+                false => Diagnostic::warning("design-dependency-unused"),
+            };
+            warnings.push(warning.value("name", &one.name));
         }
     }
     let has_demand = scenario.services.iter().any(|s| s.demand.is_some());
@@ -213,7 +223,8 @@ fn covers(rule: &Unused, path: &str) -> bool {
     rule.parameters.iter().any(names) && !rule.values.contains_key(path)
 }
 
-/// A `count` that was raised by hand leaves the new nodes out of the lists of the sites.
+/// A `count` that was raised by hand leaves the new nodes out of the lists of the sites, and a
+/// witness in none of them is a hidden further site.
 fn outside_of_sites(scenario: &Scenario) -> Vec<Diagnostic> {
     let mut is_placed = vec![false; scenario.nodes.len()];
     for site in scenario
@@ -223,15 +234,26 @@ fn outside_of_sites(scenario: &Scenario) -> Vec<Diagnostic> {
     {
         site.nodes.iter().for_each(|node| is_placed[*node] = true);
     }
+    // Declared zones have warnings of their own.
+    let has_own_sites = scenario.placement.zones.is_empty()
+        && !scenario.placement.is_declared
+        && scenario.zones().len() > 1;
     let of_group = |group: &super::Group| {
         let outside = group.members.iter().filter(|node| !is_placed[**node]);
         let names: Vec<&str> = outside
             .map(|node| scenario.nodes[*node].name.as_str())
             .collect();
-        (!names.is_empty() && names.len() < group.members.len()).then(|| {
-            let warning = Diagnostic::warning("design-nodes-outside-sites");
-            warning.value("nodes", names).value("group", &group.name)
-        })
+        let warning = match names.len() {
+            0 => return None,
+            count if count < group.members.len() => {
+                Diagnostic::warning("design-nodes-outside-sites").value("nodes", names)
+            }
+            _ if has_own_sites && scenario.is_server(group.members[0]) => {
+                Diagnostic::warning("design-group-outside-sites")
+            }
+            _ => return None,
+        };
+        Some(warning.value("group", &group.name))
     };
     scenario.groups.iter().filter_map(of_group).collect()
 }

@@ -6,6 +6,7 @@ use crate::model::Model;
 use crate::scenario::Scenario;
 use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::gray::Effect;
+use crate::scenario::vms::VMS;
 use crate::world::gray::faults::GRAY_FAULTS;
 use crate::world::gray::paths::GRAY_PATHS;
 use crate::world::hang::HANGS;
@@ -335,6 +336,7 @@ impl<const W: usize> Sources<W> {
     pub(crate) fn draws_mishaps(&self, automaton: &str) -> bool {
         let family = automaton.split_once('.').map(|(family, _)| family);
         matches!(family, Some("coverage" | "maintenance" | "human_error"))
+            || automaton == VMS
             || self.coverages.iter().any(|name| name == automaton)
     }
 

@@ -108,7 +108,7 @@ pub fn lose_and_return<const W: usize>(
     how: LossOrder,
     lost: NodeSet<W>,
 ) -> Result<(Loss, QuiescentStates<W>), ExploreError> {
-    let all = explorer.model().blueprint().all_nodes();
+    let all = explorer.model().blueprint().machines();
     let states = explorer.after(start, &[Act::Order(how.command(lost, all))])?;
     loss(explorer, &states, how, lost.iter().collect())
 }
@@ -146,7 +146,7 @@ pub fn without<const W: usize>(
         )?;
         return Ok(result);
     }
-    let all = explorer.model().blueprint().all_nodes();
+    let all = explorer.model().blueprint().machines();
     for &lost in sets {
         let states = explorer.after(from, &[Act::Order(how.command(lost, all))])?;
         result.push(Left {
@@ -169,7 +169,7 @@ fn one_by_one<const W: usize>(
     if order.len() == max_nodes {
         return Ok(());
     }
-    let all = explorer.model().blueprint().all_nodes();
+    let all = explorer.model().blueprint().machines();
     for node in all {
         if order.contains(&node) {
             continue;
@@ -229,7 +229,7 @@ fn descend<const W: usize>(
     max_nodes: usize,
     losses: &mut Vec<Loss>,
 ) -> Result<QuiescentStates<W>, ExploreError> {
-    let all = explorer.model().blueprint().all_nodes();
+    let all = explorer.model().blueprint().machines();
     let last = NodeSet::single(order[order.len() - 1]);
     let states = explorer.after(from, &[Act::Order(how.command(last, all))])?;
     let (result, back) = loss(explorer, &states, how, order.clone())?;

@@ -64,6 +64,15 @@ impl<const W: usize> Builder<'_, W> {
         self.unless_any(&failed_failover(service), up)
     }
 
+    /// The condition of a service, which also requires that its data is not being restored.
+    pub(super) fn unless_restoring(&self, service: &ServiceSpec, up: Test<W>) -> Test<W> {
+        let data_sets = self.scenario.data_sets.iter();
+        let needed = data_sets.filter(|data| data.services.contains(&service.name));
+        let signal = |name: &str| self.blueprint.signal_named(&format!("component.{name}"));
+        let intact = needed.filter_map(|data| signal(&data.name));
+        intact.fold(up, |up, signal| and(up, Test::Any(Set::Signal(signal))))
+    }
+
     /// Where the process hangs that this operator kills before starting it.
     pub(super) fn killed_by(&self, operator: &OperatorSpec) -> Option<SetId> {
         let Target::Process(name) = &operator.target else {
@@ -104,6 +113,16 @@ impl<const W: usize> Builder<'_, W> {
         }
         Set::Meet(parts)
     }
+}
+
+/// A conjunction with one more part.
+pub(super) fn and<const W: usize>(test: Test<W>, further: Test<W>) -> Test<W> {
+    let mut parts = match test {
+        Test::And(parts) => parts,
+        single => vec![single],
+    };
+    parts.push(further);
+    Test::And(parts)
 }
 
 fn failed_failover(service: &ServiceSpec) -> String {

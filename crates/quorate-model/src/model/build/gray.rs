@@ -45,8 +45,12 @@ impl<const W: usize> Builder<'_, W> {
         if !spec.faults.is_empty() {
             self.claim_owner();
             let faults = Faults::new(&spec.faults, &mut self.blueprint);
-            self.gray.in_effect = faults.in_effect();
             for (fault, nodes) in spec.faults.iter().zip(faults.in_effect()) {
+                let nodes = match self.vms.as_mut().filter(|_| fault.effect.is_of_network()) {
+                    Some((_, vms)) => vms.with_guests(nodes, &mut self.blueprint),
+                    None => nodes,
+                };
+                self.gray.in_effect.push(nodes);
                 self.declare(fault, nodes);
             }
             self.gray.calm = Some(faults.calm);

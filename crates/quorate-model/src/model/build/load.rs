@@ -1,5 +1,6 @@
 //! The load of a model, and the signals through which it acts on the rest.
 
+use super::environment::and;
 use super::{Builder, Service, Set, Test, demand};
 use crate::automaton::SetId;
 use crate::model::Followed;
@@ -107,11 +108,6 @@ impl<const W: usize> Builder<'_, W> {
         let Some(signal) = self.blueprint.signal_named(name) else {
             return up;
         };
-        let mut parts = match up {
-            Test::And(parts) => parts,
-            single => vec![single],
-        };
-        parts.push(Test::Not(Box::new(Test::Any(Set::Signal(signal)))));
-        Test::And(parts)
+        and(up, Test::Not(Box::new(Test::Any(Set::Signal(signal)))))
     }
 }

@@ -42,14 +42,10 @@ impl<const W: usize> Loss<W> {
         })
     }
 
-    /// The paths before and behind the entry.
-    fn hops(&self, entry: Node, server: Node, step: &Step<'_, W>) -> [Path; 2] {
-        [(None, entry), (Some(entry), server)]
-            .map(|(from, to)| self.gray.path(from, Some(to), step))
-    }
-
+    /// Of the paths before and behind the entry, the one that loses more.
     fn worse_hop(&self, (entry, server): (Node, Node), step: &Step<'_, W>) -> Path {
-        let [before, behind] = self.hops(entry, server, step);
+        let [before, behind] = [(None, entry), (Some(entry), server)]
+            .map(|(from, to)| self.gray.path(from, Some(to), step));
         match behind.round_trip().loss > before.round_trip().loss {
             true => behind,
             false => before,
@@ -58,7 +54,11 @@ impl<const W: usize> Loss<W> {
 
     /// Whether the path from a load balancer to this server is impaired.
     pub fn impairs(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
-        !self.hops(entry, server, step)[1].is_healthy()
+        !self.gray.path(Some(entry), Some(server), step).is_healthy()
+    }
+
+    fn is_calm(&self, step: &Step<'_, W>) -> bool {
+        (self.gray.impairments.iter()).all(|one| step.get(one.nodes).is_empty())
     }
 
     pub fn forget(&self, step: &mut Step<'_, W>) {
@@ -74,6 +74,9 @@ impl<const W: usize> Client<W> {
 
     pub(super) fn watch_loss(&self, step: &mut Step<'_, W>) {
         let Some(loss) = &self.loss else { return };
+        if loss.is_calm(step) {
+            return loss.forget(step);
+        }
         let is_losing = self.is_losing(step);
         let (entry, server) = self.ends(step);
         let ends = (entry.zip(server)).filter(|_| is_losing || self.phase(step) == Phase::Open);

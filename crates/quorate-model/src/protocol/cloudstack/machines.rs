@@ -1,7 +1,9 @@
 //! Virtual machines: where they run, how they are lost, and how they come back.
 
 use super::{Cloudstack, Storage};
+use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::{Command, Node, NodeCommand, NodeSet, Step};
+use crate::protocol::hosted::keep;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
@@ -78,6 +80,21 @@ impl<const W: usize> Cloudstack<W> {
     pub(super) fn give_away(&self, host: Node, step: &mut Step<'_, W>) {
         self.end(host, step);
         self.schedule(host, step);
+        if let Some(vms) = self.vms.filter(|_| self.settings.storage != Storage::Local) {
+            step.insert(vms.released, host);
+        }
+    }
+
+    /// Withdraws the decisions about nodes that are VMs once they have been carried out.
+    pub(super) fn tend_vms(&self, step: &mut Step<'_, W>) {
+        let Some(vms) = self.vms else { return };
+        let is_managed = self.is_managed(step);
+        step.retain(vms.released, step.get(vms.occupied));
+        step.retain(vms.starting, step.get(vms.waiting));
+        let eligible = self.targets(step).when(is_managed) - step.get(vms.released);
+        step.put(vms.eligible, eligible);
+        let is_due = is_managed && step.get(vms.waiting) != step.get(vms.starting);
+        keep(self.timers.restart_vms, is_due, self.settings.restart, step);
     }
 
     /// The machines of a host that have HA are given to the workers.
@@ -94,6 +111,12 @@ impl<const W: usize> Cloudstack<W> {
                 step.arm(self.timers.owner.at(host), self.settings.owner);
             }
             return;
+        }
+        // An agent that speaks again reports only the VMs that have ended.
+        let has_ended =
+            |vms: &ManagedVms| !self.sound(step).contains(host) && step.has(vms.occupied, host);
+        if let Some(vms) = self.vms.filter(has_ended) {
+            step.insert(vms.released, host);
         }
         let down = step.count(self.own.ha_down.at(host));
         if down > 0 {

@@ -37,7 +37,10 @@
 //! its heartbeat for some minutes reboots its host (CS KVMHAMonitor). Over iSCSI they are stopped,
 //! and those with HA are restarted. With local storage there is no HA (CD).
 //!
-//! NOT modelled: single machines and their offerings (only how many), live migration, system
+//! **Nodes that are VMs** and name it as their manager are restarted whenever its machines with HA
+//! would be. Their memory and storage are their own.
+//!
+//! NOT modelled: the offerings of the machines that it counts, live migration, system
 //! machines and console proxies, secondary storage (a service of its own), the 150 s until
 //! another management server takes over what a dead one was doing, samples of the activity
 //! check that see a fresh heartbeat, zones, Mold's development branch.
@@ -48,6 +51,7 @@ mod reasons;
 
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counter, Counters, Delay, Level, Mark, Nanos, Node, NodeCommand,
@@ -68,6 +72,8 @@ pub struct Cloudstack<const W: usize> {
     storage: OptionalSet<W>,
     primary: OptionalSet<W>,
     oobm: OptionalSet<W>,
+    /// Nodes that are VMs, beside those that it counts.
+    vms: Option<ManagedVms>,
     world: WorldSignals,
     signals: Signals,
     levels: Levels,
@@ -218,6 +224,8 @@ variables! {
         owner: Timers,
         heartbeat: Timers = "storage_heartbeat",
         restart: Timer,
+        /// The same for nodes that are VMs.
+        restart_vms: Timer,
     }
 }
 
@@ -310,6 +318,7 @@ impl<const W: usize> Cloudstack<W> {
             storage: OptionalSet::read(site, "storage", hosts)?,
             primary: OptionalSet::read(site, "primary_storage", hosts)?,
             oobm: OptionalSet::read(site, "oobm", hosts)?,
+            vms: site.vms(blueprint),
             world: site.signals,
             signals: Signals::register(name, hosts, blueprint),
             levels,
@@ -369,6 +378,7 @@ impl<const W: usize> Cloudstack<W> {
         self.follow_machines(step);
         self.follow_hosts(step);
         self.follow_queue(step);
+        self.tend_vms(step);
         self.publish(step);
     }
 }
@@ -421,7 +431,12 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
         self.storage.signals(&mut reads);
         self.primary.signals(&mut reads);
         self.oobm.signals(&mut reads);
+        reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
         reads
+    }
+
+    fn writes(&self) -> Vec<SetId> {
+        self.vms.iter().flat_map(|vms| vms.decisions()).collect()
     }
 
     fn commands(&self) -> Vec<&str> {
@@ -458,6 +473,8 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
             self.reboots(host, step);
         } else if timer == self.timers.restart {
             self.restart(step);
+        } else if let Some(vms) = self.vms.filter(|_| timer == self.timers.restart_vms) {
+            step.put(vms.starting, step.get(vms.waiting));
         }
         self.settle(step);
     }

@@ -61,10 +61,12 @@ mod reasons;
 mod resource;
 pub mod schedule;
 mod settings;
+mod vms;
 mod watchdog;
 
 use super::membership::Membership;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::Narrator;
 use crate::automaton::{
     Automaton, Blueprint, Command, Mark, Node, NodeSet, ProcessCommand, Reason, SetId, Sets, Step,
@@ -90,6 +92,7 @@ pub struct Pacemaker<const W: usize> {
     members: NodeSet<W>,
     settings: Settings,
     resources: Vec<Resource<W>>,
+    vms: Option<ManagedVms>,
     policy: Policy,
     fencing: Fencing<W>,
     watchdog: Watchdog,
@@ -210,7 +213,8 @@ impl<const W: usize> Pacemaker<W> {
             }
             resources.push(Resource::new(resource, site, members, blueprint)?);
         }
-        if resources.is_empty() {
+        let vms = site.vms(blueprint);
+        if resources.is_empty() && vms.is_none() {
             return Err(p
                 .error("resource_stickiness", format!("`{name}` has no resources"))
                 .help(format!("add [protocol.{name}.resource.NAME]")));
@@ -227,6 +231,7 @@ impl<const W: usize> Pacemaker<W> {
             members,
             settings: Settings::read(site, blueprint)?,
             resources,
+            vms,
             policy,
             fencing: Fencing::read(site, blueprint)?,
             watchdog: Watchdog::read(site, blueprint)?,
@@ -303,6 +308,7 @@ impl<const W: usize> Pacemaker<W> {
             }
         }
         self.tend_watchdogs(step);
+        self.tend_vms(step);
         self.publish(step);
     }
 }
@@ -342,6 +348,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
                 .map(|node| self.membership.views.at(node)),
         );
         self.fencing.signals(&mut reads);
+        reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
         for resource in &self.resources {
             reads.extend(resource.software.iter().flat_map(|one| one.reads()));
             resource.needs.signals(&mut reads);
@@ -349,6 +356,10 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
             resource.preferred.signals(&mut reads);
         }
         reads
+    }
+
+    fn writes(&self) -> Vec<SetId> {
+        self.vms.iter().flat_map(|vms| vms.decisions()).collect()
     }
 
     fn commands(&self) -> Vec<&str> {

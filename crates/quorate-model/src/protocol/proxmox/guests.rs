@@ -142,6 +142,8 @@ impl<const W: usize> Proxmox<W> {
     }
 
     pub(super) fn freeze(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        let frozen = nodes & self.with_vms(step);
+        change(self.own.frozen_vms, frozen, NodeSet::EMPTY, step);
         for guest in &self.guests {
             change(
                 guest.own.frozen,
@@ -226,6 +228,7 @@ impl<const W: usize> Proxmox<W> {
     pub(super) fn missed(&self, masters: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let mut missed = NodeSet::EMPTY;
         for master in masters {
+            missed |= self.with_managed_vms(step) - self.ring(master, step);
             for guest in &self.guests {
                 let seen = step
                     .get(guest.hosted.cells.home)
@@ -244,8 +247,11 @@ impl<const W: usize> Proxmox<W> {
         // A mark on a node of its own ring that others do not see is another partition's.
         let fenced = fence - step.get(self.own.agent_locked) - (ring - self.heard(step));
         let online = ring - fence - step.get(self.signals.shutting_down);
-        let mut busy = !fenced.is_empty();
+        let thawed = step.get(self.own.frozen_vms) & ring & lrm;
+        let mut busy = !(fenced | thawed).is_empty();
         if acts {
+            self.release_vms(fenced, step);
+            change(self.own.frozen_vms, NodeSet::EMPTY, thawed, step);
             step.remove_all(self.signals.fence, fenced);
             // The master now holds their locks, and lets them expire.
             change(self.own.agent_locked, fenced, NodeSet::EMPTY, step);
@@ -322,6 +328,7 @@ impl<const W: usize> Proxmox<W> {
     /// One round of an LRM: it becomes active, and starts the guests that are not running.
     fn start_guests(&self, node: Node, step: &mut Step<'_, W>) {
         step.insert(self.signals.active, node);
+        self.start_vms(node, step);
         for guest in &self.guests {
             if !guest.to_start(step).contains(node) {
                 continue;
@@ -346,7 +353,8 @@ impl<const W: usize> Proxmox<W> {
     pub(super) fn tend_guests(&self, step: &mut Step<'_, W>) {
         let (own, times) = (&self.own, &self.times);
         let up = step.get(self.world.up);
-        let [mut homes, mut managed, mut to_start] = [NodeSet::EMPTY; 3];
+        let (mut homes, mut managed) = (self.with_vms(step), self.with_managed_vms(step));
+        let mut to_start = self.with_waiting_vms(step);
         for guest in &self.guests {
             let hosted = &guest.hosted;
             hosted.end(self.members - up, step);

@@ -37,6 +37,8 @@
 //! or with the action `force_shutdown`; the fault `start` withdraws it. In maintenance, the operator
 //! is assumed to stop such a guest at once.
 //!
+//! **Nodes that are VMs** (`vms`) count as guests of their host. They have no start failures.
+//!
 //! **Two quorate partitions**, which `two_node` and `pvecm expected` allow, each elect a master
 //! and run the guests. When they merge, one copy is assumed to be stopped.
 //!
@@ -48,10 +50,12 @@
 
 mod guests;
 mod locks;
+mod vms;
 
 use super::hosted::{self, Hosted};
 use super::membership::Membership;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason, SetId,
@@ -97,6 +101,7 @@ pub(crate) struct Proxmox<const W: usize> {
     hardware_watchdog: bool,
     times: Times,
     guests: Vec<Guest<W>>,
+    vms: Option<ManagedVms>,
     signals: Signals,
     own: Own,
 }
@@ -149,6 +154,8 @@ variables! {
         resetting: SetId,
         /// Nodes whose shutdown an operator is forcing.
         forced: SetId,
+        /// Nodes whose VMs are in the state `freeze`.
+        frozen_vms: SetId,
         manager_lock: Timers,
         agent_lock: Timers,
         watchdog: Timers,
@@ -213,7 +220,8 @@ impl<const W: usize> Proxmox<W> {
         let (answering, forming) = (of_cluster("member")?, of_cluster("forming")?);
         let signals = Signals::register(name, members, blueprint);
         let mut guests = Vec::new();
-        for guest in hosted::names(site, "guest", Signals::MEANINGS)? {
+        let vms = site.vms(blueprint);
+        for guest in hosted::names(site, "guest", Signals::MEANINGS, vms.is_some())? {
             guests.push(Guest::new(site, guest, blueprint)?);
         }
         site.may_need_somebody(blueprint);
@@ -238,6 +246,7 @@ impl<const W: usize> Proxmox<W> {
                 idle: p.positive_duration("idle_after")?,
             },
             guests,
+            vms,
             signals,
             own: Own::register(name, blueprint),
         })
@@ -267,6 +276,7 @@ impl<const W: usize> Proxmox<W> {
         self.follow_daemons(step);
         self.tend_locks(step);
         self.tend_guests(step);
+        self.tend_vms(step);
         self.resume_shutdowns(step);
         let quorate = step.get(self.membership.quorate) & step.get(self.answering);
         let waiting = step.get(self.answering) & self.members;
@@ -298,7 +308,12 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
         }
         reads.extend(self.members.iter().map(|n| self.membership.views.at(n)));
         self.hosted().for_each(|one| one.reads(&mut reads));
+        reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
         reads
+    }
+
+    fn writes(&self) -> Vec<SetId> {
+        self.vms.iter().flat_map(|vms| vms.decisions()).collect()
     }
 
     fn commands(&self) -> Vec<&str> {
@@ -311,7 +326,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
         let master = self.writing(self.crm, step).at_most(1);
         step.put_private(self.own.elected, master);
         step.put_private(self.own.manager_locked, master);
-        let active = self.lay_out(step);
+        let active = self.lay_out(step) | self.with_vms(step);
         step.put(self.signals.active, active);
         step.put_private(self.own.agent_locked, active);
         self.update(step);
@@ -381,7 +396,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
             .guests
             .iter()
             .filter_map(|guest| self.reason(guest, step));
-        reasons.collect()
+        reasons.chain(self.reason_for_vms(step)).collect()
     }
 
     fn narrator(&self) -> Option<&dyn Narrator<W>> {

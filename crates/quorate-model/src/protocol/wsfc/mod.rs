@@ -57,6 +57,7 @@ mod roles;
 use super::hosted::{self, Hosted};
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, Resolver, Site, by_node, names};
+use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
@@ -105,6 +106,7 @@ pub(crate) struct Wsfc<const W: usize> {
     quarantine_threshold: u64,
     times: Times,
     roles: Vec<Role<W>>,
+    vms: Option<ManagedVms>,
     signals: Signals,
     own: Own,
 }
@@ -220,7 +222,8 @@ impl<const W: usize> Wsfc<W> {
         };
         let signals = Signals::register(name, members, blueprint);
         let mut roles = Vec::new();
-        for role in hosted::names(site, "role", Signals::MEANINGS)? {
+        let vms = site.vms(blueprint);
+        for role in hosted::names(site, "role", Signals::MEANINGS, vms.is_some())? {
             roles.push(Role::new(site, role, blueprint)?);
         }
         Ok(Wsfc {
@@ -250,6 +253,7 @@ impl<const W: usize> Wsfc<W> {
                 quarantine: p.duration("quarantine_duration")?,
             },
             roles,
+            vms,
             signals,
             own: Own::register(name, blueprint),
         })
@@ -262,6 +266,7 @@ impl<const W: usize> Wsfc<W> {
     fn update(&self, step: &mut Step<'_, W>) {
         self.tend_membership(step);
         self.tend_roles(step);
+        self.tend_vms(step);
     }
 }
 
@@ -289,7 +294,12 @@ impl<const W: usize> Automaton<W> for Wsfc<W> {
         reads.extend(nodes.map(|node| world.reach.at(node)));
         self.witness_reach.signals(&mut reads);
         self.hosted().for_each(|one| one.reads(&mut reads));
+        reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
         reads
+    }
+
+    fn writes(&self) -> Vec<SetId> {
+        self.vms.iter().flat_map(|vms| vms.decisions()).collect()
     }
 
     fn commands(&self) -> Vec<&str> {

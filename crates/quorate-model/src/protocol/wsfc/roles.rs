@@ -191,6 +191,9 @@ impl<const W: usize> Wsfc<W> {
     /// Nodes have dropped out: their virtual machines wait for them.
     pub(super) fn isolate(&self, dropped: NodeSet<W>, step: &mut Step<'_, W>) {
         let waits = self.times.resiliency > Nanos::ZERO;
+        if let Some(vms) = self.vms.filter(|_| waits) {
+            step.insert_all(self.signals.isolated, step.get(vms.occupied) & dropped);
+        }
         for role in self.roles.iter().filter(|role| role.is_vm && waits) {
             step.insert_all(
                 self.signals.isolated,
@@ -306,6 +309,20 @@ impl<const W: usize> Wsfc<W> {
                 step,
             );
         }
+    }
+
+    /// Nodes that are VMs follow the rules of a role with `virtual_machine`.
+    pub(super) fn tend_vms(&self, step: &mut Step<'_, W>) {
+        let Some(vms) = self.vms else { return };
+        let (member, cluster) = (step.get(self.signals.member), step.get(self.own.cluster));
+        let isolated = step.get(self.signals.isolated);
+        let resuming = (isolated | cluster).when(self.times.resiliency > Nanos::ZERO);
+        let gone = self.members - cluster - step.get(self.own.forced) - isolated;
+        let released = (gone & step.get(vms.occupied)).when(!member.is_empty());
+        step.put(vms.released, released);
+        step.put(vms.stopping, self.members - member - resuming);
+        step.put(vms.eligible, member);
+        step.put(vms.starting, member);
     }
 
     pub(super) fn role_timer(&self, timer: Timer, step: &mut Step<'_, W>) {

@@ -5,14 +5,16 @@ use super::{Row, label, name};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
-use crate::report::text::digits;
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::layout::listed;
 use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::{digits, disaster};
 use crate::runner::analysis::decision::{
     Decision, DecisionRule, DesignFigures, FailoverTime, MATERIAL_S, MATERIAL_SHARE, OtherService,
     TargetStatus,
 };
+use crate::runner::disaster::{DisasterRecovery, Objective};
+use std::collections::BTreeSet;
 
 /// The steps that get a sentence each. More get a row.
 const SPOKEN_STEPS: usize = 3;
@@ -33,6 +35,7 @@ pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
     table.add_downtime();
     table.add_node_loss();
     table.add_load();
+    table.add_disaster_recovery();
     table.add_outcomes();
     let figures = table.rows.len();
     table.add_costs();
@@ -205,6 +208,32 @@ impl Table<'_> {
         self.add(Plain, [message("decision-load-factor"), brief], |one| {
             one.load_factor_one_lost.map(digits::factor)
         });
+    }
+
+    fn add_disaster_recovery(&mut self) {
+        let (decision, wording) = (self.decision, self.wording);
+        let all = decision
+            .designs
+            .iter()
+            .flat_map(|one| &one.disaster_recovery);
+        for name in BTreeSet::from_iter(all.map(|one| &one.data)) {
+            let mut add = |title: Diagnostic, cell: &dyn Fn(&DisasterRecovery) -> String| {
+                self.add(Decisive, both(title.value("data", name)), |one| {
+                    let mut all = one.disaster_recovery.iter();
+                    all.find(|found| found.data == *name).map(cell)
+                });
+            };
+            add(message("decision-recovery"), &|found| {
+                let [rpo, rto] = Objective::BOTH.map(|one| disaster::worst(found, one, wording));
+                match found.worst(Objective::Rto).and(found.rto_s) {
+                    Some(_) => format!("{rpo} / {rto}"),
+                    None => rpo,
+                }
+            });
+            add(message("decision-permanent-loss"), &|found| {
+                disaster::probability(found.permanent_loss_per_year)
+            });
+        }
     }
 
     fn add_outcomes(&mut self) {

@@ -53,7 +53,11 @@ pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diag
             (Standing::Open, vec![alone], ranked().next())
         }
         None => {
-            let key = |one: &&DesignFigures| (one.targets, share(decision, one).to_bits());
+            let key = |one: &&DesignFigures| {
+                let recovery = one.disaster_recovery.iter().flat_map(|data| data.targets());
+                let missed = recovery.filter(|(.., status)| *status != TargetStatus::Met);
+                (one.targets, missed.count(), share(decision, one).to_bits())
+            };
             let closest = ranked().min_by_key(key);
             let (standing, sentence) = match closest.and_then(|one| one.targets) {
                 Some(TargetStatus::Undecided) => (Standing::Open, message("decision-none-proven")),

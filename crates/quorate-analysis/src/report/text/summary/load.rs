@@ -147,6 +147,11 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
         let finding = about(finding, row).value("percent", room.abs());
         summary.finding(&finding.value("bottleneck", bottleneck));
     }
+    (analysis
+        .diagnostics
+        .iter()
+        .filter(|one| one.is("load-vm-allocation")))
+    .for_each(|one| summary.finding(one));
     let judged = last.map_or(0, |row| row.lost);
     if let Some(year) = year.filter(|_| in_year.is_none() && last.is_some())
         && let Some(row) = year.rows.get(judged)

@@ -85,6 +85,8 @@ fn target_name(kind: TargetKind) -> Diagnostic {
         TargetKind::Utilisation => message("plan-target-utilisation"),
         TargetKind::Latency => message("plan-target-latency"),
         TargetKind::PeakLatency => message("plan-target-peak-latency"),
+        TargetKind::Rpo => message("disaster-rpo"),
+        TargetKind::Rto => message("disaster-rto"),
     }
 }
 
@@ -311,7 +313,13 @@ impl<'a> Plan<'a> {
         let last = stated.pop().map(qualified);
         let at_peak = (self.report.latency_lost)
             .map(|lost| message("plan-latency-at-peak").value("lost", lost));
-        [stated.pop(), last, at_peak, failover, utilisation]
+        let recovery = (self
+            .report
+            .design
+            .as_ref()
+            .filter(|one| one.has_recovery_targets))
+        .map(|_| message("plan-recovery-targets"));
+        [stated.pop(), last, at_peak, failover, utilisation, recovery]
             .into_iter()
             .flatten()
             .collect()

@@ -6,7 +6,7 @@ use super::{Summary, SummaryTable, Tone, digits, latency};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::causes;
 use crate::report::text::forecast::{self, Spread};
-use crate::report::text::numbers;
+use crate::report::text::{disaster, numbers};
 use crate::runner::RunOutcome;
 use crate::runner::outcome::ServiceOutcome;
 
@@ -49,6 +49,9 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
         None => without_services(&mut summary, outcome),
     }
     let of_latency = latency::add_findings(&mut summary, outcome, language);
+    for found in &outcome.disaster_recovery {
+        (disaster::sentences(found, wording).iter()).for_each(|one| summary.finding(one));
+    }
     other_findings(&mut summary, outcome);
     let cautions = design::cautions(outcome, language).into_iter();
     let (unplaced, cautions): (Vec<_>, Vec<_>) = cautions.partition(design::is_unplaced_demand);

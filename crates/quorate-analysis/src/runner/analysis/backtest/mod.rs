@@ -1,7 +1,6 @@
 //! Backtests: replays recorded node outages through a design in place of its random failures, and
 //! compares the result with a forecast from earlier records. See docs/reference/history.md#backtest.
 
-mod causes;
 mod example;
 mod fleet;
 mod groups;
@@ -24,6 +23,7 @@ use crate::model::{build, with_width};
 use crate::runner::assumptions::{Assumed, Basis};
 use crate::runner::forecaster::{Design, Forecasts};
 use crate::runner::request::Request;
+use crate::runner::without_causes;
 use crate::runner::{ProgressObserver, RunError};
 use example::timestamp;
 use fleet::Fleet;
@@ -76,8 +76,8 @@ pub fn run(
     }
     let placement = &Placement::new(&scenario, history, question.map, question.by_name)
         .map_err(AnalysisError::Refused)?;
-    let transitions = causes::spontaneous_transitions(&scenario, files)?;
-    let not_replayed = causes::remove(&mut scenario, &transitions);
+    let transitions = without_causes::spontaneous_transitions(&scenario, files)?;
+    let not_replayed = without_causes::remove(&mut scenario, &transitions);
     let (scenario, fleet) = (&scenario, &Fleet::new(history));
     let replayed = with_width!(scenario, W => {
         let model = &build::model::<W>(scenario, files)?;

@@ -1,10 +1,11 @@
 //! The forecast that a backtest is compared with: the design, with fitted node failures as its only
 //! cause of downtime.
 
-use super::causes::{self, NO_TIME};
+use crate::automaton::Distribution;
 use crate::protocol::CATALOGUE;
 use crate::runner::forecaster::{Design, Forecaster, Forecasts};
 use crate::runner::request::Request;
+use crate::runner::without_causes;
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::range::{Scores, Uncertainty};
 use crate::scenario::read::{self, Surroundings};
@@ -74,7 +75,7 @@ fn with_profile(
     let (design, transitions) = (design.clone(), transitions.to_vec());
     let draw = move |files: &dyn Files, scores: Scores<'_>| {
         let mut drawn = read::drawn(&design, files, scores)?;
-        causes::remove(&mut drawn, &transitions);
+        without_causes::remove(&mut drawn, &transitions);
         take_failures(&mut drawn, read::drawn(&nodes, &profile, scores)?);
         Ok(drawn)
     };
@@ -97,7 +98,7 @@ fn take_failures(design: &mut Scenario, fitted: Scenario) {
     for (node, fitted) in design.nodes.iter_mut().zip(fitted.nodes) {
         (node.failure, node.ages, node.repair) = (fitted.failure, fitted.ages, fitted.repair);
         // Recorded outages include the boot.
-        node.boot = NO_TIME;
+        node.boot = Distribution::Deterministic { value: 0.0 };
     }
     design.shocks = fitted.shocks;
     for mut component in fitted.components {

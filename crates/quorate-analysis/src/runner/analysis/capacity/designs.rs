@@ -160,6 +160,11 @@ impl<'a> Designs<'a> {
         Ok(Cluster::new(scenario, losses, workload, self.limit))
     }
 
+    pub(super) fn has_sized_vms(&self, group: usize) -> bool {
+        let first = self.today.groups[group].members.first();
+        (first.and_then(|node| self.today.vms.group_of(*node))).is_some_and(|one| one.is_sized())
+    }
+
     fn size(&self, layout: &Layout, group: usize, today: &Workload) -> f64 {
         let first = self.today.groups[group].members.first();
         first.map_or(1.0, |node| today.sizes[*node]) * layout.level(Lever::Size(group)) as f64
@@ -176,6 +181,8 @@ impl<'a> Designs<'a> {
                 let is_useful = |count: &u64| parity.is_none_or(|parity| count % 2 == parity);
                 (now + 1..=now + free).filter(is_useful).collect()
             }
+            // A larger VM would need room that its hosts may not have.
+            Lever::Size(group) if self.has_sized_vms(group) => Vec::new(),
             Lever::Size(group) => {
                 let size = self.size(&self.layout_today(), group, &self.workload);
                 let most = MAX_ENLARGEMENT.min((MAX_SIZE / size) as u64);

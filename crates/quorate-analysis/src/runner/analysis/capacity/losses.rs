@@ -7,6 +7,7 @@ use crate::engine::loss::{self, Loss};
 use crate::model::measure::Reading;
 use crate::model::{Model, build, with_width};
 use crate::runner::analysis::choices::{self, binomial};
+use crate::runner::analysis::loss_scope;
 use crate::runner::{RunError, parallel};
 use crate::scenario::{Files, Group, Scenario};
 use crate::world::load::Load;
@@ -136,8 +137,10 @@ impl<const W: usize> Bench<'_, W> {
         let load = load(&self.model)?;
         let whole = |sets: Vec<Group>| (sets.into_iter().map(|set| set.members).collect(), false);
         let (sets, is_sample): (Vec<Vec<usize>>, bool) = match lost {
-            Lost::Nodes(count) if only_bearers => self.sets(load.bearers(), count)?,
-            Lost::Nodes(count) => self.sets(self.model.blueprint().all_nodes(), count)?,
+            Lost::Nodes(count) if only_bearers => {
+                self.sets(loss_scope::machines_with_load(self.scenario, load), count)?
+            }
+            Lost::Nodes(count) => self.sets(self.model.blueprint().machines(), count)?,
             Lost::Zone => whole(self.scenario.zones()),
             Lost::Region => whole(self.scenario.regions()),
         };

@@ -82,6 +82,10 @@ impl Planner<'_> {
             let target = target.max(room.capacity * (1.0 + MIN_STEP));
             let bottleneck = cluster.bottleneck(limit, &room);
             let (next, otherwise) = match limit {
+                Limit::Group(group) if self.designs.has_sized_vms(group) => (
+                    self.relieve(&layout, group, target)?,
+                    Diagnostic::warning("capacity-hosts-full").value("tier", &bottleneck.tier),
+                ),
                 Limit::Group(group) => (
                     self.relieve(&layout, group, target)?,
                     Diagnostic::warning("capacity-unmet-utilisation")

@@ -110,7 +110,9 @@ fn among(
         };
         if figures.is_ranked {
             figures.add_lost_writes(outcome, &services);
-            figures.targets = targets::of_services(&required, descriptions[index], outcome);
+            figures.disaster_recovery = outcome.disaster_recovery.clone();
+            figures.targets = targets::of_services(&required, descriptions[index], outcome)
+                .max(targets::of_data_sets(outcome, outcomes));
             complete(index, &mut figures);
         }
         figures

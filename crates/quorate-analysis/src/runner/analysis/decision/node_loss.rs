@@ -38,13 +38,17 @@ fn with_width<const W: usize>(
     (outcome, service): (&RunOutcome, &str),
     stop: &AtomicBool,
 ) -> Option<NodeLoss> {
-    let crashes = outcome.service(service)?.crashes.as_ref()?;
+    let crashes = outcome
+        .service(service)?
+        .crashes
+        .as_ref()
+        .filter(|_| scenario.has_nodes)?;
     let model: Model<W> = build::model(scenario, files).ok()?;
     let mut names = model.services().iter().map(|one| &one.name);
     let mut trials = Trials {
         service: names.position(|name| name == outcome.own_name(service))?,
         injector: Injector::new(&model, outcome.seed, stop),
-        nodes: scenario.nodes.len(),
+        nodes: scenario.machines(),
     };
     // A single loss is the same at once and in sequence.
     let [at_once, in_sequence] = match !crashes.is_any_fatal && trials.survives(1, false).ok()? {

@@ -4,6 +4,7 @@ use crate::data::words::Text;
 use crate::estimate::Estimate;
 use crate::runner::analysis::load::state::exceeds;
 use crate::runner::analysis::target::TargetStatus;
+use crate::runner::disaster::DisasterRecovery;
 pub use crate::runner::failover_time::FailoverTime;
 use serde::{Deserialize, Serialize};
 
@@ -92,6 +93,9 @@ pub struct DesignFigures {
     pub load_factor_one_lost: Option<f64>,
     /// Events that lose acknowledged writes, at the central values.
     pub lost_writes_per_year: Option<Estimate>,
+    /// RPO, RTO and permanent loss of each data set.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub disaster_recovery: Vec<DisasterRecovery>,
     /// Whether it meets the targets and limits of its scenario, if that states any.
     pub targets: Option<TargetStatus>,
     /// What it gains over the best cheaper design.

@@ -70,6 +70,20 @@ pub(super) fn of_services(
         .max()
 }
 
+/// The status of the RPO and RTO that any of the designs asks for, if one does.
+pub(super) fn of_data_sets(outcome: &RunOutcome, all: &[RunOutcome]) -> Option<TargetStatus> {
+    let asking = all.iter().flat_map(|one| &one.disaster_recovery);
+    let statuses = asking.flat_map(|asks| {
+        let own = (outcome.disaster_recovery.iter()).find(|one| one.data == asks.data);
+        asks.targets().map(move |(objective, limit_s, _)| {
+            own.map_or(TargetStatus::Undecided, |own| {
+                own.status(objective, own.target_s(objective).unwrap_or(limit_s))
+            })
+        })
+    });
+    statuses.max()
+}
+
 /// That status together with what the planning year adds: a utilisation limit, and growth.
 pub(super) fn in_planning_year(
     status: Option<TargetStatus>,

@@ -183,7 +183,7 @@ fn skipped_trials(scenario: &Scenario) -> Option<Diagnostic> {
         .map(|protocol| protocol.nodes.len())
         .max()?;
     Some(
-        match (scenario.nodes.len() > MAX_ALONE, largest > MAX_NODES) {
+        match (scenario.machines() > MAX_ALONE, largest > MAX_NODES) {
             (false, false) => return None,
             (true, false) => {
                 Diagnostic::note("dead-ends-limited-by-nodes").value("max_nodes", MAX_ALONE)
@@ -345,7 +345,7 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<'_, W>> {
     };
     let set =
         |nodes: &[usize]| -> NodeSet<W> { nodes.iter().map(|index| Node(*index as u16)).collect() };
-    let all: NodeSet<W> = (0..scenario.nodes.len()).map(|n| Node(n as u16)).collect();
+    let all: NodeSet<W> = NodeSet::first_n(scenario.machines());
     let lose = |how: LossOrder, nodes: &[usize], at_a_time: usize| {
         let some = nodes.chunks(at_a_time);
         let mut steps: Vec<(Command<W>, ScriptStep<'_>)> = some
@@ -366,9 +366,9 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<'_, W>> {
         (LossOrder::CutOff, "after-node-cut-off"),
     ];
     // A single node cannot be partitioned.
-    let alone = &alone[..if scenario.nodes.len() > 1 { 3 } else { 2 }];
-    if scenario.nodes.len() <= MAX_ALONE {
-        for node in 0..scenario.nodes.len() {
+    let alone = &alone[..if scenario.machines() > 1 { 3 } else { 2 }];
+    if scenario.machines() <= MAX_ALONE {
+        for node in 0..scenario.machines() {
             for &(how, code) in alone {
                 trials.push(Trial {
                     steps: lose(how, &[node], 1),

@@ -125,7 +125,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         notes: &mut Vec<Diagnostic>,
     ) -> Result<(), RunError> {
         if returned.is_empty() {
-            let nodes = self.search.scenario.nodes.len();
+            let nodes = self.search.scenario.machines();
             let note = Diagnostic::note("histories-not-tried").value("nodes", nodes);
             notes.push(note.services(self.services()));
         }
@@ -161,7 +161,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     }
 
     fn nodes(&self) -> Vec<&str> {
-        let nodes = self.search.scenario.nodes.iter();
+        let scenario = self.search.scenario;
+        let nodes = scenario.nodes[..scenario.machines()].iter();
         nodes.map(|node| node.name.as_str()).collect()
     }
 
@@ -329,7 +330,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         work: u64,
         further: &mut Further,
     ) -> Result<bool, RunError> {
-        let (nodes, most) = (self.search.scenario.nodes.len(), self.most);
+        let (nodes, most) = (self.search.scenario.machines(), self.most);
         let cost = |lost: usize| {
             let orders = losses::orders(nodes, lost.min(most.1));
             let in_order = if lost == 1 { orders } else { 2 * orders };

@@ -263,7 +263,7 @@ impl<'a, const W: usize> Search<'a, W> {
             .into());
         }
         let mut left_out = Vec::new();
-        let most = most(scenario.nodes.len(), question.lost, &mut left_out)?;
+        let most = most(scenario.machines(), question.lost, &mut left_out)?;
         Ok(Search {
             scenario,
             question,
@@ -313,7 +313,7 @@ impl<'a, const W: usize> Search<'a, W> {
         let (lost, cuts) = (lost?, cuts?);
         let is_stopped = || self.progress.stop().load(Ordering::Relaxed);
         let cut_short = lost.cut_short && !is_stopped();
-        let nodes = self.scenario.nodes.len();
+        let nodes = self.scenario.machines();
         if lost.most.0 < self.most.0 {
             // The budget is the tighter limit, so omit the notes on the fixed limits.
             left_out.clear();
@@ -361,7 +361,7 @@ impl<'a, const W: usize> Search<'a, W> {
             schema: crate::runner::outcome::SCHEMA,
             version: env!("CARGO_PKG_VERSION"),
             scenario: self.scenario.name.clone(),
-            nodes: self.scenario.nodes.iter().map(|n| n.name.clone()).collect(),
+            nodes: (self.scenario.nodes[..nodes].iter().map(|n| n.name.clone())).collect(),
             engine: "explore",
             seed: self.question.limits.seed,
             lost: lost.most.0,

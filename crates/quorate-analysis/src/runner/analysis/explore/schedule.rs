@@ -35,7 +35,7 @@ struct Tried<'m, const W: usize> {
 
 impl<const W: usize> Search<'_, W> {
     pub(super) fn losses<'m>(&self, starts: &[Start<'m, W>]) -> Result<Lost<'m, W>, RunError> {
-        let nodes = self.scenario.nodes.len();
+        let nodes = self.scenario.machines();
         let mut pilot = self.tasks((1, 1));
         if budget::is_small(nodes) {
             // Longer orders begin with these, and nearly always fit.
@@ -109,7 +109,7 @@ impl<const W: usize> Search<'_, W> {
 
     /// The largest sets and orders that the budget covers if one loss takes `each` units of work.
     fn affordable(&self, each: u64) -> (usize, usize) {
-        let nodes = self.scenario.nodes.len();
+        let nodes = self.scenario.machines();
         let fits = |(sets, orders): &(usize, usize)| {
             let losses = 3 * losses::sets(nodes, *sets) + 2 * losses::orders(nodes, *orders);
             each.saturating_mul(losses as u64) <= self.budget
@@ -123,7 +123,7 @@ impl<const W: usize> Search<'_, W> {
     }
 
     fn tasks(&self, (sets, orders): (usize, usize)) -> Vec<Task<W>> {
-        let nodes = self.scenario.nodes.len();
+        let nodes = self.scenario.machines();
         let mut tasks = Vec::new();
         for how in LossOrder::ALL {
             if how.in_order() {

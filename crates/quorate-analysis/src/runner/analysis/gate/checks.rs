@@ -7,6 +7,7 @@ use crate::estimate::Estimate;
 use crate::runner::analysis::error::AnalysisError;
 use crate::runner::analysis::load::year::YearLoad;
 use crate::runner::analysis::planning_year;
+use crate::runner::disaster::{DisasterRecovery, Objective};
 use crate::scenario::{Scenario, ServiceSpec};
 
 /// The checks of the selected services, and remarks about them. It is an error if there is none.
@@ -42,7 +43,8 @@ pub(super) fn list(
     }));
     let limited = limited_service(design, question);
     unchecked.retain(|name| Some(*name) != limited);
-    if (checks.is_empty() && limited.is_none()) || (!named.is_empty() && !unchecked.is_empty()) {
+    let is_empty = checks.is_empty() && limited.is_none() && !design.has_recovery_targets();
+    if is_empty || (!named.is_empty() && !unchecked.is_empty()) {
         return Err(AnalysisError::Refused(match unchecked.is_empty() {
             true => Diagnostic::error("gate-no-services").value("design", &design.name),
             false => Diagnostic::error("gate-nothing-to-check").services(unchecked),
@@ -93,6 +95,39 @@ pub(super) fn add_planning_year(
         }
     }));
     year.outgrown
+}
+
+/// The checks of the RPO and RTO of one data set.
+pub(super) fn of_recovery(found: &DisasterRecovery, confidence: f64) -> Vec<GateCheck> {
+    let check = |(objective, limit_s, status): (_, f64, _)| {
+        let measure = match objective {
+            Objective::Rpo => GateMeasure::Rpo,
+            Objective::Rto => GateMeasure::Rto,
+        };
+        GateCheck {
+            verdict: GateVerdict::from(status),
+            method: Some(GateMethod::Recovery),
+            value: (found.value_s(objective)).map(|seconds| Estimate::exact(seconds, confidence)),
+            limit: Some(limit_s),
+            ..GateCheck::new(&found.data, GateCheckKind::Target, measure)
+        }
+    };
+    found.targets().map(check).collect()
+}
+
+/// A warning for each data set of the baseline that is gone, or less protected.
+pub(super) fn less_protected(
+    now: &[DisasterRecovery],
+    before: &[DisasterRecovery],
+) -> Vec<Diagnostic> {
+    let is_worse = |old: &&DisasterRecovery| {
+        let new = now.iter().find(|one| one.data == old.data);
+        new.is_none_or(|new| new.is_worse_than(old))
+    };
+    let warning = |old: &DisasterRecovery| {
+        Diagnostic::warning("gate-recovery-worse").value("data", &old.data)
+    };
+    before.iter().filter(is_worse).map(warning).collect()
 }
 
 pub(super) fn find<'a>(scenario: &'a Scenario, service: &str) -> Option<&'a ServiceSpec> {

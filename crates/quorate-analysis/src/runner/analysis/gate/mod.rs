@@ -21,6 +21,7 @@ use super::load::year::YearLoad;
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::estimate::Estimate;
 use crate::runner::assumptions::{Assumed, Basis};
+use crate::runner::disaster;
 use crate::runner::forecaster::Design;
 use crate::runner::outcome::SCHEMA;
 use crate::runner::{ProgressObserver, RunConfig, RunError, select, target};
@@ -126,6 +127,14 @@ pub fn run(
         let outgrown = checks::add_planning_year(&mut search.checks, scenario, year, asked);
         search.remarks.splice(0..0, outgrown);
     }
+    let recover = |one: Design<'_>| disaster::of((one.0, one.1), config.seed, progress.stop());
+    let (now, earlier) = (recover(design), baseline.map(recover).unwrap_or_default());
+    for found in &now {
+        (search.checks).extend(checks::of_recovery(found, config.confidence));
+    }
+    search
+        .remarks
+        .extend(checks::less_protected(&now, &earlier));
     let verdicts = search.checks.iter().map(|check| check.verdict);
     let labels = before.into_iter().chain([scenario]);
     let mut report = GateReport {

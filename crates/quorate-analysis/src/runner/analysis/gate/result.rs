@@ -144,6 +144,10 @@ pub enum GateMeasure {
     Latency,
     /// The utilisation of the busiest node in the busiest hour of the planning year, with all nodes up.
     Utilisation,
+    /// The RPO of a data set, in seconds. `service` has its name.
+    Rpo,
+    /// The same for its RTO.
+    Rto,
 }
 
 /// How a check was made.
@@ -165,6 +169,8 @@ pub enum GateMethod {
     Incidents,
     /// The capacity analysis of `load`.
     Capacity,
+    /// The analysis of disaster recovery.
+    Recovery,
 }
 
 /// The regression that a gate accepts: the larger of its two parts.

@@ -208,21 +208,21 @@ impl OutageComparison {
             true => self.one_sided_tolerance_s(),
             false => self.least_tolerance_s(),
         };
+        let tolerance_s = |predicted_s: f64| least_s.max(TOLERANCE * predicted_s);
         let mut row = ComparedOutage {
             step: step.clone(),
             measured_s,
             measured_recovered: !measured.is_open,
             predicted,
             predicted_recovered_share: share_of(false),
-            tolerance_s: to_milliseconds(least_s.max(TOLERANCE * predicted.median_s)),
+            tolerance_s: to_milliseconds(tolerance_s(predicted.median_s)),
             agreement: Agreement::Disagrees,
         };
         let is_near = to_milliseconds((measured_s - predicted.median_s).abs()) <= row.tolerance_s;
         // A gap between successes exceeds its outage by up to two intervals.
         let longest_s = predicted.high_s + 2.0 * self.probe_interval_s;
         // Outages often take one of a few lengths, and none of those between.
-        let is_like =
-            |run: &Share| (measured_s - run.down_s).abs() <= least_s.max(TOLERANCE * run.down_s);
+        let is_like = |run: &Share| (measured_s - run.down_s).abs() <= tolerance_s(run.down_s);
         let is_in_range =
             (predicted.low_s..=longest_s).contains(&measured_s) && runs.iter().any(is_like);
         if is_near && row.measured_recovered == row.predicted_recovered() {

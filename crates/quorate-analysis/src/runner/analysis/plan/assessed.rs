@@ -121,6 +121,12 @@ pub enum TargetKind {
     /// The same in the busiest hour, after a loss of nodes.
     #[serde(rename = "peak latency")]
     PeakLatency,
+    /// The writes that a disaster destroys.
+    #[serde(rename = "RPO")]
+    Rpo,
+    /// The time to recover from one.
+    #[serde(rename = "RTO")]
+    Rto,
 }
 
 impl fmt::Display for TargetKind {

@@ -63,9 +63,11 @@ pub(super) fn by_group(
         sizes[index].extend(counts);
     }
     let is_listed = sizes.iter().map(|sizes| !sizes.is_empty()).collect();
-    for (sizes, (_, now)) in sizes.iter_mut().zip(&groups) {
+    for (sizes, (name, now)) in sizes.iter_mut().zip(&groups) {
         if sizes.is_empty() {
-            sizes.extend(now.saturating_sub(DEFAULT_REACH).max(1)..=now + DEFAULT_REACH);
+            // The VMs are what the hosts are bought for.
+            let reach = DEFAULT_REACH * u64::from(!scenario.vms.has_group(name));
+            sizes.extend(now.saturating_sub(reach).max(1)..=now + reach);
         }
         sizes.sort_unstable();
         sizes.dedup();

@@ -10,6 +10,7 @@ use crate::runner::analysis::load::year::YearLoad;
 use crate::runner::analysis::objective;
 use crate::runner::analysis::target::TargetStatus;
 use crate::runner::analysis::uncertain::TargetForecast;
+use crate::runner::disaster::{self, Objective};
 use crate::runner::{RunOutcome, failover};
 use crate::scenario::{Files, Scenario};
 use std::sync::atomic::AtomicBool;
@@ -25,6 +26,25 @@ pub(super) enum Verdict {
 }
 
 impl Measured {
+    fn add_recovery(&mut self, design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) {
+        for found in disaster::of(design, seed, stop) {
+            for (objective, _, status) in found.targets() {
+                let kind = match objective {
+                    Objective::Rpo => TargetKind::Rpo,
+                    Objective::Rto => TargetKind::Rto,
+                };
+                let verdict = match status {
+                    TargetStatus::Met => Verdict::Met,
+                    TargetStatus::Missed => Verdict::Missed,
+                    TargetStatus::Undecided => {
+                        Verdict::Unknown(Diagnostic::warning("plan-recovery-unknown"))
+                    }
+                };
+                self.record(kind, format!("{kind} of {}", found.data), verdict);
+            }
+        }
+    }
+
     /// `missed` is the text for a target that is known to be missed.
     pub(super) fn record(&mut self, target: TargetKind, missed: String, verdict: Verdict) {
         match verdict {
@@ -146,6 +166,9 @@ pub(super) fn measure(
             seed,
             stop,
         );
+    }
+    if scenario.has_recovery_targets() {
+        found.add_recovery((scenario, files), seed, stop);
     }
     Ok(found)
 }

@@ -60,6 +60,9 @@ pub struct RuleLine {
     pub(crate) is_condition: bool,
 }
 
+/// Of more nodes than this, a sentence names only the first and the last.
+const MAX_LISTED: usize = 16;
+
 impl RuleLine {
     /// The sentence, followed by its nodes unless it names them all.
     pub(crate) fn with_nodes(&self, language: Language) -> String {
@@ -70,7 +73,12 @@ impl RuleLine {
         let is_named = |node: &String| says.split([' ', ',', ':']).any(|word| word == node);
         match self.nodes.len() > 1 && self.nodes.iter().all(is_named) || self.nodes.is_empty() {
             true => says.clone(),
-            false => format!("{says} [{}]", self.nodes.join(", ")),
+            false => match &self.nodes[..] {
+                [first, second, .., last] if self.nodes.len() > MAX_LISTED => {
+                    format!("{says} [{first}, {second}, ..., {last}]")
+                }
+                all => format!("{says} [{}]", all.join(", ")),
+            },
         }
     }
 }

@@ -71,7 +71,11 @@ pub(super) fn healthy(
         let needed = CountExpression::Number((size - size / TOLERATED) as u64, 0..0);
         Condition::Compare(CountExpression::Count(set), Comparison::AtLeast, needed)
     };
-    let mut parts = vec![nearly_all(reachable(scenario, nodes), nodes.len())];
+    // Many VMs must not make up for a missing host.
+    let (machines, vms) = nodes.split_at(nodes.partition_point(|n| *n < scenario.machines()));
+    let kinds = [machines, vms].into_iter().filter(|one| !one.is_empty());
+    let mut parts =
+        Vec::from_iter(kinds.map(|one| nearly_all(reachable(scenario, one), one.len())));
     if nodes.len() >= TOLERATED {
         let away = Condition::Any(signal(&format!("maintenance.{round}")));
         parts.push(Condition::Not(Box::new(away)));

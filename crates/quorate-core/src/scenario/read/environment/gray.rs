@@ -59,9 +59,12 @@ impl Expansion<'_> {
     /// Adds a fault that [`settle`] names, or removes again.
     fn propose(&mut self, effect: Effect, duration: &str, t: &Reader<'_>) -> Result<bool> {
         let (every, lasts) = (self.interval(t, "mtbf")?, self.duration(t, duration)?);
-        let mut nodes = self.nodes.clone();
+        let mut nodes = self.servers();
         if matches!(effect, Effect::Disk(_)) {
-            nodes.retain(|node| self.scenario.uses_disk(*node));
+            let vms = self.scenario.vms.groups.iter();
+            let with_local_disks = vms.filter(|one| one.storage.is_none() && one.is_pinned());
+            nodes.extend(with_local_disks.flat_map(|one| &one.nodes));
+            nodes.retain(|node| self.covers(*node) && self.scenario.uses_disk(*node));
         }
         let is_too_large = effect.is_of_network() && self.scenario.nodes.len() > MAX_NETWORK_NODES;
         let is_applied = !nodes.is_empty() && !is_too_large;

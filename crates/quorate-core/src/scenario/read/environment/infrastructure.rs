@@ -1,4 +1,5 @@
-//! `power`, `switch`, `zones`, `region`, `partitions`, `correlated_failures` and `arp_cache`.
+//! `power`, `switch`, `zones`, `region`, `site_links`, `partitions`, `correlated_failures` and
+//! `arp_cache`.
 
 use super::{Expansion, free_name};
 use crate::automaton::{Distribution, MAX_NODES};
@@ -7,6 +8,9 @@ use crate::scenario::read::nodes::COMMON_CAUSE;
 use crate::scenario::read::trouble;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{Component, ComponentKind, Group, Hits, PartitionSpec, Shock, Split};
+
+/// Each pair of sites has a link, so their number grows with the square.
+const MAX_LINKED_SITES: usize = 8;
 
 pub(super) fn power(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
     let mut feed = x.component(t, ComponentKind::Power)?;
@@ -59,6 +63,36 @@ pub(super) fn region(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
     let added = x.add("region", region, t)?;
     x.scenario.placement.regions.extend(added);
     Ok(!x.nodes.is_empty())
+}
+
+/// One link for each pair of sites. Clients reach both ends of one that has failed.
+pub(super) fn site_links(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
+    let (every, lasts) = (x.interval(t, "mtbf")?, x.duration(t, "mttr")?);
+    let mut sites = x.layout.linked_sites();
+    if sites.is_empty() {
+        sites = x.scenario.zones();
+        sites.retain(|site| site.members.len() < x.scenario.machines());
+    }
+    if sites.len() > MAX_LINKED_SITES {
+        let message = format!("{} sites have too many links", sites.len());
+        let label = format!("the limit is {MAX_LINKED_SITES} sites");
+        let error = ScenarioError::at(t.origin(), message, label);
+        return Err(error.help("write site_links = false in [environment]"));
+    }
+    for (index, second) in sites.iter().enumerate() {
+        let is_apart = |first: &&Group| first.members.iter().all(|n| !second.members.contains(n));
+        for first in sites[..index].iter().filter(is_apart) {
+            let name = x.claim(&format!("{}_{}_link", first.name, second.name), t)?;
+            x.scenario.environment.site_links.push(name.clone());
+            x.scenario.partitions.push(PartitionSpec {
+                name,
+                every: every.clone(),
+                lasts: lasts.clone(),
+                split: Split::Groups(vec![first.members.clone(), second.members.clone()]),
+            });
+        }
+    }
+    Ok(!x.scenario.environment.site_links.is_empty())
 }
 
 pub(super) fn partitions(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
@@ -127,7 +161,7 @@ impl Expansion<'_> {
         Ok(Component {
             name: String::new(),
             kind,
-            nodes: self.nodes.clone(),
+            nodes: self.servers(),
             failure: self.interval(t, "mtbf")?,
             ages: None,
             repair: self.duration(t, "mttr")?,
@@ -147,9 +181,7 @@ impl Expansion<'_> {
         for own in &scenario.components[..self.own_components] {
             let by_default = match (own.kind, component.kind) {
                 // Sites that divide the nodes are zones. One for all nodes is a further risk.
-                (ComponentKind::Site, ComponentKind::Site) => {
-                    own.nodes.len() < scenario.nodes.len()
-                }
+                (ComponentKind::Site, ComponentKind::Site) => own.nodes.len() < scenario.machines(),
                 (ComponentKind::Site, _) => false,
                 (kind, wanted) if kind == wanted && !is_common_cause(own) => !is_host(own),
                 _ => continue,

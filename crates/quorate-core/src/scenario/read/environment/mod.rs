@@ -35,7 +35,7 @@ const SIGMA: f64 = 1.0;
 type Section = fn(&mut Expansion<'_>, &Reader<'_>) -> Result<bool>;
 
 /// `on_call` follows the planned work, because operators leave nodes under maintenance alone.
-const SECTIONS: [(&str, Section); 22] = [
+const SECTIONS: [(&str, Section); 23] = [
     ("crashes", software::crashes),
     ("hangs", software::hangs),
     ("patching", planned::patching),
@@ -50,6 +50,7 @@ const SECTIONS: [(&str, Section); 22] = [
     ("switch", infrastructure::switch),
     ("zones", infrastructure::zones),
     ("region", infrastructure::region),
+    ("site_links", infrastructure::site_links),
     ("arp_cache", infrastructure::arp_cache),
     ("pauses", gray::pauses),
     ("packet_loss", gray::packet_loss),
@@ -212,6 +213,7 @@ pub(super) fn expand(
     };
     let mut nodes = places.resolve(t.item("nodes"))?;
     nodes.sort_unstable();
+    nodes.retain(|_| scenario.has_nodes);
     if t.flag_if_any("needs_software")?.unwrap_or(false) && usage.is_bare() {
         return Ok(Vec::new());
     }
@@ -298,10 +300,16 @@ impl Expansion<'_> {
         }
     }
 
-    /// Its nodes that can fail.
+    /// Its nodes that are not VMs.
+    fn servers(&self) -> Vec<usize> {
+        let machines = self.scenario.machines();
+        Vec::from_iter(self.nodes.iter().copied().filter(|node| *node < machines))
+    }
+
+    /// Those of them that can fail.
     fn failing_nodes(&self) -> Vec<usize> {
         let fails = |node: &usize| !self.scenario.nodes[*node].failure.is_never();
-        self.nodes.iter().copied().filter(fails).collect()
+        self.servers().into_iter().filter(fails).collect()
     }
 
     fn covers(&self, node: usize) -> bool {

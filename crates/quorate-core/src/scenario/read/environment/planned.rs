@@ -139,10 +139,11 @@ fn only_bad_releases(task: MaintenanceSpec, bad: BadVersion) -> MaintenanceSpec 
 
 impl Expansion<'_> {
     /// In a design without processes, the nodes stand for the software: for that of its protocols,
-    /// or else for an application.
+    /// or for the hypervisor, or else for an application.
     fn role_of_nodes(&self) -> Option<Role> {
         let mut protocols = self.used_protocols();
-        let role = match protocols.all(|one| !operations::of(&one.kind).backends.is_empty()) {
+        let forwards = protocols.all(|one| !operations::of(&one.kind).backends.is_empty());
+        let role = match forwards && self.scenario.vms.is_empty() {
             true => Role::Application,
             false => Role::Platform,
         };
@@ -155,9 +156,12 @@ impl Expansion<'_> {
     }
 
     /// The nodes that the team maintains. In a design with software, a node without any is an
-    /// external dependency.
+    /// external dependency. A VM without software belongs to a tenant.
     fn managed_nodes(&self) -> Vec<usize> {
-        let mut has_software = vec![self.usage.is_bare(); self.scenario.nodes.len()];
+        let (scenario, machines) = (&*self.scenario, self.scenario.machines());
+        let is_managed =
+            |node| node < machines && self.usage.is_bare() || scenario.vms.is_host(node);
+        let mut has_software = Vec::from_iter((0..scenario.nodes.len()).map(is_managed));
         let processes = self.scenario.processes.iter();
         let used = processes.filter(|one| self.usage.software.contains_key(&one.name));
         let protocols = self.used_protocols().map(|one| &one.nodes);
@@ -196,8 +200,9 @@ impl Expansion<'_> {
         }
         let tasks = &self.scenario.maintenances;
         let name = free_name(wanted, |name| tasks.iter().any(|one| one.name == name));
+        let watched = self.scenario.vms.with_guests(&nodes);
         let check = LocatedCondition {
-            expression: healthy(self.scenario, &self.usage, &nodes, &name)?,
+            expression: healthy(self.scenario, &self.usage, &watched, &name)?,
             origin: t.origin().clone(),
         };
         Ok(Some(MaintenanceSpec {

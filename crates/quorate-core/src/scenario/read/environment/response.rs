@@ -110,7 +110,8 @@ pub(super) fn failover(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
     };
     let mut services = x.scenario.services.iter();
     let has_failovers = services.any(|one| !x.scenario.failover_sets(&one.up).is_empty());
-    let is_applied = x.nodes.len() > 1 && has_failovers;
+    let restarts_vms = x.scenario.vms.groups.iter().any(|one| !one.is_pinned());
+    let is_applied = x.nodes.len() > 1 && (has_failovers || restarts_vms);
     if is_applied && failover.works < 1.0 {
         x.scenario.environment.failover = Some(failover);
     }

@@ -16,7 +16,7 @@ use crate::diagnostic::Diagnostic;
 use crate::scenario::document::Item;
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
-use crate::scenario::reader::{self, Reader};
+use crate::scenario::reader::Reader;
 use crate::scenario::zones::Placement;
 use crate::scenario::{Component, ComponentKind, Files, Group, Scenario};
 use spread::Spread;
@@ -45,6 +45,8 @@ pub(super) struct Layout {
     sites: Vec<Group>,
     /// The profile's site for all nodes, which stands for each zone.
     profile_site: Option<Component>,
+    /// The number of nodes that are not VMs.
+    machines: usize,
     /// Tables of numbered places that the current count does not reach.
     unreached: Vec<String>,
 }
@@ -113,19 +115,23 @@ impl Layout {
         files: &dyn Files,
     ) -> Result<Layout> {
         let _ = (r.item(ZONES), r.item(REGIONS));
-        let tables = reader::list(r.required("node")?)?.iter();
+        let tables = super::nodes::tables(r)?.iter();
         let spreads = tables.map(|table| Spread::read(document, table));
         let mut spreads = spreads.collect::<Result<Vec<_>>>()?;
+        let groups = spreads.iter().zip(places.groups);
+        let vms = groups.filter(|(spread, _)| spread.is_virtual);
+        let machines = places.nodes.len() - vms.map(|(_, one)| one.members.len()).sum::<usize>();
         let mut layout = Layout {
-            sites: spread::partial_sites(document, places),
+            sites: spread::partial_sites(document, places, machines),
+            machines,
             ..Layout::default()
         };
         if spreads.iter().any(Spread::is_stated) {
             let mut sites = profile.into_iter().flat_map(spread::sites);
             let has_site = sites.any(|site| site.child("nodes").is_none());
             spread::check_regions(&spreads, places)?;
-            spread::assume(&mut spreads, document, places, has_site);
-            layout.in_sites = spread::in_own_sites(document, places);
+            layout.in_sites = spread::in_own_sites(document, places, machines);
+            spread::assume(&mut spreads, (document, places), &layout.in_sites, has_site);
             for spread in &spreads {
                 layout.declare(spread, names)?;
             }
@@ -242,6 +248,17 @@ impl Layout {
         (self.zones.iter().chain(&self.regions)).map(|area| area.set.clone())
     }
 
+    /// The declared places between which traffic crosses a wide-area link: regions, or else zones.
+    pub fn linked_sites(&self) -> Vec<Group> {
+        let occupied = |areas: &[Area]| {
+            let sets = areas.iter().map(|area| area.set.clone());
+            Vec::from_iter(sets.filter(|set| !set.members.is_empty()))
+        };
+        Some(occupied(&self.regions))
+            .filter(|regions| regions.len() > 1)
+            .unwrap_or_else(|| occupied(&self.zones))
+    }
+
     /// The zones that have a failure rate of their own.
     pub fn rated_zones(&self) -> impl Iterator<Item = &Group> {
         let rated = self.zones.iter().filter(|zone| zone.has_own_rate);
@@ -276,6 +293,7 @@ impl Layout {
     /// nodes, and one for the nodes elsewhere. The copies are named `PLACE_NAME`.
     pub fn divide(&self, component: Component) -> Vec<Component> {
         let mut left = component.nodes.clone();
+        left.retain(|node| *node < self.machines);
         let mut parts = Vec::new();
         let [zones, regions] = [&self.zones, &self.regions].map(|all| all.iter().map(|a| &a.set));
         for set in zones.chain(&self.sites).chain(regions) {

@@ -2,6 +2,7 @@
 
 use super::super::names::{NodeNames, check_name};
 use super::super::overlap::stated;
+use super::super::vm_tables::is_vm;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::{Group, reader};
@@ -28,6 +29,8 @@ pub(super) struct Spread {
     pub is_own: bool,
     /// Whether it was placed because the environment has outages for every node.
     pub is_assumed: bool,
+    /// Whether its nodes are VMs, which are wherever their hosts are.
+    pub is_virtual: bool,
 }
 
 impl List {
@@ -86,6 +89,7 @@ impl Spread {
     pub fn read(scenario: &Item, table: &Item) -> Result<Spread> {
         let list = |key| {
             let item = table.child(key).or(scenario.child(key));
+            let item = item.filter(|_| !is_vm(table));
             item.map(|item| List::read(item, key)).transpose()
         };
         Ok(Spread {
@@ -93,6 +97,7 @@ impl Spread {
             regions: list(REGIONS)?,
             is_own: table.child(ZONES).or(table.child(REGIONS)).is_some(),
             is_assumed: false,
+            is_virtual: is_vm(table),
         })
     }
 
@@ -128,8 +133,8 @@ pub(in crate::scenario) fn period(scenario: &Item, table: &Item) -> usize {
 /// a group out would spare it those outages. `has_profile_site` says that the profile has a zone.
 pub(super) fn assume(
     spreads: &mut [Spread],
-    scenario: &Item,
-    places: &NodeNames<'_>,
+    (scenario, places): (&Item, &NodeNames<'_>),
+    in_sites: &[usize],
     has_profile_site: bool,
 ) {
     let first = |of: fn(&Spread) -> &Option<List>| {
@@ -149,11 +154,10 @@ pub(super) fn assume(
     let has_outages = zones.is_some() || scenario.at("environment.region").is_some();
     let regions = regions.filter(|_| has_outages);
     let scope = places.resolve(scenario.at("environment.nodes")).ok();
-    let in_sites = in_own_sites(scenario, places);
     for (spread, group) in spreads.iter_mut().zip(places.groups) {
         let is_covered = |node: &usize| scope.as_ref().is_none_or(|scope| scope.contains(node));
         let mut members = group.members.iter();
-        if !members.any(|node| is_covered(node) && !in_sites.contains(node)) {
+        if spread.is_virtual || !members.any(|node| is_covered(node) && !in_sites.contains(node)) {
             continue;
         }
         if !spread.is_stated() && regions.is_some() {
@@ -166,17 +170,21 @@ pub(super) fn assume(
 }
 
 /// The nodes in those of the scenario's sites that take the place of zones.
-pub(super) fn in_own_sites(scenario: &Item, places: &NodeNames<'_>) -> Vec<usize> {
+pub(super) fn in_own_sites(scenario: &Item, places: &NodeNames<'_>, machines: usize) -> Vec<usize> {
     let nodes = |site: &Item| {
         let nodes = places.resolve(site.child("nodes")).ok()?;
-        let is_partial = nodes.len() < places.nodes.len();
+        let is_partial = nodes.len() < machines;
         stated(site).unwrap_or(is_partial).then_some(nodes)
     };
     sites(scenario).filter_map(nodes).flatten().collect()
 }
 
 /// The scenario's sites that hold only some of the nodes, the smallest first.
-pub(super) fn partial_sites(scenario: &Item, places: &NodeNames<'_>) -> Vec<Group> {
+pub(super) fn partial_sites(
+    scenario: &Item,
+    places: &NodeNames<'_>,
+    machines: usize,
+) -> Vec<Group> {
     let group = |site: &Item| {
         Some(Group {
             name: site.name()?.to_owned(),
@@ -184,7 +192,7 @@ pub(super) fn partial_sites(scenario: &Item, places: &NodeNames<'_>) -> Vec<Grou
         })
     };
     let mut found = Vec::from_iter(sites(scenario).filter_map(group));
-    found.retain(|site| site.members.len() < places.nodes.len());
+    found.retain(|site| site.members.len() < machines);
     found.sort_by_key(|site| site.members.len());
     found
 }

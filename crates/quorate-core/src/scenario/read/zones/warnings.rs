@@ -25,7 +25,7 @@ impl Layout {
         empty.extend(self.unreached.iter().map(String::as_str));
         let groups = |is_meant: &dyn Fn(&Spread, &Group) -> bool| -> Vec<&str> {
             let all = self.spreads.iter().zip(&scenario.groups);
-            all.filter(|(spread, group)| is_meant(spread, group))
+            all.filter(|(spread, group)| !spread.is_virtual && is_meant(spread, group))
                 .map(|(_, group)| group.name.as_str())
                 .collect()
         };

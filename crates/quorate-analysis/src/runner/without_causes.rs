@@ -7,8 +7,6 @@ use crate::model::{build, with_width};
 use crate::runner::RunError;
 use crate::scenario::{Files, Scenario};
 
-pub(super) const NO_TIME: Distribution = Distribution::Deterministic { value: 0.0 };
-
 /// The random transitions that need no failure to start them.
 pub(super) fn spontaneous_transitions(
     scenario: &Scenario,

@@ -1,0 +1,123 @@
+//! Disaster recovery in words: a sentence for each data set, and a table of its causes.
+
+use super::layout::{WIDTH, fit, folded, plain_table};
+use super::{digits, numbers};
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::runner::RunOutcome;
+use crate::runner::analysis::target::TargetStatus;
+use crate::runner::disaster::{DisasterCause, DisasterKind, DisasterRecovery, Objective};
+
+const NONE: &str = "-";
+
+fn time(seconds: f64) -> String {
+    digits::duration(&digits::exact(seconds))
+}
+
+/// Below this probability, what the model leaves out decides.
+const LEAST_SHOWN: f64 = 1e-9;
+
+/// A probability, to two digits.
+pub(crate) fn probability(share: f64) -> String {
+    let percent = |share| digits::percent(&digits::exact(digits::rounded(share, 2)));
+    match share > 0.0 && share < LEAST_SHOWN {
+        true => format!("< {}", percent(LEAST_SHOWN)),
+        false => percent(share),
+    }
+}
+
+pub(crate) fn objective_name(objective: Objective) -> Diagnostic {
+    match objective {
+        Objective::Rpo => message("disaster-rpo"),
+        Objective::Rto => message("disaster-rto"),
+    }
+}
+
+pub(crate) fn cause_name(cause: &DisasterCause) -> Diagnostic {
+    match (cause.cause, &cause.site) {
+        (DisasterKind::Mistake, _) => message("disaster-mistake"),
+        (DisasterKind::NodeFailures, _) => message("disaster-node-failures"),
+        (DisasterKind::SiteLoss, None) => message("disaster-only-site"),
+        (DisasterKind::SiteLoss, Some(site)) => message("disaster-site").value("site", site),
+    }
+}
+
+/// An objective after one cause, or why there is none.
+fn value(cause: &DisasterCause, objective: Objective, wording: Wording) -> String {
+    match objective.of(cause) {
+        Some(seconds) => time(seconds),
+        None if cause.is_unprotected() => message("disaster-no-backup").text(wording),
+        None => message("decision-unknown").text(wording),
+    }
+}
+
+/// The same after the worst cause.
+pub(crate) fn worst(found: &DisasterRecovery, objective: Objective, wording: Wording) -> String {
+    (found.worst(objective)).map_or(NONE.to_owned(), |cause| value(cause, objective, wording))
+}
+
+/// The findings of a summary: the objectives with their causes, and the targets that are not met.
+pub(crate) fn sentences(found: &DisasterRecovery, wording: Wording) -> Vec<Diagnostic> {
+    let with_cause = |objective: Objective| match found.worst(objective) {
+        Some(cause) => (message("disaster-with-cause").value("cause", cause_name(cause)))
+            .value("time", value(cause, objective, wording))
+            .text(wording),
+        None => NONE.to_owned(),
+    };
+    let sentence = match found.worst(Objective::Rpo) {
+        None => message("disaster-only-rare"),
+        Some(cause) if cause.is_unprotected() => (message("disaster-unprotected")
+            .value("cause", cause_name(cause)))
+        .value("restored", probability(1.0 - cause.permanent_loss)),
+        _ => (message("disaster-objectives").value("rpo", with_cause(Objective::Rpo)))
+            .value("rto", with_cause(Objective::Rto)),
+    };
+    let sentence = sentence.value("probability", probability(found.permanent_loss_per_year));
+    let open = found.targets().filter_map(|(objective, target_s, status)| {
+        let text = match status {
+            TargetStatus::Met => return None,
+            TargetStatus::Undecided => message("disaster-target-unknown"),
+            TargetStatus::Missed => message("disaster-target-missed"),
+        };
+        Some((text.value("objective", objective_name(objective))).value("limit", time(target_s)))
+    });
+    let all = [sentence].into_iter().chain(open);
+    all.map(|one| one.value("data", &found.data)).collect()
+}
+
+/// A row for each cause of each data set.
+pub(super) fn table(designs: &[RunOutcome], wording: Wording) -> String {
+    let mut table = plain_table();
+    let header = [
+        message("disaster-column-cause"),
+        message("disaster-column-rate"),
+        objective_name(Objective::Rpo),
+        objective_name(Objective::Rto),
+        message("disaster-column-mean-loss"),
+        message("disaster-column-permanent"),
+    ];
+    table.set_header(header.map(|title| title.text(wording)));
+    for design in designs {
+        for found in &design.disaster_recovery {
+            table.add_row([match designs.len() {
+                1 => found.data.clone(),
+                _ => format!("{}: {}", design.scenario, found.data),
+            }]);
+            table.add_rows(found.causes.iter().map(|cause| {
+                [
+                    format!(" {}", cause_name(cause).text(wording)),
+                    numbers::significant(cause.per_year, 2),
+                    value(cause, Objective::Rpo, wording),
+                    value(cause, Objective::Rto, wording),
+                    cause.mean_loss_s.map_or(NONE.to_owned(), time),
+                    probability(cause.permanent_loss),
+                ]
+            }));
+        }
+    }
+    if table.is_empty() {
+        return String::new();
+    }
+    fit(&mut table, WIDTH);
+    let legend = folded(&message("disaster-legend").text(wording));
+    format!("{table}\n{legend}")
+}

@@ -1,0 +1,17 @@
+//! The parts of an entry in the list of assumptions.
+
+use crate::automaton::Distribution;
+use crate::diagnostic::Diagnostic;
+
+pub(super) fn named(code: &str, name: &str) -> Diagnostic {
+    Diagnostic::note(code).value("name", name)
+}
+
+/// Six significant digits, so that equal inputs give equal entries. Infinity becomes `null`.
+pub(super) fn rounded(number: f64) -> f64 {
+    format!("{number:.5e}").parse().unwrap_or(number)
+}
+
+pub(super) fn mean(time: &Distribution) -> f64 {
+    rounded(time.mean())
+}

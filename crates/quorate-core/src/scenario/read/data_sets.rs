@@ -1,0 +1,242 @@
+//! `[data.NAME]`: where the replicas and backups of some data are, and what destroys them.
+
+use super::names::{Names, NodeNames, named_tables};
+use crate::data::operations;
+use crate::scenario::data_set::{Backup, DataSet, Hazard, HazardKind, Restore};
+use crate::scenario::document::{Item, Value};
+use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::nearest::suggestion;
+use crate::scenario::reader::{self, Reader};
+use crate::scenario::{Group, Scenario};
+
+/// The place of a backup that shares no site with any node.
+const OFFSITE: &str = "offsite";
+const MAX_BACKUPS: usize = 16;
+
+/// Adds the data sets to a scenario that has everything else.
+pub(super) fn read(r: &Reader<'_>, scenario: &mut Scenario, names: &mut Names) -> Result<()> {
+    for (name, origin, item) in named_tables(r, "data")? {
+        names.claim(name, origin, "a data set")?;
+        let t = Reader::new(item, "a data set")?;
+        let data = data_set(name, &t, scenario)?;
+        t.finish()?;
+        scenario.dependencies.extend(data.restores());
+        scenario.data_sets.push(data);
+    }
+    Ok(())
+}
+
+fn data_set(name: &str, t: &Reader<'_>, scenario: &Scenario) -> Result<DataSet> {
+    let node_sets = Vec::from_iter(scenario.node_sets().cloned().chain(scenario.zones()));
+    let places = NodeNames {
+        nodes: &scenario.nodes,
+        groups: &node_sets,
+    };
+    let help = "name the nodes or the storage component that hold it, e.g. on = \"db\"";
+    let on = t.required("on").map_err(|error| error.or_help(help))?;
+    let mut components = scenario.dependencies.iter().filter(|one| one.is_component);
+    let storage = components.find(|one| reader::text(on).is_ok_and(|text| text == one.name));
+    let nodes = match storage {
+        Some(_) => Vec::new(),
+        None => holders(on, &places, scenario)?,
+    };
+    let mut defaults = Vec::new();
+    // The defaults are assumptions, and results name those that they use.
+    let mut number = |key, read: fn(&Item) -> Result<f64>, default: &'static str| {
+        defaults.extend(t.item(key).is_none().then_some((key, default)));
+        let assumed = Item {
+            value: Value::Text(default.to_owned()),
+            origin: t.origin().clone(),
+        };
+        read(t.item(key).unwrap_or(&assumed))
+    };
+    let destroyed = number("destroyed", reader::share, "5%")?;
+    let mistakes_s = number("mistakes", mean_or_never, "30y")?;
+    let site_loss_s = number("site_loss", mean_or_never, "200y")?;
+    let rebuild_s = number("rebuild", reader::duration_s, "4h")?;
+    let replace_site_s = number("replace_site", reader::duration_s, "3d")?;
+    let start_over_s = number("start_over", reader::duration_s, "7d")?;
+    let target = |key| t.item(key).map(reader::duration_s).transpose();
+    let mut data = DataSet {
+        name: name.to_owned(),
+        copies: copies(t, &nodes, scenario)?,
+        nodes,
+        services: services(t.item("services"), scenario)?,
+        destroyed,
+        backups: backups(t, &places, scenario)?,
+        hazards: Vec::new(),
+        replace_site_s,
+        start_over_s,
+        rpo_target_s: target("rpo")?,
+        rto_target_s: target("rto")?,
+        defaults,
+    };
+    let (of_failures, repair_s) = match storage {
+        Some(one) => (destroyed / one.failure.mean(), one.repair.mean()),
+        None => {
+            let repairs = (data.nodes.iter()).map(|node| scenario.nodes[*node].repair.mean());
+            let rate = data.rate_of_node_failures(scenario, rebuild_s);
+            (rate, repairs.fold(f64::INFINITY, f64::min))
+        }
+    };
+    let with_history = data.backups.iter().filter(|one| one.keeps_history);
+    let mut hazards = vec![
+        Hazard {
+            kind: HazardKind::Mistake,
+            rate_per_s: 1.0 / mistakes_s,
+            restore: Some(Restore::new(with_history, 0.0, 0.0)),
+        },
+        Hazard {
+            kind: HazardKind::NodeFailures,
+            rate_per_s: of_failures,
+            restore: Some(Restore::new(data.backups.iter(), repair_s, 0.0)),
+        },
+    ];
+    hazards.extend(site_losses(&data, 1.0 / site_loss_s, scenario));
+    hazards.retain(|one| one.rate_per_s > 0.0);
+    data.hazards = hazards;
+    Ok(data)
+}
+
+/// A storage system on the same nodes says how many copies there are.
+fn copies(t: &Reader<'_>, nodes: &[usize], scenario: &Scenario) -> Result<usize> {
+    let all = nodes.len().max(1);
+    let stated = t
+        .integer_if_any("copies", 1, all as i64)?
+        .map(|count| count as usize);
+    let mut systems = scenario.systems().filter(|one| one.nodes == nodes);
+    let system = systems.find_map(|one| Some((one, operations::of(&one.kind).copies.as_ref()?)));
+    let Some((system, parameter)) = system else {
+        return Ok(stated.unwrap_or(all));
+    };
+    let own = all.min(system.parameters.integer(parameter, 1, i64::MAX)? as usize);
+    match t.item("copies").filter(|_| stated != Some(own)) {
+        None => Ok(own),
+        Some(item) => {
+            let message = format!("`{}` keeps {own} copies on these nodes", system.name);
+            let help = format!("remove `copies`, or change `{}.{parameter}`", system.name);
+            Err(ScenarioError::at(&item.origin, message, "differs").help(help))
+        }
+    }
+}
+
+fn mean_or_never(item: &Item) -> Result<f64> {
+    match &item.value {
+        Value::Text(text) if text == "never" => Ok(f64::INFINITY),
+        _ => positive_s(item),
+    }
+}
+
+fn positive_s(item: &Item) -> Result<f64> {
+    let error = || ScenarioError::at(&item.origin, "this time must be above zero", "zero");
+    Some(reader::mean_s(item)?)
+        .filter(|seconds| *seconds > 0.0)
+        .ok_or_else(error)
+}
+
+/// The physical nodes whose disks hold the replicas. VMs on one host share its disks.
+fn holders(on: &Item, places: &NodeNames<'_>, scenario: &Scenario) -> Result<Vec<usize>> {
+    let nodes = places.resolve(Some(on))?;
+    let mut groups = nodes.iter().filter_map(|node| scenario.vms.group_of(*node));
+    if let Some(group) = groups.find(|group| group.storage.is_some() || !group.is_pinned()) {
+        let message = format!("the disks of `{}` are on shared storage", group.name);
+        return Err(ScenarioError::at(&on.origin, message, "holds no replica")
+            .help("name the storage component, or the nodes of the storage system and `copies`"));
+    }
+    let mut machines = Vec::from_iter(nodes.iter().map(|node| scenario.machine_of(*node)));
+    machines.sort_unstable();
+    machines.dedup();
+    Ok(machines)
+}
+
+fn services(item: Option<&Item>, scenario: &Scenario) -> Result<Vec<String>> {
+    let all = || scenario.services.iter().map(|one| one.name.clone());
+    let Some(item) = item else {
+        return Ok(all().collect());
+    };
+    let known = |(name, origin): (&str, _)| {
+        all().find(|one| one == name).ok_or_else(|| {
+            ScenarioError::at(origin, format!("there is no service `{name}`"), "unknown")
+                .maybe_help(suggestion(name, all()))
+        })
+    };
+    reader::texts(item)?.into_iter().map(known).collect()
+}
+
+fn backups(t: &Reader<'_>, places: &NodeNames<'_>, scenario: &Scenario) -> Result<Vec<Backup>> {
+    let help = "write e.g. backup.nightly = { every = \"24h\", at = \"offsite\", restore = \"4h\", \
+                works = \"95%\" }";
+    let tables = named_tables(t, "backup").map_err(|error| error.or_help(help))?;
+    if let Some((_, origin, _)) = tables.get(MAX_BACKUPS) {
+        let label = format!("the limit is {MAX_BACKUPS}");
+        return Err(ScenarioError::at(origin, "too many backups", label));
+    }
+    let mut backups = Vec::new();
+    for (name, _, item) in tables {
+        let b = Reader::new(item, "a backup").map_err(|error| error.or_help(help))?;
+        let required = |key| b.required(key).map_err(|error| error.or_help(help));
+        let at = required("at")?;
+        let near = match reader::text(at)? {
+            OFFSITE => Vec::new(),
+            // A zone may be empty after a resize.
+            zone if places
+                .groups
+                .iter()
+                .any(|g| g.name == zone && g.members.is_empty()) =>
+            {
+                Vec::new()
+            }
+            _ => places.resolve(Some(at)).map_err(|error| {
+                error.help(format!(
+                    "name a zone, region, group or node, or write \"{OFFSITE}\""
+                ))
+            })?,
+        };
+        backups.push(Backup {
+            name: name.to_owned(),
+            every_s: positive_s(required("every")?)?,
+            restore_s: reader::duration_s(required("restore")?)?,
+            works: reader::share(required("works")?)?,
+            near: near.iter().map(|node| scenario.machine_of(*node)).collect(),
+            keeps_history: b.flag_if_any("history")?.unwrap_or(true),
+        });
+        b.finish()?;
+    }
+    backups.sort_by(|a, b| {
+        (a.every_s.total_cmp(&b.every_s)).then(a.restore_s.total_cmp(&b.restore_s))
+    });
+    Ok(backups)
+}
+
+/// The loss of each site that holds a replica. Storage components stand beside the first node.
+fn site_losses(data: &DataSet, rate_per_s: f64, scenario: &Scenario) -> Vec<Hazard> {
+    let machines = Vec::from_iter(0..scenario.machines());
+    let mut sites = scenario.sites();
+    let mut elsewhere = machines.clone();
+    elsewhere.retain(|node| sites.iter().all(|site| !site.members.contains(node)));
+    sites.push(Group {
+        name: String::new(),
+        members: elsewhere,
+    });
+    let holders = match data.nodes.is_empty() {
+        true => &machines[..1],
+        false => &data.nodes[..],
+    };
+    sites.retain(|site| holders.iter().any(|node| site.members.contains(node)));
+    let hazard = |site: Group| {
+        let is_inside = |nodes: &[usize]| nodes.iter().all(|node| site.members.contains(node));
+        let restore = is_inside(holders).then(|| {
+            let left = (data.backups.iter()).filter(|b| b.near.is_empty() || !is_inside(&b.near));
+            // Servers that stand beside the first backup can take over at once.
+            let has_servers = left.clone().next().is_some_and(|one| !one.near.is_empty());
+            let start_s = data.replace_site_s * f64::from(!has_servers);
+            Restore::new(left, 0.0, start_s)
+        });
+        Hazard {
+            kind: HazardKind::SiteLoss(site),
+            rate_per_s,
+            restore,
+        }
+    };
+    sites.into_iter().map(hazard).collect()
+}

@@ -1,0 +1,287 @@
+//! The keys of `[[node]]` that make a group virtual, and those that say what a host offers.
+
+mod homes;
+
+use super::names::{NodeNames, named_tables};
+use super::nodes;
+use super::vm_tables::{HOSTS, SIZES};
+use crate::automaton::{Distribution, Nanos};
+use crate::data::operations;
+use crate::diagnostic::Diagnostic;
+use crate::scenario::document::Item;
+use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::expression::{Name, SetExpression};
+use crate::scenario::maintenance::{MaintenanceSpec, Work};
+use crate::scenario::nearest::suggestion;
+use crate::scenario::parameters::{LocatedSet, located_set};
+use crate::scenario::reader::{self, Reader};
+use crate::scenario::vms::{AntiAffinity, Resources, Restart, VmGroup, Vms};
+use crate::scenario::{Files, Group, Scenario, delay};
+
+/// Each group has timers for every node.
+const MAX_GROUPS: usize = 64;
+/// Keeps the sum over all VMs within 64 bits.
+const MAX_AMOUNT: f64 = 1e15;
+
+/// Assumed: an operator rebalances the cluster a day after a repair.
+const FAILBACK: Distribution = Distribution::Deterministic { value: 86_400.0 };
+/// Assumed: a guest survives a storage failover, but not an outage.
+const STORAGE_TIMEOUT: Nanos = Nanos(60 * Nanos::SECOND.0);
+
+const ANTI_AFFINITIES: [(&str, AntiAffinity); 3] = [
+    ("none", AntiAffinity::None),
+    ("soft", AntiAffinity::Soft),
+    ("hard", AntiAffinity::Hard),
+];
+
+/// Adds the VMs to a scenario that has its nodes, protocols and storage. Returns the warnings.
+pub(super) fn read(
+    r: &Reader<'_>,
+    scenario: &mut Scenario,
+    node_sets: &[Group],
+    files: &dyn Files,
+) -> Result<Vec<Diagnostic>> {
+    let tables = nodes::tables(r)?;
+    let places = NodeNames {
+        nodes: &scenario.nodes,
+        groups: node_sets,
+    };
+    let (mut capacity, mut groups) = (Vec::new(), Vec::new());
+    for (table, group) in tables.iter().zip(&scenario.groups) {
+        let t = Reader::new(table, "a node")?;
+        let Some(hosts) = t.item(HOSTS) else {
+            capacity.extend(vec![offered(&t)?; group.members.len()]);
+            continue;
+        };
+        if groups.len() == MAX_GROUPS {
+            let label = format!("the limit is {MAX_GROUPS}");
+            let error = ScenarioError::at(t.origin(), "too many groups of VMs", label);
+            return Err(error.help("put VMs of the same size into one table with `count`"));
+        }
+        let hosts = physical_nodes(hosts, &places, capacity.len())?;
+        groups.push((vm_group(&t, group, hosts, scenario, files)?, table));
+    }
+    groups.sort_by_key(|(group, _)| std::cmp::Reverse((group.priority, group.size)));
+    let (groups, of_groups): (Vec<_>, Vec<_>) = groups.into_iter().unzip();
+    let mut vms = Vms {
+        groups,
+        capacity,
+        homes: Vec::new(),
+    };
+    let mut warnings = unused_keys(tables, &scenario.groups, &vms);
+    if !vms.is_empty() {
+        check_software(r)?;
+        vms.homes = homes::assign(&vms, &of_groups, scenario)?;
+        warnings.extend(homes::without_one_host(&vms, scenario));
+        warnings.extend(homes::majorities(&vms, scenario));
+        scenario.vms = vms;
+    }
+    Ok(warnings)
+}
+
+/// Takes the VMs out of the faults of hardware, which reach them through their hosts.
+pub(super) fn remove_from_hardware(scenario: &mut Scenario, document: &Item) {
+    let reboots_all = |task: &&mut MaintenanceSpec| {
+        let nodes = document.at(&format!("maintenance.{}.nodes", task.name));
+        task.work == Work::Reboot && nodes.is_none()
+    };
+    for task in scenario.maintenances.iter_mut().filter(reboots_all) {
+        scenario.vms.remove_guests(&mut task.nodes);
+        task.batch = task.batch.min(task.nodes.len());
+    }
+    let components = scenario.components.iter_mut().map(|one| &mut one.nodes);
+    let shocks = scenario.shocks.iter_mut().map(|one| &mut one.nodes);
+    let errors = scenario.human_errors.iter_mut().map(|one| &mut one.nodes);
+    for nodes in components.chain(shocks).chain(errors) {
+        scenario.vms.remove_guests(nodes);
+    }
+}
+
+/// "All nodes" is never what software beside VMs means.
+fn check_software(r: &Reader<'_>) -> Result<()> {
+    for key in ["process", "protocol"] {
+        let mut tables = named_tables(r, key)?.into_iter();
+        if let Some((name, origin, _)) = tables.find(|(.., item)| item.child("on").is_none()) {
+            let message = format!("the {key} `{name}` would run on both the hosts and the VMs");
+            return Err(ScenarioError::at(origin, message, "`on` is missing")
+                .help("say where it runs with on = \"GROUP\""));
+        }
+    }
+    Ok(())
+}
+
+fn physical_nodes(item: &Item, places: &NodeNames<'_>, machines: usize) -> Result<Vec<usize>> {
+    let mut hosts = places.resolve(Some(item))?;
+    hosts.sort_unstable();
+    match hosts.iter().find(|host| **host >= machines) {
+        None => Ok(hosts),
+        Some(vm) => {
+            let message = format!("`{}` is a virtual machine", places.nodes[*vm].name);
+            Err(ScenarioError::at(&item.origin, message, "cannot be a host")
+                .help("name a group without `hosts`; nested virtualisation is not modelled"))
+        }
+    }
+}
+
+/// `memory` and `cores`, each multiplied by its factor.
+fn resources(t: &Reader<'_>, factors: [f64; 2], unstated: u64) -> Result<Resources> {
+    let amount = |item: Option<&Item>, read: fn(&Item) -> Result<f64>, factor: f64| {
+        let Some(item) = item else {
+            return Ok(unstated);
+        };
+        let amount = (read(item)? * factor).round();
+        if !(1.0..=MAX_AMOUNT).contains(&amount) {
+            let error =
+                ScenarioError::at(&item.origin, "this size is not possible", "out of range");
+            return Err(error.help("write e.g. memory = \"64GiB\" and cores = 16"));
+        }
+        Ok(amount as u64)
+    };
+    Ok(Resources {
+        memory: amount(t.item("memory"), reader::bytes, factors[0])?,
+        millicores: amount(t.item("cores"), reader::positive, 1000.0 * factors[1])?,
+    })
+}
+
+fn offered(t: &Reader<'_>) -> Result<Resources> {
+    let mut factors = [1.0; 2];
+    if let Some(item) = t.item("overcommit") {
+        let help = "write e.g. overcommit = { memory = 1.2, cores = 4 }";
+        let o = Reader::new(item, "an overcommit").map_err(|error| error.or_help(help))?;
+        for (key, factor) in SIZES.into_iter().zip(&mut factors) {
+            let Some(item) = o.item(key) else { continue };
+            if t.item(key).is_none() {
+                let message = format!("these nodes have no `{key}` to overcommit");
+                let error = ScenarioError::at(&item.origin, message, "no effect");
+                return Err(error.help(format!("add `{key}` to this table")));
+            }
+            *factor = reader::positive(item)?;
+        }
+        o.finish()?;
+    }
+    resources(t, factors, Resources::UNLIMITED)
+}
+
+fn vm_group(
+    t: &Reader<'_>,
+    group: &Group,
+    hosts: Vec<usize>,
+    scenario: &Scenario,
+    files: &dyn Files,
+) -> Result<VmGroup> {
+    let (restart, migrates) = match (t.item("restart_after"), t.item("manager")) {
+        (None, None) => (Restart::Pinned, false),
+        (Some(item), None) => (Restart::After(delay::distribution(item, files)?), true),
+        (None, Some(item)) => manager(item, &hosts, scenario)?,
+        (Some(_), Some(item)) => {
+            let message = "`manager` and `restart_after` both say when a VM is restarted";
+            return Err(
+                ScenarioError::at(&item.origin, message, "set a second time")
+                    .help("keep one of them"),
+            );
+        }
+    };
+    let anti_affinity = t.word_if_any("anti_affinity", &ANTI_AFFINITIES)?;
+    let failback = t.item("failback");
+    let storage = t.item("storage");
+    Ok(VmGroup {
+        name: group.name.clone(),
+        nodes: group.members.clone(),
+        hosts,
+        size: resources(t, [1.0; 2], 0)?,
+        priority: t.integer_if_any("priority", -1000, 1000)?.unwrap_or(0),
+        anti_affinity: anti_affinity.unwrap_or(AntiAffinity::None),
+        restart,
+        migrates: t.flag_if_any("migrate")?.unwrap_or(migrates),
+        failback: failback.map_or(Ok(FAILBACK), |item| delay::distribution(item, files))?,
+        storage: storage.map(|item| storage_of(item, scenario)).transpose()?,
+        storage_timeout: (t.duration_if_any("storage_timeout")?).unwrap_or(STORAGE_TIMEOUT),
+    })
+}
+
+/// The manager that an item names, and whether it migrates VMs off a host that shuts down.
+fn manager(item: &Item, hosts: &[usize], scenario: &Scenario) -> Result<(Restart, bool)> {
+    let name = reader::text(item)?;
+    let protocols = scenario.protocols.iter();
+    let managers = protocols.filter_map(|one| Some((one, operations::of(&one.kind).vms.as_ref()?)));
+    let Some((protocol, rules)) = managers.clone().find(|(one, _)| one.name == name) else {
+        let message = format!("there is no cluster manager `{name}`");
+        let help = suggestion(name, managers.map(|(one, _)| &one.name)).unwrap_or_else(|| {
+            "name the [protocol.NAME] of a cluster manager, or write e.g. restart_after = \"2min\""
+                .to_owned()
+        });
+        return Err(ScenarioError::at(&item.origin, message, "unknown").help(help));
+    };
+    if let Some(host) = hosts.iter().find(|host| !protocol.nodes.contains(host)) {
+        let message = format!("`{name}` does not run on `{}`", scenario.nodes[*host].name);
+        return Err(ScenarioError::at(&item.origin, message, "not on all hosts")
+            .help(format!("add the hosts to `on` of [protocol.{name}]")));
+    }
+    let has_value = |(path, value): (&String, &toml::Value)| {
+        protocol.parameters.item(path).toml() == value.to_string()
+    };
+    let migrates = (rules.migrates.as_ref()).is_some_and(|all| all.iter().all(has_value));
+    Ok((Restart::Manager(name.to_owned()), migrates))
+}
+
+/// The name of a storage component, a dependency or a storage system, or any node set.
+fn storage_of(item: &Item, scenario: &Scenario) -> Result<LocatedSet> {
+    let name = reader::text(item)?;
+    let mut located = located_set(item)?;
+    let dependency = scenario.dependencies.iter().find(|one| one.name == name);
+    let system = scenario.protocols.iter().find(|one| one.name == name);
+    let of_system = system.and_then(|one| operations::of(&one.kind).storage.as_ref());
+    let signal = (dependency.map(|one| one.signal()))
+        .or_else(|| of_system.map(|signal| format!("{name}.{signal}")));
+    if let Some(text) = signal {
+        let span = 0..name.len();
+        located.expression = SetExpression::Name(Name { text, span });
+    } else if scenario.node_sets().any(|group| group.name == name)
+        || scenario.nodes.iter().any(|node| node.name == name)
+    {
+        let message = format!("`{name}` names nodes, so this storage would never fail");
+        return Err(ScenarioError::at(&item.origin, message, "not a storage").help(
+            "name a [[component]] of kind \"storage\", a [dependency.NAME] or a storage protocol",
+        ));
+    }
+    Ok(located)
+}
+
+/// Warnings about sizes and rules that decide nothing.
+fn unused_keys(tables: &[Item], groups: &[Group], vms: &Vms) -> Vec<Diagnostic> {
+    let limits = |group: &VmGroup, host: usize, resource: usize| {
+        group.size.amounts()[resource] > 0
+            && vms.capacity[host].amounts()[resource] != Resources::UNLIMITED
+    };
+    let mut warnings = Vec::new();
+    for (table, group) in tables.iter().zip(groups) {
+        let own = vms.groups.iter().find(|one| one.name == group.name);
+        let is_used = |resource: usize| match own {
+            Some(own) => own.hosts.iter().any(|host| limits(own, *host, resource)),
+            None => (vms.groups.iter()).any(|vm| {
+                let mut hosts = vm.hosts.iter().filter(|host| group.members.contains(host));
+                hosts.any(|host| limits(vm, *host, resource))
+            }),
+        };
+        let mut warn = |code: &str, mut keys: Vec<&str>| {
+            keys.retain(|key| table.child(key).is_some());
+            if !keys.is_empty() {
+                let warning = Diagnostic::warning(code).value("group", &group.name);
+                warnings.push(warning.value("keys", keys));
+            }
+        };
+        let unused = (0..SIZES.len()).filter(|resource| !is_used(*resource));
+        warn(
+            "design-vm-limit-unused",
+            unused.map(|at| SIZES[at]).collect(),
+        );
+        let Some(own) = own else { continue };
+        if own.is_pinned() && !own.migrates {
+            warn("design-vm-never-moves", vec!["priority", "failback"]);
+        }
+        if own.storage.is_none() {
+            warn("design-vm-without-storage", vec!["storage_timeout"]);
+        }
+    }
+    warnings
+}

@@ -1,0 +1,208 @@
+//! Where the VMs run while all hosts are up, and after the loss of one.
+
+use crate::diagnostic::Diagnostic;
+use crate::scenario::Scenario;
+use crate::scenario::document::Item;
+use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::vms::{Allocation, AntiAffinity, Resources, Strategy, VmGroup, Vms};
+use std::collections::BTreeMap;
+
+const GIB: f64 = 1_073_741_824.0;
+const KEYS: [&str; 2] = ["memory", "cores"];
+
+/// An amount of the resource with this index in [`Resources::amounts`].
+fn amount(resource: usize, amount: u64) -> String {
+    let (unit, name) = [(GIB, "GiB"), (1000.0, "cores")][resource];
+    format!("{} {name}", (amount as f64 / unit * 100.0).round() / 100.0)
+}
+
+/// The host of each node. `tables` are those of the groups.
+pub(super) fn assign(vms: &Vms, tables: &[&Item], scenario: &Scenario) -> Result<Vec<usize>> {
+    let nodes = scenario.nodes.len();
+    let placed = place(vms, nodes, Strategy::Spread).or_else(|_| place(vms, nodes, Strategy::Pack));
+    placed.map_err(|(index, node, allocation)| {
+        let group = &vms.groups[index];
+        let (key, message, help) = over_rule(group)
+            .or_else(|| over_total(vms, group))
+            .unwrap_or_else(|| over_gaps(group, &scenario.nodes[node].name, &allocation));
+        let item = tables[index].child(key).unwrap_or(tables[index]);
+        ScenarioError::at(&item.origin, message, "does not fit with all hosts up").help(help)
+    })
+}
+
+/// The group and the node of the first VM without a host, and what is in use by then.
+type Unplaced<'a> = (usize, usize, Allocation<'a>);
+
+fn place(
+    vms: &Vms,
+    nodes: usize,
+    strategy: Strategy,
+) -> std::result::Result<Vec<usize>, Unplaced<'_>> {
+    let (mut homes, mut allocation) = (Vec::from_iter(0..nodes), Allocation::empty(vms));
+    // Those with the least choice go first.
+    let mut groups = Vec::from_iter(vms.groups.iter().enumerate());
+    groups.sort_by_key(|(_, group)| {
+        let is_free = group.anti_affinity != AntiAffinity::Hard;
+        (group.hosts.len(), is_free, std::cmp::Reverse(group.size))
+    });
+    for (index, group) in groups {
+        for node in &group.nodes {
+            let Some(host) = allocation.choose(index, group.hosts.iter().copied(), strategy) else {
+                return Err((index, *node, allocation));
+            };
+            allocation.add(index, host);
+            homes[*node] = host;
+        }
+    }
+    Ok(homes)
+}
+
+/// The key to point at, what is wrong, and what to do.
+type Refusal = (&'static str, String, String);
+
+fn over_rule(group: &VmGroup) -> Option<Refusal> {
+    let (count, hosts) = (group.nodes.len(), group.hosts.len());
+    (group.anti_affinity == AntiAffinity::Hard && count > hosts).then(|| {
+        let name = &group.name;
+        let message = format!("the {count} VMs of `{name}` need a host each, but have {hosts}");
+        let help = "add hosts, or write anti_affinity = \"soft\"";
+        ("anti_affinity", message, help.to_owned())
+    })
+}
+
+/// The VMs that can run only on the hosts of `group` need more than those have.
+fn over_total(vms: &Vms, group: &VmGroup) -> Option<Refusal> {
+    let is_confined = |one: &&VmGroup| one.hosts.iter().all(|host| group.hosts.contains(host));
+    let confined = || vms.groups.iter().filter(is_confined);
+    (0..KEYS.len()).find_map(|resource| {
+        let of_group = |one: &VmGroup| one.size.amounts()[resource] * one.nodes.len() as u64;
+        let needed: u64 = confined().map(of_group).sum();
+        let of_hosts = (group.hosts.iter()).map(|host| vms.capacity[*host].amounts()[resource]);
+        let offered = of_hosts.fold(0, u64::saturating_add);
+        let (key, hosts) = (KEYS[resource], group.hosts.len());
+        let message = format!(
+            "{} VMs need {}, but their {} only {}",
+            confined().map(|one| one.nodes.len()).sum::<usize>(),
+            amount(resource, needed),
+            match hosts {
+                1 => "host offers".to_owned(),
+                _ => format!("{hosts} hosts offer"),
+            },
+            amount(resource, offered),
+        );
+        let factor = needed as f64 / offered as f64;
+        let help = format!(
+            "that takes at least {} such hosts; or raise their `{key}` or `overcommit.{key}` by a \
+             factor of {}",
+            (factor * hosts as f64).ceil(),
+            (factor * 100.0).ceil() / 100.0,
+        );
+        (needed > offered).then_some((key, message, help))
+    })
+}
+
+fn over_gaps(group: &VmGroup, vm: &str, allocation: &Allocation<'_>) -> Refusal {
+    let most = |resource: usize| {
+        let free = group.hosts.iter().map(|host| allocation.free(*host));
+        free.map(|one| one.amounts()[resource]).max().unwrap_or(0)
+    };
+    let needs = group.size.amounts();
+    let message = match (0..KEYS.len()).find(|at| needs[*at] > most(*at)) {
+        Some(at) => format!(
+            "`{vm}` needs {}, but beside the other VMs no host has more than {} free",
+            amount(at, needs[at]),
+            amount(at, most(at)),
+        ),
+        None => format!("no host that may take `{vm}` has both its memory and its cores free"),
+    };
+    let help = "add a host, or raise `memory`, `cores` or `overcommit` of the hosts";
+    ("count", message, help.to_owned())
+}
+
+/// A warning if the loss of one host leaves VMs without room that would be restarted elsewhere.
+pub(super) fn without_one_host(vms: &Vms, scenario: &Scenario) -> Option<Diagnostic> {
+    let is_limited = |one: &Resources| one.amounts() != [Resources::UNLIMITED; 2];
+    vms.capacity.iter().any(is_limited).then_some(())?;
+    let hosts = (0..vms.capacity.len()).rev();
+    let losses = hosts.map(|host| (host, left_down(vms, host)));
+    let (host, down) = losses.max_by_key(|(_, down)| down.len())?;
+    let mut groups = Vec::from_iter(down.iter().map(|group| &group.name));
+    groups.dedup();
+    (!down.is_empty()).then(|| {
+        Diagnostic::warning("design-vms-lack-spare-host")
+            .value("host", &scenario.nodes[host].name)
+            .value(
+                "hosts",
+                (0..vms.capacity.len())
+                    .filter(|one| vms.is_host(*one))
+                    .count(),
+            )
+            .value("count", down.len())
+            .value("groups", groups)
+    })
+}
+
+/// The groups of the VMs that lack memory or cores after the loss of a host.
+fn left_down(vms: &Vms, lost: usize) -> Vec<&VmGroup> {
+    let homes = after_loss(vms, lost);
+    // With a host for each VM, a hard rule leaves one down on purpose.
+    let can_move = |group: &&VmGroup| {
+        let is_hard = group.anti_affinity == AntiAffinity::Hard;
+        !group.is_pinned() && group.hosts.len() > if is_hard { group.nodes.len() } else { 1 }
+    };
+    let mut down = Vec::new();
+    for group in vms.groups.iter().filter(can_move) {
+        down.extend((group.nodes.iter().filter(|node| homes[**node] == lost)).map(|_| group));
+    }
+    down
+}
+
+/// The host of each node after the restarts that follow the loss of one. A VM that stays down keeps
+/// the lost host.
+fn after_loss(vms: &Vms, lost: usize) -> Vec<usize> {
+    let (mut allocation, mut homes) = (Allocation::empty(vms), vms.homes.clone());
+    let groups = || vms.groups.iter().enumerate();
+    for (index, group) in groups() {
+        (group.nodes.iter()).for_each(|node| allocation.add(index, vms.homes[*node]));
+    }
+    for (index, group) in groups().filter(|(_, group)| !group.is_pinned()) {
+        for node in group.nodes.iter().filter(|node| vms.homes[**node] == lost) {
+            let others = group.hosts.iter().copied().filter(|host| *host != lost);
+            if let Some(host) = allocation.choose(index, others, Strategy::Balance) {
+                allocation.add(index, host);
+                homes[*node] = host;
+            }
+        }
+    }
+    homes
+}
+
+/// A warning for each cluster of VMs of which one host has a majority, at once or after a failover.
+pub(super) fn majorities(vms: &Vms, scenario: &Scenario) -> Vec<Diagnostic> {
+    let mut clusters: BTreeMap<&[usize], Vec<&str>> = BTreeMap::new();
+    for one in scenario.systems().filter(|one| one.nodes.len() > 1) {
+        clusters.entry(&one.nodes).or_default().push(&one.name);
+    }
+    let name = |node: usize| &scenario.nodes[node].name;
+    let warning = |(members, systems): (&[usize], Vec<&str>)| {
+        let crowded = |homes: &[usize], code: &str, lost: Option<usize>| {
+            let on = |host: usize| members.iter().filter(|one| homes[**one] == host).count();
+            let mut hosts = members.iter().map(|one| homes[*one]);
+            let host = hosts.find(|host| Some(*host) != lost && 2 * on(*host) > members.len())?;
+            let warning = Diagnostic::warning(code).value("systems", &systems);
+            let warning = warning.value("host", name(host)).value("count", on(host));
+            Some(warning.value("members", members.len()))
+        };
+        let later = |lost: usize| {
+            let homes = after_loss(vms, lost);
+            let warning = crowded(&homes, "design-majority-after-failover", Some(lost))?;
+            Some(warning.value("lost", name(lost)))
+        };
+        // Of two members, the survivor's host has the other as a matter of course.
+        let hosts = members.iter().filter(|_| members.len() > 2);
+        let mut hosts = hosts.filter(|one| vms.group_of(**one).is_some());
+        crowded(&vms.homes, "design-majority-on-one-host", None)
+            .or_else(|| hosts.find_map(|one| later(vms.homes[*one])))
+    };
+    clusters.into_iter().filter_map(warning).collect()
+}

@@ -1,0 +1,117 @@
+//! What the monitors decide: their quorum, and which OSDs are up and in.
+
+use super::{Ceph, Noout};
+use crate::automaton::{Delay, Nanos, NodeSet, Step, Timer};
+use crate::protocol::hosted::keep;
+
+/// `mon_tick_interval`.
+const MONITOR_TICK: Nanos = Nanos(5 * Nanos::SECOND.0);
+
+impl<const W: usize> Ceph<W> {
+    /// The working monitors that reach each other, if they are a majority.
+    pub(super) fn majority(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let monitors = &self.monitors;
+        let mut sides = (monitors.live(step).iter()).map(|one| monitors.answering(one, step));
+        let majority = sides.find(|side| 2 * side.len() > monitors.members.len());
+        majority.unwrap_or_default()
+    }
+
+    /// The loss of a member stops the monitors until an election. One that joins is taken in at once.
+    pub(super) fn follow_monitors(&self, step: &mut Step<'_, W>) {
+        let (before, now) = (step.get(self.signals.quorum), self.majority(step));
+        let is_electing = !before.is_subset(now) || step.is_armed(self.own.election);
+        let elects = is_electing && !now.is_empty();
+        keep(self.own.election, elects, self.times.election, step);
+        step.put(self.signals.quorum, now.when(!is_electing));
+    }
+
+    /// The hosts whose OSDs work and, if there is a majority of monitors, reach it.
+    pub(super) fn healthy(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        match self.majority(step) {
+            majority if majority.is_empty() => self.osds.live(step),
+            majority => self.osds.reaching(majority, step),
+        }
+    }
+
+    fn has_quorum(&self, step: &Step<'_, W>) -> bool {
+        !step.get(self.signals.quorum).is_empty()
+    }
+
+    /// The share of the OSDs that is left just before the last one of a further host is marked.
+    fn share_before_last(&self, hosts: NodeSet<W>) -> f64 {
+        let each = self.pool.osds_per_host;
+        ((hosts.len() - 1) * each + 1) as f64 / (self.osds.members.len() * each) as f64
+    }
+
+    pub(super) fn mark_down(&self, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
+        for host in (hosts & step.get(self.signals.up)).when(self.has_quorum(step)) {
+            if self.share_before_last(step.get(self.signals.up)) >= self.min_up_ratio {
+                step.remove(self.signals.up, host);
+                step.arm(self.own.peering, self.times.peering);
+            }
+        }
+    }
+
+    /// Marks OSDs down whose failure has been reported, and up and in when they work again.
+    pub(super) fn follow_osds(&self, step: &mut Step<'_, W>) {
+        let (own, healthy) = (&self.own, self.healthy(step));
+        let booted = (healthy - step.get(self.signals.up)).when(self.has_quorum(step));
+        step.insert_all(self.signals.up, booted);
+        step.remove_all(self.signals.out, booted);
+        step.remove_all(own.in_maintenance, booted);
+        step.remove_all(own.reported, healthy);
+
+        let reporters = healthy & step.get(self.signals.up);
+        let failed = step.get(self.signals.up) - healthy;
+        let refuses = |host| {
+            reporters
+                .iter()
+                .any(|by| !self.osds.silent(by, step).contains(host))
+        };
+        let refusing = (failed & self.osds.ended(step)).filter(refuses);
+        self.mark_down(refusing | (failed & step.get(own.reported)), step);
+
+        let silent = step.get(self.signals.up) - healthy - step.get(own.reported);
+        let is_watched = reporters.len() >= self.min_down_reporters;
+        (own.grace).keep(silent.when(is_watched), self.times.grace, step);
+        let is_left_to_monitors = !is_watched && !self.majority(step).is_empty();
+        (own.beacon).keep(silent.when(is_left_to_monitors), self.times.beacon, step);
+    }
+
+    /// Marks OSDs out that have been down for long enough.
+    pub(super) fn follow_down_out(&self, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        let down = self.osds.members - step.get(self.signals.up) - step.get(self.signals.out);
+        step.retain(own.overdue, down);
+        let is_held = match self.noout {
+            Noout::Never => false,
+            Noout::Maintenance => !step.get(own.in_maintenance).is_empty(),
+            Noout::Always => true,
+        };
+        for host in step
+            .get(own.overdue)
+            .when(!is_held && self.has_quorum(step))
+        {
+            let inside = self.osds.members - step.get(self.signals.out);
+            step.assign(
+                self.signals.out,
+                host,
+                self.share_before_last(inside) >= self.min_in_ratio,
+            );
+        }
+        let interval = self.times.down_out;
+        step.remove_all(own.overdue, step.get(self.signals.out));
+        let down = down - step.get(self.signals.out);
+        let waiting = (down - step.get(own.overdue)).when(interval > Nanos::ZERO);
+        (own.down_out).keep(waiting, Delay::after(interval, MONITOR_TICK), step);
+    }
+
+    pub(super) fn map_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
+        let own = &self.own;
+        if let Some(host) = (own.grace.over(timer, step)).or_else(|| own.beacon.over(timer, step)) {
+            step.insert_private(own.reported, host);
+        } else if let Some(host) = own.down_out.over(timer, step) {
+            step.insert_private(own.overdue, host);
+        }
+    }
+}

@@ -1,0 +1,453 @@
+//! Virtual machines on hosts.
+//!
+//! A VM is a node whose power comes from its host: it goes down with that host, and boots once it
+//! has been started. It hangs while its host hangs or lacks its storage, and fails if the storage
+//! stays away. `moves` has restarts on other hosts and migrations. The network reads the placement,
+//! so that a VM has the paths of its host.
+
+mod moves;
+
+use super::WorldSignals;
+use crate::automaton::blueprint::ManagedVms;
+use crate::automaton::evaluate::Set;
+use crate::automaton::variables::Variable;
+use crate::automaton::{
+    Automaton, Blueprint, Command, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason, SetId,
+    Sets, Step, Timer, TimerClass, Waits,
+};
+use crate::scenario::Scenario;
+use crate::scenario::vms::{Restart, VMS, VmGroup, Vms};
+use quorate_core::variables;
+
+/// Which VMs are on which host. One without a place counts to its last host.
+#[derive(Clone, Copy)]
+pub(crate) struct Guests<const W: usize> {
+    pub vms: NodeSet<W>,
+    pub hosts: NodeSet<W>,
+    of_host: Sets,
+}
+
+impl<const W: usize> Guests<W> {
+    pub fn register(spec: &Vms, blueprint: &mut Blueprint<W>) -> Self {
+        let groups = || spec.groups.iter();
+        Guests {
+            vms: node_set(groups().flat_map(|group| &group.nodes)),
+            hosts: node_set(groups().flat_map(|group| &group.hosts)),
+            of_host: blueprint.private_sets("vm.guests"),
+        }
+    }
+
+    /// The VMs on these nodes.
+    pub fn on(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let each = (nodes & self.hosts)
+            .iter()
+            .map(|host| self.of_host.at(host));
+        each.fold(NodeSet::EMPTY, |all, guests| all | step.get(guests))
+    }
+
+    /// The hosts of these VMs.
+    fn hosts_of(&self, vms: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        (self.hosts.when(!vms.is_empty()))
+            .filter(|host| step.get(self.of_host.at(host)).intersects(vms))
+    }
+
+    pub fn sets(&self) -> impl Iterator<Item = SetId> + use<W> {
+        let of_host = self.of_host;
+        self.hosts.iter().map(move |host| of_host.at(host))
+    }
+}
+
+fn node_set<'a, const W: usize>(nodes: impl IntoIterator<Item = &'a usize>) -> NodeSet<W> {
+    nodes.into_iter().map(|node| Node(*node as u16)).collect()
+}
+
+/// One group of VMs. Its index is that in [`Vms::groups`].
+struct Group<const W: usize> {
+    name: String,
+    nodes: NodeSet<W>,
+    hosts: NodeSet<W>,
+    is_pinned: bool,
+    migrates: bool,
+    manager: Option<ManagedVms>,
+    /// For a plain restart delay: the hosts whose VMs wait for it.
+    restart: Option<(Waits, Delay)>,
+    storage: Option<Storage<W>>,
+    failback: (Timer, Delay),
+}
+
+struct Storage<const W: usize> {
+    works: Set<W>,
+    /// The hosts whose VMs hang without it.
+    lacking: Waits,
+    timeout: Nanos,
+}
+
+/// The restarts that do not work, from `[environment.failover]`.
+struct FailedRestarts {
+    probability: f64,
+    intervenes: Delay,
+    intervention: Timer,
+    /// Never expires: it tells whether random events are enabled.
+    luck: Timer,
+}
+
+variables! {
+    struct Own {
+        /// VMs that have power from their host, and those of them that were frozen here.
+        started: SetId,
+        stalled: SetId,
+        /// VMs that were given up on their host, and have no other yet.
+        unplaced: SetId,
+        /// Those of them whose restart has failed, and the hosts that they came from.
+        abandoned: SetId,
+        abandoned_on: SetId,
+        /// VMs that are not on their usual host, and those that left it for a shutdown.
+        away: SetId,
+        evacuated: SetId,
+        /// Hosts that were shut down gracefully.
+        shut_down: SetId,
+    }
+}
+
+/// The automaton of all virtual machines.
+pub(crate) struct VirtualMachines<const W: usize> {
+    spec: Vms,
+    guests: Guests<W>,
+    groups: Vec<Group<W>>,
+    /// Each manager with its VMs.
+    managers: Vec<(ManagedVms, NodeSet<W>)>,
+    world: WorldSignals,
+    all: NodeSet<W>,
+    /// The nodes that get power from the shared components.
+    supplied: SetId,
+    /// The nodes of each gray failure of the network, and the same with their VMs.
+    impaired: Vec<(SetId, SetId)>,
+    failures: Option<FailedRestarts>,
+    own: Own,
+}
+
+impl<const W: usize> Group<W> {
+    fn new(spec: &VmGroup, blueprint: &mut Blueprint<W>) -> Self {
+        let (name, hosts) = (&spec.name, node_set(&spec.hosts));
+        let restart = match &spec.restart {
+            Restart::After(delay) => Some(blueprint.delay(delay)),
+            _ => None,
+        };
+        let failback = blueprint.timer(name, "failback", TimerClass::Chance);
+        Group {
+            name: name.clone(),
+            nodes: node_set(&spec.nodes),
+            hosts,
+            is_pinned: spec.is_pinned(),
+            migrates: spec.migrates,
+            manager: spec.manager().map(|name| manager(name, blueprint)),
+            restart: restart.map(|delay| (Waits::register(name, "restart", blueprint), delay)),
+            storage: spec.storage.as_ref().map(|_| Storage {
+                works: Set::Fixed(hosts),
+                lacking: Waits::register(name, "storage_timeout", blueprint),
+                timeout: spec.storage_timeout,
+            }),
+            failback: (failback, blueprint.delay(&spec.failback)),
+        }
+    }
+
+    /// Its hosts on which its storage does not work.
+    fn without_storage(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        (self.storage.as_ref()).map_or(NodeSet::EMPTY, |one| self.hosts - step.value(&one.works))
+    }
+}
+
+/// The sets of a manager, which all its groups share.
+fn manager<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> ManagedVms {
+    if let Some((_, known)) = blueprint.vm_managers.iter().find(|one| one.0 == name) {
+        return *known;
+    }
+    let mut set = |what: &str| blueprint.private_set(&format!("{name}.vms.{what}"));
+    let sets = ManagedVms {
+        occupied: set("occupied"),
+        waiting: set("waiting"),
+        released: set("released"),
+        eligible: set("eligible"),
+        starting: set("starting"),
+        stopping: set("stopping"),
+    };
+    blueprint.vm_managers.push((name.to_owned(), sets));
+    sets
+}
+
+impl<const W: usize> VirtualMachines<W> {
+    /// It derives `world.powered` from `supplied`.
+    pub fn new(
+        scenario: &Scenario,
+        guests: Guests<W>,
+        (world, supplied): (WorldSignals, SetId),
+        blueprint: &mut Blueprint<W>,
+    ) -> Self {
+        let specs = &scenario.vms.groups;
+        let groups = Vec::from_iter(specs.iter().map(|spec| Group::new(spec, blueprint)));
+        let with_vms = |(name, sets): &(String, ManagedVms)| {
+            let own = specs.iter().filter(|one| one.manager() == Some(name));
+            (*sets, node_set(own.flat_map(|one| &one.nodes)))
+        };
+        let managers = blueprint.vm_managers.iter().map(with_vms).collect();
+        let failover = scenario.environment.failover.as_ref();
+        VirtualMachines {
+            spec: scenario.vms.clone(),
+            guests,
+            groups,
+            managers,
+            world,
+            all: blueprint.all_nodes(),
+            supplied,
+            impaired: Vec::new(),
+            failures: failover.map(|spec| FailedRestarts {
+                probability: 1.0 - spec.works,
+                intervenes: blueprint.delay(&spec.intervenes),
+                intervention: blueprint.timer(VMS, "intervention", TimerClass::Chance),
+                luck: blueprint.timer(VMS, "luck", TimerClass::Chance),
+            }),
+            own: Own::register(VMS, blueprint),
+        }
+    }
+
+    /// Says on which hosts the storage of a group works.
+    pub fn set_storage(&mut self, group: usize, works: Set<W>) {
+        if let Some(storage) = &mut self.groups[group].storage {
+            storage.works = works;
+        }
+    }
+
+    /// Returns a set that holds the nodes of `nodes` and the VMs on them.
+    pub fn with_guests(&mut self, nodes: SetId, blueprint: &mut Blueprint<W>) -> SetId {
+        let wider = blueprint.private_set(&format!("{VMS}.impaired{}", self.impaired.len()));
+        self.impaired.push((nodes, wider));
+        wider
+    }
+
+    fn update(&self, step: &mut Step<'_, W>) {
+        self.follow_hosts(step);
+        self.place(step);
+        self.start(step);
+        self.move_back(step);
+        self.keep_timers(step);
+        self.publish(step);
+    }
+
+    /// Stops the VMs whose host is down or whose manager says so.
+    fn follow_hosts(&self, step: &mut Step<'_, W>) {
+        let up = step.get(self.world.up);
+        let mut ended = self.guests.on(self.guests.hosts - up, step);
+        for (manager, vms) in &self.managers {
+            ended |= *vms & self.guests.on(step.get(manager.stopping), step);
+            self.release(*vms, step.get(manager.released), step);
+        }
+        step.remove_all(self.own.started, ended);
+        step.remove_all(self.own.shut_down, up);
+    }
+
+    /// The hosts on which a VM of a group could work.
+    fn able(&self, group: &Group<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        (group.hosts & step.get(self.world.running)) - group.without_storage(step)
+    }
+
+    /// The VMs that have a host, but do not run.
+    fn stopped(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.guests.vms - step.get(self.own.started) - step.get(self.own.unplaced)
+    }
+
+    fn start(&self, step: &mut Step<'_, W>) {
+        let stopped = self.stopped(step);
+        for group in (self.groups.iter()).filter(|group| group.nodes.intersects(stopped)) {
+            let mut hosts = self.able(group, step);
+            if let Some(manager) = group.manager {
+                hosts &= step.get(manager.starting) - step.get(manager.stopping);
+            }
+            let starting = stopped & group.nodes & self.guests.on(hosts, step);
+            if !starting.is_empty() {
+                // The return of a host has its own mark, and a restart elsewhere is a failover.
+                step.act_by_itself();
+                step.insert_all(self.own.started, starting);
+            }
+        }
+    }
+
+    fn keep_timers(&self, step: &mut Step<'_, W>) {
+        let started = step.get(self.own.started);
+        for group in &self.groups {
+            let with = |vms: NodeSet<W>, hosts: NodeSet<W>, step: &Step<'_, W>| {
+                hosts.filter(|host| step.get(self.guests.of_host.at(host)).intersects(vms))
+            };
+            if let Some(storage) = &group.storage {
+                let hanging = with(group.nodes & started, group.without_storage(step), step);
+                (storage.lacking).keep(hanging, Delay::Fixed(storage.timeout), step);
+            }
+            if let Some((waits, delay)) = group.restart {
+                // Without a working host, nothing could notice or act.
+                let is_noticed = !self.targets(group, step).is_empty();
+                let placed = group.nodes - step.get(self.own.unplaced);
+                let silent = with(placed, group.hosts - step.get(self.world.running), step);
+                let failed = with(placed - started, group.without_storage(step), step);
+                waits.keep((silent | failed).when(is_noticed), delay, step);
+            }
+        }
+    }
+
+    /// Passes power and hangs on to the nodes, and tells the managers where their VMs are.
+    fn publish(&self, step: &mut Step<'_, W>) {
+        let started = step.get(self.own.started);
+        let powered = step.get(self.supplied) - (self.guests.vms - started);
+        step.put(self.world.powered, powered);
+        let mut hanging = NodeSet::EMPTY;
+        for group in &self.groups {
+            hanging |= group.nodes & self.guests.on(group.hosts - self.able(group, step), step);
+        }
+        self.stall(hanging & started, step);
+        let (placed, stopped) = (self.all - step.get(self.own.unplaced), self.stopped(step));
+        for (manager, vms) in &self.managers {
+            step.put(manager.occupied, self.guests.hosts_of(*vms & placed, step));
+            let mut waiting = NodeSet::EMPTY;
+            for group in (self.groups.iter()).filter(|one| one.nodes.intersects(*vms & stopped)) {
+                let hosts = self.guests.hosts_of(group.nodes & stopped, step);
+                waiting |= hosts & self.able(group, step);
+            }
+            step.put(manager.waiting, waiting);
+        }
+        for (nodes, wider) in &self.impaired {
+            let nodes = step.get(*nodes);
+            step.put(*wider, nodes | self.guests.on(nodes, step));
+        }
+    }
+
+    /// Freezes these VMs, and thaws those that it had frozen before.
+    fn stall(&self, hanging: NodeSet<W>, step: &mut Step<'_, W>) {
+        let stalled = step.get(self.own.stalled) & step.get(self.own.started);
+        let freezing = hanging & step.get(self.world.running);
+        let thawing = (stalled - hanging) & step.get(self.world.frozen);
+        step.put_private(self.own.stalled, (stalled & hanging) | freezing);
+        if !freezing.is_empty() {
+            step.order(Command::Nodes(NodeCommand::Freeze, freezing));
+        }
+        if !thawing.is_empty() {
+            step.act_by_itself();
+            step.order(Command::Nodes(NodeCommand::Thaw, thawing));
+        }
+    }
+
+    /// The rules that keep VMs of a group down.
+    fn reasons_of<'a>(&self, group: &'a Group<W>, step: &Step<'_, W>) -> Vec<Reason<'a, W>> {
+        let abandoned = step.get(self.own.abandoned);
+        let homeless = step.get(self.own.unplaced) - abandoned;
+        let has_target = !self.targets(group, step).is_empty();
+        let running = step.get(self.world.running);
+        let on = |hosts| self.guests.on(hosts, step) - step.get(self.own.unplaced);
+        let rules = [
+            ("common.vm_restart_failed", abandoned),
+            ("common.vm_no_room", homeless.when(has_target)),
+            (
+                "common.vm_no_storage",
+                on(group.without_storage(step) & running),
+            ),
+            (
+                "common.vm_pinned",
+                on(group.hosts - running).when(group.is_pinned),
+            ),
+            (
+                "common.vm_no_host",
+                (homeless | on(group.hosts - running)).when(!has_target),
+            ),
+        ];
+        let reason = |(key, vms): (&'static str, NodeSet<W>)| {
+            let vms = vms & group.nodes;
+            (!vms.is_empty()).then(|| Reason::keyed(key, vms).about(&group.name))
+        };
+        rules.into_iter().filter_map(reason).collect()
+    }
+}
+
+impl<const W: usize> Automaton<W> for VirtualMachines<W> {
+    fn name(&self) -> &str {
+        VMS
+    }
+
+    fn reads(&self) -> Vec<SetId> {
+        let world = &self.world;
+        let mut reads = vec![world.up, world.running, world.frozen, world.clients];
+        reads.push(self.supplied);
+        reads.extend(self.managers.iter().flat_map(|one| one.0.decisions()));
+        reads.extend(self.impaired.iter().map(|(nodes, _)| *nodes));
+        let storages = self.groups.iter().flat_map(|group| &group.storage);
+        storages.for_each(|storage| storage.works.signals(&mut reads));
+        reads
+    }
+
+    fn writes(&self) -> Vec<SetId> {
+        let impaired = self.impaired.iter().map(|(_, wider)| *wider);
+        let power = [self.world.powered, self.supplied];
+        self.guests.sets().chain(impaired).chain(power).collect()
+    }
+
+    fn commands(&self) -> Vec<&str> {
+        vec!["node"]
+    }
+
+    fn begin(&self, step: &mut Step<'_, W>) {
+        step.put(self.supplied, self.all);
+        for vm in self.guests.vms {
+            step.insert(self.guests.of_host.at(self.home(vm)), vm);
+        }
+        step.put_private(self.own.started, self.guests.vms);
+        for (manager, vms) in &self.managers {
+            step.put(manager.occupied, self.guests.hosts_of(*vms, step));
+        }
+    }
+
+    // Storage and managers are still finding their state.
+    fn begin_again(&self, _: &mut Step<'_, W>) {}
+
+    fn begun(&self, step: &mut Step<'_, W>) {
+        self.update(step);
+    }
+
+    fn react(&self, step: &mut Step<'_, W>) {
+        self.update(step);
+    }
+
+    fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
+        for group in &self.groups {
+            let lacking = group.storage.as_ref().map(|storage| storage.lacking);
+            if let Some(host) = lacking.and_then(|waits| waits.over(timer, step)) {
+                let vms = group.nodes & step.get(self.guests.of_host.at(host));
+                step.remove_all(self.own.started, vms);
+            } else if let Some(host) = group.restart.and_then(|one| one.0.over(timer, step)) {
+                self.release(group.nodes, NodeSet::single(host), step);
+            } else if timer == group.failback.0 {
+                step.insert_all(
+                    self.own.evacuated,
+                    group.nodes & self.returning(self.all, step),
+                );
+            }
+        }
+        if (self.failures.as_ref()).is_some_and(|one| one.intervention == timer) {
+            step.mark(Mark::Return);
+            step.put_private(self.own.abandoned, NodeSet::EMPTY);
+        }
+        self.update(step);
+    }
+
+    fn hears(&self, command: &Command<W>) -> bool {
+        matches!(command, Command::Nodes(NodeCommand::Stop | NodeCommand::Hold, nodes)
+            if nodes.intersects(self.guests.hosts))
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        if let Command::Nodes(_, nodes) = command {
+            self.evacuate(*nodes & self.guests.hosts, step);
+            self.update(step);
+        }
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        let groups = self.groups.iter();
+        groups.flat_map(|one| self.reasons_of(one, step)).collect()
+    }
+}

@@ -1,0 +1,197 @@
+//! VMs change hosts: they are restarted after a failure, migrated before a shutdown, and moved back.
+//! No running VM is stopped to make room for another.
+
+use super::{Group, VirtualMachines};
+use crate::automaton::{Command, Node, NodeCommand, NodeSet, Step};
+use crate::scenario::vms::{Allocation, Strategy};
+use crate::world::timer::keep;
+
+impl<const W: usize> VirtualMachines<W> {
+    pub(super) fn home(&self, vm: Node) -> Node {
+        Node(self.spec.homes[vm.index()] as u16)
+    }
+
+    /// The hosts to which VMs of a group can move.
+    pub(super) fn targets(&self, group: &Group<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let eligible = group.manager.map_or(self.world.clients, |one| one.eligible);
+        self.able(group, step) & step.get(eligible)
+    }
+
+    fn allocation(&self, step: &Step<'_, W>) -> Allocation<'_> {
+        let mut allocation = Allocation::empty(&self.spec);
+        let placed = self.guests.vms - step.get(self.own.unplaced);
+        for host in self.guests.hosts {
+            let guests = step.get(self.guests.of_host.at(host)) & placed;
+            for (index, group) in self.groups.iter().enumerate() {
+                allocation.set(index, host.index(), (guests & group.nodes).len());
+            }
+        }
+        allocation
+    }
+
+    /// Reserves room for a VM: on its usual host, or else on the least loaded of `targets`.
+    fn reserve(
+        &self,
+        (group, vm): (usize, Node),
+        targets: NodeSet<W>,
+        allocation: &mut Allocation<'_>,
+    ) -> Option<Node> {
+        let home = self.home(vm);
+        let host = match targets.contains(home) && allocation.admits(group, home.index()) {
+            true => home.index(),
+            false => {
+                allocation.choose(group, targets.iter().map(Node::index), Strategy::Balance)?
+            }
+        };
+        allocation.add(group, host);
+        Some(Node(host as u16))
+    }
+
+    fn host_of(&self, vm: Node, step: &Step<'_, W>) -> Node {
+        let mut hosts = self.guests.hosts.iter();
+        let host = hosts.find(|host| step.has(self.guests.of_host.at(*host), vm));
+        host.expect("every VM counts to a host")
+    }
+
+    fn assign(&self, vm: Node, host: Node, step: &mut Step<'_, W>) {
+        step.remove(self.guests.of_host.at(self.host_of(vm, step)), vm);
+        step.insert(self.guests.of_host.at(host), vm);
+        step.remove_private(self.own.unplaced, vm);
+        step.assign(self.own.away, vm, host != self.home(vm));
+        step.remove_private(self.own.evacuated, vm);
+    }
+
+    /// Gives up those of `vms` that are on these hosts.
+    pub(super) fn release(&self, vms: NodeSet<W>, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
+        for host in hosts {
+            let guests = step.get(self.guests.of_host.at(host));
+            let lost = (vms & guests) - step.get(self.own.unplaced);
+            if lost.is_empty() {
+                continue;
+            }
+            step.insert_all(self.own.unplaced, lost);
+            step.remove_all(self.own.started, lost);
+            // One that still runs must go down before it starts again.
+            self.power_off(lost & step.get(self.world.up), NodeCommand::SwitchOff, step);
+            let is_planned = step.has(self.own.shut_down, host);
+            if let Some(failures) = self.failures.as_ref().filter(|_| !is_planned)
+                && step.chance_has_a_say(failures.luck)
+                && step.chance(failures.probability)
+            {
+                step.insert_all(self.own.abandoned, lost);
+                step.insert_private(self.own.abandoned_on, host);
+            }
+        }
+    }
+
+    /// Takes VMs down. They boot again as soon as they have power.
+    fn power_off(&self, vms: NodeSet<W>, how: NodeCommand, step: &mut Step<'_, W>) {
+        if !vms.is_empty() {
+            step.order(Command::Nodes(how, vms));
+            step.order(Command::Nodes(NodeCommand::Release, vms));
+        }
+    }
+
+    /// Finds hosts for the VMs without one, in the order of priority.
+    pub(super) fn place(&self, step: &mut Step<'_, W>) {
+        self.follow_failed_restarts(step);
+        let ready = step.get(self.own.unplaced) - step.get(self.own.abandoned);
+        if ready.is_empty() {
+            return;
+        }
+        let mut allocation = self.allocation(step);
+        for (index, group) in self.groups.iter().enumerate() {
+            let targets = self.targets(group, step);
+            // Room is kept for VMs of a higher priority whose restart has yet to begin.
+            let lost = self.guests.on(group.hosts - step.get(self.world.up), step);
+            let wanted = ready | (lost - step.get(self.own.unplaced)).when(!group.is_pinned);
+            for vm in (wanted & group.nodes).when(!targets.is_empty()) {
+                let host = self.reserve((index, vm), targets, &mut allocation);
+                if let Some(host) = host.filter(|_| ready.contains(vm)) {
+                    self.assign(vm, host, step);
+                }
+            }
+        }
+    }
+
+    /// A failed restart ends with an operator, or when the host is back.
+    fn follow_failed_restarts(&self, step: &mut Step<'_, W>) {
+        let Some(failures) = &self.failures else {
+            return;
+        };
+        let hosts = step.get(self.own.abandoned_on);
+        let mut abandoned = step.get(self.own.abandoned);
+        for group in self.groups.iter().filter(|_| !hosts.is_empty()) {
+            abandoned -= group.nodes & self.guests.on(hosts & self.targets(group, step), step);
+        }
+        step.put_private(self.own.abandoned, abandoned);
+        step.put_private(self.own.abandoned_on, hosts.when(!abandoned.is_empty()));
+        let waits = !abandoned.is_empty();
+        keep(failures.intervention, waits, failures.intervenes, step);
+    }
+
+    /// Hosts shut down gracefully: their VMs are migrated, and the others are shut down too.
+    pub(super) fn evacuate(&self, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
+        let mut staying = self.guests.on(hosts, step) & step.get(self.own.started);
+        step.insert_all(self.own.shut_down, self.guests.hosts_of(staying, step));
+        let mut allocation = self.allocation(step);
+        for (index, group) in self.groups.iter().enumerate() {
+            let targets = (self.targets(group, step) - hosts).when(group.migrates);
+            for vm in (staying & group.nodes).when(!targets.is_empty()) {
+                if let Some(host) = self.reserve((index, vm), targets, &mut allocation) {
+                    self.assign(vm, host, step);
+                    step.assign(self.own.evacuated, vm, host != self.home(vm));
+                    staying.remove(vm);
+                }
+            }
+        }
+        self.power_off(staying & step.get(self.world.up), NodeCommand::Hold, step);
+    }
+
+    /// Those of `vms` that can migrate to their usual host now.
+    pub(super) fn returning(&self, vms: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let away = vms & step.get(self.own.away) & step.get(self.own.started);
+        let mut waiting = Vec::new();
+        for (index, group) in self.groups.iter().enumerate() {
+            let own = away & group.nodes;
+            let targets = self.targets(group, step).when(!own.is_empty());
+            let own = own.iter().filter(|vm| targets.contains(self.home(*vm)));
+            let hosts = own.map(|vm| (index, vm, self.host_of(vm, step)));
+            waiting.extend(hosts.filter(|(.., host)| targets.contains(*host)));
+        }
+        let mut returning = NodeSet::EMPTY;
+        if waiting.is_empty() {
+            return returning;
+        }
+        let mut allocation = self.allocation(step);
+        // One that leaves may make room for another.
+        loop {
+            let before = waiting.len();
+            waiting.retain(|(group, vm, host)| {
+                let home = self.home(*vm).index();
+                let fits = allocation.admits(*group, home);
+                if fits {
+                    allocation.remove(*group, host.index());
+                    allocation.add(*group, home);
+                    returning.insert(*vm);
+                }
+                !fits
+            });
+            if waiting.len() == before {
+                return returning;
+            }
+        }
+    }
+
+    /// VMs return at once after a shutdown of their host, and after `failback` otherwise.
+    pub(super) fn move_back(&self, step: &mut Step<'_, W>) {
+        for vm in self.returning(step.get(self.own.evacuated), step) {
+            self.assign(vm, self.home(vm), step);
+        }
+        let waiting = self.returning(self.all, step);
+        for group in &self.groups {
+            let (timer, delay) = group.failback;
+            keep(timer, waiting.intersects(group.nodes), delay, step);
+        }
+    }
+}
