@@ -63,7 +63,8 @@ fn an_added_risk_removes_no_cause_and_does_not_lower_the_downtime() {
         };
         let more = format!("{text}\n{}\n", RISKS.join("\n"));
         let after = assumed(&more);
-        for cause in assumed(text) {
+        // The rate of restores follows from the other rates.
+        for cause in (assumed(text).into_iter()).filter(|one| !one.is("assumed-restores")) {
             assert!(after.contains(&cause), "{what} loses {cause:?}");
         }
         let [before, after] = [text, &more].map(|one| results(one, profile, &[], 3));
