@@ -263,7 +263,7 @@ class Cluster(Network):
         return sorted((seconds(stamp), members) for stamp, members in won)
 
     def changes(self, first: int) -> list[tuple[float, str, int]]:
-        """Every change of an OSD's state after an epoch. Mends the monitors to read the maps."""
+        """Every change of an OSD's state after an epoch. Restores the quorum to read the maps."""
         for host in MONITORS:
             self.send(host, signal.SIGCONT, "ceph-mon")
         if (
