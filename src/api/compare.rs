@@ -18,8 +18,6 @@ use quorate_analysis::runner::RunError;
 use quorate_analysis::runner::analysis::decision::{self, Decision, Entrant, Question};
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::description::Description;
-use quorate_analysis::runner::disaster;
-use quorate_analysis::runner::failover;
 use quorate_analysis::runner::forecaster::Forecaster;
 use quorate_analysis::runner::main_service;
 use quorate_analysis::runner::share::Shares;
@@ -206,9 +204,7 @@ pub fn compare(
         if let Some(forecaster) = &forecaster {
             forecaster.complete(&mut outcome, (scenario, design.files()), &Silent(progress))?;
         }
-        failover::add(&mut outcome, (scenario, design.files()), progress.stop());
-        outcome.disaster_recovery =
-            disaster::of((scenario, design.files()), outcome.seed, progress.stop());
+        run::add_drills(&mut outcome, design, progress);
         run::complete(&mut outcome, diagnostics, config.relative_error);
         let is_interrupted = outcome.interrupted;
         outcomes.push(outcome);

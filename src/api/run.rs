@@ -72,9 +72,7 @@ pub fn run(design: &Design, options: &RunOptions, progress: &dyn Progress) -> Re
     if let Some(forecaster) = Forecaster::new(&[uncertain], &config) {
         forecaster.complete(&mut outcome, uncertain, progress)?;
     }
-    failover::add(&mut outcome, (scenario, design.files()), progress.stop());
-    outcome.disaster_recovery =
-        disaster::of((scenario, design.files()), config.seed, progress.stop());
+    add_drills(&mut outcome, design, progress);
     complete(&mut outcome, diagnostics, config.relative_error);
     Ok(Run {
         outcome,
@@ -90,6 +88,13 @@ pub(super) fn complete(outcome: &mut RunOutcome, of_design: Vec<Diagnostic>, rel
     if !outcome.interrupted && rel_err.is_some_and(|limit| outcome.worst_relative_error() > limit) {
         outcome.diagnose([precision_not_reached()]);
     }
+}
+
+/// Adds what comes from staged faults: failover times, RPO and RTO.
+pub(super) fn add_drills(outcome: &mut RunOutcome, design: &Design, progress: &dyn Progress) {
+    let design = (design.scenario(), design.files() as _);
+    failover::add(outcome, design, progress.stop());
+    outcome.disaster_recovery = disaster::of(design, outcome.seed, progress.stop());
 }
 
 pub(crate) fn precision_not_reached() -> Diagnostic {

@@ -218,6 +218,15 @@ pub fn gamma_quantile(shape: f64, p: f64) -> f64 {
     x
 }
 
+/// The number of ways to choose `k` of `n`.
+#[doc(hidden)]
+pub fn binomial(n: usize, k: usize) -> f64 {
+    if k > n {
+        return 0.0;
+    }
+    (0..k.min(n - k)).fold(1.0, |product, i| product * (n - i) as f64 / (i + 1) as f64)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -3,13 +3,7 @@
 //!
 //! Reference: D. E. Knuth, *The Art of Computer Programming*, vol. 4A, 2011, section 7.2.1.3.
 
-/// The number of ways to choose `k` of `n`.
-pub(crate) fn binomial(n: usize, k: usize) -> f64 {
-    if k > n {
-        return 0.0;
-    }
-    (0..k.min(n - k)).fold(1.0, |product, i| product * (n - i) as f64 / (i + 1) as f64)
-}
+pub(crate) use crate::automaton::special::binomial;
 
 /// The `k`-subsets of `0..n`: all of them if there are at most `most`, otherwise a sample of at
 /// most `most` with constant strides, smallest stride first.

@@ -128,7 +128,9 @@ pub fn run(
         search.remarks.splice(0..0, outgrown);
     }
     let recover = |one: Design<'_>| disaster::of((one.0, one.1), config.seed, progress.stop());
-    let (now, earlier) = (recover(design), baseline.map(recover).unwrap_or_default());
+    let is_judged = baseline.is_some() || scenario.has_recovery_targets();
+    let [now, earlier] =
+        [is_judged.then_some(design), baseline].map(|one| one.map(recover).unwrap_or_default());
     for found in &now {
         (search.checks).extend(checks::of_recovery(found, config.confidence));
     }
