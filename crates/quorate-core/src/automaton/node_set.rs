@@ -73,6 +73,12 @@ impl<const W: usize> NodeSet<W> {
         (0..count).map(|i| Node(i as u16)).collect()
     }
 
+    /// The set of the nodes with these indices.
+    #[doc(hidden)]
+    pub fn of_indices<'a>(indices: impl IntoIterator<Item = &'a usize>) -> Self {
+        indices.into_iter().map(|i| Node(*i as u16)).collect()
+    }
+
     /// The word that holds a node. With one word there is nothing to look up,
     /// and saying so spares the bounds check in the hottest code there is.
     #[inline]
@@ -287,9 +293,9 @@ macro_rules! word_operator {
             type Output = Self;
             #[inline]
             fn $method(mut self, other: Self) -> Self {
-                for (left, right) in self.0.iter_mut().zip(other.0) {
-                    let ($a, $b) = (*left, right);
-                    *left = $result;
+                for word in 0..W {
+                    let ($a, $b) = (self.0[word], other.0[word]);
+                    self.0[word] = $result;
                 }
                 self
             }

@@ -99,10 +99,6 @@ impl<const W: usize> Automaton<W> for Placeholder {
     fn fire(&self, _: crate::automaton::Timer, _: &mut crate::automaton::Step<'_, W>) {}
 }
 
-fn node_set<const W: usize>(indices: &[usize]) -> NodeSet<W> {
-    indices.iter().map(|&i| Node(i as u16)).collect()
-}
-
 impl<'a, const W: usize> Builder<'a, W> {
     fn new(scenario: &'a Scenario) -> Self {
         let names = scenario.nodes.iter().map(|n| n.name.clone()).collect();
@@ -110,7 +106,11 @@ impl<'a, const W: usize> Builder<'a, W> {
         blueprint.set_ages(scenario.ages);
         blueprint.vms = blueprint.all_nodes() - NodeSet::first_n(scenario.machines());
         let sites = scenario.zones().into_iter().chain(scenario.regions());
-        blueprint.set_sites(sites.map(|site| node_set(&site.members)).collect());
+        blueprint.set_sites(
+            sites
+                .map(|site| NodeSet::of_indices(&site.members))
+                .collect(),
+        );
         let all = blueprint.all_nodes();
         let signals = WorldSignals {
             up: blueprint.signal("node.up", all),
@@ -125,7 +125,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         };
         let groups = scenario
             .node_sets()
-            .map(|group| (group.name.clone(), node_set(&group.members)))
+            .map(|group| (group.name.clone(), NodeSet::of_indices(&group.members)))
             .collect();
         Builder {
             scenario,
@@ -236,7 +236,13 @@ impl<'a, const W: usize> Builder<'a, W> {
             self.process_signals = scenario
                 .processes
                 .iter()
-                .map(|p| ProcessSignals::register(&mut self.blueprint, &p.name, node_set(&p.nodes)))
+                .map(|p| {
+                    ProcessSignals::register(
+                        &mut self.blueprint,
+                        &p.name,
+                        NodeSet::of_indices(&p.nodes),
+                    )
+                })
                 .collect();
             self.process_owner = self.claim_owner();
             self.processes = Some(Processes::new(

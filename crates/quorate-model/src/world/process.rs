@@ -58,6 +58,8 @@ struct Process<const W: usize> {
     starting: SetId,
     /// The start delay has run out; only readiness is missing.
     launched: SetId,
+    /// The VMs on which it has not run since their boot.
+    booted: Option<SetId>,
     /// Being stopped.
     stopping: SetId,
     /// Waits for the restart delay.
@@ -113,6 +115,8 @@ impl<const W: usize> Processes<W> {
     ) -> Self {
         let find = |name: &String| specs.iter().position(|p| p.name == *name);
         let boot = BootWindow::new(blueprint, specs);
+        let vms = blueprint.vms;
+        let is_on_vms = |spec: &ProcessSpec| vms.intersects(NodeSet::of_indices(&spec.nodes));
         let processes = specs
             .iter()
             .zip(signals)
@@ -122,6 +126,7 @@ impl<const W: usize> Processes<W> {
                 let (starting, launched) = (set("starting"), set("launched"));
                 let (stopping, resting) = (set("stopping"), set("resting"));
                 let (queued, again) = (set("queued"), set("again"));
+                let booted = is_on_vms(spec).then(|| set("booted"));
                 let purpose = |what: &str| format!("{name}.{what}");
                 let limit = |what: &str, limit: Option<Nanos>, blueprint: &mut Blueprint<W>| {
                     let timers = limit
@@ -138,6 +143,7 @@ impl<const W: usize> Processes<W> {
                     signals: *signals,
                     starting,
                     launched,
+                    booted,
                     stopping,
                     resting,
                     queued,
@@ -173,7 +179,7 @@ impl<const W: usize> Processes<W> {
             up: world.up,
             running: world.running,
             seen_up: blueprint.private_set("proc.seen_up"),
-            vms: blueprint.vms,
+            vms,
             processes,
             dead: Vec::new(),
         }
@@ -337,8 +343,9 @@ impl<const W: usize> Processes<W> {
         }
         self.update_works(p, step);
         // A VM that starts its software on another host is failing over, not being repaired.
-        if !self.vms.contains(node) {
-            step.mark(Mark::Return);
+        match p.booted.filter(|booted| step.has(*booted, node)) {
+            Some(booted) => step.remove_private(booted, node),
+            None => step.mark(Mark::Return),
         }
         if (p.ready.as_ref()).is_none_or(|ready| step.value(ready).contains(node)) {
             self.become_active(index, node, step);
@@ -610,6 +617,9 @@ impl<const W: usize> Automaton<W> for Processes<W> {
             let (lost, found) = (seen - up, up - seen);
             for p in &self.processes {
                 self.clear(p, lost & p.nodes, step);
+                if let Some(booted) = p.booted {
+                    step.insert_all(booted, lost & p.nodes & self.vms);
+                }
                 for node in lost & p.nodes {
                     p.start_limit.forget(node, step);
                 }

@@ -16,6 +16,7 @@ use super::{ProgressObserver, RunConfig, RunError, rare, select, solve};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::engine::solve::Limits;
 use crate::estimate::surface::Surface;
+use crate::model::with_width;
 use crate::scenario::range::Range;
 use crate::scenario::{Files, Scenario, ServiceSpec};
 use causes::Sampled;
@@ -40,6 +41,8 @@ const PILOT_POINTS: usize = 8;
 const RELATIVE_EVENTS: f64 = 1.0;
 /// Events that take about a second, without and with cluster software.
 const FREE_EVENTS: (u64, u64) = (8_000_000, 1_500_000);
+/// With VMs among more than 64 nodes, an event takes about this many times as long.
+const WIDE_COST: u64 = 8;
 /// A very short plain run asks for a quick answer: those events are at most this multiple of its own.
 const MAX_MULTIPLE: f64 = 200.0;
 /// Splitting is given up at this multiple of the budget, or of [`FREE_EVENTS`] if that is more.
@@ -299,10 +302,11 @@ impl<'a> Forecaster<'a> {
 }
 
 fn free_events(scenario: &Scenario) -> u64 {
-    if scenario.protocols.is_empty() && scenario.processes.is_empty() {
-        FREE_EVENTS.0
-    } else {
-        FREE_EVENTS.1
+    let is_bare = scenario.protocols.is_empty() && scenario.processes.is_empty();
+    match scenario.vms.is_empty() {
+        true if is_bare => FREE_EVENTS.0,
+        true => FREE_EVENTS.1,
+        false => with_width!(scenario, narrow => FREE_EVENTS.1, wide => FREE_EVENTS.1 / WIDE_COST),
     }
 }
 

@@ -11,12 +11,18 @@ const MAX_HORIZON_YEARS: f64 = 200.0;
 /// stay well below, so that no delay armed near the end can pass it unseen.
 const MAX_TOTAL_YEARS: f64 = 250.0;
 
-/// Reads `[run]`.
-pub fn settings(r: &Reader<'_>) -> Result<RunSettings> {
+const REPLICATIONS: u64 = 1000;
+/// The events of a run grow with its VMs. Above this many, fewer runs give as many events.
+const USUAL_VMS: u64 = 50;
+const MIN_REPLICATIONS: u64 = 100;
+
+/// Reads `[run]` of a scenario with this number of VMs.
+pub fn settings(r: &Reader<'_>, vms: usize) -> Result<RunSettings> {
+    let replications = REPLICATIONS * USUAL_VMS / USUAL_VMS.max(vms as u64);
     let mut run = RunSettings {
         horizon: Nanos::from_seconds(10.0 * Nanos::SECONDS_PER_YEAR),
         warm_up: Nanos::ZERO,
-        replications: 1000,
+        replications: replications.max(MIN_REPLICATIONS),
         seed: 1,
         confidence: 0.95,
         max_events: 1_000_000_000,

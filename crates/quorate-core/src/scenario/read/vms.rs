@@ -34,6 +34,13 @@ const ANTI_AFFINITIES: [(&str, AntiAffinity); 3] = [
     ("hard", AntiAffinity::Hard),
 ];
 
+/// The number of VMs in these groups, which are those of the `[[node]]` tables.
+pub(super) fn count(r: &Reader<'_>, groups: &[Group]) -> Result<usize> {
+    let all = nodes::tables(r)?.iter().zip(groups);
+    let of_vms = all.filter(|(table, _)| table.child(HOSTS).is_some());
+    Ok(of_vms.map(|(_, group)| group.members.len()).sum())
+}
+
 /// Adds the VMs to a scenario that has its nodes, protocols and storage. Returns the warnings.
 pub(super) fn read(
     r: &Reader<'_>,

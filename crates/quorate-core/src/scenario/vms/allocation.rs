@@ -18,6 +18,8 @@ pub struct Allocation<'a> {
     vms: &'a Vms,
     used: Vec<Resources>,
     total: Vec<usize>,
+    /// The used share of the scarcer resource, in millionths.
+    loads: Vec<u32>,
     /// By group, then by host.
     counts: Vec<usize>,
 }
@@ -29,6 +31,7 @@ impl<'a> Allocation<'a> {
             vms,
             used: vec![Resources::default(); hosts],
             total: vec![0; hosts],
+            loads: vec![0; hosts],
             counts: vec![0; hosts * vms.groups.len()],
         }
     }
@@ -44,6 +47,7 @@ impl<'a> Allocation<'a> {
         let used = &mut self.used[host];
         used.memory = changed(used.memory, size.memory);
         used.millicores = changed(used.millicores, size.millicores);
+        self.loads[host] = load(*used, self.vms.capacity[host]);
         self.total[host] = self.total[host] - before + count;
         self.counts[group * self.used.len() + host] = count;
     }
@@ -87,18 +91,16 @@ impl<'a> Allocation<'a> {
             let peers = self.count(group, *host) * usize::from(spreads);
             match strategy {
                 Strategy::Pack => (peers, 0, 0),
-                _ => (peers, self.load(*host), self.total[*host]),
+                _ => (peers, self.loads[*host], self.total[*host]),
             }
         })
     }
+}
 
-    /// The used share of the scarcer resource, in millionths.
-    fn load(&self, host: usize) -> u128 {
-        let pairs = (self.used[host].amounts().into_iter()).zip(self.vms.capacity[host].amounts());
-        let share = |(used, capacity): (u64, u64)| match capacity {
-            Resources::UNLIMITED => 0,
-            _ => u128::from(used) * 1_000_000 / u128::from(capacity.max(1)),
-        };
-        pairs.map(share).max().unwrap_or_default()
-    }
+fn load(used: Resources, capacity: Resources) -> u32 {
+    let share = |used: u64, capacity: u64| match capacity {
+        Resources::UNLIMITED => 0,
+        _ => (used as f64 * 1e6 / capacity.max(1) as f64) as u32,
+    };
+    share(used.memory, capacity.memory).max(share(used.millicores, capacity.millicores))
 }

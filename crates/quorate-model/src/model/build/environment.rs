@@ -1,7 +1,7 @@
 //! What surrounds a design: its dependencies, and the hangs and failed failovers of `[environment]`.
 
-use super::{Builder, Set, Test, node_set, place};
-use crate::automaton::SetId;
+use super::{Builder, Set, Test, place};
+use crate::automaton::{NodeSet, SetId};
 use crate::scenario::environment::{FAILED_FAILOVER, RECOVER};
 use crate::scenario::error::Result;
 use crate::scenario::maintenance::{MaintenanceSpec, Work};
@@ -25,7 +25,7 @@ impl<const W: usize> Builder<'_, W> {
         };
         let processes = self.scenario.processes.iter();
         let hanging = processes.filter(|one| spec.processes.contains(&one.name));
-        let hanging = hanging.map(|one| (one.name.clone(), node_set(&one.nodes)));
+        let hanging = hanging.map(|one| (one.name.clone(), NodeSet::of_indices(&one.nodes)));
         self.claim_owner();
         let every = self.blueprint.delay(&spec.every);
         let hangs = Hangs::new(&mut self.blueprint, every, hanging.collect());
@@ -94,7 +94,8 @@ impl<const W: usize> Builder<'_, W> {
         let restarted = all.filter(|one| task.processes.contains(&one.name));
         let nodes = |one: &ProcessSpec| {
             let part = self.blueprint.signal_named(&one.name);
-            (part.filter(|_| one.is_hosted())).map_or(Set::Fixed(node_set(&one.nodes)), Set::Signal)
+            (part.filter(|_| one.is_hosted()))
+                .map_or(Set::Fixed(NodeSet::of_indices(&one.nodes)), Set::Signal)
         };
         let varies = task.work == Work::Restart && restarted.clone().any(ProcessSpec::is_hosted);
         varies.then(|| Set::Join(restarted.map(nodes).collect()))
@@ -105,7 +106,7 @@ impl<const W: usize> Builder<'_, W> {
         let signals = [self.signals.running, self.signals.clients];
         let mut parts: Vec<Set<W>> = signals.map(Set::Signal).into();
         for (process, signals) in self.scenario.processes.iter().zip(&self.process_signals) {
-            let elsewhere = self.blueprint.all_nodes() - node_set(&process.nodes);
+            let elsewhere = self.blueprint.all_nodes() - NodeSet::of_indices(&process.nodes);
             if process.enabled && !self.is_unused(process) {
                 let works = Set::Signal(signals.works);
                 parts.push(Set::Join(vec![works, Set::Fixed(elsewhere)]));

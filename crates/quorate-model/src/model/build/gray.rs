@@ -1,7 +1,7 @@
 //! Adds the gray failures of a scenario to its model. Their automata react before the protocols,
 //! but are built after them, once the protocols have registered their channels and disk rules.
 
-use super::{Builder, Placeholder, node_set};
+use super::{Builder, Placeholder};
 use crate::automaton::gray::{DiskRule, Impairment, Quality, Wired};
 use crate::automaton::{Nanos, NodeSet, Owner, SetId};
 use crate::scenario::gray::{Direction, Disk, Effect, GrayFault, Peer, ProcessFault};
@@ -92,7 +92,7 @@ impl<const W: usize> Builder<'_, W> {
             nodes,
             peers: match fault.peer {
                 Peer::All => all,
-                Peer::Node(peer) => node_set(&[peer]),
+                Peer::Node(peer) => NodeSet::of_indices(&[peer]),
                 Peer::Clients => NodeSet::EMPTY,
             },
             includes_clients: !matches!(fault.peer, Peer::Node(_)),
@@ -116,7 +116,8 @@ impl<const W: usize> Builder<'_, W> {
             }
             if refuses || self.scenario.gray.has_signals {
                 let name = format!("proc.{}.accepting", spec.name);
-                self.blueprint.signal(&name, node_set(&spec.nodes));
+                self.blueprint
+                    .signal(&name, NodeSet::of_indices(&spec.nodes));
             }
         }
     }

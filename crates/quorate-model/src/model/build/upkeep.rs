@@ -1,7 +1,7 @@
 //! Coverages and maintenance: what people do about machines, and what goes wrong
 //! when machines stand in for each other.
 
-use super::{Builder, Set, Test, node_set, place};
+use super::{Builder, Set, Test, place};
 use crate::automaton::{NodeSet, ProcessCommand, SetId};
 use crate::scenario::environment::RECOVER;
 use crate::scenario::error::{Result, ScenarioError};
@@ -201,7 +201,7 @@ impl<const W: usize> Builder<'_, W> {
                 "start" | RECOVER => ProcessCommand::Start,
                 _ => ProcessCommand::Restart,
             },
-            nodes: node_set(&process.nodes),
+            nodes: NodeSet::of_indices(&process.nodes),
             works: signals.works,
             running: self.signals.running,
         })
@@ -230,7 +230,7 @@ impl<const W: usize> Builder<'_, W> {
             up: self.signals.up,
             processes: specs
                 .filter(|(spec, _)| spec.enabled && !self.is_unused(spec))
-                .map(|(spec, signals)| (node_set(&spec.nodes), signals.works))
+                .map(|(spec, signals)| (NodeSet::of_indices(&spec.nodes), signals.works))
                 .chain(dependencies)
                 .chain(self.gray.calm.map(|calm| (all, calm)))
                 .collect(),
@@ -251,7 +251,13 @@ impl<const W: usize> Builder<'_, W> {
         let specs = self.scenario.processes.iter().zip(&self.process_signals);
         (specs.zip(self.is_affected(spec)))
             .filter(|(_, is_affected)| *is_affected)
-            .map(|((p, signals), _)| (p.name.clone(), node_set(&p.nodes), signals.active))
+            .map(|((p, signals), _)| {
+                (
+                    p.name.clone(),
+                    NodeSet::of_indices(&p.nodes),
+                    signals.active,
+                )
+            })
             .collect()
     }
 }

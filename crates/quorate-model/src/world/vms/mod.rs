@@ -12,8 +12,8 @@ use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::evaluate::Set;
 use crate::automaton::variables::Variable;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason, SetId,
-    Sets, Step, Timer, TimerClass, Waits,
+    Automaton, Blueprint, Command, Delay, Mark, Nanos, NodeCommand, NodeSet, Reason, SetId, Sets,
+    Step, Timer, TimerClass, Waits,
 };
 use crate::scenario::Scenario;
 use crate::scenario::vms::{Restart, VMS, VmGroup, Vms};
@@ -31,8 +31,8 @@ impl<const W: usize> Guests<W> {
     pub fn register(spec: &Vms, blueprint: &mut Blueprint<W>) -> Self {
         let groups = || spec.groups.iter();
         Guests {
-            vms: node_set(groups().flat_map(|group| &group.nodes)),
-            hosts: node_set(groups().flat_map(|group| &group.hosts)),
+            vms: NodeSet::of_indices(groups().flat_map(|group| &group.nodes)),
+            hosts: NodeSet::of_indices(groups().flat_map(|group| &group.hosts)),
             of_host: blueprint.private_sets("vm.guests"),
         }
     }
@@ -45,20 +45,15 @@ impl<const W: usize> Guests<W> {
         each.fold(NodeSet::EMPTY, |all, guests| all | step.get(guests))
     }
 
-    /// The hosts of these VMs.
-    fn hosts_of(&self, vms: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.hosts.when(!vms.is_empty()))
-            .filter(|host| step.get(self.of_host.at(host)).intersects(vms))
+    /// The hosts `among` these that have one of these VMs.
+    fn hosts_of(&self, vms: NodeSet<W>, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        (among.when(!vms.is_empty())).filter(|host| step.get(self.of_host.at(host)).intersects(vms))
     }
 
     pub fn sets(&self) -> impl Iterator<Item = SetId> + use<W> {
         let of_host = self.of_host;
         self.hosts.iter().map(move |host| of_host.at(host))
     }
-}
-
-fn node_set<'a, const W: usize>(nodes: impl IntoIterator<Item = &'a usize>) -> NodeSet<W> {
-    nodes.into_iter().map(|node| Node(*node as u16)).collect()
 }
 
 /// One group of VMs. Its index is that in [`Vms::groups`].
@@ -77,6 +72,8 @@ struct Group<const W: usize> {
 
 struct Storage<const W: usize> {
     works: Set<W>,
+    /// The hosts without it at the last update.
+    seen: SetId,
     /// The hosts whose VMs hang without it.
     lacking: Waits,
     timeout: Nanos,
@@ -96,6 +93,8 @@ variables! {
         /// VMs that have power from their host, and those of them that were frozen here.
         started: SetId,
         stalled: SetId,
+        /// Those with power whose host hangs or lacks their storage.
+        hanging: SetId,
         /// VMs that were given up on their host, and have no other yet.
         unplaced: SetId,
         /// Those of them whose restart has failed, and the hosts that they came from.
@@ -123,12 +122,27 @@ pub(crate) struct VirtualMachines<const W: usize> {
     /// The nodes of each gray failure of the network, and the same with their VMs.
     impaired: Vec<(SetId, SetId)>,
     failures: Option<FailedRestarts>,
+    inputs: Vec<Input<W>>,
     own: Own,
+}
+
+/// A set on which the placement depends. Most events concern single VMs, and change none of these.
+struct Input<const W: usize> {
+    set: SetId,
+    /// The nodes that matter in it, and which of them it had at the last update.
+    among: NodeSet<W>,
+    seen: SetId,
+}
+
+impl<const W: usize> Input<W> {
+    fn value(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.set) & self.among
+    }
 }
 
 impl<const W: usize> Group<W> {
     fn new(spec: &VmGroup, blueprint: &mut Blueprint<W>) -> Self {
-        let (name, hosts) = (&spec.name, node_set(&spec.hosts));
+        let (name, hosts) = (&spec.name, NodeSet::of_indices(&spec.hosts));
         let restart = match &spec.restart {
             Restart::After(delay) => Some(blueprint.delay(delay)),
             _ => None,
@@ -136,7 +150,7 @@ impl<const W: usize> Group<W> {
         let failback = blueprint.timer(name, "failback", TimerClass::Chance);
         Group {
             name: name.clone(),
-            nodes: node_set(&spec.nodes),
+            nodes: NodeSet::of_indices(&spec.nodes),
             hosts,
             is_pinned: spec.is_pinned(),
             migrates: spec.migrates,
@@ -144,6 +158,7 @@ impl<const W: usize> Group<W> {
             restart: restart.map(|delay| (Waits::register(name, "restart", blueprint), delay)),
             storage: spec.storage.as_ref().map(|_| Storage {
                 works: Set::Fixed(hosts),
+                seen: blueprint.private_set(&format!("{name}.seen_without_storage")),
                 lacking: Waits::register(name, "storage_timeout", blueprint),
                 timeout: spec.storage_timeout,
             }),
@@ -187,11 +202,12 @@ impl<const W: usize> VirtualMachines<W> {
         let groups = Vec::from_iter(specs.iter().map(|spec| Group::new(spec, blueprint)));
         let with_vms = |(name, sets): &(String, ManagedVms)| {
             let own = specs.iter().filter(|one| one.manager() == Some(name));
-            (*sets, node_set(own.flat_map(|one| &one.nodes)))
+            (*sets, NodeSet::of_indices(own.flat_map(|one| &one.nodes)))
         };
-        let managers = blueprint.vm_managers.iter().map(with_vms).collect();
+        let managers = Vec::from_iter(blueprint.vm_managers.iter().map(with_vms));
+        let decisions = Vec::from_iter(managers.iter().flat_map(|one| one.0.decisions()));
         let failover = scenario.environment.failover.as_ref();
-        VirtualMachines {
+        let mut vms = VirtualMachines {
             spec: scenario.vms.clone(),
             guests,
             groups,
@@ -206,8 +222,20 @@ impl<const W: usize> VirtualMachines<W> {
                 intervention: blueprint.timer(VMS, "intervention", TimerClass::Chance),
                 luck: blueprint.timer(VMS, "luck", TimerClass::Chance),
             }),
+            inputs: Vec::new(),
             own: Own::register(VMS, blueprint),
+        };
+        let of_hosts = [world.up, world.running, world.clients].into_iter();
+        for set in of_hosts.chain(decisions) {
+            vms.watch(set, guests.hosts, blueprint);
         }
+        vms.watch(supplied, vms.all, blueprint);
+        vms
+    }
+
+    fn watch(&mut self, set: SetId, among: NodeSet<W>, blueprint: &mut Blueprint<W>) {
+        let seen = blueprint.private_set(&format!("{VMS}.seen{}", self.inputs.len()));
+        self.inputs.push(Input { set, among, seen });
     }
 
     /// Says on which hosts the storage of a group works.
@@ -221,10 +249,33 @@ impl<const W: usize> VirtualMachines<W> {
     pub fn with_guests(&mut self, nodes: SetId, blueprint: &mut Blueprint<W>) -> SetId {
         let wider = blueprint.private_set(&format!("{VMS}.impaired{}", self.impaired.len()));
         self.impaired.push((nodes, wider));
+        self.watch(nodes, self.all, blueprint);
         wider
     }
 
+    /// Whether anything has changed on which the placement depends.
+    fn is_outdated(&self, step: &Step<'_, W>) -> bool {
+        let has_other_storage = |group: &Group<W>| {
+            (group.storage.as_ref())
+                .is_some_and(|one| group.without_storage(step) != step.get(one.seen))
+        };
+        (self.inputs.iter()).any(|one| one.value(step) != step.get(one.seen))
+            || self.groups.iter().any(has_other_storage)
+    }
+
+    fn remember_inputs(&self, step: &mut Step<'_, W>) {
+        for input in &self.inputs {
+            step.put_private(input.seen, input.value(step));
+        }
+        for group in &self.groups {
+            if let Some(storage) = &group.storage {
+                step.put_private(storage.seen, group.without_storage(step));
+            }
+        }
+    }
+
     fn update(&self, step: &mut Step<'_, W>) {
+        self.remember_inputs(step);
         self.follow_hosts(step);
         self.place(step);
         self.start(step);
@@ -274,9 +325,7 @@ impl<const W: usize> VirtualMachines<W> {
     fn keep_timers(&self, step: &mut Step<'_, W>) {
         let started = step.get(self.own.started);
         for group in &self.groups {
-            let with = |vms: NodeSet<W>, hosts: NodeSet<W>, step: &Step<'_, W>| {
-                hosts.filter(|host| step.get(self.guests.of_host.at(host)).intersects(vms))
-            };
+            let with = |vms, hosts, step: &Step<'_, W>| self.guests.hosts_of(vms, hosts, step);
             if let Some(storage) = &group.storage {
                 let hanging = with(group.nodes & started, group.without_storage(step), step);
                 (storage.lacking).keep(hanging, Delay::Fixed(storage.timeout), step);
@@ -301,14 +350,16 @@ impl<const W: usize> VirtualMachines<W> {
         for group in &self.groups {
             hanging |= group.nodes & self.guests.on(group.hosts - self.able(group, step), step);
         }
-        self.stall(hanging & started, step);
+        step.put_private(self.own.hanging, hanging & started);
+        self.stall(step);
         let (placed, stopped) = (self.all - step.get(self.own.unplaced), self.stopped(step));
         for (manager, vms) in &self.managers {
-            step.put(manager.occupied, self.guests.hosts_of(*vms & placed, step));
+            let occupied = self.guests.hosts_of(*vms & placed, self.guests.hosts, step);
+            step.put(manager.occupied, occupied);
             let mut waiting = NodeSet::EMPTY;
             for group in (self.groups.iter()).filter(|one| one.nodes.intersects(*vms & stopped)) {
-                let hosts = self.guests.hosts_of(group.nodes & stopped, step);
-                waiting |= hosts & self.able(group, step);
+                let able = self.able(group, step);
+                waiting |= self.guests.hosts_of(group.nodes & stopped, able, step);
             }
             step.put(manager.waiting, waiting);
         }
@@ -318,8 +369,9 @@ impl<const W: usize> VirtualMachines<W> {
         }
     }
 
-    /// Freezes these VMs, and thaws those that it had frozen before.
-    fn stall(&self, hanging: NodeSet<W>, step: &mut Step<'_, W>) {
+    /// Freezes the VMs that hang, and thaws those that it had frozen before.
+    fn stall(&self, step: &mut Step<'_, W>) {
+        let hanging = step.get(self.own.hanging);
         let stalled = step.get(self.own.stalled) & step.get(self.own.started);
         let freezing = hanging & step.get(self.world.running);
         let thawing = (stalled - hanging) & step.get(self.world.frozen);
@@ -370,11 +422,8 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let world = &self.world;
-        let mut reads = vec![world.up, world.running, world.frozen, world.clients];
-        reads.push(self.supplied);
-        reads.extend(self.managers.iter().flat_map(|one| one.0.decisions()));
-        reads.extend(self.impaired.iter().map(|(nodes, _)| *nodes));
+        let mut reads = vec![self.world.frozen];
+        reads.extend(self.inputs.iter().map(|one| one.set));
         let storages = self.groups.iter().flat_map(|group| &group.storage);
         storages.for_each(|storage| storage.works.signals(&mut reads));
         reads
@@ -383,7 +432,8 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
     fn writes(&self) -> Vec<SetId> {
         let impaired = self.impaired.iter().map(|(_, wider)| *wider);
         let power = [self.world.powered, self.supplied];
-        self.guests.sets().chain(impaired).chain(power).collect()
+        let seen = self.inputs.iter().map(|one| one.seen);
+        Vec::from_iter(self.guests.sets().chain(impaired).chain(power).chain(seen))
     }
 
     fn commands(&self) -> Vec<&str> {
@@ -397,7 +447,10 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
         }
         step.put_private(self.own.started, self.guests.vms);
         for (manager, vms) in &self.managers {
-            step.put(manager.occupied, self.guests.hosts_of(*vms, step));
+            step.put(
+                manager.occupied,
+                self.guests.hosts_of(*vms, self.guests.hosts, step),
+            );
         }
     }
 
@@ -409,7 +462,10 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
-        self.update(step);
+        match self.is_outdated(step) {
+            true => self.update(step),
+            false => self.stall(step),
+        }
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
@@ -421,10 +477,9 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
             } else if let Some(host) = group.restart.and_then(|one| one.0.over(timer, step)) {
                 self.release(group.nodes, NodeSet::single(host), step);
             } else if timer == group.failback.0 {
-                step.insert_all(
-                    self.own.evacuated,
-                    group.nodes & self.returning(self.all, step),
-                );
+                let returning = self.returning(self.all, step).into_iter();
+                let vms = NodeSet::from_iter(returning.map(|(vm, _)| vm));
+                step.insert_all(self.own.evacuated, group.nodes & vms);
             }
         }
         if (self.failures.as_ref()).is_some_and(|one| one.intervention == timer) {

@@ -47,14 +47,14 @@ impl<const W: usize> VirtualMachines<W> {
         Some(Node(host as u16))
     }
 
-    fn host_of(&self, vm: Node, step: &Step<'_, W>) -> Node {
-        let mut hosts = self.guests.hosts.iter();
-        let host = hosts.find(|host| step.has(self.guests.of_host.at(*host), vm));
-        host.expect("every VM counts to a host")
+    fn host_of(&self, vm: Node, among: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
+        (among.iter()).find(|host| step.has(self.guests.of_host.at(*host), vm))
     }
 
-    fn assign(&self, vm: Node, host: Node, step: &mut Step<'_, W>) {
-        step.remove(self.guests.of_host.at(self.host_of(vm, step)), vm);
+    /// Moves a VM that counts to one of the hosts `from`.
+    fn assign(&self, vm: Node, from: NodeSet<W>, host: Node, step: &mut Step<'_, W>) {
+        let from = self.host_of(vm, from, step);
+        step.remove(self.guests.of_host.at(from.expect("it counts to one")), vm);
         step.insert(self.guests.of_host.at(host), vm);
         step.remove_private(self.own.unplaced, vm);
         step.assign(self.own.away, vm, host != self.home(vm));
@@ -108,7 +108,7 @@ impl<const W: usize> VirtualMachines<W> {
             for vm in (wanted & group.nodes).when(!targets.is_empty()) {
                 let host = self.reserve((index, vm), targets, &mut allocation);
                 if let Some(host) = host.filter(|_| ready.contains(vm)) {
-                    self.assign(vm, host, step);
+                    self.assign(vm, group.hosts, host, step);
                 }
             }
         }
@@ -133,13 +133,16 @@ impl<const W: usize> VirtualMachines<W> {
     /// Hosts shut down gracefully: their VMs are migrated, and the others are shut down too.
     pub(super) fn evacuate(&self, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
         let mut staying = self.guests.on(hosts, step) & step.get(self.own.started);
-        step.insert_all(self.own.shut_down, self.guests.hosts_of(staying, step));
+        step.insert_all(
+            self.own.shut_down,
+            self.guests.hosts_of(staying, hosts, step),
+        );
         let mut allocation = self.allocation(step);
         for (index, group) in self.groups.iter().enumerate() {
             let targets = (self.targets(group, step) - hosts).when(group.migrates);
             for vm in (staying & group.nodes).when(!targets.is_empty()) {
                 if let Some(host) = self.reserve((index, vm), targets, &mut allocation) {
-                    self.assign(vm, host, step);
+                    self.assign(vm, hosts, host, step);
                     step.assign(self.own.evacuated, vm, host != self.home(vm));
                     staying.remove(vm);
                 }
@@ -148,18 +151,21 @@ impl<const W: usize> VirtualMachines<W> {
         self.power_off(staying & step.get(self.world.up), NodeCommand::Hold, step);
     }
 
-    /// Those of `vms` that can migrate to their usual host now.
-    pub(super) fn returning(&self, vms: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    /// Those of `vms` that can migrate to their usual host now, each with its present host.
+    pub(super) fn returning(&self, vms: NodeSet<W>, step: &Step<'_, W>) -> Vec<(Node, Node)> {
         let away = vms & step.get(self.own.away) & step.get(self.own.started);
         let mut waiting = Vec::new();
         for (index, group) in self.groups.iter().enumerate() {
             let own = away & group.nodes;
-            let targets = self.targets(group, step).when(!own.is_empty());
+            if own.is_empty() {
+                continue;
+            }
+            let targets = self.targets(group, step);
             let own = own.iter().filter(|vm| targets.contains(self.home(*vm)));
-            let hosts = own.map(|vm| (index, vm, self.host_of(vm, step)));
-            waiting.extend(hosts.filter(|(.., host)| targets.contains(*host)));
+            waiting
+                .extend(own.filter_map(|vm| Some((index, vm, self.host_of(vm, targets, step)?))));
         }
-        let mut returning = NodeSet::EMPTY;
+        let mut returning = Vec::new();
         if waiting.is_empty() {
             return returning;
         }
@@ -173,7 +179,7 @@ impl<const W: usize> VirtualMachines<W> {
                 if fits {
                     allocation.remove(*group, host.index());
                     allocation.add(*group, home);
-                    returning.insert(*vm);
+                    returning.push((*vm, *host));
                 }
                 !fits
             });
@@ -185,13 +191,14 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// VMs return at once after a shutdown of their host, and after `failback` otherwise.
     pub(super) fn move_back(&self, step: &mut Step<'_, W>) {
-        for vm in self.returning(step.get(self.own.evacuated), step) {
-            self.assign(vm, self.home(vm), step);
+        for (vm, host) in self.returning(step.get(self.own.evacuated), step) {
+            self.assign(vm, NodeSet::single(host), self.home(vm), step);
         }
         let waiting = self.returning(self.all, step);
         for group in &self.groups {
             let (timer, delay) = group.failback;
-            keep(timer, waiting.intersects(group.nodes), delay, step);
+            let waits = waiting.iter().any(|(vm, _)| group.nodes.contains(*vm));
+            keep(timer, waits, delay, step);
         }
     }
 }
