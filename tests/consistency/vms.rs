@@ -166,15 +166,39 @@ fn the_restart_of_a_vm_with_software_is_a_failover() {
 }
 
 #[test]
-fn capacity_stops_where_the_hosts_are_full() {
+fn a_restart_in_place_on_a_vm_is_no_failover() {
+    let one_vm = TRIO.replace("count = 3, hosts", "restart_after = '2min', hosts");
+    let scenario = one_vm.replace("count(node.up & vm) >= 2", "any(proc.app)");
+    let scenario = scenario.replace(r#", availability = "99%", mttr = "10h""#, "");
+    let app = "process.app = { on = 'vm', start = '10s', mtbf = '30d', restart = 'always' }";
+    let run = json("run", &format!("{scenario}{app}\n"), &["--replications=10"]);
+    let service = &run["services"]["s"];
+    assert!(service["outages_per_year"]["estimate"].as_f64() > Some(10.0));
+    assert_eq!(service["failover_s"], Value::Null);
+}
+
+#[test]
+fn capacity_buys_the_hosts_that_more_vms_need() {
     let demand =
         "service.s.demand = { rate = '1/s', busy = '800% of one node', on = 'node.up & vm' }";
-    let scenario = FULL.replace("== 12", ">= 1") + demand + "\nload.growth = '100%/y'\n";
-    let said = unwrapped(&ask("capacity", &scenario, &["--set=nodes=4"]).stdout);
-    assert!(
-        said.contains("until their hosts are full") && !said.contains("(size 2)"),
-        "{said}"
-    );
+    let scenario = FULL.replace("== 12", ">= 1") + demand + "\nload.growth = '50%/y'\n";
+    let plan = json("capacity", &scenario, &["--set=nodes=4"]);
+    let steps = plan["purchases"].as_array().expect("a list");
+    let total = |group: &str| {
+        let last = steps.iter().rfind(|step| step["group"] == group);
+        last.and_then(|step| step["total"].as_u64()).expect(group)
+    };
+    // Four VMs fill a host, and one host is spare.
+    assert_eq!(total("host"), total("vm").div_ceil(4) + 1);
+}
+
+#[test]
+fn many_vms_get_fewer_runs_by_default() {
+    let many = TRIO.replace("count = 3, hosts", "count = 400, hosts");
+    let reliable = many.replace(r#"availability = "99%""#, r#"mtbf = "100y""#);
+    let runs = |more: &[&str]| json("run", &reliable, more)["replications"].take();
+    assert_eq!(runs(&["--engine=simulate"]), 125);
+    assert_eq!(runs(&["--engine=simulate", "--set=run.replications=7"]), 7);
 }
 
 #[test]
@@ -202,6 +226,11 @@ fn dependencies_alone_need_no_node() {
     "#;
     assert_close(solved(scenario, &[]), 1.0 - 0.999 * 0.995);
     assert_eq!(codes(scenario, &[]), [""; 0]);
+    let explored = ask("explore", scenario, &[]).stdout;
+    assert!(
+        explored.starts_with("The design has no nodes"),
+        "{explored}"
+    );
     for command in [&["plan", "-"][..], &["solve-for", "nodes", "-"]] {
         let refused = with_input(&[command, &["--target=99%"]].concat(), scenario);
         assert!(

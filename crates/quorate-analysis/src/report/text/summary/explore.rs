@@ -254,6 +254,7 @@ impl View<'_> {
         let shared = self.services[0].1.failures().filter(|_| groups.len() == 1);
         let is_fragile = |(_, one): &(&str, Tolerance)| one.is_exact && one.count == 0;
         let sentence = match (shared, &self.services[..]) {
+            _ if self.found.nodes.is_empty() => message("explore-without-nodes"),
             (_, [only]) if is_fragile(only) => {
                 message("explore-service-stops").value("service", (self.labels)(only.0))
             }
@@ -412,7 +413,10 @@ impl View<'_> {
             let [cut, why] = self.cut_cells(service);
             let row = vec![
                 (self.labels)(service),
-                summary.text(&tolerance.number()),
+                match self.found.nodes.is_empty() {
+                    true => "-".to_owned(),
+                    false => summary.text(&tolerance.number()),
+                },
                 cut,
                 why,
             ];

@@ -160,9 +160,19 @@ impl<'a> Designs<'a> {
         Ok(Cluster::new(scenario, losses, workload, self.limit))
     }
 
-    pub(super) fn has_sized_vms(&self, group: usize) -> bool {
-        let first = self.today.groups[group].members.first();
-        (first.and_then(|node| self.today.vms.group_of(*node))).is_some_and(|one| one.is_sized())
+    /// If the nodes of a group are VMs that take memory or cores: the group of their last host.
+    pub fn hosts_of(&self, group: usize) -> Option<usize> {
+        let first = self.today.groups[group].members.first()?;
+        let vms = (self.today.vms.group_of(*first)).filter(|one| one.is_sized())?;
+        Some(self.today.nodes[*vms.hosts.last()?].group)
+    }
+
+    /// Whether a layout is valid, and has room for the loss of a host unless today's has none.
+    pub fn has_room(&self, layout: &Layout) -> bool {
+        let is_tight = |scenario: &Scenario| {
+            (scenario.diagnostics.iter()).any(|one| one.is("design-vms-lack-spare-host"))
+        };
+        (self.resized(layout)).is_ok_and(|one| is_tight(&self.today) || !is_tight(&one))
     }
 
     fn size(&self, layout: &Layout, group: usize, today: &Workload) -> f64 {
@@ -182,7 +192,7 @@ impl<'a> Designs<'a> {
                 (now + 1..=now + free).filter(is_useful).collect()
             }
             // A larger VM would need room that its hosts may not have.
-            Lever::Size(group) if self.has_sized_vms(group) => Vec::new(),
+            Lever::Size(group) if self.hosts_of(group).is_some() => Vec::new(),
             Lever::Size(group) => {
                 let size = self.size(&self.layout_today(), group, &self.workload);
                 let most = MAX_ENLARGEMENT.min((MAX_SIZE / size) as u64);

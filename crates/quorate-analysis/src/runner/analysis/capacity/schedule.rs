@@ -82,9 +82,9 @@ impl Planner<'_> {
             let target = target.max(room.capacity * (1.0 + MIN_STEP));
             let bottleneck = cluster.bottleneck(limit, &room);
             let (next, otherwise) = match limit {
-                Limit::Group(group) if self.designs.has_sized_vms(group) => (
+                Limit::Group(group) if self.designs.hosts_of(group).is_some() => (
                     self.relieve(&layout, group, target)?,
-                    Diagnostic::warning("capacity-hosts-full").value("tier", &bottleneck.tier),
+                    Diagnostic::warning("capacity-unmet-vms").value("tier", &bottleneck.tier),
                 ),
                 Limit::Group(group) => (
                     self.relieve(&layout, group, target)?,
@@ -229,21 +229,22 @@ impl Planner<'_> {
         let before = self.cluster(from)?.capacity(limit);
         let useful = target.max(self.trend.at(self.horizon_days));
         let gain = |after: f64| (after.min(useful) - before).max(f64::EPSILON);
+        let price = |lever: Lever| match lever {
+            Lever::Nodes(group) => self.prices[group] * from.level(Lever::Size(group)) as f64,
+            _ => 0.0,
+        };
         let mut best: Option<(f64, Layout)> = None;
         for &lever in levers.iter().take(MAX_CANDIDATES) {
-            let price = match lever {
-                Lever::Nodes(group) => self.prices[group] * from.level(Lever::Size(group)) as f64,
-                _ => 0.0,
-            };
             let is_cheaper = |cost: f64| {
                 best.as_ref()
                     .is_none_or(|(least, _)| cost < *least * (1.0 - MIN_SAVING))
             };
-            if !is_cheaper(price / gain(useful)) {
+            if !is_cheaper(price(lever) / gain(useful)) {
                 continue;
             }
             if let Some(layout) = self.raise(from, lever, limit, target)? {
-                let cost = price * (layout.level(lever) - from.level(lever)) as f64;
+                let added = |one: Lever| price(one) * (layout.level(one) - from.level(one)) as f64;
+                let cost: f64 = from.changes(&layout).into_iter().map(added).sum();
                 let cost = cost / gain(self.cluster(&layout)?.capacity(limit));
                 if is_cheaper(cost) {
                     best = Some((cost, layout));
@@ -265,11 +266,8 @@ impl Planner<'_> {
         let levels = self.designs.levels(from, lever)?;
         let (now, before) = (from.level(lever), self.cluster(from)?.capacity(limit));
         let capacity = |index: usize| -> Result<Option<f64>, RunError> {
-            let layout = from.with(lever, levels[index]);
-            match self.designs.resized(&layout) {
-                Ok(_) => Ok(Some(self.cluster(&layout)?.capacity(limit))),
-                Err(_) => Ok(None),
-            }
+            let layout = self.with_hosts(from, lever, levels[index])?;
+            (layout.map(|layout| Ok(self.cluster(&layout)?.capacity(limit)))).transpose()
         };
         let helps = |index: usize, after: f64| {
             let needed = MIN_GAIN * before * (levels[index] - now) as f64 / now as f64;
@@ -288,8 +286,41 @@ impl Planner<'_> {
         // A size that is not valid bounds the search like one that is enough.
         let ends = |index| Ok(capacity(index)?.is_none_or(|found| fits(target, found)));
         let index = first_of(low, high, ends)?;
-        let found = capacity(index)?.filter(|after| helps(index, *after));
-        Ok(found.map(|_| from.with(lever, levels[index])))
+        match capacity(index)?.is_some_and(|after| helps(index, after)) {
+            true => self.with_hosts(from, lever, levels[index]),
+            false => Ok(None),
+        }
+    }
+
+    /// A layout with one lever at this level, and with the fewest hosts that its VMs need. `None`
+    /// if it is not valid.
+    fn with_hosts(
+        &self,
+        from: &Layout,
+        lever: Lever,
+        level: u64,
+    ) -> Result<Option<Layout>, RunError> {
+        let layout = from.with(lever, level);
+        let hosts = match lever {
+            Lever::Nodes(group) => self.designs.hosts_of(group).map(Lever::Nodes),
+            _ => None,
+        };
+        let Some(hosts) = hosts else {
+            return Ok(self.designs.resized(&layout).is_ok().then_some(layout));
+        };
+        let with = |count: usize| layout.with(hosts, count as u64);
+        let fits = |count: usize| self.designs.has_room(&with(count));
+        // No added VM needs more than a host of its own.
+        let now = from.level(hosts) as usize;
+        let most = now + (level - from.level(lever)) as usize;
+        let (mut low, mut high) = (now, now);
+        while !fits(high) {
+            if high == most {
+                return Ok(None);
+            }
+            (low, high) = (high + 1, (2 * high - now + 1).min(most));
+        }
+        Ok(Some(with(first_of(low, high, |count| Ok(fits(count)))?)))
     }
 }
 

@@ -313,7 +313,7 @@ impl<'a, const W: usize> Search<'a, W> {
         let (lost, cuts) = (lost?, cuts?);
         let is_stopped = || self.progress.stop().load(Ordering::Relaxed);
         let cut_short = lost.cut_short && !is_stopped();
-        let nodes = self.scenario.machines();
+        let nodes = self.scenario.machines() * usize::from(self.scenario.has_nodes);
         if lost.most.0 < self.most.0 {
             // The budget is the tighter limit, so omit the notes on the fixed limits.
             left_out.clear();
