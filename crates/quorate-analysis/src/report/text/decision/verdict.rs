@@ -9,6 +9,8 @@ use crate::runner::analysis::decision::{Decision, DesignFigures, TargetStatus};
 
 /// Two designs whose downtimes differ by less than this share are alike.
 const ALIKE: f64 = 1e-6;
+/// From this factor on the downtime, a step is called worse and not just useless.
+const WORSE: f64 = 1.5;
 
 pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diagnostic>) {
     let ranked = || decision.designs.iter().filter(|one| one.is_ranked);
@@ -136,11 +138,16 @@ fn steps(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnostic
         let from = decision.design(&step.from)?;
         let loads = to.utilisation_one_lost.zip(from.utilisation_one_lost);
         let adds_capacity = loads.is_some_and(|(to, from)| to < 0.99 * from);
+        let factor = share(decision, to) / share(decision, from);
         let sentence = match step.break_even_per_hour {
             Some(price) => (message("decision-step-pays").value("price", forecast::number(price)))
                 .value("currency", &decision.currency),
             None if step.saved_s_per_year.estimate > 0.0 => {
                 message("decision-step-unmeasured").value("capacity", adds_capacity)
+            }
+            None if step.saved_s_per_year.high < 0.0 && factor.is_finite() && factor >= WORSE => {
+                (message("decision-step-worse").value("capacity", adds_capacity))
+                    .value("factor", forecast::number(factor))
             }
             None => message("decision-step-useless").value("capacity", adds_capacity),
         };
