@@ -44,8 +44,8 @@ pub(super) struct Stated<'a> {
     pub latency: Option<&'a str>,
     /// Whether the question is about a demand.
     pub needs_demand: bool,
-    /// Whether downtime has a price, so that no target is needed.
-    pub is_priced: bool,
+    /// Whether something else decides, so that no target is needed: a price of downtime, an RPO or an RTO.
+    pub has_other_goal: bool,
     /// The effort of the pilot run that may have to find the least available service.
     pub simulation: &'a SimulationOptions,
     /// Whether the last service stands in for an unmarked main one, as scripts expect of `solve-for`.
@@ -61,7 +61,7 @@ impl Stated<'_> {
         let target = self.target.or(scenario.targets.get(service).copied());
         let implied = latency.map(|latency| latency.share);
         Ok(Goal {
-            availability: (target.or(implied).or(self.is_priced.then_some(0.0)))
+            availability: (target.or(implied).or(self.has_other_goal.then_some(0.0)))
                 .ok_or_else(|| missing("target"))?,
             is_latency_only: target.is_none() && latency.is_some(),
             service: service.to_owned(),
@@ -94,12 +94,12 @@ impl Stated<'_> {
         };
         let mut candidates = Vec::from_iter(services.iter().copied().filter(applies));
         if candidates.is_empty() {
-            // Without a price this ends in an error, which needs no pilot run.
-            candidates.extend(
-                services
-                    .iter()
-                    .take(if self.is_priced { usize::MAX } else { 1 }),
-            );
+            // Without another goal this ends in an error, which needs no pilot run.
+            candidates.extend(services.iter().take(if self.has_other_goal {
+                usize::MAX
+            } else {
+                1
+            }));
         }
         let config = self
             .simulation

@@ -41,7 +41,7 @@ const SEARCH_FORECASTS: usize = 12;
 pub struct PlanOptions {
     /// The availability to reach, between 0 and 1: of requests if the service has a demand, else of
     /// time. Default: the service's `target`. Required unless there is that, a latency
-    /// objective or a price of downtime.
+    /// objective, an RPO, an RTO or a price of downtime.
     #[serde(with = "quantity::optional_share")]
     pub target: Option<f64>,
     /// A latency objective, such as `"99% under 300ms"`, which slow and failed requests count against.
@@ -193,7 +193,7 @@ pub fn plan(
         target: options.target,
         latency: options.latency.as_deref(),
         needs_demand: options.lost_area.is_some(),
-        is_priced: downtime_cost.is_some(),
+        has_other_goal: downtime_cost.is_some() || design.scenario().has_recovery_targets(),
         simulation: &options.simulation,
         defaults_to_last: false,
     };

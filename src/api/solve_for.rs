@@ -72,7 +72,7 @@ pub fn solve_for(
         target: options.target,
         latency: options.latency.as_deref(),
         needs_demand: Variable::is_demand(&options.what),
-        is_priced: false,
+        has_other_goal: false,
         defaults_to_last: true,
         simulation: &options.simulation,
     };

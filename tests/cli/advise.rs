@@ -275,7 +275,12 @@ fn tables_and_wrong_usage() {
 }
 
 /// Designs that lack something: with the shipped ones they call for every change there is.
-const LACKING: [&str; 16] = [
+const LACKING: [&str; 17] = [
+    r#"
+node = [{ name = "db", count = 2 }]
+service.work.up = "any(node.up)"
+data.orders = { on = "db", rpo = "1h", backup.local = { every = "1d", at = "db", restore = "2h", works = "90%" } }
+"#,
     r#"
 node = [{ name = "host", count = 3 }, { name = "vm", hosts = "host" }]
 process = { ceph_osd.on = "host", ceph_mon.on = "host" }

@@ -1,7 +1,7 @@
 //! RPO, RTO and permanent loss agree with the arithmetic, and are targets of every decision.
 
-use crate::zones::{assert_close, refusal, solved};
-use crate::{ask, json, template};
+use crate::zones::{assert_close, codes, refusal, solved};
+use crate::{ask, json, template, unwrapped};
 use serde_json::Value;
 
 const HOUR: f64 = 3600.0;
@@ -84,6 +84,58 @@ fn a_storage_system_sets_the_number_of_copies() {
 }
 
 #[test]
+fn a_pool_that_cannot_heal_waits_for_the_repair() {
+    let pool = template("ceph", &["--nodes=4"]) + "[environment]\ncorrelated = false\n";
+    let rate = |set: &str| {
+        let found = recovery(&pool, &["--set=node.host.mttr=36h", "--set", set]);
+        number(&cause(&found, "node_failures")["per_year"])
+    };
+    let (healing, full) = (rate("ceph.data=2TiB"), rate("ceph.data=7.5TiB"));
+    assert!(full > 10.0 * healing, "{full} {healing}");
+    assert_close(rate("ceph.noout=always"), full);
+}
+
+#[test]
+fn fewer_hosts_than_copies_get_a_warning() {
+    let pool = template("ceph", &[]);
+    let is_warned = |size| {
+        let found = codes(&pool, &["--set", size]);
+        found.iter().any(|one| one == "design-copies-exceed-hosts")
+    };
+    assert!(is_warned("ceph.size=4") && !is_warned("ceph.size=3"));
+}
+
+#[test]
+fn advise_prices_better_backups_by_their_downtime() {
+    let more = ["--change=faster-restore", "--set=data.orders.mistakes=1y"];
+    let advice = json("advise", BACKED_UP, &more);
+    let saved = &advice["changes"][0]["services"]["s"]["saved_minutes_per_year"];
+    // One restore a year takes two hours less.
+    assert!(
+        (number(&saved["estimate"]) - 120.0).abs() < 10.0,
+        "{advice}"
+    );
+    let explained = unwrapped(&ask("explain", BACKED_UP, &[]).stdout);
+    assert!(explained.contains("orders to be restored"), "{explained}");
+}
+
+#[test]
+fn the_closest_design_misses_the_fewest_objectives() {
+    let intervals = "--set=data.orders.backup.nightly.every=24h,1h";
+    let more = [
+        intervals,
+        "--set=data.orders.rpo=2h",
+        "--set=data.orders.rto=1h",
+    ];
+    let said = ask("compare", BACKED_UP, &more).stdout;
+    let verdict = said.lines().next().unwrap_or_default();
+    assert!(
+        verdict.contains("closest") && verdict.contains("1h"),
+        "{said}"
+    );
+}
+
+#[test]
 fn an_unreliable_backup_falls_back_on_the_next() {
     let hourly = "backup.hourly = { every = '1h', at = 'offsite', restore = '1h', works = '80%' }";
     let found = recovery(&format!("{BACKED_UP}{hourly}\n"), &[]);
@@ -143,11 +195,14 @@ fn gate_plan_and_compare_hold_a_design_to_its_rpo_and_rto() {
         let set = format!("--set=data.orders.{target}");
         let code = Some(i32::from(!is_met));
         assert_eq!(ask("gate", BACKED_UP, &[&set]).code, code, "{target}");
-        let planned = ask("plan", BACKED_UP, &[&set, "--target=99%", "--effort=quick"]);
-        let said = planned.stdout;
-        assert_eq!(said.starts_with("The cheapest design"), is_met, "{said}");
+        let said = ask("plan", BACKED_UP, &[&set, "--target=99%", "--effort=quick"]).stdout;
+        // More frequent backups meet that RPO, but half the restore time is still too long.
+        let can_be_met = target != "rto=1h";
+        assert_eq!(said.starts_with("The cheapest"), can_be_met, "{said}");
         assert_eq!(said.contains("not met: R"), !is_met, "{said}");
     }
+    let without_target = ask("plan", BACKED_UP, &["--set=data.orders.rpo=1h"]).stdout;
+    assert!(without_target.contains("Back up as often as the RPO needs"));
     let intervals = "--set=data.orders.backup.nightly.every=24h,1h";
     let compared = json(
         "compare",

@@ -25,7 +25,19 @@ pub struct Operations {
     pub hosts: Option<Hosts>,
     pub vms: Option<ManagesVms>,
     pub storage: Option<String>,
-    pub copies: Option<String>,
+    pub pool: Option<Pool>,
+}
+
+/// The names of the parameters of a storage system that keeps copies.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Pool {
+    pub copies: String,
+    pub data: String,
+    pub capacity: String,
+    pub rebuilds_below: String,
+    /// A parameter and its value.
+    pub never_rebuilds: (String, String),
 }
 
 /// How a cluster manager treats nodes that are virtual machines.

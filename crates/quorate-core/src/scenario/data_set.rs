@@ -3,6 +3,7 @@
 
 use super::dependency::Dependency;
 use super::{Group, Hits, Scenario};
+use crate::automaton::special::binomial;
 use crate::automaton::{Distribution, Nanos};
 
 /// RPO and RTO hold for this share of the events of one cause.
@@ -18,6 +19,8 @@ pub struct DataSet {
     pub nodes: Vec<usize>,
     /// How many of them hold each piece.
     pub copies: usize,
+    /// Whether a destroyed replica is rebuilt on another node, without waiting for the repair.
+    pub has_spare: bool,
     /// The services that are down while it is restored.
     pub services: Vec<String>,
     /// The share of the failures of a node that destroy its replica.
@@ -160,6 +163,7 @@ impl DataSet {
             },
             ages: None,
             is_component: true,
+            is_data: true,
         })
     }
 
@@ -173,11 +177,11 @@ impl DataSet {
         let repair_s = nodes()
             .map(|one| one.repair.mean())
             .filter(|s| s.is_finite());
-        let waits_s = repair_s.fold(0.0, f64::max) * f64::from(count == copies);
+        let waits_s = repair_s.fold(0.0, f64::max) * f64::from(!self.has_spare);
         let missing_s = waits_s + rebuild_s;
         let rate = 1.0 / (life_s / self.destroyed + missing_s);
         let others_missing = libm::pow(rate * missing_s, copies as f64 - 1.0);
-        let overlapping = choose(count, copies) * copies as f64 * rate * others_missing;
+        let overlapping = binomial(count, copies) * copies as f64 * rate * others_missing;
         let at_once = libm::pow(self.destroyed, copies as f64) * self.rate_of_bursts(scenario);
         overlapping + at_once
     }
@@ -186,15 +190,15 @@ impl DataSet {
     fn rate_of_bursts(&self, scenario: &Scenario) -> f64 {
         let pieces = |nodes: &[usize]| {
             let held = self.nodes.iter().filter(|node| nodes.contains(node));
-            choose(held.count(), self.copies)
+            binomial(held.count(), self.copies)
         };
         let shocks = scenario.shocks.iter().map(|shock| {
-            let all = choose(shock.nodes.len(), self.copies).max(1.0);
+            let all = binomial(shock.nodes.len(), self.copies).max(1.0);
             let hits_piece = match &shock.hits {
                 Hits::Each(probability) => libm::pow(*probability, self.copies as f64),
                 Hits::Sizes(sizes) => {
                     let hit = |(size, weight): &(usize, f64)| {
-                        weight * choose(shock.nodes.len().min(*size), self.copies) / all
+                        weight * binomial(shock.nodes.len().min(*size), self.copies) / all
                     };
                     sizes.iter().map(hit).sum::<f64>() / sizes.iter().map(|one| one.1).sum::<f64>()
                 }
@@ -214,10 +218,4 @@ impl Scenario {
     pub fn has_recovery_targets(&self) -> bool {
         (self.data_sets.iter()).any(|one| one.rpo_target_s.or(one.rto_target_s).is_some())
     }
-}
-
-/// The binomial coefficient.
-fn choose(all: usize, some: usize) -> f64 {
-    let factor = |index: usize| all.saturating_sub(index) as f64 / (index + 1) as f64;
-    (0..some).map(factor).product()
 }

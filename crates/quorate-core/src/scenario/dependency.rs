@@ -19,6 +19,8 @@ pub struct Dependency {
     pub ages: Option<Ages>,
     /// Whether it belongs to the design, and so is no external service.
     pub is_component: bool,
+    /// Whether its outages are the restores of a data set.
+    pub is_data: bool,
 }
 
 impl Dependency {

@@ -28,11 +28,12 @@ impl<const W: usize> ExternalService<W> {
         let (name, all) = (spec.signal(), blueprint.all_nodes());
         let works = blueprint.signal(&name, all);
         blueprint.mark_external(works);
+        let purpose = if spec.is_data { "restore" } else { "failure" };
         ExternalService {
             name,
             all,
             works,
-            fate: blueprint.timer(&spec.name, "failure", TimerClass::Chance),
+            fate: blueprint.timer(&spec.name, purpose, TimerClass::Chance),
             failure: blueprint.life(&spec.failure, spec.ages),
             repair: blueprint.delay(&spec.repair),
             repair_stream: blueprint.stream(&spec.name, "repair"),

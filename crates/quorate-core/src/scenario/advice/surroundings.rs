@@ -34,6 +34,8 @@ pub struct Surroundings {
     maintenances: Vec<Named>,
     processes: Vec<Named>,
     protocols: Vec<Instance>,
+    data: Vec<DataSet>,
+    backups: Vec<Backup>,
     /// The sections of `[environment]`, including those of the profile.
     environment: Json,
 }
@@ -64,6 +66,24 @@ struct Named {
     actions: Vec<String>,
     /// A process: does a service ask for it, or for the protocol that it runs?
     serves: bool,
+}
+
+/// One `[data.NAME]` table.
+#[derive(Clone, Debug, Serialize)]
+struct DataSet {
+    name: String,
+    rpo_s: Option<f64>,
+}
+
+/// One `[data.NAME.backup.NAME]` table.
+#[derive(Clone, Debug, Serialize)]
+struct Backup {
+    name: String,
+    data: String,
+    settings: Json,
+    /// The RPO of its data, if the interval is longer.
+    misses_rpo_s: Option<f64>,
+    works: Option<f64>,
 }
 
 /// An instance of a protocol.
@@ -180,6 +200,8 @@ impl Surroundings {
             group.count == 1 && (zones::is_witness_name(&group.name) || names.clone().any(is_named))
         };
         let witnesses = servers.iter().filter(only_votes);
+        let data_sets = entries(whole, "data").map(|one| data_set(one, files));
+        let (data, backups): (_, Vec<_>) = data_sets.unzip();
         Surroundings {
             witnesses: witnesses.map(|group| group.name.clone()).collect(),
             two_sites: Vec::from_iter(two_sites(&spread, &servers)),
@@ -203,6 +225,8 @@ impl Surroundings {
                 .map(|component| component.name.clone())
                 .collect(),
             components,
+            data,
+            backups: backups.concat(),
             crews: lists("crew"),
             coverages: tables("coverage"),
             maintenances: tables("maintenance"),
@@ -238,6 +262,23 @@ fn two_sites(spread: &Json, groups: &[&NodeGroup]) -> Option<&'static str> {
     };
     let (key, count) = SITE_KEYS.map(places).into_iter().find(|one| one.1 > 0)?;
     (count == 2).then_some(key)
+}
+
+fn data_set((name, item): (&str, &Item), files: &dyn Files) -> (DataSet, Vec<Backup>) {
+    let central = |of: &Item, key: &str| Some(ranges::central(of.child(key)?, "", files));
+    let rpo_s = central(item, "rpo").and_then(|rpo| reader::duration_s(&rpo).ok());
+    let backup = |(own, item): (&str, &Item)| {
+        let every_s = central(item, "every").and_then(|every| reader::mean_s(&every).ok());
+        Backup {
+            name: own.to_owned(),
+            data: name.to_owned(),
+            settings: json(item),
+            misses_rpo_s: rpo_s.filter(|rpo_s| every_s > Some(*rpo_s)),
+            works: central(item, "works").and_then(|works| reader::share(&works).ok()),
+        }
+    };
+    let (name, backups) = (name.to_owned(), entries(table(item), "backup").map(backup));
+    (DataSet { name, rpo_s }, backups.collect())
 }
 
 /// Adds what the settings of a protocol name as witnesses.

@@ -38,6 +38,7 @@ pub(super) fn dependencies(
             repair: repair.unwrap_or(Distribution::Never),
             ages: None,
             is_component: false,
+            is_data: false,
         });
     }
     Ok(all)

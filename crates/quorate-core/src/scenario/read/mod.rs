@@ -265,7 +265,7 @@ fn read_at(
         counts_data_loss: true,
         traces_causes: true,
         arithmetic: r.flag_if_any("arithmetic")?,
-        run: run::settings(&r)?,
+        run: run::settings(&r, vms::count(&r, &groups)?)?,
         ages: ages::ages(&r)?,
         has_nodes: item.child("node").is_some(),
         vms: Default::default(),
@@ -336,6 +336,7 @@ fn read_at(
     warnings.extend(unused_sections);
     warnings.extend(of_software);
     warnings.extend(of_vms);
+    warnings.extend(data_sets::missing_hosts(&scenario));
     warnings.extend(of_zones);
     warnings.extend(of_gray_failures);
     warnings.extend(applied.superseded);

@@ -99,6 +99,7 @@ fn storage(t: &Reader<'_>, name: String, around: &Surroundings<'_>) -> Result<De
         repair: delay::distribution(MTTR.required(t)?, around.files)?,
         ages: ages::ages(t)?,
         is_component: true,
+        is_data: false,
     })
 }
 
