@@ -1,28 +1,33 @@
 //! `quorate lab`: the page on which a class takes clusters apart, served from the program itself.
 
+mod http;
 mod start;
 
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, progress, say};
 use crate::lab::request;
 use clap::Args;
+use http::{Request, Response};
 use quorate_core::scenario::disk::read_text;
 use start::Start;
-use std::io::Read;
+use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
-use tiny_http::{Header, Method, Request, Response, Server};
 
 /// What the page may do: only what is in it, and questions to this program.
 const POLICY: &str = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; \
                       img-src data: blob:; connect-src 'self'; base-uri 'none'; form-action 'none'; \
                       frame-ancestors 'none'";
-/// The longest question; a scenario is much shorter.
-const MAX_BYTES: u64 = 4 << 20;
-/// Questions that are answered at once: a study must not hold up the rest.
-const THREADS: usize = 8;
+const HEADERS: [(&str, &str); 4] = [
+    ("Content-Security-Policy", POLICY),
+    ("X-Content-Type-Options", "nosniff"),
+    ("Referrer-Policy", "no-referrer"),
+    ("Cache-Control", "no-store"),
+];
+/// Connections that are served at once: a study or an idle connection must not hold up the rest.
+const THREADS: usize = 32;
 /// How often it is looked whether somebody has stopped the program.
 const LOOK: Duration = Duration::from_millis(200);
 
@@ -55,34 +60,33 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
         output::print(&format!("{}\n", request::answer(&question)))?;
         return Ok(Ending::Ok);
     }
-    let start = Arc::new(Start::with(arguments.scenario.as_deref())?);
+    let start = Start::with(arguments.scenario.as_deref())?;
     let stop = progress::catch_interrupt();
-    let server = Server::http(("127.0.0.1", arguments.port))
+    let server = TcpListener::bind(("127.0.0.1", arguments.port))
         .map_err(|error| format!("cannot serve on port {}: {error}", arguments.port))?;
-    let port = server
-        .server_addr()
-        .to_ip()
-        .map_or(0, |address| address.port());
+    let port = server.local_addr().map_or(0, |address| address.port());
     let address = format!("http://127.0.0.1:{port}/{}", start.hash);
     output::print(&format!("{address}\n"))?;
     say::note("the lab is open at this address, on this machine only; Ctrl-C closes it");
     if !arguments.no_open && open::that_detached(&address).is_err() {
         say::note("no browser could be opened: open the address in one");
     }
-    let server = Arc::new(server);
     let hosts = [format!("127.0.0.1:{port}"), format!("localhost:{port}")];
     let busy = Arc::new(AtomicUsize::new(0));
+    let shared = Arc::new((server, hosts, start));
     // The workers are not joined: a study that is being computed must not delay the end.
     for _ in 0..THREADS {
-        let (server, hosts, busy) = (server.clone(), hosts.clone(), busy.clone());
-        let start = start.clone();
+        let (shared, busy) = (shared.clone(), busy.clone());
         std::thread::spawn(move || {
-            loop {
-                if let Ok(request) = server.recv() {
+            let (server, hosts, start) = &*shared;
+            for stream in server.incoming().flatten() {
+                // Whoever has asked may be gone.
+                let _ = http::exchange(&stream, &HEADERS, |request| {
                     busy.fetch_add(1, Ordering::Relaxed);
-                    serve(request, &hosts, &start);
+                    let response = answer(request, hosts, start);
                     busy.fetch_sub(1, Ordering::Relaxed);
-                }
+                    response
+                });
             }
         });
     }
@@ -98,52 +102,26 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
 
 /// Answers a request. Pages of other origins, and names that lead here by way of somebody's DNS, get
 /// nothing.
-fn serve(mut request: Request, hosts: &[String], start: &Start) {
-    let header = |name: &'static str| {
-        let mut headers = request.headers().iter();
-        let found = headers.find(|header| header.field.equiv(name));
-        found.map(|header| header.value.as_str().to_owned())
-    };
+fn answer(request: Request, hosts: &[String], start: &Start) -> Response {
     let is_host = |host: &str| hosts.iter().any(|known| known == host);
-    let is_ours = header("Host").is_some_and(|host| is_host(&host))
-        && header("Origin").is_none_or(|from| from.strip_prefix("http://").is_some_and(is_host));
-    let (status, kind, body) = match (request.method(), request.url()) {
-        _ if !is_ours => (403, "text/plain", b"this page may not ask here\n".to_vec()),
-        (Method::Get, "/") => (
-            200,
-            "text/html; charset=utf-8",
-            start.page.as_bytes().to_vec(),
-        ),
-        (Method::Post, "/ask") => {
-            let mut question = String::new();
-            let read = request
-                .as_reader()
-                .take(MAX_BYTES)
-                .read_to_string(&mut question);
-            match read {
-                Ok(_) => {
-                    let answer =
-                        request::answer_with(&question, start.opened.as_ref()).into_bytes();
-                    (200, "application/json", answer)
-                }
-                Err(error) => (400, "text/plain", error.to_string().into_bytes()),
-            }
-        }
-        _ => (404, "text/plain", b"there is nothing here\n".to_vec()),
+    let is_ours = request.header("Host").is_some_and(is_host)
+        && (request.header("Origin"))
+            .is_none_or(|from| from.strip_prefix("http://").is_some_and(is_host));
+    let (content_type, text) = match (&*request.method, &*request.path) {
+        _ if !is_ours => return Response::refusal("403 Forbidden", "this page may not ask here"),
+        ("GET", "/") => ("text/html; charset=utf-8", start.page.to_string()),
+        ("POST", "/ask") => match std::str::from_utf8(&request.body) {
+            Ok(question) => (
+                "application/json",
+                request::answer_with(question, start.opened.as_ref()),
+            ),
+            Err(error) => return Response::refusal("400 Bad Request", &error.to_string()),
+        },
+        _ => return Response::refusal("404 Not Found", "there is nothing here"),
     };
-    let mut response = Response::from_data(body).with_status_code(status);
-    let headers = [
-        ("Content-Type", kind),
-        ("Content-Security-Policy", POLICY),
-        ("X-Content-Type-Options", "nosniff"),
-        ("Referrer-Policy", "no-referrer"),
-        ("Cache-Control", "no-store"),
-    ];
-    for (name, value) in headers {
-        if let Ok(header) = Header::from_bytes(name, value) {
-            response.add_header(header);
-        }
+    Response {
+        status: "200 OK",
+        content_type,
+        body: text.into_bytes(),
     }
-    // Whoever has asked may be gone.
-    let _ = request.respond(response);
 }

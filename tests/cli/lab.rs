@@ -66,6 +66,27 @@ impl Drop for Lab {
 }
 
 #[test]
+fn it_refuses_oversized_requests_and_keeps_running() {
+    let (lab, _) = Lab::open(&[]);
+    let host = format!("Host: 127.0.0.1:{}\r\n", lab.port);
+    let long = "x".repeat(5 << 20);
+    for (headers, body, status) in [
+        (
+            format!("{host}Content-Length: 100000000000000\r\n"),
+            "{}",
+            "413",
+        ),
+        (host.clone(), long.as_str(), "413"),
+        (format!("{host}Cookie: {long}\r\n"), "{}", "431"),
+        (host.repeat(200), "{}", "431"),
+        (host.clone(), "{\"ask\":\"menu\"}", "200"),
+    ] {
+        let answer = lab.ask("POST /ask", &headers, body);
+        assert_eq!(answer.split(' ').nth(1), Some(status), "{answer}");
+    }
+}
+
+#[test]
 fn it_serves_its_page_and_refuses_others() {
     let (lab, address) = Lab::open(&[]);
     assert_eq!(address.trim(), format!("http://127.0.0.1:{}/", lab.port));

@@ -1,0 +1,127 @@
+//! One HTTP request and its response on a connection. Sizes are checked before anything is read.
+
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::net::{Shutdown, TcpStream};
+use std::time::Duration;
+
+/// The longest request line with its headers.
+const MAX_HEAD_BYTES: u64 = 64 << 10;
+const MAX_HEADERS: usize = 100;
+/// The longest question; a scenario is much shorter.
+const MAX_BODY_BYTES: u64 = 4 << 20;
+/// A client that sends or takes nothing for this long is given up.
+const PATIENCE: Duration = Duration::from_secs(30);
+
+pub(super) struct Request {
+    pub method: String,
+    pub path: String,
+    headers: Vec<(String, String)>,
+    pub body: Vec<u8>,
+}
+
+pub(super) struct Response {
+    /// Such as `200 OK`.
+    pub status: &'static str,
+    pub content_type: &'static str,
+    pub body: Vec<u8>,
+}
+
+impl Response {
+    pub fn refusal(status: &'static str, why: &str) -> Response {
+        Response {
+            status,
+            content_type: "text/plain",
+            body: format!("{why}\n").into_bytes(),
+        }
+    }
+}
+
+impl Request {
+    pub fn header(&self, name: &str) -> Option<&str> {
+        let found = self
+            .headers
+            .iter()
+            .find(|one| one.0.eq_ignore_ascii_case(name));
+        found.map(|(_, value)| value.as_str())
+    }
+
+    fn read(stream: &mut impl BufRead) -> io::Result<Result<Request, Response>> {
+        let refuse = |status, why: &str| Ok(Err(Response::refusal(status, why)));
+        let (mut head, mut limited) = (Vec::new(), stream.by_ref().take(MAX_HEAD_BYTES));
+        while limited.read_until(b'\n', &mut head)? > "\r\n".len() {}
+        let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
+        let mut parsed = httparse::Request::new(&mut headers);
+        match parsed.parse(&head) {
+            Ok(httparse::Status::Complete(_)) => {}
+            result if limited.limit() == 0 || result == Err(httparse::Error::TooManyHeaders) => {
+                return refuse(
+                    "431 Request Header Fields Too Large",
+                    "the headers are too long",
+                );
+            }
+            _ => return refuse("400 Bad Request", "this is no HTTP request"),
+        }
+        let header = |one: &httparse::Header<'_>| {
+            (
+                one.name.to_owned(),
+                String::from_utf8_lossy(one.value).into(),
+            )
+        };
+        let mut request = Request {
+            method: parsed.method.unwrap_or_default().to_owned(),
+            path: parsed.path.unwrap_or_default().to_owned(),
+            headers: parsed.headers.iter().map(header).collect(),
+            body: Vec::new(),
+        };
+        if request.header("Transfer-Encoding").is_some() {
+            return refuse(
+                "411 Length Required",
+                "send the question with a Content-Length",
+            );
+        }
+        let length = request.header("Content-Length").map_or(Ok(0), str::parse);
+        let Some(length) = length.ok().filter(|length| *length <= MAX_BODY_BYTES) else {
+            let why = format!("a question may have at most {} MiB", MAX_BODY_BYTES >> 20);
+            return refuse("413 Content Too Large", &why);
+        };
+        match stream.take(length).read_to_end(&mut request.body)? as u64 == length {
+            true => Ok(Ok(request)),
+            false => refuse("400 Bad Request", "the question is incomplete"),
+        }
+    }
+}
+
+/// Answers the request on a connection, and closes it. Every response has these `headers`.
+pub(super) fn exchange(
+    mut stream: &TcpStream,
+    headers: &[(&str, &str)],
+    answer: impl FnOnce(Request) -> Response,
+) -> io::Result<()> {
+    stream.set_read_timeout(Some(PATIENCE))?;
+    stream.set_write_timeout(Some(PATIENCE))?;
+    let mut reader = BufReader::new(stream);
+    // Browsers open connections ahead of time, and may never use them.
+    if reader.fill_buf()?.is_empty() {
+        return Ok(());
+    }
+    let Response {
+        status,
+        content_type,
+        body,
+    } = Request::read(&mut reader)?.map_or_else(|refusal| refusal, answer);
+    let length = body.len().to_string();
+    let own = [
+        ("Content-Type", content_type),
+        ("Content-Length", &length),
+        ("Connection", "close"),
+    ];
+    let lines = own
+        .iter()
+        .chain(headers)
+        .map(|(name, value)| format!("{name}: {value}\r\n"));
+    let head = format!("HTTP/1.1 {status}\r\n{}\r\n", String::from_iter(lines));
+    stream.write_all(&[head.as_bytes(), &body].concat())?;
+    // Closing with unread input would reset the connection, and the client would lose the response.
+    stream.shutdown(Shutdown::Write)?;
+    io::copy(&mut reader.take(16 * MAX_BODY_BYTES), &mut io::sink()).map(drop)
+}
