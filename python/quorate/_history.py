@@ -53,6 +53,8 @@ class RecordOptions(TypedDict, total=False):
     cause_column: str | None
     planned_column: str | None
     severity_column: str | None
+    state_column: str | None
+    select: list[str] | None
 
 
 def fit(
@@ -84,6 +86,7 @@ def fit_demand(
     decimal: Literal["point", "comma"] | None = None,
     time_unit: str | None = None,
     sheet: str | None = None,
+    select: list[str] | None = None,
 ) -> DemandFit:
     """Estimate the shape, peak and growth of demand, with their ranges, from a measured series.
 
@@ -100,6 +103,7 @@ def fit_demand(
         decimal=decimal,
         time_unit=time_unit,
         sheet=sheet,
+        select=select,
         **{"from": _dated(from_), "to": _dated(to)},
     )
     return DemandFit(*ask("fit_demand", None, records=_records(series), options=options))

@@ -33,6 +33,8 @@ pub struct DemandOptions {
     pub time_unit: Option<String>,
     /// The sheet of a workbook.
     pub sheet: Option<String>,
+    /// Conditions that a row has to meet, as in [`RecordOptions::select`](super::RecordOptions::select).
+    pub select: Vec<String>,
 }
 
 impl DemandOptions {
@@ -54,6 +56,7 @@ impl DemandOptions {
             decimal: options.decimal,
             time_unit: options.time_unit,
             sheet: options.sheet,
+            select: options.select,
         }
     }
 }

@@ -4,7 +4,7 @@ use super::options::{check_range, conflict};
 use super::{Diagnostic, Error};
 use quorate_analysis::history::time::number::DecimalMark;
 use quorate_analysis::history::time::{DateOrder, Zone};
-use quorate_analysis::history::{ColumnNames, History, ReadOptions, files, read};
+use quorate_analysis::history::{ColumnNames, Condition, History, ReadOptions, files, read};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::io::Read;
@@ -114,6 +114,10 @@ pub struct RecordOptions {
     pub planned_column: Option<String>,
     /// The column with the severity of an alert or the affected share of a whole service, or `none`.
     pub severity_column: Option<String>,
+    /// The column that says whether a node is up or down.
+    pub state_column: Option<String>,
+    /// Conditions that a row has to meet, each as `COLUMN=A,B` or `COLUMN!=A,B`. `*` stands for any text.
+    pub select: Vec<String>,
 }
 
 impl RecordOptions {
@@ -170,7 +174,9 @@ impl RecordOptions {
                 cause: self.cause_column.clone(),
                 planned: self.planned_column.clone(),
                 severity: self.severity_column.clone(),
+                state: self.state_column.clone(),
             },
+            select: Condition::parse_all(&self.select).map_err(Error::invalid)?,
         };
         let period = options.set_period(self.from.as_deref(), self.to.as_deref());
         period.map_err(Error::invalid)?;

@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 
 const HEADING: &str = "Fitting demand";
 /// The arguments that only outage records have.
-const OF_OUTAGES: [&str; 12] = [
+const OF_OUTAGES: [&str; 13] = [
     "prior",
     "nodes",
     "whole_service",
@@ -30,6 +30,7 @@ const OF_OUTAGES: [&str; 12] = [
     "cause_column",
     "planned_column",
     "severity_column",
+    "state_column",
 ];
 
 /// What a series does not say itself.
@@ -64,6 +65,7 @@ impl DemandArguments {
             decimal: record.decimal,
             time_unit: record.time_unit,
             sheet: record.sheet,
+            select: record.select,
         }
     }
 }

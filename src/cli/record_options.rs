@@ -63,6 +63,12 @@ pub struct RecordArguments {
     /// Column with an alert's severity or a service's affected share, or `none`
     #[arg(long, value_name = "NAME", help_heading = HEADING)]
     severity_column: Option<String>,
+    /// Column that says whether a node is up or down
+    #[arg(long, value_name = "NAME", help_heading = HEADING)]
+    state_column: Option<String>,
+    /// Read only rows with one of these values, or with != none of them; * is any text (repeatable)
+    #[arg(long, value_name = "COLUMN=A,B", help_heading = HEADING)]
+    select: Vec<String>,
 }
 
 impl RecordArguments {
@@ -88,6 +94,8 @@ impl RecordArguments {
             cause_column: flags.cause_column,
             planned_column: flags.planned_column,
             severity_column: flags.severity_column,
+            state_column: flags.state_column,
+            select: flags.select,
         }
     }
 }

@@ -4,6 +4,7 @@
 
 mod clean;
 pub mod demand;
+mod events;
 pub mod files;
 pub mod fit;
 mod logs;
@@ -13,6 +14,7 @@ mod probes;
 pub mod read;
 mod read_options;
 mod samples;
+mod selection;
 mod spans;
 mod table;
 pub mod time;
@@ -23,3 +25,4 @@ pub(crate) use probes::Clock;
 pub use probes::ProbeLog;
 pub use read_options::{ColumnNames, ReadOptions};
 pub use samples::SampleOptions;
+pub use selection::Condition;

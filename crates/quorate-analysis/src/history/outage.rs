@@ -21,6 +21,21 @@ pub struct Outage {
     pub severity: f32,
 }
 
+impl Outage {
+    /// An unplanned outage without a known cause.
+    pub(super) fn failure(node: u32, start_s: f64, end_s: f64) -> Outage {
+        Outage {
+            node,
+            start_s,
+            end_s,
+            is_open: end_s.is_infinite(),
+            cause: None,
+            is_planned: false,
+            severity: 1.0,
+        }
+    }
+}
+
 /// A time in which nothing is known about a node. It is neither uptime nor downtime.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Unobserved {

@@ -1,6 +1,7 @@
 //! What the user says about a record that the record does not say itself.
 
 use super::planned;
+use super::selection::Condition;
 use super::time::number::DecimalMark;
 use super::time::{DateOrder, Stamp, Zone, duration};
 use crate::diagnostic::Diagnostic;
@@ -18,6 +19,7 @@ pub struct ColumnNames {
     pub cause: Option<String>,
     pub planned: Option<String>,
     pub severity: Option<String>,
+    pub state: Option<String>,
 }
 
 /// The options of reading, checked and parsed.
@@ -41,6 +43,8 @@ pub struct ReadOptions {
     pub planned: Vec<String>,
     pub sheet: Option<String>,
     pub columns: ColumnNames,
+    /// A row is read if it meets all of these.
+    pub select: Vec<Condition>,
 }
 
 impl ReadOptions {

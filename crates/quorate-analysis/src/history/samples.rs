@@ -8,6 +8,10 @@ use crate::diagnostic::Diagnostic;
 /// The most series of all files together.
 pub(super) const MAX_SERIES: usize = 10_000;
 
+/// Series with these words describe the same requests, and must not be added up.
+pub(super) const STATISTICS: &str = "min minimum max maximum peak avg average mean median total sum \
+    last count previous yesterday baseline forecast trend p50 p75 p90 p95 p99 최대 최소 평균 합계";
+
 /// What the values of a series are.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Measure {
@@ -70,6 +74,45 @@ pub(super) fn is_other_quantity(name: &str) -> bool {
     has_word(name, OTHERS) || name.contains('%')
 }
 
+/// The factor that a header or a unit states, as in `kreq/s` or `Requests (millions)`.
+pub(super) fn multiplier(name: &str) -> f64 {
+    const UNITS: &str = "req reqs request requests rps qps tps rpm ops hits calls queries";
+    let words = words(name.split('{').next().unwrap_or(name));
+    let is_unit = |word: &str| UNITS.split(' ').any(|unit| unit == word);
+    let factor = |(at, word): (usize, &String)| {
+        // In `req/m` and `per 1000` it is no factor, and in `web-k` a name.
+        let is_period = at > 0 && words[at - 1] == "per";
+        let is_alone = name.to_lowercase().contains(&format!("({word})"));
+        let is_prefix = is_alone || words.get(at + 1).is_some_and(|next| is_unit(next));
+        let prefixed = |prefix| word.strip_prefix(prefix).is_some_and(is_unit);
+        match word.as_str() {
+            _ if is_period => None,
+            "thousand" | "thousands" | "x1000" | "1000s" | "000s" | "tsd" | "tausend"
+            | "milliers" | "천" | "천건" => Some(1e3),
+            "만" | "만건" => Some(1e4),
+            "million" | "millions" | "mio" | "millionen" | "백만" | "백만건" => Some(1e6),
+            "k" | "1000" if is_prefix || name.contains("×1000") => Some(1e3),
+            "m" if is_prefix && name.contains('M') => Some(1e6),
+            _ if prefixed('k') => Some(1e3),
+            _ => (prefixed('m') && name.contains('M')).then_some(1e6),
+        }
+    };
+    words.iter().enumerate().find_map(factor).unwrap_or(1.0)
+}
+
+/// The words in the name of a series that say which statistic it is.
+pub(super) fn statistics(name: &str) -> Vec<String> {
+    let (name, labels) = name.split_once('{').unwrap_or((name, ""));
+    // A part of a label's value, as in a path, says nothing.
+    let values = labels
+        .split([',', '}'])
+        .filter_map(|one| one.split_once('='));
+    let mut found = words(name);
+    found.extend(values.map(|(_, value)| value.trim_matches(['"', ' ']).to_lowercase()));
+    found.retain(|word| STATISTICS.split_whitespace().any(|known| known == word));
+    found
+}
+
 impl Measure {
     /// From the value of an option: `/s`, `/5min`, `count` or `counter`.
     pub fn named(text: &str) -> Option<Measure> {
@@ -110,8 +153,11 @@ impl Measure {
             return Some(Measure::Rate(*seconds));
         }
         let by_word = [
-            ("rps qps tps reqps", Measure::Rate(1.0)),
-            ("rpm qpm tpm", Measure::Rate(60.0)),
+            (
+                "rps qps tps reqps krps kqps ktps mrps mqps",
+                Measure::Rate(1.0),
+            ),
+            ("rpm qpm tpm krpm", Measure::Rate(60.0)),
             ("rph qph", Measure::Rate(3600.0)),
             ("counter cumulative 누적", Measure::Counter),
             ("count hits pageviews anzahl 건수 요청수", Measure::Count),

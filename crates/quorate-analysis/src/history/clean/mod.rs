@@ -6,11 +6,15 @@ mod unobserved;
 
 use super::read::{examples, excerpt};
 use super::spans::Span;
+use super::time::DAY_S;
 use super::{History, Outage, ReadOptions, Record, planned};
 use crate::diagnostic::Diagnostic;
 
 /// The lower bound on the length of an outage that is over, but whose end was not recorded.
 const UNKNOWN_LENGTH_S: f64 = 1.0;
+/// More unplanned downtime, or a longer median outage, is likelier a misreading than a fact.
+const PLAUSIBLE_SHARE: f64 = 0.1;
+const PLAUSIBLE_MEDIAN_S: f64 = 5.0 * DAY_S;
 
 struct Cleaner<'a> {
     options: &'a ReadOptions,
@@ -35,6 +39,7 @@ pub(super) fn history(records: Vec<Record>, options: &ReadOptions) -> Result<His
     cleaner.report_open();
     cleaner.count_fleet()?;
     cleaner.report_unobserved()?;
+    cleaner.report_implausible();
     Ok(cleaner.history)
 }
 
@@ -269,6 +274,25 @@ impl<'a> Cleaner<'a> {
         let remark = self.with_period(remark).value("share", share);
         self.history.diagnostics.push(remark);
         Ok(())
+    }
+
+    fn report_implausible(&mut self) {
+        let history = &mut self.history;
+        let failures = || history.outages.iter().filter(|one| !one.is_planned);
+        let down_s =
+            |one: &Outage| (one.end_s - one.start_s.max(history.from_s)) * f64::from(one.severity);
+        let all_s = (history.to_s - history.from_s) * history.fleet as f64 - history.unobserved_s();
+        let share = failures().map(down_s).sum::<f64>() / all_s;
+        let closed = || failures().filter(|one| !one.is_open);
+        let long = closed().filter(|one| one.end_s - one.start_s > PLAUSIBLE_MEDIAN_S);
+        let warning = if share > PLAUSIBLE_SHARE {
+            Diagnostic::warning("record-often-down").value("share", share)
+        } else if 2 * long.count() > closed().count().max(2) {
+            Diagnostic::warning("record-long-outages").value("length", PLAUSIBLE_MEDIAN_S)
+        } else {
+            return;
+        };
+        history.diagnostics.push(warning);
     }
 
     fn count_fleet(&mut self) -> Result<(), Diagnostic> {

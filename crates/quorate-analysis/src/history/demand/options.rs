@@ -1,10 +1,10 @@
 //! What the user says about a series that the file does not say itself.
 
 use crate::diagnostic::Diagnostic;
-use crate::history::ReadOptions;
 use crate::history::samples::{Measure, SampleOptions};
 use crate::history::time::DateOrder;
 use crate::history::time::number::DecimalMark;
+use crate::history::{Condition, ReadOptions};
 use serde::Deserialize;
 
 /// The keys of a `series` table. `quorate::api::DemandOptions` documents them.
@@ -21,6 +21,7 @@ pub struct DemandOptions {
     pub decimal: Option<DecimalMark>,
     pub time_unit: Option<String>,
     pub sheet: Option<String>,
+    pub select: Vec<String>,
 }
 
 impl DemandOptions {
@@ -33,6 +34,7 @@ impl DemandOptions {
             decimal: self.decimal,
             time_unit_s: ReadOptions::unit_named("time_unit", self.time_unit.as_deref())?,
             sheet: self.sheet.clone(),
+            select: Condition::parse_all(&self.select)?,
             ..ReadOptions::default()
         };
         read.set_period(self.from.as_deref(), self.to.as_deref())?;

@@ -49,6 +49,9 @@ pub(super) fn read(
         Some(stated) if !options.read.has_zone => stated,
         _ => options.read.zone.clone(),
     };
+    if options.value_column.as_deref() != Some("all") {
+        check_disjoint(&all.series)?;
+    }
     remarks.extend(merge_duplicates(&mut all.series, &zone)?);
     let step_s = step_s(&all.series).ok_or_else(|| Diagnostic::error("series-no-samples"))?;
     let measure = measure(&all, options.measure, step_s, remarks)?;
@@ -113,6 +116,16 @@ fn merged(inputs: &[(&str, &[u8])], options: &SampleOptions) -> Result<Measured,
         all.diagnostics.append(&mut measured.diagnostics);
     }
     Ok(all)
+}
+
+/// Refuses to sum several views of the same traffic, such as its average and its maximum.
+fn check_disjoint(all: &[Samples]) -> Result<(), Diagnostic> {
+    let first = all.first().map(|one| samples::statistics(&one.name));
+    let Some(other) = (all.iter()).find(|one| Some(samples::statistics(&one.name)) != first) else {
+        return Ok(());
+    };
+    let error = Diagnostic::error("series-several-statistics").value("name", excerpt(&all[0].name));
+    Err(error.value("other", excerpt(&other.name)))
 }
 
 /// Keeps the highest value of each time. Many that differ are several series without labels.

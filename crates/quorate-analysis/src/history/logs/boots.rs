@@ -55,6 +55,6 @@ pub(super) fn gap(from_s: f64, to_s: f64) -> Unobserved {
 pub(super) fn crash(boot_s: f64) -> Outage {
     Outage {
         is_open: true,
-        ..super::failure(0, boot_s, boot_s)
+        ..Outage::failure(0, boot_s, boot_s)
     }
 }

@@ -2,7 +2,9 @@
 
 use crate::diagnostic::Diagnostic;
 use crate::history::ReadOptions;
+use crate::history::events::Kind;
 use crate::history::read::{excerpt, quoted};
+use crate::history::selection::Selection;
 use crate::history::table::header::{Header, PLAIN_TIME, Role, words};
 use serde_json::Value;
 use std::borrow::Cow;
@@ -17,29 +19,6 @@ const ID: &str = "incidentid outageid faultid ticketid alertid problemid inciden
 const KIND: &str = "eventtype event type state status action kind transition";
 /// Names of a time that no table has.
 const TIME: &str = "at t when clock";
-// Words in the kind of an event.
-const STARTS: &str = "start started starts begin began begins open opened trigger triggered raise \
-    raised firing created 시작 발생";
-const ENDS: &str = "end ended ends stop stopped finish finished close closed resolve resolved clear \
-    cleared complete completed 종료 해소";
-const DOWN: &str = "down fail failed failure fault outage offline crash crashed unreachable \
-    unavailable unhealthy critical problem alerting shutdown 장애 다운";
-const UP: &str = "up online recover recovered recovery restore restored repaired fixed ok ready \
-    healthy available reachable boot booted 복구 정상";
-/// What ends an outage by starting.
-const RUNNING: &str = "node host server service system process";
-
-/// What an event says.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Kind {
-    /// A fault begins; others may be going on.
-    Start,
-    End,
-    /// The state of the node, which may be repeated.
-    Down,
-    Up,
-}
-
 /// A key, below the keys of the objects around it.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Key(Vec<String>);
@@ -63,43 +42,7 @@ pub(super) struct EventKeys {
     pub details: Vec<Key>,
     pub id: Option<Key>,
     pub planned: Option<Key>,
-}
-
-fn has_any(words: &[String], list: &str) -> bool {
-    list.split(' ')
-        .any(|one| words.iter().any(|word| word == one))
-}
-
-impl Kind {
-    pub fn of(key: &Key, value: &str) -> Option<Kind> {
-        let state = |is_up| if is_up { Kind::Up } else { Kind::Down };
-        if let "true" | "false" | "1" | "0" = value {
-            let name = words(key.last());
-            let is_named = has_any(&name, UP) || has_any(&name, DOWN);
-            return is_named.then(|| state(has_any(&name, UP) == matches!(value, "true" | "1")));
-        }
-        let words = words(value);
-        let has = |list| has_any(&words, list);
-        if words.len() > 3 {
-            None
-        } else if has(RUNNING)
-            && !has(DOWN)
-            && words.len() == 2
-            && has("start started stop stopped")
-        {
-            Some(state(has("start started")))
-        } else if has(ENDS) {
-            Some(Kind::End)
-        } else if has(STARTS) {
-            Some(Kind::Start)
-        } else {
-            (has(UP) || has(DOWN)).then(|| state(has(UP) && !has("not")))
-        }
-    }
-
-    pub fn begins(self) -> bool {
-        matches!(self, Kind::Start | Kind::Down)
-    }
+    pub selection: Selection<Key>,
 }
 
 impl Key {
@@ -107,7 +50,7 @@ impl Key {
         self.0.join(".")
     }
 
-    fn last(&self) -> &str {
+    pub fn last(&self) -> &str {
         self.0.last().map_or("", String::as_str)
     }
 
@@ -182,7 +125,8 @@ impl Sample {
     pub fn name_columns(&mut self) {
         let has_role = |name: &str| {
             let header = Header::new(name);
-            let mut roles = Role::ALL.iter().filter(|role| **role != Role::OneCause);
+            let mut roles =
+                (Role::ALL.iter()).filter(|role| !matches!(role, Role::OneCause | Role::State));
             roles.any(|role| header.rank(*role).is_some())
         };
         let mut names: Vec<String> = self.keys.iter().map(Key::name).collect();
@@ -222,7 +166,8 @@ impl Sample {
         let all = self.keys.iter().zip(&self.values).zip(&self.headers);
         all.filter_map(move |((key, values), header)| {
             let is_timelike = |value: &String| {
-                value.contains(|c: char| c.is_ascii_digit()) && Kind::of(key, value).is_none()
+                value.contains(|c: char| c.is_ascii_digit())
+                    && Kind::of(key.last(), value).is_none()
             };
             let fits = !is_time || values.is_empty() || values.iter().any(is_timelike);
             Some((header.rank(role).filter(|_| fits)?, key))
@@ -246,7 +191,10 @@ impl Sample {
     /// The key whose values say that outages begin and end.
     fn kind(&self) -> Option<&Key> {
         let rank = |(key, values): (&Key, &Vec<String>)| {
-            let kinds: Vec<Kind> = values.iter().filter_map(|one| Kind::of(key, one)).collect();
+            let kinds: Vec<Kind> = values
+                .iter()
+                .filter_map(|one| Kind::of(key.last(), one))
+                .collect();
             let has = |begins| kinds.iter().any(|kind| kind.begins() == begins);
             let name = words(key.last()).concat();
             let by_name = KIND.split(' ').rev().position(|one| one == name);
@@ -273,7 +221,8 @@ impl Sample {
     /// The names of the keys as columns. One that an option names is spelled as there.
     pub fn headings(&self, options: &ReadOptions) -> Vec<String> {
         let heading = |(key, header): (&Key, &Header)| {
-            let mut given = Role::ALL.iter().filter_map(|role| role.option(options).1);
+            let given = Role::ALL.iter().filter_map(|role| role.option(options).1);
+            let mut given = given.chain(options.select.iter().map(|one| one.column.as_str()));
             let name = given.find(|name| self.given(name) == Some(key));
             name.unwrap_or(&header.name).to_owned()
         };
@@ -306,19 +255,23 @@ impl EventKeys {
                 .any(|(rank, _)| rank < PLAIN_TIME);
         let is_given = columns.end.is_some() || columns.duration.is_some();
         let has_end = is_given || has_length || sample.best(Role::End).is_some();
-        let Some(kind) = sample.kind().filter(|_| !has_end) else {
+        let named_kind = (columns.state.as_ref()).and_then(|name| sample.given(name));
+        let Some(kind) = named_kind.or(sample.kind()).filter(|_| !has_end) else {
             return Ok(None);
         };
-        let key = |option: &str, given: &Option<String>, found: Option<&Key>| match given {
-            None => Ok(found.filter(|key| *key != kind).cloned()),
-            Some(name) => sample.given(name).cloned().map(Some).ok_or_else(|| {
+        let given = |option: &str, name: &str| {
+            sample.given(name).cloned().ok_or_else(|| {
                 let names: Vec<String> = sample.keys.iter().map(Key::name).collect();
                 Diagnostic::error("json-no-such-key")
                     .value("file", file)
                     .value("option", option)
                     .value("name", excerpt(name))
                     .value("keys", quoted(names.iter().map(String::as_str), 20))
-            }),
+            })
+        };
+        let key = |option: &str, name: &Option<String>, found: Option<&Key>| match name {
+            None => Ok(found.filter(|key| *key != kind).cloned()),
+            Some(name) => given(option, name).map(Some),
         };
         let Some(time) = key("start_column", &columns.start, sample.time())? else {
             return Ok(None);
@@ -333,6 +286,7 @@ impl EventKeys {
         };
         let planned = sample.named("planned isplanned scheduled maintenance");
         Ok(Some(EventKeys {
+            selection: Selection::new(&options.select, |name| given("select", name))?,
             details: sample.keys.iter().filter(is_detail).cloned().collect(),
             id: sample
                 .named(ID)

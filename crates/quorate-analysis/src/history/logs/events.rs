@@ -1,48 +1,32 @@
-//! Pairs start and end events into outages.
+//! JSON objects that are events: each begins or ends an outage.
 
-use super::event_keys::{EventKeys, Key, Kind};
+use super::event_keys::{EventKeys, Key};
+use super::finished;
 use super::json::{Json, List, object};
-use super::{failure, finished};
 use crate::automaton::fnv::fnv1a;
 use crate::diagnostic::Diagnostic;
+use crate::history::events::{Event, Kind, paired};
 use crate::history::read::{Names, examples, excerpt};
 use crate::history::table::header::Header;
 use crate::history::time::{DateOrder, Stamp};
-use crate::history::{Outage, ReadOptions, Record};
+use crate::history::{ReadOptions, Record};
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::BTreeMap;
 
-const USED: [&str; 4] = [
+const USED: [&str; 6] = [
+    "select",
+    "state_column",
     "node_column",
     "start_column",
     "cause_column",
     "planned_column",
 ];
 
-struct Event {
-    /// Seconds, or a number as the file has it.
-    time: f64,
-    is_number: bool,
-    node: u32,
-    kind: Kind,
-    cause: Option<u32>,
-    is_planned: bool,
-    /// Hashes of what may tell the faults of a node apart: an ID, and a description.
-    marks: [u64; 2],
-}
-
-#[derive(Default)]
-struct Pairs {
-    outages: Vec<Outage>,
-    repeated_starts: usize,
-    lone_ends: usize,
-}
-
 pub(super) fn read(
     json: Json<'_>,
     lists: &[List],
     by_list: bool,
-    keys: &EventKeys,
+    mut keys: EventKeys,
     options: &ReadOptions,
 ) -> Result<Record, Diagnostic> {
     let file = json.file;
@@ -58,10 +42,14 @@ pub(super) fn read(
     for (list, at) in (lists.iter()).flat_map(|list| list.starts.iter().map(move |at| (list, *at)))
     {
         let object = object(json, at)?;
+        if !(keys.selection).keeps(|key| key.text(&object).unwrap_or_default()) {
+            continue;
+        }
         let text = |key: &Option<Key>| key.as_ref()?.text(&object);
         let word = keys.kind.text(&object).unwrap_or_default();
         if !kinds.contains_key(&*word) {
-            let meaning = Kind::of(&keys.kind, &word).map(|kind| (kind, options.is_planned(&word)));
+            let meaning =
+                Kind::of(keys.kind.last(), &word).map(|kind| (kind, options.is_planned(&word)));
             kinds.insert(word.to_string(), meaning);
         }
         let Some((kind, is_planned)) = kinds[&*word] else {
@@ -137,12 +125,10 @@ pub(super) fn read(
             Diagnostic::warning("json-events-ignored").value("kinds", words(None)),
             ignored,
         ),
-        counted(
-            Diagnostic::warning("json-starts-repeated"),
-            pairs.repeated_starts,
-        ),
-        counted(Diagnostic::warning("json-ends-alone"), pairs.lone_ends),
     ];
+    let remarks = remarks.into_iter().flatten().chain(pairs.remarks());
+    let mut diagnostics = Vec::from_iter(remarks.map(|one| one.value("file", file)));
+    diagnostics.extend(keys.selection.report(file)?);
     if pairs.outages.is_empty() && pairs.lone_ends > 0 {
         return Err(Diagnostic::error("json-only-ends").value("file", file));
     }
@@ -150,11 +136,7 @@ pub(super) fn read(
         nodes: nodes.into_vec(),
         causes: causes.into_vec(),
         outages: pairs.outages,
-        diagnostics: remarks
-            .into_iter()
-            .flatten()
-            .map(|one| one.value("file", file))
-            .collect(),
+        diagnostics,
         ..Record::default()
     };
     Ok(finished(file, record, options, &USED))
@@ -235,88 +217,4 @@ fn to_seconds(
     let note = about(Diagnostic::note("json-times-relative")).value("unit", unit_s);
     let is_relative = largest * unit_s < 6e8;
     Ok(is_relative.then(|| note.value("origin", options.zone.date(origin_s))))
-}
-
-fn paired(mut events: Vec<Event>) -> Pairs {
-    // A mark tells faults apart if end events repeat that of their start.
-    let is_repeated = |mark: &usize| {
-        let of = |begins| {
-            let events = events.iter().filter(move |one| one.kind.begins() == begins);
-            events.map(|one| (one.node, one.marks[*mark]))
-        };
-        let starts: BTreeSet<_> = of(true).collect();
-        let is_there = starts.iter().any(|(_, hash)| *hash != fnv1a([]));
-        is_there
-            && 10 * of(false).filter(|end| starts.contains(end)).count() >= 8 * of(false).count()
-    };
-    // A node that is up has no fault left, whatever the event says about its cause.
-    let is_of_states = events.iter().any(|one| one.kind == Kind::Up);
-    let mark = (0..if is_of_states { 1 } else { 2 }).find(is_repeated);
-    let fault = |event: &Event| (event.node, mark.map(|mark| event.marks[mark]));
-    // Events at the same time keep their order, which in many logs is the newest first.
-    if events
-        .first()
-        .zip(events.last())
-        .is_some_and(|(first, last)| first.time > last.time)
-        && events.is_sorted_by(|a, b| a.time >= b.time)
-    {
-        events.reverse();
-    }
-    events.sort_by(|a, b| fault(a).cmp(&fault(b)).then(a.time.total_cmp(&b.time)));
-    let mut pairs = Pairs::default();
-    for of_fault in events.chunk_by(|a, b| fault(a) == fault(b)) {
-        pairs.add(of_fault);
-    }
-    pairs
-}
-
-impl Pairs {
-    /// Adds the events of one fault of one node, by rising time.
-    fn add(&mut self, events: &[Event]) {
-        let step = |open: usize, event: &Event| match event.kind {
-            Kind::Start | Kind::Down => Some(open + 1),
-            Kind::End => open.checked_sub(1),
-            Kind::Up => None,
-        };
-        // Unless every start has an end, a second start may be a reminder of the first.
-        let is_balanced = events.iter().try_fold(0, step) == Some(0);
-        let mut open: VecDeque<&Event> = VecDeque::new();
-        let mut has_ended = false;
-        for event in events {
-            if event.kind.begins() {
-                if has_ended && !is_balanced {
-                    self.drop_repeats(open.drain(..));
-                }
-                has_ended = false;
-                open.push_back(event);
-                continue;
-            }
-            has_ended = true;
-            match open.pop_front() {
-                Some(start) => self.outages.push(start.until(event.time)),
-                None => self.lone_ends += usize::from(event.kind == Kind::End),
-            }
-            if event.kind == Kind::Up {
-                open.clear();
-            }
-        }
-        if !has_ended && let Some(start) = open.pop_front() {
-            self.outages.push(start.until(f64::INFINITY));
-        }
-        self.drop_repeats(open.into_iter());
-    }
-
-    fn drop_repeats<'a>(&mut self, starts: impl Iterator<Item = &'a Event>) {
-        self.repeated_starts += starts.filter(|one| one.kind == Kind::Start).count();
-    }
-}
-
-impl Event {
-    fn until(&self, end_s: f64) -> Outage {
-        Outage {
-            cause: self.cause,
-            is_planned: self.is_planned,
-            ..failure(self.node, self.time, end_s)
-        }
-    }
 }

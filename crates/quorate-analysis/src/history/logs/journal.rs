@@ -1,7 +1,8 @@
 //! The output of `journalctl --list-boots`, as text or as JSON.
 
-use super::{boots, failure};
+use super::boots;
 use crate::diagnostic::Diagnostic;
+use crate::history::Outage;
 use crate::history::read::excerpt;
 use crate::history::{ReadOptions, Record};
 use serde::Deserialize;
@@ -97,7 +98,7 @@ pub(super) fn record(file: &str, mut list: Vec<Boot>) -> Result<Record, Diagnost
         let is_next = pair[0].index.checked_add(1) == Some(pair[1].index);
         match (times(&pair[0])[1], times(&pair[1])[0]) {
             (Some(down_s), Some(up_s)) if down_s < up_s => match is_next {
-                true => record.outages.push(failure(0, down_s, up_s)),
+                true => record.outages.push(Outage::failure(0, down_s, up_s)),
                 false => record.unobserved.push(boots::gap(down_s, up_s)),
             },
             (down_s, up_s) => {

@@ -1,6 +1,6 @@
 //! The output of `last -x`, from util-linux or wtmpdb, in any of its time formats.
 
-use super::{boots, failure};
+use super::boots;
 use crate::diagnostic::Diagnostic;
 use crate::history::read::excerpt;
 use crate::history::time::{DAY_S, civil_s};
@@ -15,6 +15,8 @@ const YEAR_S: f64 = 365.25 * DAY_S;
 const UNSET_CLOCK_S: f64 = 20.0 * YEAR_S;
 /// The length of a reboot that begins and ends in the same minute of a log without seconds.
 const WITHIN_A_MINUTE_S: f64 = 30.0;
+/// A boot that is further from its runlevel had another clock. Zones differ by half an hour or more.
+const LONGEST_BOOT_S: f64 = 1500.0;
 
 #[derive(Clone, Copy, PartialEq)]
 enum Kind {
@@ -138,7 +140,7 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
 fn planned(start_s: f64, end_s: f64) -> Outage {
     Outage {
         is_planned: true,
-        ..failure(0, start_s, end_s)
+        ..Outage::failure(0, start_s, end_s)
     }
 }
 
@@ -200,6 +202,11 @@ fn entries(
             end_s,
         });
     }
+    let corrected = correct_boots(&mut entries);
+    if corrected > 0 {
+        let warning = Diagnostic::warning("last-clock-wrong").value("file", file);
+        diagnostics.push(warning.value("count", corrected));
+    }
     if unset_clocks > 0 {
         let warning = Diagnostic::warning("last-clock-unset").value("file", file);
         diagnostics.push(warning.value("count", unset_clocks));
@@ -208,6 +215,50 @@ fn entries(
         Some(line) => Err(super::several_hosts(file, line)),
         None => Ok(entries),
     }
+}
+
+/// A boot is recorded before the clock is synchronised, so the order of the entries counts more than
+/// its time. Returns the number of boots that got another.
+fn correct_boots(entries: &mut [Entry]) -> usize {
+    let mut corrected = 0;
+    for at in 0..entries.len() {
+        let (before, rest) = entries.split_at_mut(at);
+        let Some((boot, after)) = rest
+            .split_first_mut()
+            .filter(|one| one.0.kind == Kind::Boot)
+        else {
+            continue;
+        };
+        let is_no_login = |one: &&Entry| one.kind != Kind::Login;
+        let next = after.iter().find(is_no_login);
+        let runlevel_s = next
+            .filter(|one| one.kind == Kind::Runlevel)
+            .map(|one| one.start_s);
+        let down_s = before
+            .iter()
+            .rev()
+            .find(is_no_login)
+            .and_then(|one| match one.kind {
+                Kind::Shutdown => Some(one.start_s),
+                Kind::Boot => one.end_s,
+                _ => None,
+            });
+        // With wtmpdb, or after a crash, that is the end of this boot itself.
+        let is_own = |down_s: &f64| {
+            boot.end_s
+                .is_some_and(|end_s| (end_s - down_s).abs() <= 60.0)
+        };
+        let down_s = down_s.filter(|down_s| !is_own(down_s));
+        let time_s = match runlevel_s {
+            Some(up_s) => Some(up_s).filter(|up_s| (up_s - boot.start_s).abs() > LONGEST_BOOT_S),
+            None => down_s.filter(|down_s| (1.0..DAY_S).contains(&(down_s - boot.start_s))),
+        };
+        if let Some(time_s) = time_s {
+            boot.start_s = time_s;
+            corrected += 1;
+        }
+    }
+    corrected
 }
 
 /// The rotated logs of one host follow each other. Those of several hosts overlap.

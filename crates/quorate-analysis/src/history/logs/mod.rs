@@ -1,11 +1,13 @@
 //! Outage records that are not tables: JSON, monitoring data, boot logs and scheduler events.
 
 mod boots;
+mod cloudwatch;
 mod event_keys;
 mod events;
 mod journal;
 mod json;
 mod last;
+mod nagios;
 mod objects;
 mod probes;
 mod prometheus;
@@ -18,7 +20,7 @@ pub(super) use probes::read_probes;
 pub(super) use samples::read_samples;
 
 use super::table::header::Role;
-use super::{Outage, ReadOptions, Record, planned, read};
+use super::{ReadOptions, Record, planned, read};
 use crate::diagnostic::Diagnostic;
 
 /// The record in a text; none if it has none of these formats.
@@ -27,6 +29,9 @@ pub(super) fn read(
     text: &str,
     options: &ReadOptions,
 ) -> Option<Result<Record, Diagnostic>> {
+    if nagios::is_log(text) {
+        return Some(nagios::read(file, text, options));
+    }
     if json::is_json(text) {
         return Some(objects::read(file, text, options));
     }
@@ -46,22 +51,10 @@ pub(super) fn read(
 fn finished(file: &str, mut record: Record, options: &ReadOptions, used: &[&str]) -> Record {
     planned::mark(file, &mut record, options);
     let given = Role::ALL.iter().map(|role| role.option(options));
+    let given = given.chain([("select", options.select.first().map(|one| &*one.column))]);
     let unused = given.filter(|(option, name)| name.is_some() && !used.contains(option));
     (record.diagnostics).extend(unused.map(|(option, _)| read::unused(file, option)));
     record
-}
-
-/// An unplanned outage without a known cause.
-fn failure(node: u32, start_s: f64, end_s: f64) -> Outage {
-    Outage {
-        node,
-        start_s,
-        end_s,
-        is_open: end_s.is_infinite(),
-        cause: None,
-        is_planned: false,
-        severity: 1.0,
-    }
 }
 
 fn several_hosts(file: &str, line: usize) -> Diagnostic {

@@ -53,7 +53,7 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     let by_list =
         names_differ && sample.best(Role::Node).is_none() && options.columns.node.is_none();
     let mut record = match EventKeys::find(file, &sample, options)? {
-        Some(keys) => events::read(json, &lists, by_list, &keys, options)?,
+        Some(keys) => events::read(json, &lists, by_list, keys, options)?,
         None if sample.has_times() || options.columns.start.is_some() => {
             as_table(json, &lists, by_list, &sample, options)?
         }
@@ -249,7 +249,7 @@ fn as_table(
     Ok(record)
 }
 
-fn add_row(csv: &mut String, cells: impl Iterator<Item = impl AsRef<str>>) {
+pub(super) fn add_row(csv: &mut String, cells: impl Iterator<Item = impl AsRef<str>>) {
     for cell in cells {
         csv.push('"');
         let plain = |c: char| match c {

@@ -2,7 +2,6 @@
 //!
 //! A sample holds until the next one, or for one step if the next is missing.
 
-use super::failure;
 use crate::diagnostic::Diagnostic;
 use crate::history::read::{MAX_ROWS, examples, excerpt, quoted, too_many_rows, unused};
 use crate::history::spans::{self, Span};
@@ -281,7 +280,7 @@ fn add_node(
         };
         record.outages.push(Outage {
             is_open: !is_ended,
-            ..failure(node, start_s, end_s)
+            ..Outage::failure(node, start_s, end_s)
         });
     }
     let seen = spans::union(seen);

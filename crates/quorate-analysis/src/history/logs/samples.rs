@@ -1,5 +1,6 @@
 //! A saved range query of request rates or counters.
 
+use super::cloudwatch;
 use super::json::{Json, is_json};
 use super::objects::{is_prometheus_reply, matrix};
 use super::prometheus::{RawSeries, Text};
@@ -35,7 +36,13 @@ pub(super) fn series_starts(
 }
 
 fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic> {
-    let file = json.file;
+    let (file, documents) = (json.file, json.documents()?);
+    let unselected = (options.read.select.first()).map(|_| unused(file, "select"));
+    if cloudwatch::is_reply(json, documents[0]) {
+        let mut measured = cloudwatch::read(json, &documents, options)?;
+        measured.diagnostics.extend(unselected);
+        return Ok(measured);
+    }
     let refusal = |why: Diagnostic| {
         let error = Diagnostic::error("series-query-refused").value("file", file);
         error.value("why", why)
@@ -43,7 +50,7 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic
     let (starts, warning) = series_starts(json, &refusal)?;
     let mut measured = Measured {
         looks_back: true,
-        diagnostics: Vec::from_iter(warning),
+        diagnostics: Vec::from_iter(warning.into_iter().chain(unselected)),
         ..Measured::default()
     };
     let (mut metrics, mut rows) = (BTreeSet::new(), 0);

@@ -1,6 +1,5 @@
 //! The output of `sacctmgr show event`: in fixed columns, or separated by `|`.
 
-use super::failure;
 use crate::diagnostic::Diagnostic;
 use crate::history::read::{MAX_ROWS, Names, examples, excerpt, too_many_rows};
 use crate::history::time::{DAY_S, duration};
@@ -19,9 +18,11 @@ const DEFAULT: [(&str, usize); 7] = [
     ("reason", 30),
     ("user", 10),
 ];
-/// Parts of the reasons with which Slurm, health checks and operators drain a faulty node.
+/// Parts of the reasons with which Slurm, health checks and operators drain a faulty node. Slurm's
+/// are those of the callers of `drain_nodes`, `set_node_down` and `stepd_drain_node` in its source.
 const FAULTS: &str = "not responding,unexpected,fail,error,fault,nhc,health,low ,bad ,broken,dead,\
-    crash,panic,hung,ecc,xid,reported lower,too low,duplicate jobid";
+    crash,panic,hung,ecc,xid,reported lower,too low,duplicate jobid,is full,timed out,\
+    resumetimeout,corespec differ,could not unpack,not a superset,restrictedcorespergpu";
 
 enum Meaning {
     Failure,
@@ -221,7 +222,7 @@ pub(super) fn read(
         record.outages.push(Outage {
             cause: (!reason.is_empty()).then(|| causes.index(reason)),
             is_planned,
-            ..failure(node, start_s, end_s)
+            ..Outage::failure(node, start_s, end_s)
         });
     }
     (record.nodes, record.causes) = (nodes.into_vec(), causes.into_vec());

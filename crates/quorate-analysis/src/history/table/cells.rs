@@ -3,6 +3,7 @@
 use super::header::{Header, Role};
 use super::words;
 use crate::diagnostic::Diagnostic;
+use crate::history::selection::Selection;
 use crate::history::time::{Stamp, duration, number, time_of_day_s};
 use crate::history::{ReadOptions, read};
 use csv::StringRecord;
@@ -31,7 +32,7 @@ pub(super) struct Top {
     header: usize,
     /// How many roles its names fit, and its width.
     pub likeness: (usize, usize),
-    /// Whether it names a start, and an end or a duration.
+    /// Whether it names a start, and an end, a duration or a state.
     pub lists_outages: bool,
 }
 
@@ -58,8 +59,8 @@ impl Top {
             let headers: Vec<Header> = headers.collect();
             let has = |role| headers.iter().any(|header| fits(header, role, options));
             let roles = Role::ALL.into_iter().filter(|role| has(*role)).count();
-            let lists_outages =
-                cells.len() > 1 && has(Role::Start) && (has(Role::End) || has(Role::Duration));
+            let ends = [Role::End, Role::Duration, Role::State];
+            let lists_outages = cells.len() > 1 && has(Role::Start) && ends.into_iter().any(has);
             let likeness = (roles * usize::from(cells.len() > 1), headers.len());
             if (lists_outages, likeness) > (top.lists_outages, top.likeness) {
                 (top.header, top.likeness) = (top.rows.len(), likeness);
@@ -174,6 +175,8 @@ pub(super) struct Table<'a> {
     pub columns: Vec<Column>,
     pub lines: Vec<u32>,
     pub shapes: Vec<Shape>,
+    /// The columns by their index.
+    pub selection: Selection<usize>,
 }
 
 impl<'a> Table<'a> {
@@ -191,8 +194,14 @@ impl<'a> Table<'a> {
         }
         let names = top.rows[top.header].1.iter().map(trimmed);
         let names: Vec<String> = names.map(str::to_owned).collect();
-        let mut table = Table::empty(file, names);
-        let may_matter = |one: &Column| Role::ALL.iter().any(|r| fits(&one.header, *r, options));
+        let mut table = Table::empty(file, names, options)?;
+        let may_matter = |one: &Column| {
+            let mut cells = top.rows.iter().filter_map(|(_, row)| row.get(one.index));
+            Role::ALL
+                .iter()
+                .any(|role| fits(&one.header, *role, options))
+                || cells.any(|cell| Stamp::parse(trimmed(cell)).is_some())
+        };
         table.columns.retain(may_matter);
         // Without these columns, all that follows is the error that says so.
         let is_strict = R::IS_DELIMITED && top.lists_outages;
@@ -217,8 +226,9 @@ impl<'a> Table<'a> {
         names: Vec<String>,
         first: &[(u32, StringRecord)],
         source: &mut R,
+        options: &ReadOptions,
     ) -> Result<Table<'a>, Diagnostic> {
-        let mut table = Table::empty(file, names);
+        let mut table = Table::empty(file, names, options)?;
         for (line, row) in first {
             table.push(*line, row, R::IS_DELIMITED)?;
         }
@@ -236,7 +246,11 @@ impl<'a> Table<'a> {
         Ok(table)
     }
 
-    fn empty(file: &'a str, names: Vec<String>) -> Table<'a> {
+    fn empty(
+        file: &'a str,
+        names: Vec<String>,
+        options: &ReadOptions,
+    ) -> Result<Table<'a>, Diagnostic> {
         let column = |(index, name): (usize, &String)| Column {
             header: Header::new(name),
             index,
@@ -244,13 +258,25 @@ impl<'a> Table<'a> {
             text: String::new(),
             ends: Vec::new(),
         };
-        Table {
+        let columns = Vec::from_iter(names.iter().enumerate().map(column));
+        let find = |name: &str| {
+            let found = columns.iter().position(|one| one.header.is_named(name));
+            found.ok_or_else(|| {
+                let error = Diagnostic::error("record-no-such-column").value("file", file);
+                let error = error
+                    .value("option", "select")
+                    .value("name", read::excerpt(name));
+                error.value("columns", listed(&names))
+            })
+        };
+        Ok(Table {
             file,
-            columns: names.iter().enumerate().map(column).collect(),
+            selection: Selection::new(&options.select, find)?,
+            columns,
             names,
             lines: Vec::new(),
             shapes: Vec::new(),
-        }
+        })
     }
 
     fn push(&mut self, line: u32, row: &StringRecord, is_strict: bool) -> Result<(), Diagnostic> {
@@ -289,11 +315,15 @@ impl<'a> Table<'a> {
                 .value("cells", row.len())
                 .value("columns", self.names.len()));
         }
+        let cell = |index: &usize| trimmed(row.get(*index).unwrap_or_default());
+        if shape == Shape::Data && !self.selection.keeps(cell) {
+            return Ok(());
+        }
         if self.lines.len() == read::MAX_ROWS {
             return Err(read::too_many_rows(self.file));
         }
         for column in &mut self.columns {
-            column.text += trimmed(row.get(column.index).unwrap_or_default());
+            column.text += cell(&column.index);
             column.ends.push(column.text.len());
         }
         self.lines.push(line);
@@ -315,7 +345,11 @@ impl<'a> Table<'a> {
 
     /// Adds the file and the names of its columns.
     pub fn listing(&self, diagnostic: Diagnostic) -> Diagnostic {
-        let names = self.names.iter().filter(|name| !name.is_empty());
-        (self.about(diagnostic)).value("columns", read::quoted(names.map(String::as_str), 40))
+        self.about(diagnostic).value("columns", listed(&self.names))
     }
+}
+
+fn listed(names: &[String]) -> Vec<String> {
+    let names = names.iter().filter(|name| !name.is_empty());
+    read::quoted(names.map(String::as_str), 40)
 }

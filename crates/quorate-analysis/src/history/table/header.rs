@@ -2,6 +2,7 @@
 
 use crate::history::ReadOptions;
 use crate::history::time::{DateOrder, Zone, duration, folded};
+use std::ops::Range;
 
 /// What a column can hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,7 +16,11 @@ pub(crate) enum Role {
     Severity,
     /// Of the ticket: open, resolved, cancelled.
     Status,
+    /// Whether a row is about a time in which the node was up, or down.
+    State,
     Service,
+    /// How much a row matters, or where it belongs. Only a selection can use it.
+    Class,
     /// One cause of a table that has a column for each.
     OneCause,
 }
@@ -32,7 +37,7 @@ const OF_TIME: &str = "date time timestamp ts dt day epoch unix datum zeit uhrze
 const FILLERS: &str = "at on of local sys u ticket total am um der des de du d la l le en in";
 
 impl Role {
-    pub const ALL: [Role; 10] = [
+    pub const ALL: [Role; 12] = [
         Role::Start,
         Role::End,
         Role::Duration,
@@ -41,7 +46,9 @@ impl Role {
         Role::Planned,
         Role::Severity,
         Role::Status,
+        Role::State,
         Role::Service,
+        Role::Class,
         Role::OneCause,
     ];
 
@@ -57,7 +64,7 @@ impl Role {
                 "plannedstart scheduledstart scheduledfor",
             ],
             Role::End => &[
-                "end ended ends ending finish finished stop stopped to until up backup backonline \
+                "end ended ends ending finish finished stop stopped to todate totime until up upat uptime backup backonline \
                  online restored restore restoration recovered recovery fixed repaired repair \
                  mitigated cleared 종료 복구 복구완료 ende bis behoben wiederhergestellt fin retabli \
                  retablissement",
@@ -101,7 +108,20 @@ impl Role {
                 "status",
             ],
             Role::Status => &["status state 상태 처리상태 zustand statut etat"],
-            Role::Service => &["service servicename 서비스 서비스명 dienst"],
+            Role::State => &[
+                "state status event eventtype statetype newstate tostate hoststate hoststatus 상태 \
+                 이벤트 zustand statut etat",
+                "up isup down isdown online offline available reachable healthy success ok result \
+                 action transition type statuscode httpstatus httpcode responsecode code 결과",
+            ],
+            Role::Service => &[
+                "service servicename 서비스 서비스명 dienst",
+                "monitor monitorname friendlyname check checkname component url website target",
+            ],
+            Role::Class => &[
+                "priority priorityname prio urgency level env environment stage 우선순위 긴급도 등급 \
+                 prioritat dringlichkeit priorite urgence",
+            ],
             Role::OneCause => &[
                 "facilities hardware humanerror network undetermined software power environment \
                  unknown other maintenance 하드웨어 소프트웨어 네트워크 전원 기타 netzwerk strom \
@@ -121,7 +141,8 @@ impl Role {
             Role::Cause => ("cause_column", &names.cause),
             Role::Planned => ("planned_column", &names.planned),
             Role::Severity => ("severity_column", &names.severity),
-            Role::Status | Role::Service | Role::OneCause => ("", &None),
+            Role::State => ("state_column", &names.state),
+            Role::Status | Role::Service | Role::Class | Role::OneCause => ("", &None),
         };
         (option, name.as_deref())
     }
@@ -133,6 +154,8 @@ pub(crate) struct Header {
     pub name: String,
     /// The name without what follows here, in small letters and without spaces or accents.
     key: String,
+    /// The offsets in `key` at which words end.
+    ends: Vec<usize>,
     pub unit_s: Option<f64>,
     pub zone: Option<Zone>,
     pub date_order: Option<DateOrder>,
@@ -164,8 +187,13 @@ impl Header {
             ("yymm", DateOrder::Ymd),
         ];
         let order = orders.iter().find(|(start, _)| format.starts_with(start));
+        let ends = words.iter().scan(0, |end, word| {
+            *end += word.len();
+            Some(*end)
+        });
         Header {
             name: name.to_owned(),
+            ends: ends.collect(),
             key: words.concat(),
             unit_s: unit.and_then(unit_of),
             zone: zone.and_then(|name| Zone::named(&name)),
@@ -186,12 +214,17 @@ impl Header {
             Role::Start | Role::End => (&[FILLERS, OF_TIME], &[FILLERS, OF_TIME, OF_OUTAGE]),
             Role::Duration | Role::Node | Role::Cause => (&[FILLERS], &[FILLERS, OF_OUTAGE]),
             Role::Severity | Role::Status => (&[], &["incident"]),
+            Role::State => (&[], &["event current"]),
             _ => (&[], &[]),
         };
         let mut ranks = role.names().iter().enumerate().filter_map(|(tier, names)| {
             let is_among = |around: &[&str]| {
                 let fits = |(at, name): (usize, &str)| {
-                    is_made_of(&key[..at], around) && is_made_of(&key[at + name.len()..], around)
+                    let end = at + name.len();
+                    // Short words are found in too many others, as `up` in `updated`.
+                    (name.len() > 2 || self.is_word(at..end))
+                        && self.is_made_of(0..at, around)
+                        && self.is_made_of(end..key.len(), around)
                 };
                 (names.split_whitespace()).any(|name| key.match_indices(name).any(fits))
             };
@@ -201,11 +234,31 @@ impl Header {
         });
         let is_plain_time = || {
             let has_time = OF_TIME.split_whitespace().any(|word| key.contains(word));
-            role == Role::Start && has_time && is_made_of(key, qualified)
+            role == Role::Start && has_time && self.is_made_of(0..key.len(), qualified)
         };
         ranks
             .next()
             .or_else(|| is_plain_time().then_some(PLAIN_TIME))
+    }
+
+    fn is_word(&self, part: Range<usize>) -> bool {
+        (part.start == 0 || self.ends.contains(&part.start)) && self.ends.contains(&part.end)
+    }
+
+    /// Whether a part of the key is a sequence of words from some lists.
+    fn is_made_of(&self, part: Range<usize>, lists: &[&str]) -> bool {
+        let text = &self.key[..part.end];
+        let mut is_reached = vec![false; part.end + 1];
+        is_reached[part.start] = true;
+        for at in part.clone() {
+            if is_reached[at] {
+                let words = lists.iter().flat_map(|list| list.split_whitespace());
+                for word in words.filter(|word| text[at..].starts_with(word)) {
+                    is_reached[at + word.len()] |= word.len() > 1 || self.is_word(at..at + 1);
+                }
+            }
+        }
+        is_reached[part.end]
     }
 
     /// Whether this is the column that the user means by a name.
@@ -234,19 +287,4 @@ pub(crate) fn words(text: &str) -> Vec<String> {
         .filter(|word| !word.is_empty())
         .map(str::to_owned)
         .collect()
-}
-
-/// Whether a text is a sequence of words from some lists.
-fn is_made_of(text: &str, lists: &[&str]) -> bool {
-    let mut is_reached = vec![false; text.len() + 1];
-    is_reached[0] = true;
-    for (at, _) in text.char_indices() {
-        if is_reached[at] {
-            let words = lists.iter().flat_map(|list| list.split_whitespace());
-            for word in words.filter(|word| text[at..].starts_with(word)) {
-                is_reached[at + word.len()] = true;
-            }
-        }
-    }
-    is_reached[text.len()]
 }

@@ -2,7 +2,7 @@
 
 use super::cells::{Column, Kind, SAMPLE, Table};
 use super::header::{PLAIN_TIME, Role};
-use super::words;
+use super::{states, words};
 use crate::diagnostic::{Diagnostic, message};
 use crate::history::time::number;
 use crate::history::{ReadOptions, planned, read};
@@ -41,16 +41,26 @@ pub(super) struct Layout<'a> {
     /// In a record of nodes: the severity that tells outages from other alerts.
     pub alert_level: Option<&'a Column>,
     pub status: Option<&'a Column>,
+    /// Says whether the node was up. Without an end and a duration, each row is an event.
+    pub state: Option<&'a Column>,
+    /// The service or monitor that a row is about.
+    pub service: Option<&'a Column>,
 }
 
 struct Finder<'a> {
     table: &'a Table<'a>,
     options: &'a ReadOptions,
+    state: Option<&'a Column>,
 }
 
 impl<'a> Layout<'a> {
     pub fn of(table: &'a Table<'a>, options: &'a ReadOptions) -> Result<Layout<'a>, Diagnostic> {
-        let finder = Finder { table, options };
+        let mut finder = Finder {
+            table,
+            options,
+            state: None,
+        };
+        finder.state = finder.first(Role::State, |one| states::is_column(table, one))?;
         let start = finder.start()?;
         let (end, duration) = finder.end_and_duration(start)?;
         let is_filled = |column: &Column| column.kind != Kind::Empty;
@@ -75,19 +85,29 @@ impl<'a> Layout<'a> {
             true => Ok(None),
             false => finder.first(Role::Severity, |one| has_words(one) && is_usable(one)),
         };
-        let severity = severity_column(&is_share)?;
-        let alert_level = severity_column(&|one| words::names_severity(&one.header.name))?;
+        let is_log = end.is_none() && duration.is_none();
+        let state = finder.state.filter(|state| {
+            is_log || options.columns.state.is_some() || states::lists_uptime(state, end)
+        });
+        let is_state = |column: &Column| state.is_some_and(|state| state.index == column.index);
+        // `Degraded` in a column of states is a share; `Up` and `Down` alone are none.
+        let is_partial = |cell: &str| words::impact(cell).is_some_and(|share| share.fract() > 0.0);
+        let has_shares = |one: &Column| !is_log && one.filled().any(|(_, cell)| is_partial(cell));
+        let severity =
+            severity_column(&|one| is_share(one) && (!is_state(one) || has_shares(one)))?;
+        let alert_level =
+            severity_column(&|one| words::names_severity(&one.header.name) && !is_log)?;
 
         let node = finder.node()?;
         let has = |role| !finder.best(role, |_| true).is_empty();
-        let looks_like_service = severity.is_some() || has(Role::Service);
-        let is_one = options.nodes.is_none_or(|nodes| nodes == 1);
+        let looks_like_service = severity.is_some() || state.is_some() || has(Role::Service);
+        let is_one = (options.nodes).is_none_or(|nodes| nodes == 1 && state.is_none());
         let is_service = options.is_service || (node.is_none() && is_one && looks_like_service);
         if node.is_none() && !is_service && options.nodes != Some(1) && !table.lines.is_empty() {
             return Err(table.listing(Diagnostic::error("record-no-node-column")));
         }
 
-        let cause = finder.first(Role::Cause, is_filled)?;
+        let cause = finder.first(Role::Cause, |one| is_filled(one) && !is_state(one))?;
         let mut cause_columns = finder.best(Role::OneCause, |_| cause.is_none());
         if cause_columns.len() < 2 {
             cause_columns.clear();
@@ -113,22 +133,39 @@ impl<'a> Layout<'a> {
             severity: severity.filter(|_| is_service),
             alert_level: alert_level.filter(|_| !is_service),
             status: finder.first(Role::Status, |column| column.kind != Kind::Number)?,
+            state: state.filter(|_| !(is_service && severity.is_some_and(is_state))),
+            service: finder.first(Role::Service, has_words)?,
         })
     }
 
+    /// The column of states, if each row is an event.
+    pub fn events(&self) -> Option<&'a Column> {
+        (self.state).filter(|_| self.end.is_none() && self.duration.is_none())
+    }
+
     /// Says which columns are read.
-    pub fn note(&self, table: &Table) -> Diagnostic {
+    pub fn note(&self, table: &Table, options: &ReadOptions) -> Diagnostic {
         let of_time = |when: When<'a>| [when.main].into_iter().chain(when.clock).collect();
         let duration = self.duration.filter(|_| self.end.is_none());
         let causes = self.cause.iter().chain(&self.cause_columns).copied();
-        let roles: [(Diagnostic, Vec<&Column>); 7] = [
+        let bare = duration.filter(|one| one.kind == Kind::Number);
+        let as_duration = match bare.and_then(|one| options.duration_unit_s.or(one.header.unit_s)) {
+            Some(unit_s) => message("record-as-duration-in").value("unit", unit_s),
+            None => message("record-as-duration"),
+        };
+        let as_start = match self.events() {
+            Some(_) => message("record-as-time"),
+            None => message("record-as-start"),
+        };
+        let roles: [(Diagnostic, Vec<&Column>); 8] = [
             (message("record-as-node"), Vec::from_iter(self.node)),
-            (message("record-as-start"), of_time(self.start)),
+            (as_start, of_time(self.start)),
             (
                 message("record-as-end"),
                 self.end.map(of_time).unwrap_or_default(),
             ),
-            (message("record-as-duration"), Vec::from_iter(duration)),
+            (as_duration, Vec::from_iter(duration)),
+            (message("record-as-state"), Vec::from_iter(self.state)),
             (message("record-as-cause"), causes.collect()),
             (message("record-as-planned"), Vec::from_iter(self.planned)),
             (
@@ -162,7 +199,12 @@ impl<'a> Finder<'a> {
     fn best(&self, role: Role, is_usable: impl Fn(&Column) -> bool) -> Vec<&'a Column> {
         let ranked = |column: &'a Column| Some((column.header.rank(role)?, column));
         let ranked = self.table.columns.iter().filter_map(ranked);
-        let usable: Vec<_> = ranked.filter(|(_, column)| is_usable(column)).collect();
+        // `up` with 0 and 1 is no end.
+        let is_state = |column: &Column| {
+            matches!(role, Role::Start | Role::End | Role::Duration)
+                && self.state.is_some_and(|state| state.index == column.index)
+        };
+        let usable = Vec::from_iter(ranked.filter(|(_, one)| is_usable(one) && !is_state(one)));
         let best = usable.iter().map(|(rank, _)| *rank).min();
         let best = usable.into_iter().filter(|(rank, _)| Some(*rank) == best);
         best.map(|(_, column)| column).collect()
@@ -260,6 +302,7 @@ impl<'a> Finder<'a> {
             };
             match column.kind {
                 Kind::Date | Kind::DateAndTime => true,
+                _ if column.header.is_named("uptime") => false,
                 Kind::Clock => !may_be_length || has_date(),
                 Kind::Number => !may_be_length,
                 Kind::Empty | Kind::Text | Kind::Length => false,
@@ -335,7 +378,12 @@ impl<'a> Finder<'a> {
         };
         let is_length =
             |one: &Column| matches!(one.kind, Kind::Number | Kind::Length | Kind::Clock);
-        let durations = self.best(Role::Duration, |one| is_length(one) && !is_taken(one));
+        let mut durations = self.best(Role::Duration, |one| is_length(one) && !is_taken(one));
+        // Exports give the same length in words and as a number.
+        let is_exact = |one: &&Column| one.kind == Kind::Number && one.header.unit_s.is_some();
+        if durations.iter().any(is_exact) {
+            durations.retain(|one| one.kind != Kind::Length);
+        }
         let is_named = self.options.columns.end.is_some();
         // A duration says more than two dates without times.
         if let Some(end) = end.filter(|e| is_named || e.has_time_of_day() || durations.is_empty()) {
@@ -360,8 +408,10 @@ impl<'a> Finder<'a> {
             return Ok((end, Some(duration)));
         }
         let end = self.unreadable(Role::End);
+        let is_log = end.is_none() && self.state.is_some();
         let duration = self.best(Role::Duration, |one| !is_taken(one));
         match (end, duration.first()) {
+            _ if is_log => Ok((None, None)),
             (None, None) => Err(self
                 .table
                 .listing(Diagnostic::error("record-no-end-column"))),

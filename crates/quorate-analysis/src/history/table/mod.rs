@@ -5,6 +5,7 @@
 //! [`outages`] reads the rows. [`samples`] reads tables of values over time from the same sources,
 //! and [`probes`] a client's log.
 
+mod cautions;
 mod cells;
 mod conventions;
 mod delimited;
@@ -15,6 +16,7 @@ mod probes;
 mod sample_columns;
 mod samples;
 mod severities;
+mod states;
 #[cfg(test)]
 mod tests;
 mod times;

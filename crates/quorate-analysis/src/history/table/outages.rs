@@ -1,13 +1,14 @@
 //! From the rows of a table to outages.
 
-use super::cells::{Column, Shape, Table};
+use super::cells::{Shape, Table};
 use super::conventions::Conventions;
-use super::header::Role;
 use super::layout::Layout;
-use super::severities::Severities;
+use super::severities::{Counts, Severities, listed};
+use super::states::{self, Log};
 use super::times::{Lines, Times};
-use super::words;
+use super::{cautions, words};
 use crate::diagnostic::Diagnostic;
+use crate::history::events::Kind;
 use crate::history::read::{self, Names};
 use crate::history::{Outage, ReadOptions, Record, planned};
 use std::collections::{BTreeSet, HashMap};
@@ -24,6 +25,8 @@ struct Reader<'a> {
     planned_rows: usize,
     has_impact_words: bool,
     severities: Severities<'a>,
+    /// The rows that are outages, or begin one.
+    counted: Vec<usize>,
 }
 
 /// The record in a table. `is_point_usual` says that its format writes decimal points.
@@ -32,8 +35,9 @@ pub(super) fn record(
     options: &ReadOptions,
     is_point_usual: bool,
 ) -> Result<Record, Diagnostic> {
+    let unselected = table.selection.report(table.file)?;
     let layout = &Layout::of(table, options)?;
-    let mut diagnostics = vec![layout.note(table)];
+    let mut diagnostics = [vec![layout.note(table, options)], unselected].concat();
     let conventions = &Conventions::of(table, layout, options, is_point_usual, &mut diagnostics)?;
     let names = layout.cause_columns.iter();
     let mut reader = Reader {
@@ -47,11 +51,15 @@ pub(super) fn record(
         planned_rows: 0,
         has_impact_words: false,
         severities: Severities::default(),
+        counted: Vec::new(),
     };
     let mut record = reader.read()?;
     let is_named = options.columns.severity.is_some();
     // First among the warnings: a summary has room for few.
-    diagnostics.splice(1..1, reader.severities.report(table, is_named)?);
+    let unread = (reader.severities.report(table, is_named)?.into_iter())
+        .chain(cautions::of_classes(table, layout, &reader.counted))
+        .chain(cautions::of_times(table, layout, conventions, options));
+    diagnostics.splice(1..1, unread);
     diagnostics.append(&mut record.diagnostics);
     diagnostics.extend(reader.diagnostics());
     record.diagnostics = diagnostics;
@@ -64,7 +72,8 @@ impl<'a> Reader<'a> {
         let mut times = Times::new(table, layout, self.conventions, self.options);
         let (mut nodes, mut causes) = (Names::default(), Names::default());
         let mut outages = Vec::with_capacity(table.lines.len());
-        let [mut totals, mut remarks, mut cancelled, mut endless] = <[Lines; 4]>::default();
+        let [mut totals, mut remarks, mut cancelled, mut endless, mut up] = <[Lines; 5]>::default();
+        let (mut log, mut other_states, mut added) = (Log::default(), Counts::new(), 0);
         for (row, line) in table.lines.iter().copied().enumerate() {
             let status = layout.status.map_or("", |column| column.cell(row));
             if words::is_cancelled(status) {
@@ -78,12 +87,26 @@ impl<'a> Reader<'a> {
                 }
                 continue;
             };
+            let state = layout.state.map(|column| (column, column.cell(row)));
+            let kind = match state.map(|(column, cell)| (cell, states::meaning(column, cell))) {
+                None => Kind::Start,
+                Some((_, Some(kind))) if layout.events().is_some() || kind == Kind::Down => kind,
+                Some((_, Some(Kind::Up))) => {
+                    up.add(line);
+                    continue;
+                }
+                Some((cell, _)) => {
+                    *other_states.entry(cell).or_default() += 1;
+                    continue;
+                }
+            };
             if !self.severities.keeps(layout.alert_level, row) {
                 continue;
             }
             let (start_s, end_s) = times.span(&start, row, words::is_open(status))?;
             // It is over, and of unknown length.
-            let is_endless = end_s.is_none() && words::is_resolved(status);
+            let is_endless =
+                end_s.is_none() && words::is_resolved(status) && layout.events().is_none();
             if is_endless {
                 endless.add(line);
             }
@@ -93,13 +116,18 @@ impl<'a> Reader<'a> {
                 end_s: end_s.unwrap_or(if is_endless { start_s } else { f64::INFINITY }),
                 is_open: end_s.is_none(),
                 cause: self.cause(row).map(|cause| causes.index(cause)),
-                is_planned: self.is_planned(row),
+                is_planned: kind.begins() && self.is_planned(row),
                 severity: self.severity(row)?,
             };
-            let before = outages.len();
+            self.counted.extend(kind.begins().then_some(row));
+            let (before, service) = (added, layout.service.map_or("", |one| one.cell(row)));
             let mut add = |name: &str| {
                 let node = nodes.index(name);
-                outages.push(Outage { node, ..outage });
+                match layout.events() {
+                    Some(_) => log.add(&Outage { node, ..outage }, service, kind),
+                    None => outages.push(Outage { node, ..outage }),
+                }
+                added += 1;
             };
             match layout.node {
                 None => add("node"),
@@ -108,34 +136,45 @@ impl<'a> Reader<'a> {
                     if !words::is_missing(cell) && !words::is_everything(cell) {
                         words::hosts(cell, &mut add);
                     }
-                    if outages.len() == before {
+                    if added == before {
                         return Err(table.at(Diagnostic::error("record-no-node"), column, row));
                     }
                 }
             }
-            if outages.len() > read::MAX_ROWS {
+            if added > read::MAX_ROWS {
                 return Err(read::too_many_rows(table.file));
             }
         }
         // Going on would present a misread table as one without failures.
-        if outages.is_empty() && remarks.count > 2 {
+        if added == 0 && remarks.count > 2 {
             return Err(table.listing(Diagnostic::error("record-no-start-column")));
         }
+        let other_states = (!other_states.is_empty()).then(|| {
+            let warning = table.about(Diagnostic::warning("record-other-states"));
+            let warning = warning.value("count", other_states.values().sum::<usize>());
+            warning.value("values", listed(&other_states))
+        });
         let reports = [
+            other_states,
+            up.report(table, Diagnostic::note("record-up-rows")),
             totals.report(table, Diagnostic::note("record-totals")),
             remarks.report(table, Diagnostic::warning("record-rows-without-times")),
             cancelled.report(table, Diagnostic::note("record-cancelled")),
             endless.report(table, Diagnostic::warning("record-resolved-without-end")),
         ];
         let reports = reports.into_iter().flatten();
-        Ok(Record {
+        let mut record = Record {
             nodes: nodes.into_vec(),
             causes: causes.into_vec(),
             outages,
             is_service: layout.is_service,
             diagnostics: reports.chain(times.diagnostics()).collect(),
             ..Record::default()
-        })
+        };
+        if layout.events().is_some() {
+            log.finish(table, &mut record)?;
+        }
+        Ok(record)
     }
 
     /// The index of the first column of a cause that is filled in.
@@ -179,7 +218,8 @@ impl<'a> Reader<'a> {
                 }
             }
             None => {
-                let cells = layout.categories.iter().map(|column| column.cell(row));
+                let columns = layout.categories.iter().chain(&layout.state);
+                let cells = columns.map(|column| column.cell(row));
                 cells.chain(of_column).find(&mut says_so)
             }
         };
@@ -215,29 +255,12 @@ impl<'a> Reader<'a> {
 
     fn diagnostics(&self) -> impl Iterator<Item = Diagnostic> {
         let (table, layout, options) = (self.table, self.layout, self.options);
-        let has_several = |column: &&Column| {
-            let mut names = column.filled().map(|(_, name)| name);
-            let is_service = column.header.rank(Role::Service).is_some();
-            is_service
-                && names
-                    .next()
-                    .is_some_and(|first| names.any(|name| name != first))
-        };
-        let services = table
-            .columns
-            .iter()
-            .filter(|_| layout.is_service)
-            .find(has_several);
-        let services = services.map(|column| {
-            let warning = table.about(Diagnostic::warning("record-several-services"));
-            warning.value("column", read::excerpt(&column.header.name))
-        });
-        let is_unweighted = layout.is_service && layout.severity.is_none();
+        let is_unweighted =
+            layout.is_service && layout.severity.is_none() && layout.state.is_none();
         let is_guessed = layout.is_service && !options.is_service;
         let values = self.planned_values.iter().copied();
         let diagnostics = [
             is_guessed.then(|| table.about(Diagnostic::note("record-of-service"))),
-            services,
             is_unweighted.then(|| table.about(Diagnostic::note("record-no-severity"))),
             (self.has_impact_words)
                 .then(|| table.about(Diagnostic::warning("record-impact-words"))),

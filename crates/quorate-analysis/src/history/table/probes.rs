@@ -41,7 +41,10 @@ pub(in crate::history) fn text_probes(
         if head_by(&mut Delimited::new(file, text, separator, false), signature)?.is_some() {
             let mut rows = Delimited::new(file, text, separator, true);
             if let Some((names, first)) = head_by(&mut rows, signature)? {
-                return read(&Table::whole(file, names, &first, &mut rows)?, options);
+                return read(
+                    &Table::whole(file, names, &first, &mut rows, &options.read)?,
+                    options,
+                );
             }
         }
     }

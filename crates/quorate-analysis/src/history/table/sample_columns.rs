@@ -6,7 +6,7 @@ use super::header::Role;
 use super::words;
 use crate::diagnostic::Diagnostic;
 use crate::history::read::{excerpt, quoted};
-use crate::history::samples::{Measure, SampleOptions, has_word, is_other_quantity};
+use crate::history::samples::{Measure, STATISTICS, SampleOptions, has_word, is_other_quantity};
 use crate::history::time::number;
 
 /// Columns of numbers that name a row and measure nothing.
@@ -16,10 +16,6 @@ const BESIDE: &str = "error errors failed failures timeouts retries users sessio
     servers instances pods replicas 오류 에러";
 const REQUESTS: &str = "request requests req reqs queries calls transactions traffic throughput \
     rate value anfragen requetes 요청 트래픽";
-/// Columns with these words describe the same requests, and must not be added up.
-const STATISTICS: &str = "min minimum max maximum peak avg average mean median total sum last \
-    count previous forecast 최대 최소 평균 합계";
-
 pub(super) struct SampleColumns<'a> {
     pub time: &'a Column,
     /// The time of day, if it has its own column.

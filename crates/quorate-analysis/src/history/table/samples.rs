@@ -7,7 +7,7 @@ use super::sample_columns::{SampleColumns, is_gap, is_value, measure, split_valu
 use super::times::PLAUSIBLE_S;
 use super::{words, workbook};
 use crate::diagnostic::Diagnostic;
-use crate::history::read::{Names, quoted};
+use crate::history::read::{Names, excerpt, quoted};
 use crate::history::samples::{self, MAX_SERIES, Measured, SampleOptions, Samples};
 use crate::history::time::number::{self, DecimalMark};
 use crate::history::time::{DAY_S, Stamp, Zone};
@@ -120,10 +120,12 @@ fn read(
     let Some((names, first)) = head(source)? else {
         return Ok(None);
     };
-    let table = Table::whole(file, names, &first, source)?;
+    let table = Table::whole(file, names, &first, source, &options.read)?;
+    let unselected = table.selection.report(file)?;
     let columns = SampleColumns::of(&table, options)?;
     let mut measured = Measured::default();
     measured.diagnostics.push(columns.note(&table));
+    measured.diagnostics.extend(unselected);
     let times = instants(&table, &columns, options, &mut measured)?;
     let mark = match options.read.decimal {
         Some(mark) => mark,
@@ -139,6 +141,13 @@ fn read(
     });
     for column in &columns.values {
         let mut points = vec![Vec::new(); labels.len()];
+        let scale = samples::multiplier(&column.header.name);
+        if scale != 1.0 {
+            let note = table
+                .about(Diagnostic::note("series-multiplied"))
+                .value("factor", scale);
+            (measured.diagnostics).push(note.value("column", excerpt(&column.header.name)));
+        }
         for (row, time_s) in times.iter().enumerate() {
             let (Some(time_s), cell) = (*time_s, column.cell(row)) else {
                 continue;
@@ -152,6 +161,11 @@ fn read(
                 .parse(digits)
                 .filter(|v| *v >= 0.0 && (unit.is_empty() || is_value(cell)));
             let error = || table.at(Diagnostic::error("series-not-a-value"), column, row);
+            // A unit in the cell replaces that of the header.
+            let factor = match (factor, unit) {
+                (1.0, "") => scale,
+                _ => factor * samples::multiplier(unit),
+            };
             let label = of_row.get(row).map_or(0, |label| *label as usize);
             if total.is_none_or(|total| total == label) {
                 points[label].push((time_s, factor * value.ok_or_else(error)?));

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 /// Severities that a message lists.
 const LISTED: usize = 6;
 
-type Counts<'a> = BTreeMap<&'a str, usize>;
+pub(super) type Counts<'a> = BTreeMap<&'a str, usize>;
 
 #[derive(Default)]
 pub(super) struct Severities<'a> {
@@ -57,8 +57,8 @@ impl<'a> Severities<'a> {
     }
 }
 
-/// The most frequent severities with their counts.
-fn listed(counts: &Counts<'_>) -> Vec<Diagnostic> {
+/// The most frequent cells with their counts.
+pub(super) fn listed(counts: &Counts<'_>) -> Vec<Diagnostic> {
     let mut all = Vec::from_iter(counts);
     all.sort_by_key(|(_, count)| Reverse(**count));
     let others: usize = all.iter().skip(LISTED).map(|(_, count)| **count).sum();

@@ -72,6 +72,39 @@ pub(super) fn is_no_outage(severity: &str) -> bool {
     is_among(severity.trim_matches(|c: char| !c.is_alphabetic()), &words)
 }
 
+/// Whether a state says that a node works, and cannot mean that a ticket is closed.
+#[rustfmt::skip]
+pub(super) fn is_up(state: &str) -> bool {
+    let words = ["up", "online", "available", "operational", "healthy", "host up (hard)", "가동"];
+    is_among(state, &words)
+}
+
+/// Whether a state may say that a node works, or that an alert is over.
+pub(super) fn is_ok(state: &str) -> bool {
+    let words = [
+        "ok",
+        "service ok (hard)",
+        "normal",
+        "정상",
+        "1",
+        "0",
+        "true",
+        "false",
+        "200",
+    ];
+    is_among(state, &words)
+}
+
+/// Whether the type of a ticket says that it is no outage, or only a partial one.
+#[rustfmt::skip]
+pub(super) fn is_other_work(kind: &str) -> bool {
+    let words = [
+        "task", "sub-task", "subtask", "story", "epic", "request", "service request", "change",
+        "inquiry / help", "improvement", "degradation", "degraded", "요청", "문의",
+    ];
+    is_among(kind, &words)
+}
+
 /// Whether the name of a column means the severity of an alert. A status of `OK` or an impact of
 /// `none` does not say that the node was up.
 pub(super) fn names_severity(header: &str) -> bool {

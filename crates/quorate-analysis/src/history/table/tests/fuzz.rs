@@ -85,11 +85,13 @@ fn a_mangled_table_gives_an_error_or_a_sound_history() {
         CLEAN,
         "Date;Time;Host;Downtime (h)\n25.03.24;14:30;db[1-2];1,5\n26.03.24;2:30 PM;db1;2:57",
         "start,end,status\n0,600,0.5\n300,2000000,0.25\n500,,1",
+        super::exports::STATES,
+        super::exports::NAGIOS,
     ];
     let choices = [options(), in_zone("Europe/Berlin"), ReadOptions::default()];
-    for seed in 0..600 {
+    for seed in 0..1500 {
         let mut random = Random::seeded(seed);
-        let text = random.mangled(tables[seed as usize % 3]);
+        let text = random.mangled(tables[seed as usize % tables.len()]);
         match try_read(&text, &choices[seed as usize % 3]) {
             Ok(history) => assert_is_sound(&history, &text),
             Err(error) => assert!(!error.to_string().starts_with("record-"), "{text}"),

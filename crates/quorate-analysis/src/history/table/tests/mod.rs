@@ -1,6 +1,7 @@
 //! Tables from their bytes to the cleaned history.
 
 mod cleaning;
+mod exports;
 mod fuzz;
 mod messages;
 mod variants;

@@ -9,6 +9,8 @@ use crate::report::text::fit::{self as text, hours, hours_range};
 use crate::report::text::forecast::{number, percent};
 
 const NAMED_CAUSES: usize = 3;
+/// The notes that say what was read as what.
+const LAYOUTS: [&str; 3] = ["record-columns", "json-events", "nagios-read"];
 
 pub fn of(fit: &Fit, wording: Wording) -> Summary {
     let language = wording.language();
@@ -24,7 +26,16 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
     };
     let legend = [
         Some(message("fit-legend")),
-        fit.is_service.then(|| message("fit-legend-service")),
+        fit.is_service.then(|| {
+            match fit
+                .diagnostics
+                .iter()
+                .any(|one| one.is("record-no-severity"))
+            {
+                true => message("fit-legend-service-unweighted"),
+                false => message("fit-legend-service"),
+            }
+        }),
     ];
     let table = SummaryTable {
         header: text::header().map(|label| summary.text(&label)).into(),
@@ -33,10 +44,13 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
         legend: (legend.iter().flatten().map(|line| summary.text(line))).collect(),
     };
     summary.table(table);
-    let findings = (tail(fit).into_iter().chain(overlap(fit)))
-        .chain(text::apart(fit))
-        .chain(causes(fit))
-        .chain([text::goodness(fit)]);
+    let findings = (reading(fit)
+        .into_iter()
+        .chain(tail(fit))
+        .chain(overlap(fit)))
+    .chain(text::apart(fit))
+    .chain(causes(fit))
+    .chain([text::goodness(fit)]);
     findings.for_each(|finding| summary.finding(&finding));
     let base = fit
         .diagnostics
@@ -53,6 +67,61 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
         summary.finding(&message("fit-notes").value("count", notes));
     }
     summary
+}
+
+/// How the first file was read, and the rows that all files lost.
+fn reading(fit: &Fit) -> Vec<Diagnostic> {
+    let is_layout = |one: &&Diagnostic| LAYOUTS.iter().any(|code| one.is(code));
+    let Some(layout) = fit.diagnostics.iter().find(is_layout) else {
+        return Vec::new();
+    };
+    let reasons = [
+        (&["record-unselected"][..], message("fit-left-unselected")),
+        (&["record-up-rows"], message("fit-left-up")),
+        (
+            &["record-other-states", "json-events-ignored"],
+            message("fit-left-state"),
+        ),
+        (
+            &[
+                "record-severities-left-out",
+                "record-severities-left-out-and-count",
+                "record-no-impact",
+            ],
+            message("fit-left-severity"),
+        ),
+        (&["record-cancelled"], message("fit-left-cancelled")),
+        (
+            &["record-before-period", "record-after-period"],
+            message("fit-left-period"),
+        ),
+        (
+            &[
+                "record-totals",
+                "record-rows-without-times",
+                "record-end-before-start",
+                "record-zero-length",
+                "json-ends-alone",
+            ],
+            message("fit-left-times"),
+        ),
+    ];
+    let counted = |(codes, reason): (&[&str], Diagnostic)| {
+        let found = fit
+            .diagnostics
+            .iter()
+            .filter(|one| codes.contains(&&*one.code));
+        let count: u64 = found
+            .filter_map(|one| one.values.get("count")?.as_u64())
+            .sum();
+        (count > 0).then(|| reason.value("count", count))
+    };
+    let reasons = Vec::from_iter(reasons.into_iter().filter_map(counted));
+    let left_out = match reasons.is_empty() {
+        true => message("fit-left-none"),
+        false => message("fit-left-out").value("reasons", reasons),
+    };
+    vec![message("fit-read").value("text", layout), left_out]
 }
 
 fn tail(fit: &Fit) -> Option<Diagnostic> {

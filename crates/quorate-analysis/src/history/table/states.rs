@@ -1,0 +1,152 @@
+//! Tables with a column that says whether a node is up: a log of changes or probes, or a list of
+//! periods of both kinds.
+
+use super::cells::{Column, SAMPLE, Shape, Table};
+use super::layout::When;
+use super::words;
+use crate::automaton::fnv::fnv1a;
+use crate::diagnostic::Diagnostic;
+use crate::history::events::{Event, Kind, paired};
+use crate::history::{Outage, Record, Unobserved, planned};
+use std::collections::BTreeMap;
+
+/// In a log of probes, this many usual intervals without a row are a gap.
+const GAP: f64 = 10.0;
+/// Schedulers delay and skip probes, so a shorter silence is none.
+const SHORTEST_GAP_S: f64 = 3600.0;
+
+/// What a cell says; none for a state such as `paused` or `unknown`.
+pub(super) fn meaning(column: &Column, cell: &str) -> Option<Kind> {
+    let state = |is_up| if is_up { Kind::Up } else { Kind::Down };
+    let name = &column.header.name;
+    if words::is_missing(cell) {
+        None
+    } else if planned::sounds_planned(cell) && cell.split([' ', '_', '-']).count() == 1 {
+        Some(Kind::Down)
+    } else if words::is_no_outage(cell) || words::impact(cell).is_some_and(|share| share < 0.5) {
+        Some(Kind::Up)
+    } else if let Some(kind) = Kind::of(name, cell) {
+        Some(kind)
+    } else if cell.len() == 3 && cell.parse::<u16>().is_ok() {
+        words::is_success(cell).map(state)
+    } else {
+        // Under a name such as `status`, 1 may be a success or an error. Only 0 beside HTTP codes is clear.
+        let has_codes = || (column.filled().take(SAMPLE)).any(|(_, one)| one == "200");
+        match cell {
+            "0" => has_codes().then_some(Kind::Down),
+            "1" => None,
+            _ => words::is_success(cell).map(state),
+        }
+    }
+}
+
+/// Whether most of the first cells of a column are states.
+pub(super) fn is_column(table: &Table, column: &Column) -> bool {
+    let cells = column
+        .filled()
+        .filter(|(row, _)| table.shapes[*row] == Shape::Data);
+    let meanings = Vec::from_iter(cells.take(SAMPLE).map(|(_, cell)| meaning(column, cell)));
+    2 * meanings.iter().flatten().count() > meanings.len()
+}
+
+/// Whether rows that have their own length include the times in which a node was up. In a list of
+/// alerts, `OK` only means that the alert is over, and the others have no end yet.
+pub(super) fn lists_uptime(state: &Column, end: Option<When<'_>>) -> bool {
+    let is_over = |row| end.is_none_or(|end| !words::is_missing(end.main.cell(row)));
+    let (mut has_ok, mut has_down) = (false, false);
+    for (row, cell) in state.filled() {
+        if words::is_up(cell) {
+            return true;
+        }
+        has_ok |= words::is_ok(cell) && meaning(state, cell) == Some(Kind::Up);
+        has_down = has_down || is_over(row) && meaning(state, cell) == Some(Kind::Down);
+    }
+    has_ok && has_down
+}
+
+/// The events of a table. Those of each node and service are paired apart from the others.
+#[derive(Default)]
+pub(super) struct Log<'a> {
+    sources: BTreeMap<(u32, &'a str), Vec<Event>>,
+}
+
+impl<'a> Log<'a> {
+    /// Adds the event at the start of `row`.
+    pub fn add(&mut self, row: &Outage, service: &'a str, kind: Kind) {
+        let events = self.sources.entry((row.node, service)).or_default();
+        events.push(Event {
+            time: row.start_s,
+            is_number: false,
+            node: row.node,
+            kind,
+            cause: row.cause.filter(|_| kind.begins()),
+            is_planned: row.is_planned,
+            marks: [fnv1a([]); 2],
+        });
+    }
+
+    /// Adds the outages to a record, and the period if the log tells it.
+    pub fn finish(self, table: &Table, record: &mut Record) -> Result<(), Diagnostic> {
+        let (mut all, mut periods) = (Vec::new(), Vec::new());
+        let has_one_source = self.sources.len() == record.nodes.len();
+        let nodes = Vec::from_iter(self.sources.keys().map(|(node, _)| *node));
+        for (source, mut events) in (0..).zip(self.sources.into_values()) {
+            if events.is_sorted_by(|a, b| a.time >= b.time)
+                && !events.is_sorted_by_key(|one| one.time)
+            {
+                events.reverse();
+            }
+            events.sort_by(|a, b| a.time.total_cmp(&b.time));
+            let repeats = events
+                .windows(2)
+                .filter(|pair| pair[0].kind == pair[1].kind);
+            let is_of_probes = 2 * repeats.count() > events.len();
+            if is_of_probes {
+                periods.push((events[0].time, events[events.len() - 1].time));
+                let gaps = end_at_gaps(&mut events);
+                record
+                    .unobserved
+                    .extend(gaps.into_iter().filter(|_| has_one_source));
+            }
+            all.extend(events.into_iter().map(|one| Event {
+                node: source,
+                ..one
+            }));
+        }
+        let pairs = paired(all);
+        // These are tickets, mostly closed, whose end is in no column that was found.
+        if 2 * pairs.lone_ends > pairs.outages.len() + 1 {
+            return Err(table.listing(Diagnostic::error("record-no-end-column")));
+        }
+        (record.diagnostics).extend(pairs.remarks().map(|one| table.about(one)));
+        record.outages = pairs.outages;
+        (record.outages.iter_mut()).for_each(|one| one.node = nodes[one.node as usize]);
+        record.lists_all_nodes = !periods.is_empty();
+        record.period_s = periods
+            .into_iter()
+            .reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
+        Ok(())
+    }
+}
+
+/// Finds the times without probes. An outage ends at such a gap unless it goes on after it.
+fn end_at_gaps(events: &mut Vec<Event>) -> Vec<Unobserved> {
+    let mut steps = Vec::from_iter(events.windows(2).map(|pair| pair[1].time - pair[0].time));
+    steps.sort_by(f64::total_cmp);
+    let step_s = steps[steps.len() / 2];
+    let (mut gaps, mut ends) = (Vec::new(), Vec::new());
+    for pair in events.windows(2) {
+        let (node, from_s, to_s) = (pair[0].node, pair[0].time + step_s, pair[1].time);
+        let is_down = pair.iter().all(|one| one.kind.begins());
+        if to_s - from_s > (GAP * step_s).max(SHORTEST_GAP_S) && !is_down {
+            gaps.push(Unobserved { node, from_s, to_s });
+            ends.push(Event {
+                time: from_s,
+                kind: Kind::Up,
+                ..pair[0]
+            });
+        }
+    }
+    events.append(&mut ends);
+    gaps
+}
