@@ -12,7 +12,7 @@ use crate::api::{
     Nanos, Severity, SimulationOptions,
 };
 use clap::{Args, ValueEnum};
-use quorate_analysis::report::files::replace::{probe, replace};
+use quorate_analysis::report::files::replace::probe;
 use quorate_analysis::report::text::gate as text;
 use quorate_analysis::report::text::summary::gate as summary;
 use quorate_analysis::runner::analysis::gate::MAX_RUNS;
@@ -230,11 +230,11 @@ impl GateArguments {
                 output.text(name, text)?;
             }
             if let Some(file) = file {
-                let written = match is_special(file) {
-                    true => std::fs::write(file, text),
-                    false => replace(file, text.as_bytes()),
-                };
-                written.map_err(|error| format!("cannot write {}: {error}", file.display()))?;
+                match is_special(file) {
+                    true => std::fs::write(file, text)
+                        .map_err(|error| format!("cannot write {}: {error}", file.display()))?,
+                    false => super::overwrite::write(file, text.as_bytes())?,
+                }
             }
         }
         Ok(())

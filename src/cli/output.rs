@@ -2,10 +2,10 @@
 //! then renamed, so an interruption leaves the old one or the new one.
 
 use super::standing::{self, Place};
-use super::{Failure, interrupted, invocation, progress, say};
+use super::{Failure, interrupted, invocation, overwrite, progress, say};
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::lock::Lock;
-use quorate_analysis::report::files::replace::{prepare, replace};
+use quorate_analysis::report::files::replace::prepare;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::pictures::plot::Chart;
 use quorate_analysis::runner::RunOutcome;
@@ -105,9 +105,8 @@ impl Output {
 
     fn put(&self, name: &str, bytes: &[u8], result: Option<&str>) -> Result<(), Failure> {
         let path = self.place(name, result)?.join(name);
-        replace(&path, bytes)
-            .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
-        Ok(())
+        overwrite::refuse_input(&path)?;
+        overwrite::write(&path, bytes)
     }
 
     /// Draws one figure.

@@ -10,7 +10,6 @@ use clap::Args;
 use clap::builder::PossibleValuesParser;
 use quorate_analysis::report::escape;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::page::{self, LANGUAGES, Results, Settings, kinds};
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::disk::read_text;
@@ -89,8 +88,7 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
     match &arguments.output {
         None => print(&text)?,
         Some(path) => {
-            replace(path, text.as_bytes())
-                .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
+            super::overwrite::write(path, text.as_bytes())?;
             say::note(&written(&data, settings.language, path));
         }
     }

@@ -4,6 +4,7 @@
 use include_dir::{Dir, include_dir};
 use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, Value};
+use quorate_core::scenario::jinja;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -121,6 +122,13 @@ impl Exercise {
 
     /// A template with the numbers of a variation.
     pub(crate) fn fill(&self, text: &str, variation: usize) -> Result<String, minijinja::Error> {
+        if jinja::has_long_chain(text) {
+            let detail = format!("an expression has over {} operators", jinja::MAX_OPERATORS);
+            return Err(minijinja::Error::new(
+                minijinja::ErrorKind::SyntaxError,
+                detail,
+            ));
+        }
         let at = variation.max(1) - 1;
         let numbers: BTreeMap<&String, &toml::Value> = (self.numbers.iter())
             .map(|(name, list)| (name, &list[at % list.len()]))

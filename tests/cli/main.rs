@@ -24,6 +24,7 @@ mod fit;
 mod fit_demand;
 mod gate;
 mod general;
+mod guards;
 mod import;
 mod interruption;
 mod judgements;

@@ -7,7 +7,6 @@ use crate::cli::{Ending, Failure, Outcome, say};
 use crate::lab::{answer, exercise};
 use clap::Args;
 use quorate_analysis::report::escape::{inside_script, terminal};
-use quorate_analysis::report::files::replace::replace;
 use quorate_core::scenario::Files;
 use quorate_core::scenario::disk::read_text;
 use quorate_core::scenario::library::ShippedFiles;
@@ -82,8 +81,7 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
         }
         files.push(file);
     }
-    replace(&arguments.output, page.with(&files).as_bytes())
-        .map_err(|error| format!("cannot write {output}: {error}"))?;
+    crate::cli::overwrite::write(&arguments.output, page.with(&files).as_bytes())?;
     let names: Vec<&str> = files.iter().map(ExerciseFile::name).collect();
     let earlier = page.exercises.iter().filter_map(|one| one["name"].as_str());
     for name in earlier.filter(|name| !names.contains(name)) {

@@ -24,6 +24,22 @@ pub fn terminal(text: &str) -> Cow<'_, str> {
     Cow::Owned(line)
 }
 
+/// A text that keeps its tabs and line feeds, but cannot steer a terminal.
+pub(crate) fn without_controls(text: &str) -> Cow<'_, str> {
+    let is_harmful = |c: char| steers(c) && c != '\n' && c != '\t';
+    if !text.contains(is_harmful) {
+        return Cow::Borrowed(text);
+    }
+    let mut plain = String::with_capacity(text.len());
+    for c in text.replace("\r\n", "\n").chars() {
+        match is_harmful(c) {
+            true => plain.extend(c.escape_unicode()),
+            false => plain.push(c),
+        }
+    }
+    Cow::Owned(plain)
+}
+
 /// Signs that a terminal would not print but follow.
 fn steers(c: char) -> bool {
     let direction =

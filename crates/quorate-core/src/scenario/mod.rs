@@ -29,6 +29,8 @@ mod gray_actions;
 pub mod guess;
 pub mod hours;
 pub mod human_error;
+#[doc(hidden)]
+pub mod jinja;
 mod label;
 pub mod library;
 pub mod limits;

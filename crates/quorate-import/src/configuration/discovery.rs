@@ -159,9 +159,11 @@ pub fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hints) -> 
             .iter()
             .map(|(host, path)| (host, spelt_as_below(paths, path))),
     );
+    let given = paths.iter().chain(hosts.iter().map(|(_, path)| path));
+    let roots = Vec::from_iter(given.filter_map(|path| path.canonicalize().ok()));
     let named = hosts.iter().map(|(host, path)| (Some(host.as_str()), path));
     for (host, path) in paths.iter().map(|path| (None, path)).chain(named) {
-        let found = walk(path, host, hints, &mut skipped);
+        let found = walk((path, &roots), host, hints, &mut skipped);
         let owners = owners(path, &found);
         for (one, owner) in found.iter().zip(owners) {
             // A file that the user assigns to a host must not add a second machine.
@@ -233,7 +235,8 @@ fn add_referenced(path: &str, hints: &Hints, tree: &mut Tree<'_>, files: &mut Ve
             continue;
         }
         // A mounted data directory is full of files that nobody expects to be read.
-        for one in walk(&Path::new(".").join(&start), None, hints, &mut Vec::new()) {
+        let place = (&*Path::new(".").join(&start), std::slice::from_ref(&root));
+        for one in walk(place, None, hints, &mut Vec::new()) {
             let path = joined(&start, &one.inside.join("/"));
             if !tree.hosts.contains_key(&path)
                 && is_inside(&path)
@@ -263,8 +266,9 @@ fn spelt_as_below(roots: &[PathBuf], path: &Path) -> PathBuf {
         .unwrap_or_else(|| path.to_owned())
 }
 
+/// The files below `path`. Links are followed only to places below `roots`, which are canonical.
 fn walk(
-    path: &Path,
+    (path, roots): (&Path, &[PathBuf]),
     host: Option<&str>,
     hints: &Hints,
     skipped: &mut Vec<Skipped>,
@@ -274,6 +278,10 @@ fn walk(
     let leads_back = |entry: &walkdir::DirEntry| {
         let target = entry.path_is_symlink().then(|| entry.path().canonicalize());
         target.is_some_and(|target| target.is_ok_and(|target| start.starts_with(target)))
+    };
+    let leads_out = |entry: &walkdir::DirEntry| {
+        let is_inside = |target: PathBuf| roots.iter().any(|root| target.starts_with(root));
+        entry.path_is_symlink() && !entry.path().canonicalize().is_ok_and(is_inside)
     };
     let mut entries = WalkDir::new(path)
         .follow_links(true)
@@ -313,11 +321,19 @@ fn walk(
                 continue;
             }
         };
-        if entry.file_type().is_dir() {
-            if entry.depth() > 0 && leads_back(&entry) {
-                skip(entry.path(), Diagnostic::note("skip-link-cycle"));
+        let is_cycle = entry.depth() > 0 && entry.file_type().is_dir() && leads_back(&entry);
+        if is_cycle || leads_out(&entry) {
+            let why = match is_cycle {
+                true => Diagnostic::note("skip-link-cycle"),
+                false => Diagnostic::note("skip-link-outside"),
+            };
+            skip(entry.path(), why);
+            if entry.file_type().is_dir() {
                 entries.skip_current_dir();
             }
+            continue;
+        }
+        if entry.file_type().is_dir() {
             continue;
         }
         if !entry.file_type().is_file() {
@@ -404,7 +420,8 @@ fn owners(path: &Path, found: &[Candidate]) -> Vec<String> {
 }
 
 fn hostname(etc: &Path) -> Option<String> {
-    let text = std::fs::read_to_string(etc.join("hostname")).ok()?;
+    let file = Some(etc.join("hostname")).filter(|file| !file.is_symlink())?;
+    let text = std::fs::read_to_string(file).ok()?;
     let name = text
         .lines()
         .map(str::trim)

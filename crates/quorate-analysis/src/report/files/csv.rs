@@ -1,6 +1,6 @@
 //! One row for each replication and service.
 
-use crate::report::escape::csv_cell;
+use crate::report::escape::{csv_cell, without_controls};
 use crate::runner::RunOutcome;
 use crate::runner::outcome::ServiceOutcome;
 
@@ -40,11 +40,12 @@ impl Rows {
         rows
     }
 
-    /// Adds a row as it is; texts of users go through `csv_cell` before.
+    /// Adds a row. Texts of users go through `csv_cell` before, which guards against formulas.
     pub fn add(&mut self, row: impl IntoIterator<Item = impl AsRef<str>>) {
         let mut add = |row| {
             for cell in row {
-                self.0.write_field(AsRef::<str>::as_ref(&cell))?;
+                self.0
+                    .write_field(&*without_controls(AsRef::as_ref(&cell)))?;
             }
             self.0.write_record(None::<&[u8]>)
         };

@@ -7,7 +7,7 @@
 
 use super::csv::{FORECAST_COLUMNS, forecast_cells};
 use crate::estimate::{Estimate, Quantiles};
-use crate::report::escape::csv_cell;
+use crate::report::escape::{csv_cell, without_controls};
 use crate::runner::RunOutcome;
 use crate::runner::analysis::scripted::Scripted;
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
@@ -268,7 +268,7 @@ impl Columns {
         let mut writer = ::csv::Writer::from_writer(file);
         for row in rows {
             for cell in row.cells() {
-                writer.write_field(csv_cell(cell).as_bytes())?;
+                writer.write_field(without_controls(&csv_cell(cell)).as_bytes())?;
             }
             writer.write_record(None::<&[u8]>)?;
         }

@@ -7,6 +7,7 @@ use super::inventory::Inventory;
 use crate::configuration::secret::has_secret;
 use crate::configuration::source::Generated;
 use crate::configuration::syntax::shape::{has_deployment_variable, is_among};
+use crate::scenario::jinja::has_long_chain;
 use minijinja::value::{Enumerator, Object, Serde};
 use minijinja::{Environment, ErrorKind, Value, context};
 use serde_json::Value as Data;
@@ -299,6 +300,7 @@ impl Scope {
 
     pub fn evaluate(&self, expression: &str) -> Option<Value> {
         let scope = self.nested(expression)?;
+        (!has_long_chain(&format!("{{{{{expression}"))).then_some(())?;
         let compiled = self
             .project
             .jinja
@@ -311,7 +313,7 @@ impl Scope {
 
     /// The output of a template. Expressions that fail, as arithmetic on unknown facts does, are unknown.
     fn output(&self, template: &str) -> Option<String> {
-        let mut text = dialect::translated(template);
+        let mut text = Some(dialect::translated(template)).filter(|text| !has_long_chain(text))?;
         for _ in 0..MAX_FAILED_LINES {
             let mut output = Bounded::default();
             let compiled = self.project.jinja.template_from_str(&text).ok()?;

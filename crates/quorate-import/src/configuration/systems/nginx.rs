@@ -66,7 +66,10 @@ impl<'a> Route<'a> {
     }
 
     fn binds(&self) -> impl Iterator<Item = String> {
-        let lines = self.scopes.iter().flat_map(|block| block.all("listen"));
+        // The blocks around a server can be very long, and a file may be included into one.
+        let server = self.scopes.iter().find(|block| block.is("server"));
+        let scopes = server.map_or(&self.scopes[..], std::slice::from_ref);
+        let lines = scopes.iter().flat_map(|block| block.all("listen"));
         let words = lines.filter_map(|line| line.words().next()).take(MAX_BINDS);
         words.map(|word| match word.parse::<u16>() {
             Ok(port) => format!("*:{port}"),

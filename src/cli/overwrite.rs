@@ -1,0 +1,80 @@
+//! A result replaces only an earlier result of its kind, so that a mistyped path loses no work.
+
+use super::{Failure, invocation};
+use quorate_analysis::report::files::replace::replace;
+use serde_json::{Map, Value};
+use std::path::Path;
+
+/// The flags whose value is a file that the command writes.
+const OUTPUTS: [&str; 4] = ["-o", "--output", "--markdown", "--junit"];
+
+/// Writes a result, unless its place is taken by another kind of file.
+pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
+    let old = path.is_file().then(|| std::fs::read(path).ok()).flatten();
+    if old.is_some_and(|old| !old.is_empty() && !is_same_kind(path, &old, bytes)) {
+        let file = path.display();
+        return Err(format!("{file} exists and is no earlier result of this kind: choose another place, or remove it").into());
+    }
+    Ok(
+        replace(path, bytes)
+            .map_err(|error| format!("cannot write {}: {error}", path.display()))?,
+    )
+}
+
+/// Refuses to write a file that the command line names as an input.
+pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
+    let Ok(place) = path.canonicalize() else {
+        return Ok(());
+    };
+    let words = invocation::words();
+    let is_it = |pair: &[String]| {
+        let (flag, value) = match pair[1].split_once('=') {
+            Some((flag, value)) if flag.starts_with("--") => (flag, value),
+            _ => (pair[0].as_str(), pair[1].as_str()),
+        };
+        !OUTPUTS.contains(&flag)
+            && Path::new(value)
+                .canonicalize()
+                .is_ok_and(|one| one == place)
+    };
+    match words.windows(2).any(is_it) {
+        true => Err(format!(
+            "{} is an input: choose another folder with --out",
+            path.display()
+        )
+        .into()),
+        false => Ok(()),
+    }
+}
+
+fn is_same_kind(path: &Path, old: &[u8], new: &[u8]) -> bool {
+    let [old, new] = [old, new].map(String::from_utf8_lossy);
+    let has_ending = |ending: &str| path.extension().is_some_and(|one| one == ending);
+    let is_page = |text: &str| {
+        text.get(..14)
+            .is_some_and(|start| start.eq_ignore_ascii_case("<!doctype html"))
+    };
+    let object = |text: &str| serde_json::from_str::<Map<String, Value>>(text).ok();
+    if is_page(&new) {
+        is_page(&old) && old.to_lowercase().contains("quorate")
+    } else if let Some(new) = object(&new) {
+        let is_alike = |old: Map<_, _>| {
+            2 * old.keys().filter(|key| new.contains_key(*key)).count() > old.len()
+        };
+        match serde_json::from_str(&old) {
+            Ok(Value::Object(old)) => old.contains_key("schema") || is_alike(old),
+            Ok(_) => false,
+            // A damaged result.
+            Err(_) => has_ending("json"),
+        }
+    } else if has_ending("csv") {
+        old.split(',').next() == new.split(',').next()
+    } else if new.starts_with("<?xml") {
+        old.trim_start().starts_with('<')
+    } else {
+        // Scripts and Markdown have no mark of their own.
+        !["toml", "json", "html", "yaml", "yml"]
+            .into_iter()
+            .any(has_ending)
+    }
+}
