@@ -60,6 +60,17 @@ fn later_commands_change_the_cluster() {
 }
 
 #[test]
+fn a_quorum_device_on_a_member_is_lost_with_it() {
+    let text = "totem {\nversion: 2\n}\nnodelist {\nnode {\nring0_addr: a\n}\nnode {\nring0_addr: b\n}\n}\n\
+        quorum {\nprovider: corosync_votequorum\ndevice {\nmodel: net\nnet {\nhost: a\n}\n}\n}\n";
+    let case = super::case::Case::of("qdevice-on-member", &[("corosync.conf", text)]);
+    assert_eq!(
+        case.scenario()["protocol"]["corosync"]["qdevice"]["host"],
+        "a"
+    );
+}
+
+#[test]
 fn sbd_is_simulated_or_reported() {
     for (wait, is_used) in [(0, false), (14, true)] {
         let cib = format!(

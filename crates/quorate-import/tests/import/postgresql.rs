@@ -6,6 +6,22 @@ use super::tiers::only_service;
 use quorate_import::configuration::audit::Rules;
 
 #[test]
+fn strict_mode_needs_one_standby_whatever_the_count_is() {
+    let member = |at: usize| {
+        let text = format!(
+            "scope: pg\nname: db{at}\netcd3: {{hosts: 'store:2379'}}\npostgresql: {{connect_address: 'db{at}:5432'}}\n\
+             bootstrap:\n  dcs: {{synchronous_mode: true, synchronous_mode_strict: true, synchronous_node_count: 2}}\n"
+        );
+        (format!("db{at}/patroni.yml"), text)
+    };
+    for (members, blocks) in [(2, true), (3, false)] {
+        let files = Vec::from_iter((1..=members).map(member));
+        let case = Case::of(&format!("strict-{members}"), &files);
+        assert_eq!(case.findings().contains(&"Q1306"), blocks, "{members}");
+    }
+}
+
+#[test]
 fn patroni_is_read_from_variables_and_from_an_inline_document() {
     for (name, voters) in [("patroni-variables", 3), ("patroni-inline", 1)] {
         let case = Case::stored(name);

@@ -296,9 +296,9 @@ fn write_device(draft: &mut Draft<'_>, protocol: &mut Protocol, device: &Item, m
         let machine = draft.machines.meet(&host.value, 0);
         if !machines.contains(&machine) {
             draft.role(machine, "qnetd", "quorum device");
-            let names = draft.nodes(&[machine]);
-            protocol.from("qdevice.host", quoted(&names[0]), host);
         }
+        let names = draft.nodes(&[machine]);
+        protocol.from("qdevice.host", quoted(&names[0]), host);
     }
 }
 
