@@ -135,6 +135,7 @@ fn exports_of_traffic_give_the_same_rate_or_a_refusal() {
     for (text, flags) in [
         (table("kreq/s", &["1.2"]), ""),
         (table("Requests per second (thousands)", &["1.2"]), ""),
+        (table("req/s [10^3]", &["1.2"]), ""),
         (table("M req/h", &["4.32"]), ""),
         (table("requests", &["1.2 kreq/s"]), ""),
         (table("req/m", &["72000"]), ""),

@@ -12,9 +12,10 @@ const STARTS: &str = "start started starts begin began begins open opened trigge
 const ENDS: &str = "end ended ends stop stopped finish finished close closed resolve resolved clear \
     cleared complete completed 종료 해소";
 const DOWN: &str = "down fail failed failure fault outage offline crash crashed unreachable \
-    unavailable unhealthy critical problem alerting shutdown 장애 다운";
+    unavailable unhealthy critical problem alerting shutdown ausgefallen ausfall \
+    indisponible 장애 다운";
 const UP: &str = "up online recover recovered recovery restore restored repaired fixed ok ready \
-    healthy available reachable boot booted 복구 정상";
+    healthy available reachable boot booted verfugbar erreichbar disponible 복구 정상";
 /// What ends an outage by starting.
 const RUNNING: &str = "node host server service system process";
 
@@ -58,7 +59,7 @@ impl Kind {
         } else if has(STARTS) {
             Some(Kind::Start)
         } else {
-            (has(UP) || has(DOWN)).then(|| state(has(UP) && !has("not")))
+            (has(UP) || has(DOWN)).then(|| state(has(UP) && !has("not nicht non")))
         }
     }
 

@@ -77,7 +77,18 @@ pub(super) fn is_other_quantity(name: &str) -> bool {
 /// The factor that a header or a unit states, as in `kreq/s` or `Requests (millions)`.
 pub(super) fn multiplier(name: &str) -> f64 {
     const UNITS: &str = "req reqs request requests rps qps tps rpm ops hits calls queries";
-    let words = words(name.split('{').next().unwrap_or(name));
+    let name = name.split('{').next().unwrap_or(name);
+    let powers = [("10^3 10³ 1e3", 1e3), ("10^6 10⁶ 1e6", 1e6)];
+    let has_power = |one: &&(&str, f64)| {
+        let parts = || name.split(|c: char| " ()[]x×*".contains(c));
+        one.0
+            .split(' ')
+            .any(|power| parts().any(|part| part == power))
+    };
+    if let Some((_, factor)) = powers.iter().find(has_power) {
+        return *factor;
+    }
+    let words = words(name);
     let is_unit = |word: &str| UNITS.split(' ').any(|unit| unit == word);
     let factor = |(at, word): (usize, &String)| {
         // In `req/m` and `per 1000` it is no factor, and in `web-k` a name.

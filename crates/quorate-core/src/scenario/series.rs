@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 const KEY: &str = "series";
 /// The keys beside `file`, named as the options of the fit.
-const OPTIONS: [&str; 10] = [
+const OPTIONS: [&str; 11] = [
     "unit",
     "value_column",
     "time_column",
@@ -23,6 +23,7 @@ const OPTIONS: [&str; 10] = [
     "decimal",
     "time_unit",
     "sheet",
+    "select",
 ];
 const RATES: [&str; 2] = ["peak", "rate"];
 pub const HOURS_OF_WEEK: usize = 168;

@@ -5,7 +5,7 @@ use crate::automaton::fnv::fnv1a;
 use crate::diagnostic::Severity;
 use crate::scenario::Files;
 use crate::scenario::series::{FittedSeries, SeriesAnswer, SeriesRequest};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// Fits each series once: a forecast reads its scenario again for every draw.
@@ -22,7 +22,11 @@ impl<F: Files> Fitting<F> {
 
     fn fit(&self, request: &SeriesRequest) -> SeriesAnswer {
         let options = request.options.iter();
-        let options: Value = options.map(|(key, value)| (*key, value.as_str())).collect();
+        let entry = |(key, value): &(&'static str, String)| match *key {
+            "select" => (*key, json!([value])),
+            _ => (*key, json!(value)),
+        };
+        let options: Value = options.map(entry).collect();
         let options: DemandOptions = serde_json::from_value(options).map_err(|e| e.to_string())?;
         let bytes = self.files.bytes(&request.path, request.typed)?;
         let fit = super::fit(&[(&request.path, &bytes)], &options).map_err(|error| {

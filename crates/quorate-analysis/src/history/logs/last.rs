@@ -159,7 +159,6 @@ fn entries(
 ) -> Result<Vec<Entry>, Diagnostic> {
     let mut entries: Vec<Entry> = Vec::new();
     let mut previous_s = None;
-    let mut unset_clocks = 0;
     let numbers = (1..=text.lines().count()).rev();
     for (line, content) in numbers.zip(text.lines().rev()) {
         let kind = kind(content);
@@ -187,12 +186,12 @@ fn entries(
                 (instant(wall_s), short_end(wall_s, rest).map(instant))
             }
         };
-        if start_s < UNSET_CLOCK_S {
-            unset_clocks += usize::from(kind == Kind::Boot);
+        let is_set = start_s >= UNSET_CLOCK_S;
+        if !is_set && kind != Kind::Boot {
             continue;
         }
         // wtmpdb lists a shutdown below the boot that it ends.
-        if kind != Kind::Shutdown || previous_s.is_none() {
+        if is_set && (kind != Kind::Shutdown || previous_s.is_none()) {
             previous_s = Some(start_s);
         }
         entries.push(Entry {
@@ -203,6 +202,7 @@ fn entries(
         });
     }
     let corrected = correct_boots(&mut entries);
+    let unset_clocks = (entries.extract_if(.., |one| one.start_s < UNSET_CLOCK_S)).count();
     if corrected > 0 {
         let warning = Diagnostic::warning("last-clock-wrong").value("file", file);
         diagnostics.push(warning.value("count", corrected));

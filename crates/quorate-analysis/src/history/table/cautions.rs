@@ -35,12 +35,14 @@ pub(super) fn of_classes(table: &Table, layout: &Layout, rows: &[usize]) -> Vec<
         let has = |role| column.header.rank(role).is_some();
         let is_level = (has(Role::Class) || has(Role::Severity)) && !has(Role::Status);
         let is_service = has(Role::Service) && (layout.is_service || layout.state.is_some());
-        (is_level || is_service || has(Role::Cause)).then_some(())?;
+        let is_kind = has(Role::Cause) || (has(Role::End) && column.kind == Kind::Text);
+        (is_level || is_service || is_kind).then_some(())?;
         let mut counts = Counts::new();
         for row in rows {
             *counts.entry(column.cell(*row)).or_default() += 1;
         }
-        let values = || counts.keys().filter(|cell| !words::is_missing(cell));
+        // A row without a service is about its host.
+        let values = || (counts.keys()).filter(|cell| is_service || !words::is_missing(cell));
         let warning = match values().count() {
             0 | 1 => return None,
             _ if is_service => Diagnostic::warning("record-several-services"),

@@ -109,18 +109,20 @@ impl Role {
             ],
             Role::Status => &["status state 상태 처리상태 zustand statut etat"],
             Role::State => &[
-                "state status event eventtype statetype newstate tostate hoststate hoststatus 상태 \
+                "newstate newstatus tostate tostatus",
+                "state status event eventtype statetype hoststate hoststatus 상태 \
                  이벤트 zustand statut etat",
                 "up isup down isdown online offline available reachable healthy success ok result \
                  action transition type statuscode httpstatus httpcode responsecode code 결과",
             ],
             Role::Service => &[
                 "service servicename 서비스 서비스명 dienst",
-                "monitor monitorname friendlyname check checkname component url website target",
+                "monitor monitorname friendlyname check checkname component url website target \
+                 probe probename probelocation checklocation",
             ],
             Role::Class => &[
                 "priority priorityname prio urgency level env environment stage 우선순위 긴급도 등급 \
-                 prioritat dringlichkeit priorite urgence",
+                 prioritat dringlichkeit priorite urgence statetype problem trigger alertname alarmname",
             ],
             Role::OneCause => &[
                 "facilities hardware humanerror network undetermined software power environment \

@@ -4,7 +4,8 @@ use super::cells::{Column, Kind, SAMPLE, Table};
 use super::header::{PLAIN_TIME, Role};
 use super::{states, words};
 use crate::diagnostic::{Diagnostic, message};
-use crate::history::time::number;
+use crate::history::samples::has_word;
+use crate::history::time::{duration, number};
 use crate::history::{ReadOptions, planned, read};
 
 /// As the name of the severity column, says that severities are ignored.
@@ -150,7 +151,7 @@ impl<'a> Layout<'a> {
         let causes = self.cause.iter().chain(&self.cause_columns).copied();
         let bare = duration.filter(|one| one.kind == Kind::Number);
         let as_duration = match bare.and_then(|one| options.duration_unit_s.or(one.header.unit_s)) {
-            Some(unit_s) => message("record-as-duration-in").value("unit", unit_s),
+            Some(unit_s) => message("record-as-duration-in").value("unit", unit_name(unit_s)),
             None => message("record-as-duration"),
         };
         let as_start = match self.events() {
@@ -179,6 +180,12 @@ impl<'a> Layout<'a> {
             .about(Diagnostic::note("record-columns"))
             .value("roles", Vec::from_iter(used))
     }
+}
+
+fn unit_name(unit_s: f64) -> String {
+    let mut usual = ["ms", "s", "min", "h", "d"].into_iter();
+    let name = usual.find(|name| duration::unit_s(name) == Some(unit_s));
+    name.map_or_else(|| format!("{unit_s} s"), str::to_owned)
 }
 
 fn names(columns: &[&Column]) -> Vec<String> {
@@ -302,7 +309,7 @@ impl<'a> Finder<'a> {
             };
             match column.kind {
                 Kind::Date | Kind::DateAndTime => true,
-                _ if column.header.is_named("uptime") => false,
+                _ if has_word(&column.header.name, "uptime total percent") => false,
                 Kind::Clock => !may_be_length || has_date(),
                 Kind::Number => !may_be_length,
                 Kind::Empty | Kind::Text | Kind::Length => false,
@@ -357,10 +364,12 @@ impl<'a> Finder<'a> {
 
     fn start(&self) -> Result<When<'a>, Diagnostic> {
         let start = self.when(Role::Start)?.or(self.unreadable(Role::Start));
-        start.ok_or_else(|| {
-            self.table
-                .listing(Diagnostic::error("record-no-start-column"))
-        })
+        let is_share = |name: &String| has_word(name, "percent availability");
+        let error = match self.table.names.iter().any(is_share) {
+            true => Diagnostic::error("record-only-totals"),
+            false => Diagnostic::error("record-no-start-column"),
+        };
+        start.ok_or_else(|| self.table.listing(error))
     }
 
     fn end_and_duration(

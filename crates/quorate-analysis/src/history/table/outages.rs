@@ -36,9 +36,18 @@ pub(super) fn record(
     is_point_usual: bool,
 ) -> Result<Record, Diagnostic> {
     let unselected = table.selection.report(table.file)?;
-    let layout = &Layout::of(table, options)?;
-    let mut diagnostics = [vec![layout.note(table, options)], unselected].concat();
-    let conventions = &Conventions::of(table, layout, options, is_point_usual, &mut diagnostics)?;
+    let mut layout = Layout::of(table, options)?;
+    let mut diagnostics = unselected;
+    let conventions = &Conventions::of(table, &layout, options, is_point_usual, &mut diagnostics)?;
+    if layout.state.is_some_and(states::has_returns)
+        && layout.end.is_none()
+        && options.columns.duration.is_none()
+        && !states::fills_period(table, Times::new(table, &layout, conventions, options))
+    {
+        layout.duration = None;
+    }
+    let layout = &layout;
+    diagnostics.insert(0, layout.note(table, options));
     let names = layout.cause_columns.iter();
     let mut reader = Reader {
         table,
@@ -149,6 +158,10 @@ impl<'a> Reader<'a> {
         if added == 0 && remarks.count > 2 {
             return Err(table.listing(Diagnostic::error("record-no-start-column")));
         }
+        if self.counted.is_empty() && !other_states.keys().all(|one| words::is_unmonitored(one)) {
+            let error = table.about(Diagnostic::error("record-states-unknown"));
+            return Err(error.value("values", listed(&other_states)));
+        }
         let other_states = (!other_states.is_empty()).then(|| {
             let warning = table.about(Diagnostic::warning("record-other-states"));
             let warning = warning.value("count", other_states.values().sum::<usize>());
@@ -255,8 +268,7 @@ impl<'a> Reader<'a> {
 
     fn diagnostics(&self) -> impl Iterator<Item = Diagnostic> {
         let (table, layout, options) = (self.table, self.layout, self.options);
-        let is_unweighted =
-            layout.is_service && layout.severity.is_none() && layout.state.is_none();
+        let is_unweighted = layout.is_service && layout.severity.is_none();
         let is_guessed = layout.is_service && !options.is_service;
         let values = self.planned_values.iter().copied();
         let diagnostics = [

@@ -3,6 +3,7 @@
 
 use super::cells::{Column, SAMPLE, Shape, Table};
 use super::layout::When;
+use super::times::Times;
 use super::words;
 use crate::automaton::fnv::fnv1a;
 use crate::diagnostic::Diagnostic;
@@ -28,7 +29,10 @@ pub(super) fn meaning(column: &Column, cell: &str) -> Option<Kind> {
     } else if let Some(kind) = Kind::of(name, cell) {
         Some(kind)
     } else if cell.len() == 3 && cell.parse::<u16>().is_ok() {
-        words::is_success(cell).map(state)
+        // A server that asks for credentials may well be up.
+        words::is_success(cell)
+            .filter(|_| cell != "401" && cell != "403")
+            .map(state)
     } else {
         // Under a name such as `status`, 1 may be a success or an error. Only 0 beside HTTP codes is clear.
         let has_codes = || (column.filled().take(SAMPLE)).any(|(_, one)| one == "200");
@@ -62,6 +66,33 @@ pub(super) fn lists_uptime(state: &Column, end: Option<When<'_>>) -> bool {
         has_down = has_down || is_over(row) && meaning(state, cell) == Some(Kind::Down);
     }
     has_ok && has_down
+}
+
+/// Whether enough rows say up to end the outages.
+pub(super) fn has_returns(state: &Column) -> bool {
+    let kinds = Vec::from_iter(
+        state
+            .filled()
+            .take(SAMPLE)
+            .filter_map(|one| meaning(state, one.1)),
+    );
+    3 * kinds.iter().filter(|kind| **kind == Kind::Up).count() > kinds.len()
+}
+
+/// Whether the durations of the rows fill most of their period. Otherwise they are something else,
+/// such as the response times of probes.
+pub(super) fn fills_period(table: &Table, mut times: Times<'_>) -> bool {
+    let (mut first_s, mut last_s, mut total_s) = (f64::INFINITY, f64::NEG_INFINITY, 0.0);
+    for row in 0..table.lines.len() {
+        let Ok(Some(start)) = times.start(row) else {
+            continue;
+        };
+        if let Ok((start_s, end_s)) = times.span(&start, row, false) {
+            (first_s, last_s) = (first_s.min(start_s), last_s.max(start_s));
+            total_s += end_s.map_or(0.0, |end_s| end_s - start_s);
+        }
+    }
+    total_s > 0.0 && total_s > 0.5 * (last_s - first_s)
 }
 
 /// The events of a table. Those of each node and service are paired apart from the others.

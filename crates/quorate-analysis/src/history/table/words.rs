@@ -95,12 +95,22 @@ pub(super) fn is_ok(state: &str) -> bool {
     is_among(state, &words)
 }
 
-/// Whether the type of a ticket says that it is no outage, or only a partial one.
+/// Whether a state says that a monitor has no result.
+pub(super) fn is_unmonitored(state: &str) -> bool {
+    is_missing(state)
+        || is_among(
+            state,
+            &["paused", "started", "pending", "unknown", "no data"],
+        )
+}
+
+/// Whether the type or resolution of a ticket says that it is no outage, or only a partial one.
 #[rustfmt::skip]
 pub(super) fn is_other_work(kind: &str) -> bool {
     let words = [
         "task", "sub-task", "subtask", "story", "epic", "request", "service request", "change",
-        "inquiry / help", "improvement", "degradation", "degraded", "요청", "문의",
+        "inquiry / help", "improvement", "degradation", "degraded", "duplicate", "declined",
+        "won't do", "won't fix", "cannot reproduce", "요청", "문의", "중복",
     ];
     is_among(kind, &words)
 }

@@ -126,6 +126,43 @@ fn a_log_of_probes_tells_its_period_and_its_gaps() {
 }
 
 #[test]
+fn a_duration_beside_states_may_be_a_response_time() {
+    let with_column = |name: &str, cell: &str| {
+        let (header, rows) = STATES.split_once('\n').expect("rows");
+        format!(
+            "{header},{name}\n{}",
+            rows.replace('\n', &format!(",{cell}\n"))
+        )
+    };
+    let renamed = with_column("status", "up").replacen("status", "new status", 1);
+    for text in [
+        with_column("duration_ms", "120"),
+        with_column("duration", "60"),
+        renamed,
+    ] {
+        assert_eq!(times(&history(&text, &options())), OF_NODES, "{text}");
+    }
+}
+
+#[test]
+fn totals_and_unknown_states_are_refused() {
+    let totals = "HOST_NAME, TOTAL_TIME_UP, PERCENT_TOTAL_TIME_UP, TOTAL_TIME_DOWN\ndb1, 15706800, 99.9%, 18000";
+    assert_eq!(
+        try_read(totals, &options()).expect_err("totals").code,
+        "record-only-totals"
+    );
+    let named = with(|o| o.columns.state = Some("status".to_owned()));
+    let colours = STATES
+        .to_lowercase()
+        .replace("up", "green")
+        .replace("down", "red");
+    assert_eq!(
+        try_read(colours, &named).expect_err("colours").code,
+        "record-states-unknown"
+    );
+}
+
+#[test]
 fn tickets_without_an_end_are_no_events() {
     let text = JIRA
         .replace("Resolved", "Last Viewed")
@@ -150,6 +187,10 @@ fn a_column_that_could_change_the_result_gets_a_warning() {
         .replace("Highest", "High")
         .replacen("Incident", "Task", 1);
     assert!(warned(&tasks, &options(), "record-classes-all-count"));
+    let duplicates = tasks
+        .replace("Issue Type", "Resolution")
+        .replace("Task", "Duplicate");
+    assert!(warned(&duplicates, &options(), "record-classes-all-count"));
     let closed = JIRA.replace("Updated,Resolved", "Closed,Back in service");
     assert!(warned(&closed, &options(), "record-other-time"));
     assert!(!warned(JIRA, &options(), "record-other-time"));

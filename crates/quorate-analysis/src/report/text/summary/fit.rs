@@ -58,7 +58,12 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
         .filter(|one| one.is("fit-base-profile"));
     base.for_each(|note| summary.finding(&message("fit-base").value("text", note)));
     let is_warning = |one: &&Diagnostic| one.severity == Severity::Warning;
-    (fit.diagnostics.iter().filter(is_warning)).for_each(|warning| summary.caution(warning));
+    for warning in fit.diagnostics.iter().filter(is_warning) {
+        match warning.is("record-often-down") {
+            true => summary.grave_caution(warning),
+            false => summary.caution(warning),
+        }
+    }
     let is_from_reading = |one: &&Diagnostic| {
         !is_warning(one) && !one.is("fit-rate-varies") && !one.is("fit-base-profile")
     };
