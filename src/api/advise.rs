@@ -9,6 +9,7 @@ use super::{
 use quorate_analysis::runner::analysis::advise::ranking::Question;
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::description::Description;
+use quorate_analysis::runner::disaster;
 use quorate_core::diagnostic::Diagnosed;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
@@ -88,6 +89,12 @@ pub fn advise(
     if let Some(price) = options.downtime_cost.or(scenario.downtime_cost_per_hour) {
         report.price_downtime(price, scenario);
     }
+    let judged = (scenario, design.files() as _);
+    report.diagnose(disaster::missed_targets(
+        judged,
+        question.config.seed,
+        progress.stop(),
+    ));
     report.diagnose(about_design.into_iter().chain(about_others.cloned()));
     report.design = Some(Description::of(design.scenario()));
     report.assumed = Assumed::of(design.scenario(), Basis::Forecast);

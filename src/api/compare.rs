@@ -187,8 +187,7 @@ pub fn compare(
     let costs = price_list(options.cost.as_deref())?;
     let descriptions = Vec::from_iter(scenarios.iter().map(Description::of));
     let entrants = entrants(designs, &scenarios, (&descriptions, &costs))?;
-    let check = |design: &Design| design.diagnostics_checked(&options.simulation, progress);
-    let diagnostics: Vec<_> = designs.iter().map(check).collect();
+    let diagnostics = ineffective::of_all(designs, &options.simulation, progress);
     let uncertain = scenarios.iter().zip(designs);
     let uncertain = Vec::from_iter(uncertain.map(|(one, design)| (one, design.files() as _)));
     let forecaster = Forecaster::new(&uncertain, &config);

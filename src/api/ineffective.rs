@@ -43,6 +43,32 @@ impl Design {
     }
 }
 
+/// [`Design::diagnostics_checked`] for designs that are compared. An override that they share has an
+/// effect if it changes any of them.
+pub(super) fn of_all(
+    designs: &[Design],
+    simulation: &SimulationOptions,
+    progress: &dyn Progress,
+) -> Vec<Vec<Diagnostic>> {
+    let check = |design: &Design| design.diagnostics_checked(simulation, &Silent(progress));
+    let found = Vec::from_iter(designs.iter().map(check));
+    let changes = |design: usize, warning: &Diagnostic| {
+        let written = warning.values.get("override");
+        let mut set = designs[design].options().set.iter();
+        set.any(|(path, value)| written.is_some_and(|one| *one == format!("{path}={value}")))
+            && (found[design].iter()).all(|other| other.values.get("override") != written)
+    };
+    let holds = |one: &&Diagnostic| {
+        !one.is("design-override-ineffective") || !(0..designs.len()).any(|at| changes(at, one))
+    };
+    let of_design = |(design, all): (&Design, &Vec<Diagnostic>)| {
+        let all = Vec::from_iter(all.iter().filter(holds).cloned());
+        (all[design.diagnostics().len()..].iter()).for_each(|one| progress.diagnostic(one));
+        all
+    };
+    designs.iter().zip(&found).map(of_design).collect()
+}
+
 fn unused_options(simulation: &SimulationOptions) -> impl Iterator<Item = Diagnostic> {
     let limit = (simulation.max_replications.is_some() && simulation.rel_err.is_none())
         .then(|| Diagnostic::warning("design-max-replications-unused"));

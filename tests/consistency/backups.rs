@@ -87,12 +87,49 @@ fn a_storage_system_sets_the_number_of_copies() {
 fn a_pool_that_cannot_heal_waits_for_the_repair() {
     let pool = template("ceph", &["--nodes=4"]) + "[environment]\ncorrelated = false\n";
     let rate = |set: &str| {
-        let found = recovery(&pool, &["--set=node.host.mttr=36h", "--set", set]);
+        let found = recovery(&pool, &["--set=node.host.mttr=5d", "--set", set]);
         number(&cause(&found, "node_failures")["per_year"])
     };
     let (healing, full) = (rate("ceph.data=2TiB"), rate("ceph.data=7.5TiB"));
     assert!(full > 10.0 * healing, "{full} {healing}");
-    assert_close(rate("ceph.noout=always"), full);
+    assert!(rate("ceph.noout=always") > 10.0 * healing);
+    // With three copies, the rate grows with the square of the time to rebuild one.
+    let slower = rate("ceph.recovery_rate=20MiB/s") / healing;
+    assert!((slower - 100.0).abs() < 1.0, "{slower}");
+    let warnings = codes(&pool, &["--set=ceph.data=7.5TiB"]);
+    assert!(warnings.iter().any(|one| one == "design-pool-too-full"));
+}
+
+#[test]
+fn an_outage_until_backfill_ends_is_no_tolerated_loss_and_no_single_failure() {
+    let pool = r#"
+        schema = 1
+        name = "pool"
+        node = [{ name = "host", count = 5, mtbf = "3y", mttr = "5d" }]
+        process = { ceph_osd = {}, ceph_mon = {} }
+        protocol.ceph = { kind = "ceph", data = "10TiB", capacity = "20TiB", recovery_rate = "100MiB/s" }
+        service.io.up = "any(ceph.available & net.clients)"
+    "#;
+    let explored = ask("explore", pool, &[]).stdout;
+    assert!(explored.contains("tolerates 1 node failure"), "{explored}");
+    let compared = unwrapped(&ask("compare", pool, &["--set=nodes=3,5"]).stdout);
+    assert!(
+        compared.contains("Having several servers down"),
+        "{compared}"
+    );
+    // The amount of data has no effect on three hosts, but on five.
+    let warned = ask(
+        "compare",
+        pool,
+        &["--set=nodes=3,5", "--set=ceph.data=15TiB"],
+    )
+    .stderr;
+    assert!(!warned.contains("has no effect"), "{warned}");
+    let decision = &json("compare", pool, &["--set=nodes=3,5"])["decision"];
+    assert_eq!(
+        decision["designs"][1]["failures_tolerated"], 1,
+        "{decision}"
+    );
 }
 
 #[test]
@@ -114,6 +151,11 @@ fn advise_prices_better_backups_by_their_downtime() {
     assert!(
         (number(&saved["estimate"]) - 120.0).abs() < 10.0,
         "{advice}"
+    );
+    let missed = ask("advise", BACKED_UP, &[more[0], "--set=data.orders.rpo=1h"]).stdout;
+    assert!(
+        unwrapped(&missed).contains("does not meet its RPO"),
+        "{missed}"
     );
     let explained = unwrapped(&ask("explain", BACKED_UP, &[]).stdout);
     assert!(explained.contains("orders to be restored"), "{explained}");

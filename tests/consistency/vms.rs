@@ -182,14 +182,16 @@ fn capacity_buys_the_hosts_that_more_vms_need() {
     let demand =
         "service.s.demand = { rate = '1/s', busy = '800% of one node', on = 'node.up & vm' }";
     let scenario = FULL.replace("== 12", ">= 1") + demand + "\nload.growth = '50%/y'\n";
-    let plan = json("capacity", &scenario, &["--set=nodes=4"]);
-    let steps = plan["purchases"].as_array().expect("a list");
-    let total = |group: &str| {
-        let last = steps.iter().rfind(|step| step["group"] == group);
-        last.and_then(|step| step["total"].as_u64()).expect(group)
-    };
-    // Four VMs fill a host, and one host is spare.
-    assert_eq!(total("host"), total("vm").div_ceil(4) + 1);
+    for hosts in ["--set=nodes=3", "--set=nodes=4"] {
+        let plan = json("capacity", &scenario, &[hosts]);
+        let steps = plan["purchases"].as_array().expect("a list");
+        let total = |group: &str| {
+            let last = steps.iter().rfind(|step| step["group"] == group);
+            last.and_then(|step| step["total"].as_u64()).expect(group)
+        };
+        // Four VMs fill a host, and one host is spare.
+        assert_eq!(total("host"), total("vm").div_ceil(4) + 1, "{hosts}");
+    }
 }
 
 #[test]

@@ -90,6 +90,11 @@ pub(crate) struct Names {
     rules: BTreeMap<Timer, (Rule, bool)>,
 }
 
+fn time_of(times: &CauseTimes, root: Root) -> f64 {
+    let cells = times.0.iter().filter(|((other, _), _)| *other == root);
+    cells.map(|(_, time)| time).sum()
+}
+
 impl Names {
     pub fn new<const W: usize>(
         model: &Model<W>,
@@ -129,7 +134,8 @@ impl Names {
         let mut merged = CauseTimes::default();
         for cells in times.0.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
             // A failover takes as long whether or not some other server is down: failures overlap in
-            // a way that matters only where the outages mostly wait for something to come back.
+            // a way that matters only where the outages mostly wait for something to come back, or
+            // outweigh those of all single failures.
             let balance = cells.iter().map(|((_, mechanism), time)| {
                 match rule(mechanism).is_none_or(|(_, is_repair)| *is_repair) {
                     true => *time,
@@ -137,20 +143,24 @@ impl Names {
                 }
             });
             let mut root = cells[0].0.0;
-            root.overlaps &= balance.sum::<f64>() > 0.0 && !self.is_coincidence(times, root);
+            let [alone, overlapping] =
+                [false, true].map(|overlaps| time_of(times, Root { overlaps, ..root }));
+            let is_coincidence =
+                overlapping < BEYOND_COINCIDENCE * self.coincidence[root.source as usize] * alone;
+            root.overlaps &= (balance.sum::<f64>() > 0.0 || overlapping > alone) && !is_coincidence;
             for ((_, mechanism), time) in cells {
                 merged.add((root, *mechanism), *time);
             }
         }
         for cells in merged.0.chunk_by(|(a, _), (b, _)| a.0.source == b.0.source) {
-            let time_of = |manners: &[Manner]| -> f64 {
+            let time_in = |manners: &[Manner]| -> f64 {
                 let meant = cells
                     .iter()
                     .filter(|((root, _), _)| !root.overlaps && manners.contains(&root.manner));
                 meant.map(|(_, time)| time).sum()
             };
             let roles = [Manner::Primary, Manner::Active];
-            let is_any_server = time_of(&[Manner::Plain]) >= ANY_SERVER * time_of(&roles);
+            let is_any_server = time_in(&[Manner::Plain]) >= ANY_SERVER * time_in(&roles);
             for &((mut root, mechanism), time) in cells {
                 if is_any_server && roles.contains(&root.manner) {
                     root.manner = Manner::Plain;
@@ -160,16 +170,6 @@ impl Names {
                 *of_root.entry(rule).or_default() += time;
             }
         }
-    }
-
-    /// A single point of failure stops the service whether or not another node is down.
-    fn is_coincidence(&self, times: &CauseTimes, root: Root) -> bool {
-        let time = |overlaps: bool| -> f64 {
-            let meant = Root { overlaps, ..root };
-            let cells = times.0.iter().filter(|((other, _), _)| *other == meant);
-            cells.map(|(_, time)| time).sum()
-        };
-        time(true) < BEYOND_COINCIDENCE * self.coincidence[root.source as usize] * time(false)
     }
 
     pub fn root(&self, root: Root) -> RootName {

@@ -7,6 +7,7 @@ use super::analysis::target::TargetStatus;
 use super::data_loss::systems_of;
 use super::without_causes;
 use crate::automaton::{Distribution, Nanos};
+use crate::diagnostic::Diagnostic;
 use crate::engine::simulate::Simulator;
 use crate::estimate::sample_quantile;
 use crate::model::{Model, build, with_width};
@@ -177,6 +178,25 @@ pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Vec<
         found
     };
     design.0.data_sets.iter().map(of_data).collect()
+}
+
+/// For `advise`: a warning for each data set that does not meet its targets.
+pub fn missed_targets(
+    design: (&Scenario, &dyn Files),
+    seed: u64,
+    stop: &AtomicBool,
+) -> Vec<Diagnostic> {
+    let warning = |found: DisasterRecovery| {
+        let open = found.targets().filter(|one| one.2 != TargetStatus::Met);
+        let names = Vec::from_iter(open.map(|one| ["RPO", "RTO"][one.0 as usize]));
+        let warning = Diagnostic::warning("advise-recovery-missed").value("data", &found.data);
+        (!names.is_empty()).then(|| warning.value("objectives", names))
+    };
+    let all = design
+        .0
+        .has_recovery_targets()
+        .then(|| of(design, seed, stop));
+    all.into_iter().flatten().filter_map(warning).collect()
 }
 
 fn cause(

@@ -36,6 +36,7 @@ pub struct Pool {
     pub data: String,
     pub capacity: String,
     pub rebuilds_below: String,
+    pub rate: String,
     /// A parameter and its value.
     pub never_rebuilds: (String, String),
 }

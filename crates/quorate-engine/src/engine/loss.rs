@@ -24,6 +24,8 @@ const FIRST_LOSS: Nanos = Nanos(3_600_000_000_000);
 const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
 /// A service that has recovered and then worked for this long has completed its failover.
 const SETTLED: Nanos = Nanos(300_000_000_000);
+/// A service that takes longer to recover, as when its data is copied first, has not tolerated a loss.
+pub const LONGEST_FAILOVER: Nanos = Nanos(3_600_000_000_000);
 /// Number of events after which a reaction counts as endless.
 const MAX_EVENTS: u64 = 10_000_000;
 
@@ -128,7 +130,7 @@ impl<'m, const W: usize> Injector<'m, W> {
         self.lose(NodeCommand::Crash, &[NodeSet::single(node)], trial, None)
     }
 
-    /// Whether `service` recovers by itself each time that one of these sets loses power.
+    /// Whether `service` recovers by itself, within an hour, each time that one of these sets loses power.
     pub fn survives(
         &mut self,
         service: usize,
@@ -136,10 +138,10 @@ impl<'m, const W: usize> Injector<'m, W> {
         trial: u64,
     ) -> Result<bool, SimulationError> {
         let recoveries = self.lose(NodeCommand::PowerOff, rounds, trial, Some(service))?;
-        Ok(recoveries[service].is_some())
+        Ok(is_in_time(recoveries[service].as_ref()))
     }
 
-    /// The recoveries from the last round, or from the first after which `needed` stays down.
+    /// The recoveries from the last round, or from the first that `needed` does not tolerate.
     fn lose(
         &mut self,
         fault: NodeCommand,
@@ -154,7 +156,7 @@ impl<'m, const W: usize> Injector<'m, W> {
             self.event_loop.obey(at, &Command::Nodes(fault, *nodes))?;
             at = at + MAX_REACTION_TIME;
             self.follow(at, &mut recoveries)?;
-            if needed.is_some_and(|service| recoveries[service].is_none()) {
+            if needed.is_some_and(|service| !is_in_time(recoveries[service].as_ref())) {
                 break;
             }
         }
@@ -196,6 +198,10 @@ impl<'m, const W: usize> Injector<'m, W> {
             }
         }
     }
+}
+
+fn is_in_time(recovery: Option<&Recovery>) -> bool {
+    recovery.is_some_and(|one| one.time <= LONGEST_FAILOVER)
 }
 
 /// Starts a replication and injects the losses. Returns a time by which the cluster is quiescent.

@@ -1,14 +1,13 @@
 //! `[data.NAME]`: where the replicas and backups of some data are, and what destroys them.
 
 use super::names::{Names, NodeNames, named_tables};
-use crate::data::operations::{self, Pool};
-use crate::diagnostic::Diagnostic;
+use super::pools::{self, Pool};
 use crate::scenario::data_set::{Backup, DataSet, Hazard, HazardKind, Restore};
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
-use crate::scenario::{Group, ProtocolSpec, Scenario};
+use crate::scenario::{Group, Scenario};
 
 /// The place of a backup that shares no site with any node.
 const OFFSITE: &str = "offsite";
@@ -54,11 +53,16 @@ fn data_set(name: &str, t: &Reader<'_>, scenario: &Scenario) -> Result<DataSet> 
     let destroyed = number("destroyed", reader::share, "5%")?;
     let mistakes_s = number("mistakes", mean_or_never, "30y")?;
     let site_loss_s = number("site_loss", mean_or_never, "200y")?;
-    let rebuild_s = number("rebuild", reader::duration_s, "4h")?;
+    let pool = pools::of(scenario).find(|one| one.system.nodes == nodes);
+    let rebuild_s = match pool.as_ref().filter(|_| t.item("rebuild").is_none()) {
+        Some(pool) => pool.rebuild_s,
+        None => number("rebuild", reader::duration_s, "4h")?,
+    };
     let replace_site_s = number("replace_site", reader::duration_s, "3d")?;
     let start_over_s = number("start_over", reader::duration_s, "7d")?;
     let target = |key| t.item(key).map(reader::duration_s).transpose();
-    let (copies, has_spare) = copies(t, &nodes, scenario)?;
+    let copies = copies(t, nodes.len().max(1), pool.as_ref())?;
+    let has_spare = copies < nodes.len() && pool.is_none_or(|pool| pool.rebuilds());
     let mut data = DataSet {
         name: name.to_owned(),
         copies,
@@ -101,47 +105,21 @@ fn data_set(name: &str, t: &Reader<'_>, scenario: &Scenario) -> Result<DataSet> 
     Ok(data)
 }
 
-/// Each storage system that keeps copies, with the names of its parameters.
-fn pools(scenario: &Scenario) -> impl Iterator<Item = (&ProtocolSpec, &'static Pool)> {
-    (scenario.systems()).filter_map(|one| Some((one, operations::of(&one.kind).pool.as_ref()?)))
-}
-
-/// The number of copies, and whether another node can take one. A storage system on the same nodes
-/// says so.
-fn copies(t: &Reader<'_>, nodes: &[usize], scenario: &Scenario) -> Result<(usize, bool)> {
-    let all = nodes.len().max(1);
-    let stated = t
-        .integer_if_any("copies", 1, all as i64)?
-        .map(|count| count as usize);
-    let Some((system, pool)) = pools(scenario).find(|one| one.0.nodes == nodes) else {
-        return Ok((stated.unwrap_or(all), stated.is_some_and(|own| own < all)));
+/// A storage system on the same nodes says how many copies there are.
+fn copies(t: &Reader<'_>, nodes: usize, pool: Option<&Pool<'_>>) -> Result<usize> {
+    let stated = (t.integer_if_any("copies", 1, nodes as i64)?).map(|count| count as usize);
+    let Some(pool) = pool else {
+        return Ok(stated.unwrap_or(nodes));
     };
-    let p = &system.parameters;
-    let own = all.min(p.integer(&pool.copies, 1, i64::MAX)? as usize);
-    if let Some(item) = t.item("copies").filter(|_| stated != Some(own)) {
-        let message = format!("`{}` keeps {own} copies on these nodes", system.name);
-        let help = format!(
-            "remove `copies`, or change `{}.{}`",
-            system.name, pool.copies
-        );
-        return Err(ScenarioError::at(&item.origin, message, "differs").help(help));
+    match t.item("copies").filter(|_| stated != Some(pool.copies)) {
+        None => Ok(pool.copies),
+        Some(item) => {
+            let (name, copies) = (&pool.system.name, pool.copies);
+            let message = format!("`{name}` keeps {copies} copies on these nodes");
+            let help = format!("remove `copies`, or change `{name}.{}`", pool.names.copies);
+            Err(ScenarioError::at(&item.origin, message, "differs").help(help))
+        }
     }
-    let room = (all - 1) as f64 * p.bytes(&pool.capacity)? * p.share(&pool.rebuilds_below)?;
-    let fits = own < all && own as f64 * p.bytes(&pool.data)? <= room;
-    let (parameter, never) = &pool.never_rebuilds;
-    Ok((own, fits && p.text(parameter)? != never))
-}
-
-/// A warning for each storage system with fewer hosts than copies.
-pub(super) fn missing_hosts(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
-    pools(scenario).filter_map(|(system, pool)| {
-        let copies = system.parameters.integer(&pool.copies, 1, i64::MAX).ok()? as usize;
-        (copies > system.nodes.len()).then(|| {
-            (Diagnostic::warning("design-copies-exceed-hosts").value("system", &system.name))
-                .value("copies", copies)
-                .value("hosts", system.nodes.len())
-        })
-    })
 }
 
 fn mean_or_never(item: &Item) -> Result<f64> {

@@ -18,6 +18,7 @@ mod overlap;
 mod overload;
 mod pace;
 mod people;
+mod pools;
 mod processes;
 mod profile;
 mod run;
@@ -336,7 +337,7 @@ fn read_at(
     warnings.extend(unused_sections);
     warnings.extend(of_software);
     warnings.extend(of_vms);
-    warnings.extend(data_sets::missing_hosts(&scenario));
+    warnings.extend(pools::of(&scenario).filter_map(|pool| pool.warning()));
     warnings.extend(of_zones);
     warnings.extend(of_gray_failures);
     warnings.extend(applied.superseded);

@@ -138,7 +138,10 @@ fn tolerance(found: &Exploration, service: &str) -> Tolerance {
     let of_nodes = |cut: &&CutSequence| cut.kinds.iter().flatten().all(String::is_empty);
     let cuts = cuts_of(found, service).map(|(_, cut)| cut).filter(of_nodes);
     let losses = fewest_lost(found, service, &FAILURES);
-    let fatal = cuts.map(|cut| cut.order).chain(losses).min();
+    let is_slow = |one: &&Diagnostic| one.is("explore-slow-recovery") && one.concerns(service);
+    let slow = found.diagnostics.iter().filter(is_slow);
+    let slow = slow.filter_map(|one| Some(one.values.get("count")?.as_u64()? as usize));
+    let fatal = cuts.map(|cut| cut.order).chain(losses).chain(slow).min();
     let is_complete = |lost: &usize| {
         FAILURES.map(LossOrder::words).iter().all(|how| {
             let rows = select(found, how, *lost).into_iter();

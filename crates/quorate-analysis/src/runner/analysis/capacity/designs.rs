@@ -167,12 +167,14 @@ impl<'a> Designs<'a> {
         Some(self.today.nodes[*vms.hosts.last()?].group)
     }
 
-    /// Whether a layout is valid, and has room for the loss of a host unless today's has none.
-    pub fn has_room(&self, layout: &Layout) -> bool {
+    /// Whether a layout is valid, and has room for the loss of a host. Without a loss, it need not
+    /// have more than today's.
+    pub fn has_room(&self, layout: &Layout, lost: Lost) -> bool {
         let is_tight = |scenario: &Scenario| {
             (scenario.diagnostics.iter()).any(|one| one.is("design-vms-lack-spare-host"))
         };
-        (self.resized(layout)).is_ok_and(|one| is_tight(&self.today) || !is_tight(&one))
+        let may_be_tight = lost == Lost::Nodes(0) && is_tight(&self.today);
+        (self.resized(layout)).is_ok_and(|one| may_be_tight || !is_tight(&one))
     }
 
     fn size(&self, layout: &Layout, group: usize, today: &Workload) -> f64 {

@@ -309,10 +309,10 @@ impl Planner<'_> {
             return Ok(self.designs.resized(&layout).is_ok().then_some(layout));
         };
         let with = |count: usize| layout.with(hosts, count as u64);
-        let fits = |count: usize| self.designs.has_room(&with(count));
-        // No added VM needs more than a host of its own.
+        let fits = |count: usize| self.designs.has_room(&with(count), self.lost);
+        // No added VM needs more than a host of its own, and one more may be the spare.
         let now = from.level(hosts) as usize;
-        let most = now + (level - from.level(lever)) as usize;
+        let most = now + (level - from.level(lever)) as usize + 1;
         let (mut low, mut high) = (now, now);
         while !fits(high) {
             if high == most {

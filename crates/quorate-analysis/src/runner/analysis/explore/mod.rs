@@ -16,6 +16,7 @@ pub mod outcome;
 mod reasons;
 mod schedule;
 mod sequences;
+mod slow;
 mod windows;
 
 use super::error::AnalysisError;
@@ -141,6 +142,7 @@ fn search_within(
         // The whole model, as in a replay.
         let model: Model<W> = build::model(&with_working_failovers(scenario), files)?;
         reasons::add(&mut exploration, &model, scenario, progress);
+        exploration.diagnose(slow::warnings(&model, &exploration, progress.stop()));
         Ok(exploration)
     })
 }
