@@ -51,12 +51,17 @@ fn is_same_kind(path: &Path, old: &[u8], new: &[u8]) -> bool {
     let [old, new] = [old, new].map(String::from_utf8_lossy);
     let has_ending = |ending: &str| path.extension().is_some_and(|one| one == ending);
     let is_page = |text: &str| {
-        text.get(..14)
-            .is_some_and(|start| start.eq_ignore_ascii_case("<!doctype html"))
+        ["<!doctype html", "<html"]
+            .iter()
+            .any(|start| text.starts_with(start))
+    };
+    let is_script = |text: &str| {
+        text.lines()
+            .any(|line| line.starts_with("until = ") || line == "[[fault]]")
     };
     let object = |text: &str| serde_json::from_str::<Map<String, Value>>(text).ok();
     if is_page(&new) {
-        is_page(&old) && old.to_lowercase().contains("quorate")
+        is_page(&old) && (old.contains("quorate") || old.contains("id=\"engine\""))
     } else if let Some(new) = object(&new) {
         let is_alike = |old: Map<_, _>| {
             2 * old.keys().filter(|key| new.contains_key(*key)).count() > old.len()
@@ -71,10 +76,10 @@ fn is_same_kind(path: &Path, old: &[u8], new: &[u8]) -> bool {
         old.split(',').next() == new.split(',').next()
     } else if new.starts_with("<?xml") {
         old.trim_start().starts_with('<')
+    } else if has_ending("toml") {
+        is_script(&old) && is_script(&new)
     } else {
-        // Scripts and Markdown have no mark of their own.
-        !["toml", "json", "html", "yaml", "yml"]
-            .into_iter()
-            .any(has_ending)
+        // Markdown and traces have no mark of their own.
+        !["json", "html", "yaml", "yml"].into_iter().any(has_ending)
     }
 }

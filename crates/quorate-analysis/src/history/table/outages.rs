@@ -42,7 +42,7 @@ pub(super) fn record(
     if layout.state.is_some_and(states::has_returns)
         && layout.end.is_none()
         && options.columns.duration.is_none()
-        && !states::fills_period(table, Times::new(table, &layout, conventions, options))
+        && !Times::new(table, &layout, conventions, options).fill_period()
     {
         layout.duration = None;
     }

@@ -3,7 +3,6 @@
 
 use super::cells::{Column, SAMPLE, Shape, Table};
 use super::layout::When;
-use super::times::Times;
 use super::words;
 use crate::automaton::fnv::fnv1a;
 use crate::diagnostic::Diagnostic;
@@ -77,22 +76,6 @@ pub(super) fn has_returns(state: &Column) -> bool {
             .filter_map(|one| meaning(state, one.1)),
     );
     3 * kinds.iter().filter(|kind| **kind == Kind::Up).count() > kinds.len()
-}
-
-/// Whether the durations of the rows fill most of their period. Otherwise they are something else,
-/// such as the response times of probes.
-pub(super) fn fills_period(table: &Table, mut times: Times<'_>) -> bool {
-    let (mut first_s, mut last_s, mut total_s) = (f64::INFINITY, f64::NEG_INFINITY, 0.0);
-    for row in 0..table.lines.len() {
-        let Ok(Some(start)) = times.start(row) else {
-            continue;
-        };
-        if let Ok((start_s, end_s)) = times.span(&start, row, false) {
-            (first_s, last_s) = (first_s.min(start_s), last_s.max(start_s));
-            total_s += end_s.map_or(0.0, |end_s| end_s - start_s);
-        }
-    }
-    total_s > 0.0 && total_s > 0.5 * (last_s - first_s)
 }
 
 /// The events of a table. Those of each node and service are paired apart from the others.

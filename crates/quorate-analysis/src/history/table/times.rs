@@ -158,6 +158,22 @@ impl<'a> Times<'a> {
         Ok((start_s, end_s))
     }
 
+    /// Whether the durations of the rows fill most of their period. Otherwise they are something else,
+    /// such as the response times of probes.
+    pub fn fill_period(mut self) -> bool {
+        let (mut first_s, mut last_s, mut total_s) = (f64::INFINITY, f64::NEG_INFINITY, 0.0);
+        for row in 0..self.table.lines.len() {
+            let Ok(Some(start)) = self.start(row) else {
+                continue;
+            };
+            if let Ok((start_s, end_s)) = self.span(&start, row, false) {
+                (first_s, last_s) = (first_s.min(start_s), last_s.max(start_s));
+                total_s += end_s.map_or(0.0, |end_s| end_s - start_s);
+            }
+        }
+        total_s > 0.0 && total_s > 0.5 * (last_s - first_s)
+    }
+
     fn end(&mut self, when: When, start: &Moment, row: usize) -> Result<Moment, Diagnostic> {
         if when.main.kind != Kind::Clock {
             return self.moment(when, row);

@@ -245,7 +245,7 @@ reboot   system boot  6.1.0  Thu Jan  4 10:04:00 2024 - Mon Mar  4 10:00:00 2024
 wtmp begins Thu Jan  4 10:04:00 2024"
         );
         let read = history(text, &options());
-        assert_eq!(listed(&read), ["t 03-04 10:00 4 planned"]);
+        assert_eq!(listed(&read), ["t.csv 03-04 10:00 4 planned"]);
         assert_says(&read, "last-clock-wrong");
     }
 }
