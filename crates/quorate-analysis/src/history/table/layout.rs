@@ -88,7 +88,9 @@ impl<'a> Layout<'a> {
         };
         let is_log = end.is_none() && duration.is_none();
         let state = finder.state.filter(|state| {
-            is_log || options.columns.state.is_some() || states::lists_uptime(state, end)
+            is_log
+                || options.columns.state.is_some()
+                || states::lists_uptime(state, end.map(|end| end.main))
         });
         let is_state = |column: &Column| state.is_some_and(|state| state.index == column.index);
         // `Degraded` in a column of states is a share; `Up` and `Down` alone are none.

@@ -2,7 +2,6 @@
 //! periods of both kinds.
 
 use super::cells::{Column, SAMPLE, Shape, Table};
-use super::layout::When;
 use super::words;
 use crate::automaton::fnv::fnv1a;
 use crate::diagnostic::Diagnostic;
@@ -54,8 +53,8 @@ pub(super) fn is_column(table: &Table, column: &Column) -> bool {
 
 /// Whether rows that have their own length include the times in which a node was up. In a list of
 /// alerts, `OK` only means that the alert is over, and the others have no end yet.
-pub(super) fn lists_uptime(state: &Column, end: Option<When<'_>>) -> bool {
-    let is_over = |row| end.is_none_or(|end| !words::is_missing(end.main.cell(row)));
+pub(super) fn lists_uptime(state: &Column, end: Option<&Column>) -> bool {
+    let is_over = |row| end.is_none_or(|end| !words::is_missing(end.cell(row)));
     let (mut has_ok, mut has_down) = (false, false);
     for (row, cell) in state.filled() {
         if words::is_up(cell) {
