@@ -127,6 +127,12 @@ pub fn written(seconds: f64) -> String {
     format!("{}us", (seconds * 1e6).round())
 }
 
+/// The same for a setting. People write a huge timeout for "never", which a scenario cannot hold.
+pub(crate) fn duration(seconds: f64) -> String {
+    const CENTURY: f64 = 36_500.0 * 86_400.0;
+    written(seconds.min(CENTURY))
+}
+
 /// Does this word switch something on?
 pub fn is_on(text: &str) -> bool {
     ["yes", "on", "true", "1", "enabled", "enable"]

@@ -7,6 +7,7 @@ use super::draft::guesses::Guesses;
 use super::draft::overview::ImportedMachine;
 use super::hints::Hints;
 use super::import::{Imported, import_with};
+use super::limits::recording;
 use super::site::Site;
 use crate::diagnostic::Diagnostic;
 use crate::scenario::guess;
@@ -63,7 +64,8 @@ impl Reader<'_> {
         refused_line: &dyn Fn(&str) -> Option<usize>,
         observer: &dyn Fn(&Diagnostic),
     ) -> Result<Cluster, ReadError> {
-        let mut gathered = gather(self.paths, self.hosts, &hints);
+        let (mut gathered, cuts) = recording(|| gather(self.paths, self.hosts, &hints));
+        gathered.assumptions.extend(cuts);
         let mut diagnostics = skipped_files(&gathered.skipped);
         diagnostics.extend(syntax_errors(&gathered.site));
         // Reported now, because they explain the error below.
@@ -73,9 +75,11 @@ impl Reader<'_> {
         }
         check_size(&gathered.site)?;
         let rules = Rules::built_in().map_err(ReadError::Rules)?;
-        let doubts =
-            doubts(&gathered.site, &rules, &hints, &gathered.setup).map_err(ReadError::Rules)?;
-        gathered.assumptions.extend(doubts);
+        let (doubts, cuts) = recording(|| doubts(&gathered.site, &rules, &hints, &gathered.setup));
+        gathered
+            .assumptions
+            .extend(doubts.map_err(ReadError::Rules)?);
+        gathered.assumptions.extend(cuts);
         let title = self.name.map_or_else(
             || title(self.paths, self.hosts, &gathered.site),
             str::to_owned,

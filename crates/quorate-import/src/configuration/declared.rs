@@ -56,6 +56,8 @@ impl Field {
 pub struct Group {
     /// Each as a Compose service with the name of its pod, and the files that it mounts.
     pub containers: Vec<(Item, Vec<Arc<Source>>)>,
+    /// The same for the Jobs that may set it up. They are no members, whatever their image.
+    pub jobs: Vec<(Item, Vec<Arc<Source>>)>,
     /// Whether a script, an image or a missing file may add or change settings.
     pub is_partial: bool,
 }

@@ -366,6 +366,16 @@ impl<'a> Draft<'a> {
         name
     }
 
+    /// The same for a balancer. The fix for a lone one numbers its node, so `haproxy1` must stay free.
+    pub(crate) fn balancer_name(&mut self, wanted: &str, machines: &[usize]) -> String {
+        match machines {
+            [only] if self.machines.get(*only).name == wanted => {
+                self.name(&format!("{wanted}_pool"))
+            }
+            _ => self.name(wanted),
+        }
+    }
+
     /// Adds a table.
     pub fn add(&mut self, part: Part, mut table: Table) {
         // People of a second instance need a name of their own.
@@ -592,12 +602,8 @@ impl Protocol {
 
     /// A time, if the setting is there and says one.
     pub fn time(&mut self, key: &str, item: Option<&Item>) -> &mut Protocol {
-        // People write a huge timeout for "never", which a scenario cannot hold.
-        const CENTURY: f64 = 36_500.0 * 86_400.0;
         match item.map(|item| (item, item.seconds())) {
-            Some((item, Some(seconds))) => {
-                self.from(key, quoted(&amount::written(seconds.min(CENTURY))), item)
-            }
+            Some((item, Some(seconds))) => self.from(key, quoted(&amount::duration(seconds)), item),
             Some((item, None)) => self.strange(key, item),
             None => self,
         }

@@ -5,6 +5,7 @@ use super::draft::guesses::Guesses;
 use super::draft::overview::ImportedMachine;
 use super::draft::{Catalogue, Draft};
 use super::hints::Hints;
+use super::limits::recording;
 use super::machines::Machines;
 use super::site::Site;
 use super::{systems, vagrant};
@@ -59,9 +60,9 @@ pub fn import_with(
     for one in others {
         draft.assume_about(one.key, &one.about);
     }
-    systems::write(&mut draft);
+    let ((), cuts) = recording(|| systems::write(&mut draft));
     vagrant::compare(site, &mut draft);
-    for one in std::mem::take(&mut draft.machines.assumptions) {
+    for one in [std::mem::take(&mut draft.machines.assumptions), cuts].concat() {
         draft.assume_about(one.key, one.about);
     }
     draft.report_absent_hosts(&copies);

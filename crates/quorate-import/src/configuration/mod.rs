@@ -26,6 +26,7 @@ mod import;
 mod includes;
 mod intake;
 pub mod item;
+mod limits;
 pub mod listing;
 pub mod machines;
 mod partners;

@@ -55,13 +55,15 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
                 }
             }
         }
-        if shape == Shape::Playbook
-            && yaml::read(&source)
-                .1
-                .iter()
-                .any(|one| one.message.starts_with(INVALID))
-        {
-            playbooks.insert(label(&source.path));
+        if shape == Shape::Playbook {
+            let problems = yaml::read(&source).1;
+            let invalid = problems.iter().find(|one| one.message.starts_with(INVALID));
+            playbooks.extend(invalid.map(|problem| {
+                // Every role has a tasks/main.yml.
+                let mut parts = Vec::from_iter(source.path.rsplit('/').take(3).map(label));
+                parts.reverse();
+                format!("{}:{}", parts.join("/"), problem.place.line())
+            }));
         }
         if is_read && matches!(shape, Shape::Manifest | Shape::Compose) {
             // Their readers account for the workloads in them.

@@ -28,6 +28,67 @@ pub(crate) struct ImportData {
     pub service_ports: BTreeMap<String, String>,
     sign: BTreeMap<String, Sign>,
     pub replication: BTreeMap<String, Replication>,
+    settings: BTreeMap<String, Vec<Setting>>,
+}
+
+/// A setting of a daemon that its model has; `models/common/import.toml` explains the fields.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Setting {
+    pub parameter: String,
+    names: String,
+    pub in_pods: String,
+    #[serde(rename = "type")]
+    pub kind: ValueType,
+    pub words: String,
+    pub images: String,
+    pub positive: bool,
+    pub needs: Option<String>,
+    pub unless: Option<String>,
+    pub absent: Option<String>,
+    pub always: bool,
+    pub indirect: bool,
+    pub per_member: bool,
+    pub after_master: bool,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum ValueType {
+    #[default]
+    Word,
+    Flag,
+    Present,
+    Count,
+    Seconds,
+    Milliseconds,
+    Bytes,
+    Mebibytes,
+    Segments,
+    Release,
+    Series,
+}
+
+impl Setting {
+    /// Its names in the daemon's files.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        let names = if self.names.is_empty() {
+            &self.parameter
+        } else {
+            &self.names
+        };
+        names.split_whitespace()
+    }
+
+    pub fn is_release(&self) -> bool {
+        matches!(self.kind, ValueType::Release | ValueType::Series)
+    }
+}
+
+/// One table of `[settings]`; empty if there is none of this name.
+pub(crate) fn settings(table: &str) -> &'static [Setting] {
+    let found = all().find_map(|data| data.settings.get(table));
+    found.map_or(&[], Vec::as_slice)
 }
 
 /// The sentence of an assumption, and for a guess the option that settles it.

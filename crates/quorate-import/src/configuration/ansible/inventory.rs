@@ -1,6 +1,7 @@
 //! Inventories in INI and YAML form: hosts, groups and their variables.
 
 use super::data::{self, Variables};
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_self;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::{Shape, extension, is_among};
@@ -52,9 +53,27 @@ impl Host {
             .filter(|address| !address.is_empty() && !address.to_lowercase().contains("x.x"))
             .unwrap_or(&self.name)
     }
+
+    pub fn port(&self) -> String {
+        let keys = ["ansible_port", "ansible_ssh_port"];
+        let given = keys.iter().find_map(|key| self.variables.get(*key));
+        given.map_or("22".to_owned(), data::text)
+    }
 }
 
 impl Inventory {
+    /// Whether two of these hosts, which are sorted, are in a group that has no groups inside.
+    pub fn share_a_group(&self, hosts: &[usize]) -> bool {
+        let mut groups = self.groups.iter();
+        groups.any(|(name, group)| {
+            let among = group
+                .hosts
+                .iter()
+                .filter(|host| hosts.binary_search(host).is_ok());
+            name != "all" && group.children.is_empty() && among.count() > 1
+        })
+    }
+
     /// Reads a file if it is an inventory, or a part of one without hosts.
     pub fn read(source: &Arc<Source>, shape: Shape) -> Option<Inventory> {
         let mut last = source.path.rsplit('/').take(3);
@@ -322,7 +341,7 @@ impl Inventory {
             !is_subscript && ",: ".contains(c)
         });
         let mut hosts = Vec::new();
-        for term in terms.take(MAX_GROUPS) {
+        for term in terms.at_most(MAX_GROUPS, "terms of a host pattern") {
             let mut named = self
                 .term(term.trim_start_matches(['!', '&']))
                 .unwrap_or_default();

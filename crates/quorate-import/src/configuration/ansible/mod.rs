@@ -112,7 +112,8 @@ pub(super) fn deploy(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Deployment {
         }
     }
     let project = Project::new(inventory);
-    let hosts = host_names(&project);
+    let mut hosts = host_names(&project);
+    merge_aliases(intake, &project.inventory, &mut hosts);
     intake.inventory = with_groups(&source, &project.inventory, &hosts);
     let mut plays = follow(intake, &project, &source, playbooks, vagrant);
     let groups = project
@@ -287,20 +288,49 @@ fn host_names(project: &Project) -> Vec<String> {
     names
 }
 
+/// Gives one name to the hosts that Ansible reaches at the same address and port. Hosts of one group
+/// stay apart: they are instances of a daemon, or their address is an example.
+fn merge_aliases(intake: &mut Intake<'_>, inventory: &Inventory, names: &mut [String]) {
+    let mut by_endpoint: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+    for (index, host) in inventory.hosts.iter().enumerate() {
+        if host.address().contains(['.', ':']) {
+            let endpoint = (host.address(), host.port());
+            by_endpoint.entry(endpoint).or_default().push(index);
+        }
+    }
+    let mut apart = BTreeSet::new();
+    for aliases in by_endpoint.values().filter(|aliases| aliases.len() > 1) {
+        if inventory.share_a_group(aliases) {
+            apart.extend(aliases.iter().map(|host| label(&names[*host])));
+        } else {
+            for host in &aliases[1..] {
+                names[*host] = names[aliases[0]].clone();
+            }
+        }
+    }
+    intake.assume_about_all("inventory-shared-address", apart);
+}
+
 fn with_groups(source: &Source, inventory: &Inventory, names: &[String]) -> Vec<Item> {
     let place = source.unquoted(1);
     let hosts = inventory.hosts.iter().zip(names);
     let mut hosts =
         Vec::from_iter(hosts.map(|(host, name)| Item::at("", host.address(), &place).named(name)));
+    // Aliases have one name, and are one host with the groups of all.
+    let first = BTreeMap::from_iter(names.iter().enumerate().rev().map(|(at, name)| (name, at)));
     for (name, group) in inventory
         .groups
         .iter()
         .filter(|(name, _)| !is_among(name, "all ungrouped"))
     {
         for host in &group.hosts {
-            hosts[*host].items.push(Item::at("group", name, &place));
+            hosts[first[&names[*host]]]
+                .items
+                .push(Item::at("group", name, &place));
         }
     }
+    let mut seen = BTreeSet::new();
+    hosts.retain(|host| seen.insert(host.name.clone()));
     hosts
 }
 
@@ -323,7 +353,12 @@ fn add_files(intake: &mut Intake<'_>, plays: Plays<'_>, hosts: &[String]) -> Vec
             .or_default()
             .insert(*host);
     }
+    let mut written = BTreeSet::new();
     for ((host, target), deployed) in plays.files {
+        // Tasks for all hosts write a file once for each alias of a machine.
+        if !written.insert((&hosts[host], target.clone(), deployed.origin.clone())) {
+            continue;
+        }
         let is_task = deployed.content.is_paraphrase;
         let is_process = is_task || receivers[&deployed.origin].len() > 1;
         let source = deployed.content.into_source(&hosts[host], &deployed.origin);
@@ -468,7 +503,8 @@ fn add_addresses(
             .filter_map(|(_, value)| value.as_str())
             .filter(|value| value.parse::<IpAddr>().is_ok());
         let at = source.text.find(&host.name).unwrap_or_default();
-        let addresses = BTreeSet::from_iter(others.chain([host.address()]));
+        let alias = Some(host.name.as_str()).filter(|own| own != name);
+        let addresses = BTreeSet::from_iter(others.chain([host.address()]).chain(alias));
         entries.extend(
             addresses.into_iter().map(|address| {
                 Item::new(plain::IN_INVENTORY, name, &source, at..at).named(address)
@@ -477,6 +513,7 @@ fn add_addresses(
     }
     // Hosts behind one gateway share its address.
     entries.sort_by(|a, b| a.name.cmp(&b.name));
+    entries.dedup_by(|a, b| a.name == b.name && a.value == b.value);
     let unique: Vec<Item> = entries
         .chunk_by(|a, b| a.name == b.name)
         .filter(|same| same.len() == 1)

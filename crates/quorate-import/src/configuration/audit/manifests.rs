@@ -4,7 +4,9 @@ use super::{Finding, Rule, Rules, Setup, Severity, findings_with};
 use crate::configuration::compose::daemon_files;
 use crate::configuration::declared::{Field, Group};
 use crate::configuration::hints::Hints;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::Site;
+use crate::data::import::placement;
 use minijinja::{Environment, Value, context};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +28,8 @@ pub(super) fn add(
     let mut new = of_fields(rules, setup, environment)?;
     let groups = setup.declared.groups.iter();
     let sites = groups.filter_map(|group| Some((group, site_of(group, setup)?)));
-    for (group, (site, setup)) in sites.take(MAX_GROUPS) {
+    for (group, (site, setup)) in sites.at_most(MAX_GROUPS, "workloads whose settings are audited")
+    {
         let all = findings_with(&site, rules, &Hints::default(), &setup)?.into_iter();
         let valid = all.filter(|one| rules.holds_in_pods(&one.code, group.is_partial));
         new.extend(valid.map(|one| Finding {
@@ -52,8 +55,11 @@ pub(super) fn add(
 /// The pods as hosts with their daemons' files, unless they have none.
 fn site_of(group: &Group, setup: &Setup) -> Option<(Site, Setup)> {
     let (mut files, mut scripts) = (Vec::new(), BTreeMap::new());
-    for (service, mounted) in &group.containers {
-        let (own, others) = daemon_files(service, mounted);
+    for (index, (service, mounted)) in group.containers.iter().chain(&group.jobs).enumerate() {
+        let (mut own, others) = daemon_files(service, mounted);
+        if index >= group.containers.len() {
+            own.retain(|file| placement(|lists| &lists.cluster_wide, file.format.name));
+        }
         files.extend(own.iter().map(|file| file.on_host(&service.name)));
         scripts.extend(others.into_iter().map(|one| (one.text.clone(), one)));
     }
@@ -106,7 +112,7 @@ fn of_fields(
         let wrong = |error: minijinja::Error| format!("rule {}: {error:#}", rule.code);
         let when = environment.compile_expression(&rule.when).map_err(wrong)?;
         let mut reported = BTreeSet::new();
-        for (object, path) in fitting.take(MAX_TRIED) {
+        for (object, path) in fitting.at_most(MAX_TRIED, "fields that one audit rule is tried on") {
             if reported.contains(object) {
                 continue;
             }

@@ -1,5 +1,6 @@
 //! Compose projects: which of them run, on which hosts, and whose each mounted file is.
 
+mod dotenv;
 mod hosts;
 mod image;
 mod leftovers;
@@ -20,6 +21,7 @@ use super::intake::{Intake, folder, label};
 use super::item::Item;
 use super::syntax::shape::Shape;
 use super::systems;
+use crate::configuration::limits::Limited;
 use crate::configuration::source::file_name;
 use crate::data::import;
 use mounts::Mounts;
@@ -105,7 +107,11 @@ pub(super) fn resolved(intake: &Intake<'_>, files: &[File]) -> Vec<File> {
         let services = stack.members.into_iter().map(|one| one.item);
         as_file(stack.project, services.chain(stack.inactive).collect())
     };
-    files.iter().take(MAX_PROJECTS).map(resolve).collect()
+    files
+        .iter()
+        .at_most(MAX_PROJECTS, "Compose files")
+        .map(resolve)
+        .collect()
 }
 
 fn as_file(project: project::Project, services: Vec<Item>) -> File {
@@ -206,7 +212,10 @@ fn add_scripts(
     for shape in [Shape::Script, Shape::Document] {
         let visible = mounts.visible.clone();
         let mut found = Vec::new();
-        for services in run::projects(intake, shape).into_iter().take(MAX_PROJECTS) {
+        for services in run::projects(intake, shape)
+            .into_iter()
+            .at_most(MAX_PROJECTS, "Compose files")
+        {
             let source = services[0].place.source.clone();
             found.push(Stack::new(
                 project::load(intake, &source, Some(services), &[], None),

@@ -1,6 +1,7 @@
 //! A Compose file as `docker compose config` resolves it: variables, `include`, `extends` and the
 //! override file.
 
+use super::dotenv::{self, Entry};
 use super::usage::Start;
 use crate::configuration::formats::compose::{self, MAX_SERVICES};
 use crate::configuration::intake::{Intake, folder, joined, label};
@@ -45,6 +46,8 @@ pub struct Project {
     pub profiles: Option<String>,
     /// The names of environment files that do not exist, by service.
     pub missing: BTreeMap<String, String>,
+    /// The same for those of included projects.
+    pub missing_for_include: BTreeSet<String>,
     /// The names of samples that were read in place of environment files.
     pub samples: BTreeSet<String>,
     /// The names of the scripts and READMEs whose commands add files or replicas.
@@ -84,6 +87,7 @@ pub fn load(
             unset: BTreeSet::new(),
             profiles: None,
             missing: BTreeMap::new(),
+            missing_for_include: BTreeSet::new(),
             samples: BTreeSet::new(),
             commands: BTreeSet::new(),
             is_cut: false,
@@ -100,6 +104,7 @@ pub fn load(
             .variables
             .insert(item.key.clone(), item.value.clone());
     }
+    loader.add_variables(&[joined(folder(&source.path), ".env")]);
     if let Some(services) = services {
         let section = Item::new("services", "", source, 0..0).with(services);
         loader.substitute(&source.path, vec![section]);
@@ -202,14 +207,54 @@ impl Loader<'_> {
         self.documents.get(path).cloned()
     }
 
-    /// Stores a document with the values of its variables.
-    fn substitute(&mut self, path: &str, mut items: Vec<Item>) {
-        for item in self
-            .environment_file(&joined(folder(path), ".env"))
-            .unwrap_or_default()
-        {
+    /// Adds the variables of environment files that have no value yet. Later files override earlier ones.
+    fn add_variables(&mut self, paths: &[String]) {
+        let files = Vec::from_iter(paths.iter().filter_map(|path| self.environment_file(path)));
+        for item in files.into_iter().rev().flatten() {
             self.variables.entry(item.key).or_insert(item.value);
         }
+    }
+
+    /// Adds an included project, which has the variables of the including one and then its own.
+    fn include(&mut self, include: &Item, depth: usize) {
+        let paths = |items: Vec<&Item>| {
+            let given = items.into_iter().filter(|item| !item.value.is_empty());
+            Vec::from_iter(given.map(|item| path_in(item, &item.value)))
+        };
+        let files = paths(include.all("path").chain([include]).collect());
+        let mut environment = paths(include.all("env_file").collect());
+        if environment.is_empty() {
+            let stated = paths(include.all("project_directory").collect()).pop();
+            let home = stated.as_deref().or(files.first().map(|path| folder(path)));
+            environment.extend(home.map(|home| joined(home, ".env")));
+        } else if let Some(path) = environment.iter().find(|path| self.read(path).is_none()) {
+            self.project
+                .missing_for_include
+                .insert(file_name(path).to_owned());
+        }
+        if !self.fits(
+            self.variables
+                .iter()
+                .map(|(key, value)| key.len() + value.len())
+                .sum(),
+        ) {
+            return;
+        }
+        let (outer, known) = (self.variables.clone(), self.project.services.len());
+        self.add_variables(&environment);
+        for path in &files {
+            self.add(path, depth + 1);
+        }
+        let mut services = self.project.services.split_off(known);
+        services
+            .iter_mut()
+            .for_each(|service| self.fill_named(service));
+        self.project.services.extend(services);
+        self.variables = outer;
+    }
+
+    /// Stores a document with the values of its variables.
+    fn substitute(&mut self, path: &str, mut items: Vec<Item>) {
         let value = |name: &str| lookup(self.intake, &self.variables, name);
         self.substitution.items(&mut items, &value);
         self.documents.insert(path.to_owned(), Rc::new(items));
@@ -225,9 +270,7 @@ impl Loader<'_> {
             return;
         }
         for include in document.iter().filter(|item| item.key == "include") {
-            for one in include.all("path").chain([include]) {
-                self.add(&path_in(one, &one.value), depth + 1);
-            }
+            self.include(include, depth);
         }
         for item in document.iter() {
             if item.key != "services" {
@@ -277,30 +320,24 @@ impl Loader<'_> {
             self.project.samples.insert(source.name().to_owned());
         }
         let mut own: BTreeMap<String, Item> = BTreeMap::new();
-        let mut end = 0;
-        for line in source.text.split_inclusive('\n') {
-            let span = end..end + line.trim_end().len();
-            end += line.len();
-            let line = line.trim().trim_start_matches("export ");
-            let Some((key, value)) = line
-                .split_once(['=', ':'])
-                .filter(|_| !line.starts_with('#'))
-            else {
-                continue;
-            };
-            let (key, value) = (key.trim(), value.trim());
+        for Entry {
+            key,
+            value,
+            is_literal,
+            span,
+        } in dotenv::entries(&source.text)
+        {
             let known = |name: &str| {
                 lookup(self.intake, &self.variables, name)
                     .or_else(|| Some(own.get(name)?.value.clone()))
             };
-            let value = match value.chars().next() {
-                Some('\'') => value.split('\'').nth(1).unwrap_or_default().to_owned(),
-                Some('"') => self
-                    .substitution
-                    .text(value.split('"').nth(1).unwrap_or_default(), &known),
-                _ => self
-                    .substitution
-                    .text(value.split(" #").next().unwrap_or_default().trim(), &known),
+            let value = match value {
+                Some(value) if is_literal => value,
+                Some(value) => self.substitution.text(&value, &known),
+                None => match known(key) {
+                    Some(inherited) => inherited,
+                    None => continue,
+                },
             };
             own.insert(key.to_owned(), Item::new(key, &value, &source, span));
         }
@@ -308,7 +345,7 @@ impl Loader<'_> {
         self.fits(bytes).then(|| own.into_values().collect())
     }
 
-    /// Puts the variables of `env_file` before those of `environment`, and fills those that are only named.
+    /// Puts the variables of `env_file` before those of `environment`.
     fn environment(&mut self, service: &mut Item) {
         let mut variables = Vec::new();
         for item in service.all("env_file") {
@@ -331,6 +368,12 @@ impl Loader<'_> {
                 }
             }
         }
+        self.fill_named(service);
+        add_defaults(service, variables);
+    }
+
+    /// Gives the variables that are only named the values of the project.
+    fn fill_named(&mut self, service: &mut Item) {
         let own = service
             .items
             .iter_mut()
@@ -343,7 +386,6 @@ impl Loader<'_> {
                     .text(&format!("${{{}-}}", item.key), &value);
             }
         }
-        add_defaults(service, variables);
     }
 }
 

@@ -4,6 +4,7 @@ use crate::configuration::container::commands_in;
 use crate::configuration::formats::compose::MAX_SERVICES;
 use crate::configuration::intake::{Intake, folder, is_in_etc};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::scripts::code_blocks;
 use crate::configuration::source::{Source, file_name};
 use crate::configuration::syntax::shape::{Shape, extension, is_among};
@@ -28,7 +29,11 @@ pub fn projects(intake: &Intake<'_>, shape: Shape) -> Vec<Vec<Item>> {
         let is_readme = source.name().to_lowercase().starts_with("readme");
         is_readme.then(|| Source::new(&source.host, &source.path, code_blocks(&source.text)))
     });
-    let mut all = Vec::from_iter(scripts.flat_map(|one| services(&one)).take(MAX_SERVICES));
+    let mut all = Vec::from_iter(
+        scripts
+            .flat_map(|one| services(&one))
+            .at_most(MAX_SERVICES, "`docker run` commands"),
+    );
     // Scripts for Windows repeat those for the shell.
     let is_windows = |one: &Item| is_among(extension(path(one)), "bat cmd ps1");
     let names = Vec::from_iter(

@@ -6,6 +6,7 @@ use crate::configuration::container::{Container, embedded, programs_in, split, w
 use crate::configuration::file::File;
 use crate::configuration::formats::compose::{self, AUXILIARY, BASE_IMAGE, SERVICE};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::source::{Source, file_name};
 use crate::configuration::{scripts, systems};
 use crate::data::import::{self, Containers};
@@ -270,7 +271,11 @@ fn container(service: &Item) -> Container {
     let hostname = service.text("hostname").unwrap_or(&service.name);
     let mut environment = vec![Item::at("HOSTNAME", hostname, &service.place)];
     let variables = service.all("environment").flat_map(|item| &item.items);
-    environment.extend(variables.take(MAX_VARIABLES).cloned());
+    environment.extend(
+        variables
+            .at_most(MAX_VARIABLES, "variables of a container")
+            .cloned(),
+    );
     let mut container = Container {
         name: service.name.clone(),
         image: image.unwrap_or_default().to_lowercase(),
@@ -409,7 +414,7 @@ fn upstreams(container: &Container, all: &[Item]) -> Vec<Item> {
     }));
     found
         .iter()
-        .take(compose::MAX_SERVICES)
+        .at_most(compose::MAX_SERVICES, "servers of a proxy")
         .map(|one| Item::at(compose::UPSTREAM, one, &container.place))
         .collect()
 }

@@ -281,7 +281,7 @@ impl Stack {
         for name in &project.commands {
             intake.assume_about("compose-command", name);
         }
-        for name in &self.missing {
+        for name in self.missing.iter().chain(&project.missing_for_include) {
             intake.assume_about("compose-missing-file", name);
         }
         let idle = self

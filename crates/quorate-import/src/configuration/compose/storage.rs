@@ -7,6 +7,7 @@ use crate::configuration::file::File;
 use crate::configuration::formats::compose;
 use crate::configuration::intake::joined;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::source::file_name;
 use crate::configuration::syntax::shape::is_among;
 use crate::data::import::{self, Store};
@@ -175,7 +176,7 @@ fn verdict(
     let volumes = volumes
         .split_whitespace()
         .chain(image.volumes.iter().map(String::as_str))
-        .take(MAX_PATHS);
+        .at_most(MAX_PATHS, "data directories of a container");
 
     let setting = configured(store, files);
     let stated = passed(store, container)
@@ -184,9 +185,11 @@ fn verdict(
     let working = service.text("working_dir").or(image.directory.as_deref());
     let folders: Vec<String> = match (stated.unwrap_or(&store.relative), working) {
         (text, _) if text.contains(['$', '{', '<', '%']) => Vec::new(),
-        (text, _) if text.starts_with('/') => {
-            text.split(',').take(MAX_PATHS).map(str::to_owned).collect()
-        }
+        (text, _) if text.starts_with('/') => text
+            .split(',')
+            .at_most(MAX_PATHS, "data directories of a container")
+            .map(str::to_owned)
+            .collect(),
         (text, Some(working)) if !text.is_empty() => vec![joined(working, text)],
         ("" | "." | "./", _) => defaults.split_whitespace().map(str::to_owned).collect(),
         _ => Vec::new(),

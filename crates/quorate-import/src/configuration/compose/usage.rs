@@ -1,6 +1,7 @@
 //! How scripts and READMEs start the Compose files, and build their images.
 
 use crate::configuration::intake::{Tree, folder, is_in_etc, joined};
+use crate::configuration::limits;
 use crate::configuration::source::{Source, file_name};
 use crate::configuration::syntax::shape::{Shape, is_among};
 use crate::configuration::syntax::shell;
@@ -71,7 +72,10 @@ impl Usage {
                     ),
                     _ => {}
                 }
-                usage.starts.truncate(MAX_STARTS);
+                if usage.starts.len() > MAX_STARTS {
+                    limits::exceeded(MAX_STARTS, "Compose commands");
+                    usage.starts.truncate(MAX_STARTS);
+                }
             }
         }
         usage

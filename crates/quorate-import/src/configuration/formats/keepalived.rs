@@ -3,6 +3,7 @@
 use super::{Format, Looks, Reading};
 use crate::configuration::amount::Unit;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::statements::{Dialect, Statement, statements};
 use std::sync::Arc;
@@ -63,7 +64,10 @@ const MAX_VALUE: usize = 1024;
 
 /// Puts values in place of variables.
 fn fill(item: &mut Item, variables: &[(String, String)]) {
-    for (name, value) in variables.iter().take(MAX_VARIABLES) {
+    for (name, value) in variables
+        .iter()
+        .at_most(MAX_VARIABLES, "Keepalived variables")
+    {
         if !item.value.contains('$') {
             break;
         }

@@ -16,6 +16,7 @@ pub const MAX_COMMAND: usize = 2000;
 const MARKS: &str = "\n(),;=|&<>{}";
 
 /// A word without quotes, or a mark.
+#[derive(Clone)]
 pub struct Token {
     pub text: String,
     pub place: Place,

@@ -3,11 +3,13 @@
 use super::descriptor::{Program, Role, System};
 use super::ensemble::{self, Doubt, Instance, MAX_MEMBERS, Member, endpoint, entries, is_literal};
 use super::launch;
+use super::parameters;
 use crate::configuration::container::{Container, commands_in};
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::formats::consul::{COMMAND, FORMAT};
 use crate::configuration::intake::{Intake, label};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_self;
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::Source;
@@ -181,7 +183,7 @@ fn from_script(script: &Arc<Source>) -> Vec<File> {
     commands_in(script)
         .iter()
         .filter_map(|words| started(words))
-        .take(MAX_MEMBERS)
+        .at_most(MAX_MEMBERS, "Consul agents")
         .collect()
 }
 
@@ -440,22 +442,10 @@ fn write_datacenter<'a>(draft: &mut Draft<'a>, label: &str, agents: &[Instance<'
         .iter()
         .for_each(|one| one.mark(&["bootstrap_expect", "server", "dev", "retry_join"], &name));
     if let Some(first) = servers.first() {
-        let below = |section: &str, key: &str| first.get(section)?.get(key);
-        protocol
-            .number(
-                "raft_multiplier",
-                below("performance", "raft_multiplier").filter(|one| one.value != "0"),
-            )
-            .flag("leave_on_terminate", first.get("leave_on_terminate"))
-            .flag(
-                "autopilot.cleanup_dead_servers",
-                below("autopilot", "cleanup_dead_servers"),
-            )
-            .number("autopilot.min_quorum", below("autopilot", "min_quorum"));
-        for key in ["last_contact_threshold", "server_stabilization_time"] {
-            protocol.time(&format!("autopilot.{key}"), below("autopilot", key));
-        }
-        first.write_release(&mut protocol);
+        parameters::write(&mut protocol, NAME, |name| match name.split_once('/') {
+            Some((section, key)) => first.get(section)?.get(key),
+            None => first.get(name),
+        });
     }
     draft.add(Part::Protocols, protocol.table);
     draft.backends.push(Backend::new(

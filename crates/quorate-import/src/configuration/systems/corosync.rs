@@ -5,6 +5,7 @@ use super::{ensemble, heartbeat};
 use crate::configuration::amount;
 use crate::configuration::draft::{Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{alias, bare, is_self};
 use crate::configuration::site::Host;
 use std::collections::{BTreeMap, BTreeSet};
@@ -113,9 +114,11 @@ fn complete(draft: &mut Draft<'_>, found: &mut Vec<usize>) {
         _ if item.get("two_node").is_some_and(Item::is_on) => Some(2.0),
         _ => item.get("expected_votes")?.number(),
     };
-    let expected = said(draft)
-        .find_map(votes)
-        .map(|votes| (votes as usize).min(MOST_NODES));
+    let expected = said(draft).find_map(votes).map(|votes| {
+        (0..votes as usize)
+            .at_most(MOST_NODES, "Corosync nodes without a list")
+            .count()
+    });
     let count = expected.unwrap_or(2).max(found.len());
     match expected {
         None if found.len() == 1 => draft.assume_that("corosync-peer"),

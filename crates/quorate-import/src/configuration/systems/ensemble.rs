@@ -1,6 +1,6 @@
 //! Matches the instances of a daemon that have files with the members that those files list.
 
-use crate::configuration::draft::{Draft, Protocol, quoted};
+use crate::configuration::draft::{Draft, Protocol};
 use crate::configuration::intake;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_self};
@@ -61,18 +61,6 @@ impl<'a> Instance<'a> {
     pub fn mark(&self, keys: &[&'a str], protocol: &str) {
         for item in keys.iter().flat_map(|key| self.all(key)) {
             item.used(format!("protocol.{protocol}.on"));
-        }
-    }
-
-    /// Writes the release in the tag of its image.
-    pub fn write_release(&self, protocol: &mut Protocol) {
-        let Some(image) = self.get("image") else {
-            return;
-        };
-        let tag = image.value.rsplit_once(':').map_or("", |(_, tag)| tag);
-        let numbers: Vec<&str> = tag.split('-').next().unwrap_or(tag).split('.').collect();
-        if (2..=3).contains(&numbers.len()) && numbers.iter().all(|one| one.parse::<u8>().is_ok()) {
-            protocol.from("release", quoted(&numbers.join(".")), image);
         }
     }
 }

@@ -2,10 +2,12 @@
 //! that starts it.
 
 use super::descriptor::{Aliases, Program, Role, System};
+use super::parameters;
 use crate::configuration::container::{Container, commands_in};
 use crate::configuration::draft::{Backend, Draft, Part, quoted};
 use crate::configuration::formats::etcd::YAML;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{alias, bare, is_self};
 use crate::configuration::partners::connect;
 use crate::configuration::site::{File, Host, Site};
@@ -154,23 +156,18 @@ fn listed(host: &Host) -> Vec<(&str, &str)> {
     entries
         .filter_map(|entry| entry.trim().split_once('='))
         .filter(|(name, _)| names.insert(*name))
-        .take(MAX_MEMBERS)
+        .at_most(MAX_MEMBERS, "etcd members")
         .collect()
 }
 
-/// The release in the tag of an image, such as `quay.io/coreos/etcd:v3.4.23`.
-fn release(site: &Site) -> Option<(String, &Item)> {
+/// An image whose tag is a release, such as `quay.io/coreos/etcd:v3.4.23`.
+fn image(site: &Site) -> Option<&Item> {
     let containers = site.hosts.iter().flat_map(Host::containers);
     let pods = site.hosts.iter().flat_map(|host| host.items("kubeadm"));
-    containers
-        .chain(pods)
-        .filter_map(|one| one.get("image"))
-        .find_map(|image| {
-            let (_, tag) = image.value.rsplit_once("etcd:")?;
-            let mut numbers = tag.trim_start_matches('v').split(['.', '-', '@']);
-            let mut next = || numbers.next()?.parse::<u32>().ok();
-            Some((format!("{}.{}", next()?, next()?), image))
-        })
+    let mut images = containers.chain(pods).filter_map(|one| one.get("image"));
+    images.find(|image| {
+        image.value.contains("etcd:") && parameters::release("etcd", &image.value).is_some()
+    })
 }
 
 /// The servers that Patroni lists, if etcd's own lists are only variables.
@@ -187,7 +184,7 @@ fn client_list(draft: &mut Draft<'_>) -> Vec<usize> {
     let addresses = Vec::from_iter(
         lists
             .flat_map(|list| list.value.split(','))
-            .take(MAX_MEMBERS),
+            .at_most(MAX_MEMBERS, "etcd members"),
     );
     if hosts.is_empty() || addresses.len() <= hosts.len() || !files.into_iter().all(is_blank) {
         return Vec::new();
@@ -309,7 +306,7 @@ pub fn members<'a>(
 
 /// Writes etcd or one of its relatives; returns the signal of the members that take writes.
 pub fn write_store<'a>(
-    draft: &mut Draft<'_>,
+    draft: &mut Draft<'a>,
     program: &str,
     mut machines: Vec<usize>,
     flag: &dyn Fn(&str) -> Option<&'a Item>,
@@ -330,22 +327,13 @@ pub fn write_store<'a>(
             "Patroni's own Raft, as a separate process",
         );
     }
-    protocol.time("election_timeout", flag("election-timeout"));
-    protocol.time("heartbeat_interval", flag("heartbeat-interval"));
-    if let Some(item) = flag("pre-vote") {
-        // Written even where it is the default, which depends on the release.
-        let table = &mut protocol.table;
-        table.from("pre_vote", item.is_on().to_string(), item);
-    }
-    protocol.flag("strict_reconfig_check", flag("strict-reconfig-check"));
-    if program == "etcd" {
-        match release(draft.site) {
-            Some((release, image)) => {
-                protocol.from("release", quoted(&release), image);
-            }
-            None if flag("pre-vote").is_none() => draft.assume_that("etcd-release"),
-            None => {}
-        }
+    let image = image(draft.site).filter(|_| program == "etcd");
+    parameters::write(&mut protocol, "etcd", |name| match name {
+        "image" => image,
+        _ => flag(name),
+    });
+    if program == "etcd" && image.is_none() && flag("pre-vote").is_none() {
+        draft.assume_that("etcd-release");
     }
     draft.add(Part::Protocols, protocol.table);
     let works = format!("{name}.writable");

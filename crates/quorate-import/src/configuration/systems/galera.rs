@@ -6,11 +6,13 @@ use super::mysql::members::{self, Cluster};
 use super::mysql::options::{candidates, facts, is_server, is_set, option, port};
 use super::mysql::peers;
 use super::mysql::{names, routed};
+use super::parameters;
 use super::processes;
 use crate::configuration::container::Container;
 use crate::configuration::draft::{Backend, Draft, Part, Table, quoted};
 use crate::configuration::formats::galera::GARB;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::{File, Host, Site};
 
 pub const SYSTEM: System = System {
@@ -20,19 +22,6 @@ pub const SYSTEM: System = System {
     from_container,
     ..System::named("galera")
 };
-
-/// Options of the provider that the model has, all of them times.
-const TIMES: [&str; 8] = [
-    "evs.suspect_timeout",
-    "evs.inactive_timeout",
-    "evs.inactive_check_period",
-    "evs.keepalive_period",
-    "evs.install_timeout",
-    "evs.join_retrans_period",
-    "gmcast.peer_timeout",
-    "pc.wait_prim_timeout",
-];
-const FLAGS: [&str; 3] = ["pc.recovery", "pc.ignore_quorum", "pc.ignore_sb"];
 
 fn is_member(host: &Host) -> bool {
     let is_off = option(host, "wsrep_on").is_some() && !is_set(host, "wsrep_on");
@@ -137,7 +126,7 @@ fn monitored(site: &Site) -> Vec<Vec<String>> {
             .map(move |one| routed::endpoints(&routed::listed(host, one.get("servers"))))
     });
     lists
-        .take(MAX_MONITORS)
+        .at_most(MAX_MONITORS, "MaxScale sections of one type")
         .filter(|list| !list.is_empty())
         .collect()
 }
@@ -212,26 +201,18 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: &Cluster<'_>, arbitrators: &[us
             "arbitrator: votes, but has no data",
         );
     }
-    if let Some(options) = setting("wsrep_provider_options") {
-        for key in TIMES {
-            protocol.time(key, options.get(key));
+    parameters::write(&mut protocol, "galera", |name| {
+        if name.starts_with("wsrep_") {
+            setting(name)
+        } else {
+            setting("wsrep_provider_options")?.get(name)
         }
-        for key in FLAGS {
-            protocol.flag(key, options.get(key));
+    });
+    for (key, default) in [("pc.weight", 1.0), ("gmcast.segment", 0.0)] {
+        let values = by_member(draft, hosts, &machines, arbitrators.len(), (key, default));
+        if let Some(values) = values {
+            protocol.put(key, values, "wsrep_provider_options");
         }
-        if let Some(item) = options.get("gcache.size")
-            && let Some(size) = size(&item.value)
-        {
-            protocol.from("gcache.size", quoted(&size), item);
-        }
-    }
-    if let Some(weights) = by_member(draft, hosts, &machines, arbitrators.len(), "pc.weight") {
-        protocol.put("pc.weight", weights, "wsrep_provider_options");
-    }
-    if let Some(item) = setting("wsrep_sst_method") {
-        let blocks =
-            !["mariabackup", "xtrabackup", "xtrabackup-v2", "clone"].contains(&item.value.as_str());
-        protocol.from("sst.blocks_donor", blocks.to_string(), item);
     }
     draft.add(Part::Protocols, protocol.table);
     write_operator(draft, &name, &machines);
@@ -266,33 +247,13 @@ fn write_operator(draft: &mut Draft<'_>, name: &str, machines: &[usize]) {
     draft.assume_that("galera-operator");
 }
 
-/// `300M` as scenarios write it.
-fn size(text: &str) -> Option<String> {
-    let digits = text
-        .find(|c: char| !c.is_ascii_digit())
-        .unwrap_or(text.len());
-    let (number, unit) = text.split_at(digits);
-    let unit = match unit.trim().to_ascii_uppercase().as_str() {
-        "" => "B",
-        "K" => "KiB",
-        "M" => "MiB",
-        "G" => "GiB",
-        "T" => "TiB",
-        _ => return None,
-    };
-    number
-        .parse::<u64>()
-        .ok()
-        .map(|number| format!("{number}{unit}"))
-}
-
 /// An option that may differ from member to member, in the order of the members; arbitrators come last.
 fn by_member(
     draft: &Draft<'_>,
     hosts: &[usize],
     machines: &[usize],
     arbitrators: usize,
-    key: &str,
+    (key, default): (&str, f64),
 ) -> Option<String> {
     let of = |machine: &usize| {
         let host = hosts
@@ -304,9 +265,9 @@ fn by_member(
     let found: Vec<Option<f64>> = machines.iter().map(of).collect();
     let is_said = found
         .iter()
-        .any(|one| one.is_some_and(|number| number != 1.0));
-    let numbers = found.iter().map(|one| one.unwrap_or(1.0).to_string());
-    let numbers = numbers.chain(std::iter::repeat_n("1".to_owned(), arbitrators));
+        .any(|one| one.is_some_and(|number| number != default));
+    let numbers = found.iter().map(|one| one.unwrap_or(default).to_string());
+    let numbers = numbers.chain(std::iter::repeat_n(default.to_string(), arbitrators));
     is_said.then(|| format!("[{}]", numbers.collect::<Vec<_>>().join(", ")))
 }
 

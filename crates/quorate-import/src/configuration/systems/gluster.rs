@@ -5,6 +5,7 @@ use super::{ensemble, storage};
 use crate::configuration::draft::{Draft, Part, quoted};
 use crate::configuration::formats::gluster::FORMAT;
 use crate::configuration::item::Item;
+use crate::configuration::limits;
 use crate::configuration::machines::dedup;
 use crate::configuration::site::File;
 use crate::configuration::source::{Place, Source};
@@ -66,7 +67,9 @@ fn write_clients(draft: &mut Draft<'_>) {
         }
         let mounts = storage::mounts(host).filter(|one| one.text("type") == Some("glusterfs"));
         let volumes = Vec::from_iter(mounts.filter_map(|one| storage::available(draft, one)));
-        if !volumes.is_empty() && clients.len() < MAX_CLIENTS {
+        if !volumes.is_empty() && clients.len() == MAX_CLIENTS {
+            limits::exceeded(MAX_CLIENTS, "Gluster clients");
+        } else if !volumes.is_empty() {
             draft.role(machine, "glusterfs", "client");
             clients.push(machine);
             up.extend(volumes);

@@ -5,9 +5,11 @@ use super::mysql::members::{self, Cluster};
 use super::mysql::options::{candidates, contained, facts, is_server, option, port};
 use super::mysql::peers::{self, MAX_PEERS};
 use super::mysql::routed;
+use super::parameters;
 use crate::configuration::draft::{Backend, Draft, Part};
 use crate::configuration::formats::mysql::SETUP;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, is_self};
 use crate::configuration::site::{Host, Site};
 use crate::configuration::syntax::tokens::is_host;
@@ -53,7 +55,7 @@ fn named_members(site: &Site) -> Vec<&str> {
     let mut seen = BTreeSet::new();
     let instances = facts(site, "seed")
         .chain(facts(site, "added"))
-        .take(MAX_PEERS);
+        .at_most(MAX_PEERS, "MySQL servers");
     let instances = instances.map(|item| item.used("protocol.group.on").value.as_str());
     let instances = instances
         .filter(|who| is_host(who) && !is_self(who) && seen.insert(bare(who)))
@@ -177,7 +179,7 @@ fn cluster_set<'a>(draft: &Draft<'a>, all: &Cluster<'a>) -> Option<Vec<Cluster<'
     let mut seen = BTreeSet::new();
     for item in commands
         .filter(|item| is_host(&item.value) && seen.insert(bare(&item.value)))
-        .take(MAX_PEERS)
+        .at_most(MAX_PEERS, "MySQL servers")
     {
         groups.extend(item.is("replica_cluster").then(Cluster::default));
         if let [first, .., last] = &mut groups[..] {
@@ -230,31 +232,7 @@ fn write_group(draft: &mut Draft<'_>, hosts: &[usize], machines: Vec<usize>) {
     draft.process("mysql", &machines);
     let name = draft.name("group");
     let mut protocol = draft.protocol(&name, "group_replication", &machines);
-    for key in ["single_primary_mode", "start_on_boot"] {
-        protocol.flag(key, of(key));
-    }
-    for key in ["member_expel_timeout", "unreachable_majority_timeout"] {
-        protocol.time(key, of(key));
-    }
-    protocol.number("autorejoin_tries", of("autorejoin_tries"));
-    let levels = [
-        "EVENTUAL",
-        "BEFORE_ON_PRIMARY_FAILOVER",
-        "BEFORE",
-        "AFTER",
-        "BEFORE_AND_AFTER",
-    ];
-    protocol.word(
-        "consistency",
-        of("consistency"),
-        &levels.map(|word| (word, word)),
-    );
-    let actions = ["READ_ONLY", "OFFLINE_MODE", "ABORT_SERVER"];
-    protocol.word(
-        "exit_state_action",
-        of("exit_state_action"),
-        &actions.map(|word| (word, word)),
-    );
+    parameters::write(&mut protocol, "group_replication", of);
     if !weights.is_empty() {
         protocol.put("member_weight", format!("{{ {} }}", weights.join(", ")), "");
     }

@@ -179,11 +179,12 @@ fn write_balancers(draft: &mut Draft<'_>, hosts: &[usize]) {
                 .proxies
                 .iter()
                 .any(|one| one.balancer.starts_with("haproxy"));
-            draft.name(&if is_first {
+            let wanted = if is_first {
                 "haproxy".to_owned()
             } else {
                 format!("haproxy_{}", work.name)
-            })
+            };
+            draft.balancer_name(&wanted, &machines)
         });
         let mut protocol = draft.protocol(&name, "haproxy", &machines);
         write_pool(&mut protocol, &pool, &servers, &work);

@@ -6,6 +6,7 @@ use super::launch;
 use crate::configuration::formats::Format;
 use crate::configuration::intake::{Intake, is_in_etc, label};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::File;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::Shape;
@@ -153,7 +154,7 @@ impl Daemon {
         let mut starts = Vec::from_iter(
             commands
                 .filter_map(|words| self.start(&words, &files))
-                .take(MAX_MEMBERS),
+                .at_most(MAX_MEMBERS, "start commands of a daemon"),
         );
         // A server is often started with fewer options first, to create its users.
         starts.sort_by_key(|start| start.options.items.len());

@@ -8,6 +8,7 @@ use super::mysql::topology::{self, Topology};
 use super::mysql::{managed, routed, unmanaged};
 use crate::configuration::draft::{Backend, Draft, Part, Proxy, quoted};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::Host;
 
 pub const SYSTEM: System = System {
@@ -102,7 +103,7 @@ fn replication(draft: &mut Draft<'_>, host: usize, monitor: &Item, topology: &To
 fn shard_services(host: &Host) -> impl Iterator<Item = &Item> {
     host.items("maxscale")
         .filter(|item| item.text("router") == Some("schemarouter"))
-        .take(MAX_MONITORS)
+        .at_most(MAX_MONITORS, "MaxScale sections of one type")
 }
 
 /// The servers that a service names directly, or through their monitor.
@@ -126,7 +127,7 @@ fn subset(
     for_reads: bool,
 ) -> Option<Vec<usize>> {
     let services = routed::sections(host, "service")
-        .take(MAX_MONITORS)
+        .at_most(MAX_MONITORS, "MaxScale sections of one type")
         .filter(|one| for_reads == (one.text("router_options") == Some("slave")));
     let servers = Vec::from_iter(services.flat_map(|one| targets(host, one)));
     let is_listed = |server: &&Item| servers.iter().any(|one| one.name == server.name);
@@ -310,7 +311,7 @@ fn write(draft: &mut Draft<'_>) {
         draft.assume_that("maxscale-names");
     }
     let mut monitors: Vec<Option<&Item>> = routed::sections(host, "monitor")
-        .take(MAX_MONITORS)
+        .at_most(MAX_MONITORS, "MaxScale sections of one type")
         .map(Some)
         .collect();
     if monitors.is_empty() {
@@ -335,7 +336,7 @@ fn write(draft: &mut Draft<'_>) {
         return draft.assume_about("mysql-proxy-left-out", "maxscale");
     }
     let ports = routed::sections(host, "listener")
-        .take(MAX_MONITORS)
+        .at_most(MAX_MONITORS, "MaxScale sections of one type")
         .filter_map(|one| one.text("port")?.parse::<u16>().ok());
     let router = Router {
         name: "maxscale",

@@ -29,6 +29,7 @@ mod nginx;
 mod nomad;
 mod orchestrator;
 mod pacemaker;
+mod parameters;
 mod patroni;
 mod platform;
 mod pools;

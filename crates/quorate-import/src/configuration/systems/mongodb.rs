@@ -5,10 +5,12 @@ mod repository;
 use super::descriptor::{Program, System};
 use super::ensemble::{self, Doubt, Instance, Member, endpoint, entries, is_literal};
 use super::launch;
+use super::parameters;
 use crate::configuration::container::Container;
 use crate::configuration::draft::{Backend, Draft, Part, quoted};
 use crate::configuration::formats::mongodb::{FORMAT, REPLICA_SET, begins_name, replica_sets};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, free_name, is_self};
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::{Place, Source};
@@ -311,7 +313,7 @@ fn adopt_strays(draft: &mut Draft<'_>, sets: &mut Vec<Set<'_>>) {
                     .lists
                     .iter()
                     .flat_map(|list| list.all("members"))
-                    .take(ensemble::MAX_MEMBERS)
+                    .at_most(ensemble::MAX_MEMBERS, "MongoDB members")
                     .any(is_it)
         });
         if let Some(home) = home {
@@ -520,30 +522,15 @@ impl<'a> Set<'a> {
         }
         ensemble::by_node(draft, &mut protocol, "votes", 1.0, &votes);
         ensemble::by_node(draft, &mut protocol, "priority", 1.0, &priorities);
-        if let Some(settings) = self
+        let settings = self
             .lists
             .iter()
             .rev()
-            .find_map(|list| list.get("settings"))
-        {
-            protocol
-                .time("election_timeout", settings.get("electionTimeoutMillis"))
-                .time(
-                    "heartbeat_interval",
-                    settings.get("heartbeatIntervalMillis"),
-                )
-                .time("heartbeat_timeout", settings.get("heartbeatTimeoutSecs"))
-                .time(
-                    "catch_up_timeout",
-                    settings
-                        .get("catchUpTimeoutMillis")
-                        .filter(|one| one.value != "-1"),
-                )
-                .flag("chaining_allowed", settings.get("chainingAllowed"));
-        }
-        if let Some(first) = self.servers.first() {
-            first.write_release(&mut protocol);
-        }
+            .find_map(|list| list.get("settings"));
+        parameters::write(&mut protocol, NAME, |name| match name {
+            "image" => self.servers.first()?.get(name),
+            _ => settings?.get(name),
+        });
         self.servers
             .iter()
             .for_each(|one| one.mark(&["replSet", "mode", "port", "image"], &name));

@@ -9,6 +9,7 @@ use crate::configuration::container::Container;
 use crate::configuration::draft::{Draft, Part, quoted};
 use crate::configuration::formats::mysql::ROUTER;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::File;
 
 const NAME: &str = "mysqlrouter";
@@ -62,7 +63,7 @@ fn write(draft: &mut Draft<'_>) {
         return draft.assume_about("mysql-proxy-left-out", NAME);
     };
     let ports = sections()
-        .take(MAX_PEERS)
+        .at_most(MAX_PEERS, "routes of MySQL Router")
         .filter_map(|route| route.text("bind_port")?.parse().ok());
     let router = Router {
         name: NAME,

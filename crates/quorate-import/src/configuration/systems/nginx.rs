@@ -6,6 +6,7 @@ use crate::configuration::amount::{self, Unit};
 use crate::configuration::draft::{Protocol, quoted};
 use crate::configuration::intake::{Intake, is_in_etc, label};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{is_address, is_self, port_of, whole};
 use crate::configuration::site::{File, Host};
 use crate::configuration::syntax::shape::is_among;
@@ -70,7 +71,9 @@ impl<'a> Route<'a> {
         let server = self.scopes.iter().find(|block| block.is("server"));
         let scopes = server.map_or(&self.scopes[..], std::slice::from_ref);
         let lines = scopes.iter().flat_map(|block| block.all("listen"));
-        let words = lines.filter_map(|line| line.words().next()).take(MAX_BINDS);
+        let words = lines
+            .filter_map(|line| line.words().next())
+            .at_most(MAX_BINDS, "`listen` lines of an nginx server");
         words.map(|word| match word.parse::<u16>() {
             Ok(port) => format!("*:{port}"),
             Err(_) => word.to_owned(),
@@ -203,7 +206,7 @@ fn upstreams(host: &Host) -> Vec<Upstream<'_>> {
     for route in host
         .of("nginx")
         .flat_map(|file| routes(&file.root))
-        .take(MAX_ROUTES)
+        .at_most(MAX_ROUTES, "nginx routes")
     {
         by_target
             .entry(route.target().to_lowercase())

@@ -8,6 +8,7 @@ use super::mysql::{managed, topology};
 use crate::configuration::draft::{Draft, Part, quoted};
 use crate::configuration::formats::orchestrator::FILTERS;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_distinctive;
 use crate::configuration::site::Host;
 
@@ -51,7 +52,7 @@ fn managers(draft: &mut Draft<'_>, hosts: Vec<usize>, first: &Host) -> String {
         let nodes = first
             .items(NAME)
             .filter(|item| item.is("RaftNodes"))
-            .take(MAX_PEERS);
+            .at_most(MAX_PEERS, "Orchestrator nodes");
         let peers = nodes
             .map(|item| item.used("protocol.orchestrator_raft.on").value.as_str())
             .collect();

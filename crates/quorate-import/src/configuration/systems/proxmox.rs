@@ -5,6 +5,7 @@ use super::ensemble::{self, Doubt, entries};
 use super::{corosync, storage};
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, list, quoted};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use std::collections::{BTreeMap, BTreeSet};
 
 const NAME: &str = "proxmox";
@@ -96,7 +97,7 @@ impl<'a> Cluster<'a> {
             ))
         };
         entries(list.unwrap_or_default())
-            .take(ensemble::MAX_MEMBERS)
+            .at_most(ensemble::MAX_MEMBERS, "nodes of a Proxmox rule")
             .filter_map(node)
             .filter(|(one, _)| self.machines.contains(one))
             .collect()

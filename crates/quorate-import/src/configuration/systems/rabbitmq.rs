@@ -2,6 +2,7 @@
 
 use super::descriptor::{Program, System};
 use super::ensemble::{self, Doubt, Instance, Member, endpoint, is_literal};
+use super::parameters;
 use super::{haproxy, launch};
 use crate::configuration::container::Container;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
@@ -331,8 +332,7 @@ fn write_cluster<'a>(
     let name = draft.name("rabbit_cluster");
     let mut protocol = draft.protocol(&name, NAME, &machines);
     write_partition_handling(draft, &mut protocol, first, &machines);
-    protocol.time("net_ticktime", first.get("net_ticktime"));
-    first.write_release(&mut protocol);
+    parameters::write(&mut protocol, NAME, |name| first.get(name));
     nodes
         .iter()
         .for_each(|one| one.mark(&["cluster_nodes", JOIN, DISCOVERY, "image"], &name));

@@ -6,6 +6,7 @@ use crate::configuration::draft::Draft;
 use crate::configuration::formats::plain::FSTAB;
 use crate::configuration::intake::is_in_etc;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, is_address, is_self};
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::{Place, Source};
@@ -38,7 +39,9 @@ pub fn mounts(host: &Host) -> impl Iterator<Item = &Item> {
         (is_modelled || is_among(kind, UNMODELLED))
             && (!options.contains("noauto") || options.contains("automount"))
     };
-    host.items("fstab").filter(is_remote).take(MAX_MOUNTS)
+    host.items("fstab")
+        .filter(is_remote)
+        .at_most(MAX_MOUNTS, "network mounts of a host")
 }
 
 /// The condition that a virtual IP of the scenario answers; none if `name` is not one.

@@ -2,6 +2,7 @@
 
 use super::descriptor::{Program, Role, System};
 use super::ensemble::{self, Doubt, Instance, endpoint, is_literal};
+use super::parameters;
 use super::{consul, launch};
 use crate::configuration::container::Container;
 use crate::configuration::draft::{Backend, Draft, Part};
@@ -117,14 +118,8 @@ fn write_cluster<'a>(draft: &mut Draft<'a>, label: &str, servers: &[Instance<'a>
     }
     let (works, needs) = if is_raft {
         let (name, mut protocol) = consul::raft_of(draft, NAME, &machines);
-        protocol
-            .number(
-                "raft_multiplier",
-                blocks[0]
-                    .get("performance_multiplier")
-                    .filter(|one| one.value != "0"),
-            )
-            .put("autopilot.cleanup_dead_servers", "false", "Vault's default");
+        parameters::write(&mut protocol, NAME, |name| blocks[0].get(name));
+        protocol.put("autopilot.cleanup_dead_servers", "false", "Vault's default");
         draft.add(Part::Protocols, protocol.table);
         (format!("{name}.writable"), None)
     } else {

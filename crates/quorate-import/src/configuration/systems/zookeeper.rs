@@ -3,6 +3,7 @@
 use super::descriptor::{Program, Role, System};
 use super::ensemble::{self, Doubt, Instance, Member, endpoint, entries, is_literal};
 use super::launch;
+use super::parameters;
 use crate::configuration::container::Container;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::formats::zookeeper::{FORMAT, numbered};
@@ -278,10 +279,7 @@ fn write_ensemble<'a>(draft: &mut Draft<'a>, label: &str, cluster: &[Instance<'a
     }
     ensemble::by_node(draft, &mut protocol, "group", 1.0, &groups);
     ensemble::by_node(draft, &mut protocol, "weight", 1.0, &weights);
-    protocol
-        .time("tick_time", first.get("tickTime"))
-        .number("sync_limit", first.get("syncLimit"))
-        .number("init_limit", first.get("initLimit"));
+    parameters::write(&mut protocol, NAME, |name| first.get(name));
     draft.add(Part::Protocols, protocol.table);
 }
 

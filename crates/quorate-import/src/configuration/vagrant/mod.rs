@@ -16,6 +16,7 @@ use super::source::{Source, file_name};
 use super::syntax::data;
 use super::syntax::shape::{extension, is_among};
 use super::{edits, scripts, systems};
+use crate::configuration::limits::Limited;
 use crate::data::import::placement;
 use project::{Guest, Project, UNNAMED};
 use provision::{MAX_BYTES, Machine, Provisioned};
@@ -57,7 +58,10 @@ fn surroundings(tree: &Tree<'_>, vagrantfile: &Source) -> ruby::Scope {
         .text
         .split(['"', '\'', '}'])
         .filter(|word| is_among(extension(word), "yml yaml json"));
-    for file in names.take(MAX_FILES).filter_map(beside) {
+    for file in names
+        .at_most(MAX_FILES, "data files of a Vagrantfile")
+        .filter_map(beside)
+    {
         scope
             .files
             .extend(data::parse(&file).map(|value| (file.name().to_owned(), value)));

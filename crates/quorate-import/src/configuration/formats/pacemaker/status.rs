@@ -2,6 +2,7 @@
 
 use super::super::Reading;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::shape::is_among;
 use std::collections::BTreeMap;
@@ -21,7 +22,11 @@ struct Status {
 
 pub fn read(source: &Arc<Source>) -> Reading {
     let (mut status, mut start, mut reports) = (Status::default(), 0, 0);
-    for line in source.text.split_inclusive('\n').take(MAX_LINES) {
+    for line in source
+        .text
+        .split_inclusive('\n')
+        .at_most(MAX_LINES, "lines of Pacemaker's status")
+    {
         let place = Place::new(source, start..start + line.trim_end().len());
         start += line.len();
         reports += usize::from(line.contains("Current DC:"));

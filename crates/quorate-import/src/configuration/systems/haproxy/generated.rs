@@ -2,11 +2,15 @@
 
 use super::{MOST, Servers, balancers, offered, sections, write_pool};
 use crate::configuration::draft::{Draft, Part};
+use crate::configuration::limits::Limited;
 
 /// Gives each section the members of the only system that its port or health check fits.
 pub fn write(draft: &mut Draft<'_>, hosts: &[usize]) {
     let mut known = None;
-    for pool in sections(draft.host(hosts[0])).iter().take(MOST) {
+    for pool in sections(draft.host(hosts[0]))
+        .iter()
+        .at_most(MOST, "HAProxy backends")
+    {
         let mut fitting = draft
             .backends
             .iter()
@@ -26,7 +30,7 @@ pub fn write(draft: &mut Draft<'_>, hosts: &[usize]) {
             backups: Vec::new(),
             set: draft.set(&work.machines),
         };
-        let name = draft.name("haproxy");
+        let name = draft.balancer_name("haproxy", machines);
         let mut protocol = draft.protocol(&name, "haproxy", machines);
         write_pool(&mut protocol, pool, &servers, &work);
         draft.add(Part::Protocols, protocol.table);

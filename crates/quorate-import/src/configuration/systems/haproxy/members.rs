@@ -1,6 +1,7 @@
 //! A pool as evidence of the members of a system whose own files do not list them.
 
 use crate::configuration::draft::Draft;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{dedup, is_self, port_of};
 use crate::configuration::site::Site;
 use crate::configuration::syntax::tokens::is_host;
@@ -17,7 +18,7 @@ pub fn balanced(site: &Site, port: u16) -> Vec<&str> {
         Vec::from_iter(
             addresses
                 .filter(|who| port_of(who) == Some(port) && is_host(who) && !is_self(who))
-                .take(MAX_MEMBERS),
+                .at_most(MAX_MEMBERS, "servers of an HAProxy backend"),
         )
     });
     pools.max_by_key(Vec::len).unwrap_or_default()

@@ -6,8 +6,9 @@ mod setup;
 
 use super::descriptor::{Program, System};
 use super::ensemble::{self, Doubt, Instance, Member, endpoint, entries, is_literal};
+use super::parameters;
 use super::zookeeper;
-use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
+use crate::configuration::draft::{Backend, Draft, Part, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_self};
 use crate::configuration::site::{File, Host};
@@ -375,26 +376,17 @@ fn write_quorum(
     let name = draft.name("kraft");
     settings.mark(&[VOTERS, BOOTSTRAP, "process.roles"], &name);
     let mut protocol = draft.protocol(&name, "kraft", voters);
-    protocol.time(
-        "election_timeout",
-        settings.get("controller.quorum.election.timeout.ms"),
-    );
-    protocol.time(
-        "fetch_timeout",
-        settings.get("controller.quorum.fetch.timeout.ms"),
-    );
-    write_release(settings, &mut protocol);
+    parameters::write(&mut protocol, "kraft", |name| settings.get(name));
     draft.add(Part::Protocols, protocol.table);
     name
 }
 
-/// Other images have versions of their own, or that of Scala, in their tags.
-fn write_release(settings: &Instance<'_>, protocol: &mut Protocol) {
-    if ["kafka:3.", "kafka:4."]
-        .iter()
-        .any(|start| settings.text("image").starts_with(start))
-    {
-        settings.write_release(protocol);
+/// The tables of settings for a partition.
+pub(super) fn tables(uses_zookeeper: bool) -> [&'static str; 2] {
+    if uses_zookeeper {
+        [NAME, "kafka_with_zookeeper"]
+    } else {
+        [NAME, "kafka_with_kraft"]
     }
 }
 
@@ -598,26 +590,9 @@ impl<'a> Brokers<'a, '_> {
         if let Some(item) = get("min.insync.replicas") {
             protocol.from("min_insync_replicas", in_sync.to_string(), item);
         }
-        protocol
-            .flag("unclean_leader_election", get(UNCLEAN))
-            .flag("auto_leader_rebalance", get("auto.leader.rebalance.enable"))
-            .flag("controlled_shutdown", get("controlled.shutdown.enable"))
-            .time("replica_lag_time_max", get("replica.lag.time.max.ms"));
-        match (self.uses_zookeeper, get("zookeeper.session.timeout.ms")) {
-            (true, None) => protocol.put(
-                "broker_session_timeout",
-                quoted("18s"),
-                "default of zookeeper.session.timeout.ms",
-            ),
-            (true, session) => protocol.time("broker_session_timeout", session),
-            (false, _) => protocol
-                .time("broker_session_timeout", get("broker.session.timeout.ms"))
-                .time(
-                    "broker_heartbeat_interval",
-                    get("broker.heartbeat.interval.ms"),
-                ),
-        };
-        write_release(self.settings, &mut protocol);
+        for table in tables(self.uses_zookeeper) {
+            parameters::write(&mut protocol, table, get);
+        }
         draft.add(Part::Protocols, protocol.table);
         name
     }

@@ -90,7 +90,7 @@ fn write_pool(draft: &mut Draft<'_>, pool: &Item, host: usize, machines: &[usize
     dedup(&mut all);
     let label = format!("port_{}", port(&pool.name).unwrap_or(at));
     let work = behind(draft, &label, at, &all);
-    let name = draft.name("lvs");
+    let name = draft.balancer_name("lvs", machines);
     let set = draft.set(&all);
     let mut protocol = draft.protocol(&name, "haproxy", machines);
     protocol.table.remark(

@@ -8,6 +8,8 @@ use super::{parameters, risks};
 use crate::configuration::item::Item;
 use crate::configuration::source::Place;
 use crate::configuration::syntax::shape::is_among;
+use crate::configuration::systems::kafka;
+use crate::configuration::systems::parameters::release;
 use crate::data::import::{self, Containers};
 use std::collections::BTreeMap;
 
@@ -75,6 +77,22 @@ fn is_joined(workload: &Workload<'_>) -> bool {
     workload.daemon.is_none_or(|daemon| {
         workload.system != daemon.name || workload.settings.mentions(daemon.joins)
     })
+}
+
+/// Whether a workload has several primaries: pods of a known image that are given no source.
+fn are_independent(workload: &Workload<'_>) -> bool {
+    let (facts, settings) = (&workload.facts, &workload.settings);
+    let is_primary = match settings.value("replication_mode") {
+        "" => {
+            facts.has("official_image") && !is_joined(workload) && !facts.lists("role", "replica")
+        }
+        mode => is_among(mode, "master primary") && facts.lists("role", "primary"),
+    };
+    is_among(workload.system, "mysql postgresql redis")
+        && is_primary
+        && facts.replicas() > 1
+        && !settings.is_partial
+        && !facts.has("joined_by_hand")
 }
 
 /// The items of all workloads: clusters with their workloads inside, and the others alone.
@@ -329,6 +347,13 @@ fn is_cluster(group: &mut [Workload<'_>], doubts: &mut Doubts) -> bool {
     if pods == 1 {
         return is_among(group[0].system, STORES) || group[0].system == "kafka";
     }
+    if let [_, _, ..] = group
+        && let Some(masters) = group.iter_mut().find(|one| are_independent(one))
+    {
+        masters.facts.note("not_joined", true);
+        doubts.assume_about("kubernetes-several-primaries", &masters.facts.name);
+        return false;
+    }
     if group.iter().any(is_joined) {
         if group.len() > 1 && group[0].daemon.is_some() {
             let names = Vec::from_iter(group.iter().map(|one| one.facts.name.as_str()));
@@ -396,6 +421,7 @@ fn describe(group: &[Workload<'_>], objects: &Objects<'_>, doubts: &mut Doubts) 
         }
     }
     if first.daemon.is_none() {
+        cluster.note("operated", true);
         doubts.assume_about("kubernetes-operator", &cluster.name);
     }
     if group.iter().any(|one| one.settings.is_partial) {
@@ -403,7 +429,22 @@ fn describe(group: &[Workload<'_>], objects: &Objects<'_>, doubts: &mut Doubts) 
         doubts.assume_about("kubernetes-settings", &cluster.name);
     }
     let settings = Vec::from_iter(group.iter().map(|one| &one.settings));
-    let values = parameters::read(system, &settings, doubts);
+    let tables = match system {
+        "kafka" => [
+            &kafka::tables(count(group, "controller") == 0)[..],
+            &["kraft"],
+        ]
+        .concat(),
+        _ => parameters::tables(system),
+    };
+    let mut values = parameters::read(&tables, &settings, doubts);
+    values.extend(first.image.and_then(|image| {
+        Some(Item::at(
+            "release",
+            &release(system, &image.value)?,
+            &image.place,
+        ))
+    }));
     if !values.is_empty() {
         cluster
             .items
@@ -514,7 +555,7 @@ fn topics(cluster: &Item, kafka: &Item, objects: &Objects<'_>, doubts: &mut Doub
         for default in cluster.all("parameters").flat_map(|all| &all.items) {
             topic.set(&default.key, &default.value, &replicas.place);
         }
-        for own in parameters::read("kafka", &[&settings], doubts) {
+        for own in parameters::read(&["kafka"], &[&settings], doubts) {
             topic.set(&own.key, &own.value, &own.place);
         }
         found.push(topic);

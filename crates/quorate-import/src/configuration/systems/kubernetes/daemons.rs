@@ -15,6 +15,13 @@ pub(super) struct Daemon {
     pub joins: &'static [&'static str],
 }
 
+impl Daemon {
+    /// Whether an image is named after nothing but this daemon.
+    pub fn is_plain(&self, image: &str) -> bool {
+        words(image).all(|word| is_among(word, self.words) || word == "cp")
+    }
+}
+
 /// Settings of a Vault that keeps its data itself.
 pub(super) const RAFT: &[&str] = &[" raft ", "vault_raft_"];
 
@@ -166,8 +173,8 @@ pub(super) fn find<'a>(
             let listens = ports.iter().any(|port| is_among(&port.value, daemon.ports));
             let (is_named, is_image) =
                 (has_word(name, daemon.words), has_word(image, daemon.words));
-            let is_plain = words(image).all(|word| is_among(word, daemon.words) || word == "cp");
-            let is_it = is_image && (is_plain || listens || is_stateful) || is_named && listens;
+            let is_it = is_image && (daemon.is_plain(image) || listens || is_stateful)
+                || is_named && listens;
             // A cache beside an application does not make the pod a database.
             if is_it && (index == 0 || is_named || is_stateful) {
                 found.push((

@@ -9,6 +9,7 @@ use super::pods::{self, Pod};
 use super::{policies, references, schema};
 use crate::configuration::declared::{Declared, Field, Group};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::source::Source;
 use minijinja::{Value, context};
 use std::collections::BTreeMap;
@@ -131,13 +132,15 @@ pub(super) fn declare(
             .iter_mut()
             .find(|((.., name), _)| text.contains(&format!("{name}-0")))
         {
+            let mut setup = Group::default();
             add_pods(
-                group,
+                &mut setup,
                 &job,
                 &Item::at("", "", &job.owner.place).named("setup"),
                 &[],
                 &mut copy_room,
             );
+            group.jobs.extend(setup.containers);
         }
     }
     Declared {
@@ -170,7 +173,7 @@ fn related(all: &[Item], fields: Vec<Field>, views: &[Value]) -> Vec<(Field, Val
             let selected = templates.iter().filter(|(other, template)| {
                 selects(selector, template) && share_namespace(&all[*other], object)
             });
-            for (other, _) in selected.take(MAX_SELECTED) {
+            for (other, _) in selected.at_most(MAX_SELECTED, "workloads of a Service or budget") {
                 linked[at].push(views[*other].clone());
                 linked[*other].push(views[at].clone());
             }

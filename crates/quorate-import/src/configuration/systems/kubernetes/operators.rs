@@ -6,6 +6,7 @@ use super::scheduling::{self, keep_apart};
 use super::volumes;
 use super::workloads::Workload;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use std::cmp::Ordering;
 
 /// The most pools, replica sets or instance sets of one resource.
@@ -342,6 +343,7 @@ impl<'a> Resource<'a, '_> {
         for path in [
             "postgresql.synchronous",
             "postgresql.parameters.fsync",
+            "postgresql.parameters.wal_sender_timeout",
             "postgresql.parameters.synchronous_commit",
             "failoverDelay",
             "smartShutdownTimeout",
@@ -410,7 +412,10 @@ impl<'a> Resource<'a, '_> {
     /// Crunchy's operator, and Percona's, which derives from it.
     fn crunchy(&mut self) {
         let spec = self.spec;
-        for set in spec.all("instances").take(MAX_PARTS) {
+        for set in spec
+            .all("instances")
+            .at_most(MAX_PARTS, "pools of an operator's resource")
+        {
             let instances = self.members(set.word("name"), set, "replicas", 1);
             instances.join("patroni", "data");
             if !instances.facts.has("anti_affinity")
@@ -457,7 +462,11 @@ impl<'a> Resource<'a, '_> {
         let configuration = spec
             .field("sharding.configsvrReplSet")
             .filter(|_| is_sharded);
-        for set in spec.all("replsets").take(MAX_PARTS).chain(configuration) {
+        for set in spec
+            .all("replsets")
+            .at_most(MAX_PARTS, "pools of an operator's resource")
+            .chain(configuration)
+        {
             let (name, first) = (set.text("name").unwrap_or("cfg"), self.found.len());
             self.members(name, set, "size", 3).join("mongodb", "data");
             self.check_size(set);
@@ -488,7 +497,10 @@ impl<'a> Resource<'a, '_> {
         let kafka = spec.get("kafka").unwrap_or(spec);
         let mut pools = self.objects.near("KafkaNodePool", object);
         pools.retain(|pool| label(pool, "strimzi.io/cluster") == Some(object.id()));
-        for pool in pools.iter().take(MAX_PARTS) {
+        for pool in pools
+            .iter()
+            .at_most(MAX_PARTS, "pools of an operator's resource")
+        {
             let roles = match ["broker", "controller"].map(|role| pool.lists("spec.roles", role)) {
                 [true, true] => "data controller",
                 [false, true] => "controller",

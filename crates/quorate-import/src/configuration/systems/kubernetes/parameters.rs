@@ -1,166 +1,131 @@
-//! The settings of daemons in pods that become parameters of their models. Only numbers and listed
-//! words are taken, so no other value of a variable is kept.
+//! Finds the settings of the tables `[settings]` in pods. Only their interpreted values are kept,
+//! so no other content of a variable is.
 
 use super::objects::Doubts;
 use super::settings::Settings;
-use crate::configuration::amount::{self, Unit};
+use crate::configuration::draft::Protocol;
 use crate::configuration::item::Item;
-use crate::configuration::syntax::shape::is_among;
+use crate::configuration::source::Place;
+use crate::configuration::systems::parameters::{self, value};
+use crate::data::import::{self, Setting, ValueType};
+use crate::scenario::standby_names::StandbyNames;
 
-#[derive(Clone, Copy)]
-enum Type {
-    Count,
-    Bytes,
-    Time(Unit),
-    /// A boolean, or one of these words.
-    Word(&'static str),
-}
+const UNKNOWN: &str = "unknown";
 
-const FLAG: Type = Type::Word("");
-const SECONDS: Type = Type::Time(Unit::Seconds);
-const MILLISECONDS: Type = Type::Time(Unit::Milliseconds);
-
-/// The parameters of a system, each with its names in [`Settings`] if they differ from its own.
-fn known(system: &str) -> &'static [(&'static str, &'static str, Type)] {
+/// The tables of a system's main protocol.
+pub(super) fn tables(system: &str) -> Vec<&str> {
     match system {
-        "etcd" => &[
-            ("election_timeout", "", MILLISECONDS),
-            ("heartbeat_interval", "", MILLISECONDS),
-        ],
-        "zookeeper" => &[
-            ("tick_time", "ticktime tick_time", MILLISECONDS),
-            ("sync_limit", "synclimit sync_limit", Type::Count),
-            ("init_limit", "initlimit init_limit", Type::Count),
-        ],
-        "consul" => &[
-            ("raft_multiplier", "", Type::Count),
-            ("leave_on_terminate", "", FLAG),
-        ],
-        "kafka" => &[
-            ("default_replication_factor", "", Type::Count),
-            ("offsets_topic_replication_factor", "", Type::Count),
-            ("min_insync_replicas", "", Type::Count),
-            (
-                "unclean_leader_election",
-                "unclean_leader_election_enable",
-                FLAG,
-            ),
-            (
-                "replica_lag_time_max",
-                "replica_lag_time_max_ms",
-                MILLISECONDS,
-            ),
-        ],
-        "rabbitmq" => &[
-            (
-                "cluster_partition_handling",
-                "",
-                Type::Word("ignore autoheal pause_minority"),
-            ),
-            ("net_ticktime", "", SECONDS),
-        ],
-        "galera" => &[
-            ("evs.suspect_timeout", "evs_suspect_timeout", SECONDS),
-            ("evs.inactive_timeout", "evs_inactive_timeout", SECONDS),
-            ("pc.ignore_sb", "pc_ignore_sb", FLAG),
-        ],
-        "group_replication" => &[
-            ("single_primary_mode", "", FLAG),
-            ("member_expel_timeout", "", SECONDS),
-        ],
-        "mysql" | "orchestrator" => &[(
-            "semi_sync",
-            "semi_sync_master_enabled semi_sync_source_enabled",
-            FLAG,
-        )],
-        "postgresql" | "repmgr" => &[(
-            "synchronous_number",
-            "num_synchronous_replicas",
-            Type::Count,
-        )],
-        "cloudnativepg" => &[
-            ("synchronous_number", "number", Type::Count),
-            (
-                "data_durability",
-                "datadurability",
-                Type::Word("required preferred"),
-            ),
-            ("failover_quorum", "failoverquorum", FLAG),
-            ("failover_delay", "failoverdelay", SECONDS),
-            ("smart_shutdown_timeout", "smartshutdowntimeout", SECONDS),
-        ],
-        "patroni" => &[
-            ("ttl", "leaderleasedurationseconds ttl", SECONDS),
-            ("loop_wait", "syncperiodseconds loop_wait", SECONDS),
-            ("retry_timeout", "", SECONDS),
-            ("maximum_lag_on_failover", "", Type::Bytes),
-            ("synchronous_mode", "", Type::Word("quorum")),
-            ("synchronous_mode_strict", "", FLAG),
-            ("synchronous_node_count", "", Type::Count),
-            ("failsafe_mode", "", FLAG),
-            ("use_pg_rewind", "", FLAG),
-        ],
-        "redis_sentinel" => &[
-            ("quorum", "monitor quorum", Type::Count),
-            (
-                "down_after_milliseconds",
-                "down_after_milliseconds down_after",
-                MILLISECONDS,
-            ),
-            ("failover_timeout", "", MILLISECONDS),
-            (
-                "min_replicas_to_write",
-                "min_replicas_to_write min_slaves_to_write",
-                Type::Count,
-            ),
-        ],
-        "redis_cluster" => &[
-            ("cluster_node_timeout", "", MILLISECONDS),
-            ("cluster_require_full_coverage", "", FLAG),
-        ],
-        _ => &[],
+        "orchestrator" => vec!["mysql"],
+        "repmgr" | "patroni" => vec!["postgresql", system],
+        "redis_sentinel" | "redis_cluster" => vec!["redis", system],
+        _ => vec![system],
     }
 }
 
-/// A word as the value of a parameter.
-fn parse(word: &str, kind: Type) -> Option<String> {
-    match kind {
-        // The range also tells Sentinel's quorum from the port before it.
-        Type::Count => word.parse::<u8>().ok().map(|count| count.to_string()),
-        Type::Bytes => word.parse::<u64>().ok().map(|bytes| format!("{bytes}B")),
-        Type::Time(unit) => amount::seconds(word, unit)
-            .or_else(|| amount::seconds(&word.to_ascii_uppercase(), unit))
-            .map(amount::written),
-        Type::Word(words) if is_among(word, words) => Some(word.to_owned()),
-        Type::Word(_) if amount::is_on(word) => Some("true".to_owned()),
-        Type::Word(_) => is_among(word, "false no off 0").then(|| "false".to_owned()),
-    }
-}
-
-/// The parameters that the pods of a cluster set.
-pub(super) fn read(system: &str, all: &[&Settings], doubts: &mut Doubts) -> Vec<Item> {
-    // Sentinel's directives name the master before their value.
-    let reach = if system == "redis_sentinel" { 8 } else { 1 };
-    let mut found = Vec::new();
-    for &(name, keys, kind) in known(system) {
-        let keys = if keys.is_empty() { name } else { keys }.split(' ');
-        let uses =
-            Vec::from_iter(keys.flat_map(|key| all.iter().flat_map(move |one| one.after(key))));
-        let item = uses.iter().find_map(|(rest, place)| {
-            let value = rest
-                .split(' ')
-                .take(reach)
-                .find_map(|word| parse(word, kind))?;
-            Some(Item::at(name, &value, place))
-        });
-        match (item, uses.first()) {
-            (Some(item), _) => found.push(item),
-            (None, Some((_, place))) => {
-                doubts.assume_about("default-for-unknown-value", place);
-                found.push(Item::at(name, "unknown", place));
+/// The values that the pods of a cluster give to the settings of some tables, by parameter.
+pub(super) fn read(tables: &[&str], pods: &[&Settings], doubts: &mut Doubts) -> Vec<Item> {
+    let mut found: Vec<Item> = Vec::new();
+    let settings = tables.iter().flat_map(|table| import::settings(table));
+    for setting in settings.filter(|setting| !setting.is_release()) {
+        let name = setting.parameter.as_str();
+        let names = setting.in_pods.split_whitespace().chain(setting.names());
+        let uses = Vec::from_iter(names.flat_map(|key| pods.iter().flat_map(|pod| pod.uses(key))));
+        let Some((_, place)) = uses
+            .first()
+            .filter(|_| !found.iter().any(|it| it.key == name))
+        else {
+            continue;
+        };
+        let interpreted = match name {
+            "save" => save_points(&uses),
+            "synchronous_standby_names" => standby_names(uses[0].0).map(|names| (names, *place)),
+            _ => uses
+                .iter()
+                .find_map(|(rest, place)| Some((first_value(setting, rest)?, *place))),
+        };
+        if setting.per_member {
+            if !uses
+                .iter()
+                .all(|(rest, _)| first_value(setting, rest).is_some())
+            {
+                doubts.assume_about("kubernetes-member-settings", format!("{name} ({place})"));
             }
-            (None, None) => {}
+        } else if let Some((value, place)) = interpreted {
+            found.push(Item::at(name, &value, place));
+        } else {
+            doubts.assume_about("default-for-unknown-value", place);
+            found.push(Item::at(name, UNKNOWN, place));
         }
     }
     found
+}
+
+/// The value among the words after the name of a setting.
+fn first_value(setting: &Setting, rest: &str) -> Option<String> {
+    let mut words = rest.split_whitespace();
+    if setting.after_master {
+        // The master's name and address come first, and its port is no quorum.
+        let is_port = |word: &&str| {
+            setting.kind == ValueType::Count && word.parse::<u32>().is_ok_and(|it| it > 255)
+        };
+        return words
+            .take(8)
+            .filter(|word| !is_port(word))
+            .find_map(|word| value(setting, word));
+    }
+    // An option without a value is switched on.
+    let bare = if setting.kind == ValueType::Flag {
+        "true"
+    } else {
+        ""
+    };
+    value(setting, words.next().unwrap_or(bare))
+}
+
+/// Redis adds up its save points, and `save ""` removes the earlier ones. `uses` has the last first.
+fn save_points<'a>(uses: &[(&str, &'a Place)]) -> Option<(String, &'a Place)> {
+    let mut points = Vec::new();
+    for (rest, _) in uses {
+        let words = rest.split_whitespace();
+        let numbers = Vec::from_iter(words.take_while(|word| word.parse::<u64>().is_ok()));
+        if numbers.len() % 2 == 1 || rest.starts_with(['$', '?']) {
+            return None;
+        }
+        if numbers.is_empty() {
+            break;
+        }
+        points.insert(0, numbers.join(" "));
+    }
+    Some((points.join(" "), uses.first()?.1))
+}
+
+/// Pods are alike, so any standby stands for those that are named.
+fn standby_names(rest: &str) -> Option<String> {
+    let words = Vec::from_iter(rest.split_whitespace());
+    let count = match words[..] {
+        [] => 0,
+        ["any" | "first", count, ..] => count.parse().ok()?,
+        [first, ..] if first.starts_with(['$', '?']) => return None,
+        [first, ..] => first.parse().unwrap_or(1),
+    };
+    let names = StandbyNames {
+        count,
+        is_quorum: words.first() == Some(&"any"),
+        names: vec!["*".to_owned()],
+    };
+    Some(names.to_string())
+}
+
+/// A value of [`read`], unless it could not be interpreted.
+pub(super) fn known<'a>(values: Option<&'a Item>, parameter: &str) -> Option<&'a Item> {
+    values?.get(parameter).filter(|item| item.value != UNKNOWN)
+}
+
+/// Writes the values of [`read`] that belong to some tables.
+pub(super) fn write(protocol: &mut Protocol, tables: &[&str], values: Option<&Item>) {
+    for table in tables {
+        parameters::write_values(protocol, table, |setting| {
+            known(values, &setting.parameter).map(|item| (item, Some(item.value.clone())))
+        });
+    }
 }

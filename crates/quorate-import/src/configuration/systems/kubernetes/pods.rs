@@ -3,6 +3,7 @@
 use super::objects::{Fields, Objects, line_at};
 use crate::configuration::intake::{Tree, folder, joined};
 use crate::configuration::item::Item;
+use crate::configuration::limits::{self, Limited};
 use crate::configuration::source::{Generated, Source, file_name};
 use crate::configuration::syntax::shape::Shape;
 use std::sync::Arc;
@@ -32,7 +33,7 @@ pub(super) fn add_created_maps(all: &mut Vec<Item>, tree: &Tree<'_>) {
         for line in text
             .lines()
             .filter(|line| line.contains("--from-file="))
-            .take(MAX_PARTS)
+            .at_most(MAX_PARTS, "variables or files of a pod")
         {
             let map = created_map(line, &source, tree, &mut room);
             all.extend(map.filter(|map| {
@@ -99,8 +100,15 @@ impl<'a> Pod<'a> {
             .flat_map(|map| self.entries(map))
             .filter(is_short)
             .filter(|one| !one.value.contains('\n'));
-        let mut found = Vec::from_iter(entries.take(MAX_PARTS).cloned());
-        for variable in container.all("env").take(MAX_PARTS) {
+        let mut found = Vec::from_iter(
+            entries
+                .at_most(MAX_PARTS, "variables or files of a pod")
+                .cloned(),
+        );
+        for variable in container
+            .all("env")
+            .at_most(MAX_PARTS, "variables or files of a pod")
+        {
             let name = variable.word("name");
             let mapped = variable
                 .field("valueFrom.configMapKeyRef")
@@ -120,7 +128,10 @@ impl<'a> Pod<'a> {
     /// The entries of ConfigMaps that a container mounts, by path.
     pub fn mounted(&self, container: &Item) -> Vec<(String, &'a Item)> {
         let mut found = Vec::new();
-        for mount in container.all("volumeMounts").take(MAX_PARTS) {
+        for mount in container
+            .all("volumeMounts")
+            .at_most(MAX_PARTS, "variables or files of a pod")
+        {
             let volume = self
                 .spec
                 .all("volumes")
@@ -135,7 +146,12 @@ impl<'a> Pod<'a> {
                     .entries(map)
                     .iter()
                     .filter_map(|entry| Some((mounted_path(mount, map, &entry.key)?, entry)));
-                found.extend(files.take(MAX_PARTS - found.len()));
+                found.extend(files);
+                if found.len() > MAX_PARTS {
+                    limits::exceeded(MAX_PARTS, "variables or files of a pod");
+                    found.truncate(MAX_PARTS);
+                    return found;
+                }
             }
         }
         found

@@ -2,22 +2,16 @@
 
 use super::nodes::Nodes;
 use super::objects::{Doubts, Fields};
+use super::parameters::{self, known};
 use crate::configuration::draft::{Draft, Part, Protocol, list, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::free_name;
+use crate::configuration::systems::{kafka, postgresql};
 use crate::data::operations;
 use std::collections::BTreeMap;
 
 /// The most topics of one Kafka cluster that are simulated, each with different settings.
 const MAX_TOPICS: usize = 3;
-
-/// A fact as a value of TOML.
-pub(super) fn literal(item: &Item) -> String {
-    match item.value.parse::<u32>().is_ok() || item.value.parse::<bool>().is_ok() {
-        true => item.value.clone(),
-        false => quoted(&item.value),
-    }
-}
 
 /// Whether the pods of a workload run another process than the members, and can share their nodes.
 pub(super) fn is_beside(workload: &Item) -> bool {
@@ -140,17 +134,6 @@ impl Placed<'_> {
             .iter()
             .filter(|(_, workload)| workload.lists("role", role));
         having.map(|(node, _)| *node).collect()
-    }
-}
-
-fn copy(protocol: &mut Protocol, parameters: Option<&Item>) {
-    for item in parameters.into_iter().flat_map(|all| &all.items) {
-        if item.value != "unknown"
-            && !item.key.ends_with("replication_factor")
-            && item.key != "brokers"
-        {
-            protocol.from(&item.key, literal(item), item);
-        }
     }
 }
 
@@ -282,33 +265,18 @@ impl Writer<'_, '_> {
         };
         let mut protocol = self.draft.protocol(name, kind, &on);
         protocol.table.put("process", quoted(&process), "");
-        match (cluster.field("parameters.synchronous_number"), system) {
-            (Some(item), "postgresql" | "repmgr") => {
-                if let Ok(count @ 1..) = item.value.parse::<u8>() {
-                    protocol.from(
-                        "synchronous_standby_names",
-                        quoted(&format!("FIRST {count} (*)")),
-                        item,
-                    );
+        let values = cluster.get("parameters");
+        parameters::write(&mut protocol, &parameters::tables(system), values);
+        match system {
+            "postgresql" | "repmgr" | "patroni" => self.standbys(&mut protocol, values, &members),
+            "redis_sentinel" | "redis_cluster"
+                if cluster.word("parameters.appendonly") != "true" =>
+            {
+                if let Some(item) = known(values, "save") {
+                    protocol.from("save", quoted(&item.value), item);
                 }
             }
-            _ if cluster.integer("parameters.quorum") > Some(sentinels.len()) => {
-                self.doubts
-                    .assume_about("kubernetes-sentinel-quorum", &cluster.name);
-                let mut lowered = cluster.get("parameters").cloned();
-                if let Some(parameters) = &mut lowered {
-                    parameters.note("quorum", sentinels.len());
-                }
-                copy(&mut protocol, lowered.as_ref());
-            }
-            _ => copy(&mut protocol, cluster.get("parameters")),
-        }
-        if !sentinels.is_empty() && cluster.integer("parameters.quorum").is_none() {
-            protocol.put(
-                "quorum",
-                (sentinels.len() / 2 + 1).to_string(),
-                "assumed: a majority",
-            );
+            _ => {}
         }
         let mut signal = format!("{name}.writable");
         match system {
@@ -365,7 +333,19 @@ impl Writer<'_, '_> {
                     quoted(&self.process(placed, "postgres", &members)),
                     "",
                 );
+                // Operators archive by other means than a setting.
+                if !["parameters.archive", "operated", "partial"]
+                    .iter()
+                    .any(|key| cluster.has(key))
+                {
+                    protocol.put("archive", "false", "no restore_command");
+                }
                 self.recover(name, kind);
+            }
+            "rabbitmq" => {
+                if let Some(item) = known(values, "cluster_partition_handling") {
+                    protocol.from(&item.key, quoted(&item.value), item);
+                }
             }
             "mongodb" => {
                 if !arbiters.is_empty() {
@@ -383,6 +363,7 @@ impl Writer<'_, '_> {
             }
             "redis_sentinel" => {
                 self.primary(&process, &members);
+                self.quorum(&mut protocol, cluster, sentinels.len());
                 _ = protocol.put(
                     "sentinel_process",
                     quoted(&self.process(placed, "redis_sentinel", &sentinels)),
@@ -399,9 +380,11 @@ impl Writer<'_, '_> {
         if system == "rabbitmq" {
             self.doubts.assume_about("kubernetes-queue", &cluster.name);
             let queue = self.draft.name(&format!("{name}_queue"));
-            let mut protocol =
-                self.draft
-                    .protocol(&queue, "quorum_queue", &members[..members.len().min(3)]);
+            let size = cluster
+                .integer("parameters.initial_cluster_size")
+                .unwrap_or(3);
+            let on = &members[..size.max(1).min(members.len())];
+            let mut protocol = self.draft.protocol(&queue, "quorum_queue", on);
             protocol.put("process", quoted(&process), "").put(
                 "alive",
                 quoted(&format!("{name}.running")),
@@ -411,6 +394,33 @@ impl Writer<'_, '_> {
             signal = format!("{queue}.writable");
         }
         signal
+    }
+
+    fn standbys(&mut self, protocol: &mut Protocol, values: Option<&Item>, members: &[usize]) {
+        let counted = known(values, "synchronous_number")
+            .map(|count| Item::at("", &format!("FIRST {} (*)", count.value), &count.place));
+        let names = known(values, "synchronous_standby_names").or(counted.as_ref());
+        let commit = known(values, "synchronous_commit");
+        postgresql::standbys(self.draft, protocol, members, names, commit);
+    }
+
+    fn quorum(&mut self, protocol: &mut Protocol, cluster: &Item, sentinels: usize) {
+        let stated = cluster
+            .field("parameters.quorum")
+            .zip(cluster.integer("parameters.quorum"));
+        if let Some((item, quorum)) = stated {
+            if quorum > sentinels {
+                self.doubts
+                    .assume_about("kubernetes-sentinel-quorum", &cluster.name);
+            }
+            protocol.from("quorum", quorum.min(sentinels).to_string(), item);
+        } else if sentinels > 0 {
+            protocol.put(
+                "quorum",
+                (sentinels / 2 + 1).to_string(),
+                "assumed: a majority",
+            );
+        }
     }
 
     /// The condition that Vault answers, with its own Raft or with Consul as its storage.
@@ -430,6 +440,7 @@ impl Writer<'_, '_> {
             "false",
             "Vault's default",
         );
+        parameters::write(&mut protocol, &["vault"], placed.cluster.get("parameters"));
         self.draft.assume_about("consul-raft", &process);
         self.draft.add(Part::Protocols, protocol.table);
         reachable(&format!("{}.writable", placed.name))
@@ -479,7 +490,7 @@ impl Writer<'_, '_> {
         brokers
             .iter()
             .for_each(|node| self.draft.role(*node, &process, "broker"));
-        let store = self.store(cluster);
+        let (store, tables) = (self.store(cluster), kafka::tables(controllers.is_empty()));
         let controller = if let Some(store) = store {
             self.doubts
                 .assume_about("kubernetes-kafka-zookeeper", &cluster.name);
@@ -506,6 +517,7 @@ impl Writer<'_, '_> {
             }
             let mut protocol = self.draft.protocol(name, "kraft", &controllers);
             protocol.put("process", quoted(&own), "");
+            parameters::write(&mut protocol, &["kraft"], cluster.get("parameters"));
             self.draft.add(Part::Protocols, protocol.table);
             format!("{name}.committing")
         };
@@ -541,12 +553,8 @@ impl Writer<'_, '_> {
             } else {
                 &topic.name
             };
-            let mut topic = std::borrow::Cow::Borrowed(topic);
             if factor.max(in_sync) > copies {
                 self.doubts.assume_about("kubernetes-topic-size", title);
-                topic
-                    .to_mut()
-                    .note("min_insync_replicas", in_sync.min(copies));
             }
             let partition = self.draft.name(&format!("{title}_partition"));
             let mut protocol = self.draft.protocol(&partition, "kafka", &brokers[..copies]);
@@ -555,7 +563,10 @@ impl Writer<'_, '_> {
                 quoted(&controller),
                 "",
             );
-            copy(&mut protocol, Some(&topic));
+            if let Some(item) = known(Some(topic), "min_insync_replicas") {
+                protocol.from(&item.key, in_sync.min(copies).to_string(), item);
+            }
+            parameters::write(&mut protocol, &tables, Some(topic));
             self.draft.add(Part::Protocols, protocol.table);
             services.push((title.clone(), reachable(&format!("{partition}.writable"))));
         }

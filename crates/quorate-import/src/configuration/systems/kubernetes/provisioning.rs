@@ -5,6 +5,7 @@ use super::nodes::knows_better;
 use super::objects::{Fields, Objects};
 use crate::configuration::intake::{Intake, is_in_etc, label};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::shape::{Shape, is_among};
 use std::collections::BTreeSet;
@@ -119,7 +120,7 @@ fn of_commands(source: &Arc<Source>) -> Vec<Vec<Item>> {
         )?;
         Some(numbered(control, workers, &source.unquoted(at + 1)))
     });
-    clusters.take(MAX_NODES).collect()
+    clusters.at_most(MAX_NODES, "Kubernetes nodes").collect()
 }
 
 /// The longest output of `kubectl get nodes` in a document.
@@ -140,23 +141,21 @@ fn of_listing(source: &Arc<Source>) -> Option<Vec<Item>> {
         .iter()
         .flatten()
         .any(|(_, is_control, ..)| !is_control);
-    let nodes =
-        table
-            .iter()
-            .flatten()
-            .take(MAX_NODES)
-            .map(|(name, is_control, version, number)| {
-                // These distributions do not taint their control plane, and MicroK8s does not label it.
-                let is_untainted = version.contains('+') || name.starts_with("minikube");
-                let is_alone =
-                    table.len() == 1 && !version.contains('-') && !name.starts_with("aks");
-                node(
-                    name,
-                    *is_control || is_alone,
-                    !is_control || !has_workers || is_untainted,
-                    &source.unquoted(*number),
-                )
-            });
+    let nodes = table
+        .iter()
+        .flatten()
+        .at_most(MAX_NODES, "Kubernetes nodes")
+        .map(|(name, is_control, version, number)| {
+            // These distributions do not taint their control plane, and MicroK8s does not label it.
+            let is_untainted = version.contains('+') || name.starts_with("minikube");
+            let is_alone = table.len() == 1 && !version.contains('-') && !name.starts_with("aks");
+            node(
+                name,
+                *is_control || is_alone,
+                !is_control || !has_workers || is_untainted,
+                &source.unquoted(*number),
+            )
+        });
     Some(nodes.collect())
 }
 
@@ -185,7 +184,7 @@ fn of_hosts(hosts: &[Item]) -> Vec<Item> {
         facts.note("address", &host.value);
         (is_control || is_worker).then_some(facts)
     });
-    let nodes = Vec::from_iter(nodes.take(MAX_NODES));
+    let nodes = Vec::from_iter(nodes.at_most(MAX_NODES, "Kubernetes nodes"));
     if nodes.iter().any(|one| one.has("control")) {
         nodes
     } else {

@@ -4,11 +4,12 @@ use super::balancers;
 use super::control_plane::{self, setting};
 use super::nodes::{API_PORT, Nodes, stated};
 use super::objects::{Doubts, Fields};
-use super::protocols::{Writer, is_beside, literal};
+use super::protocols::{Writer, is_beside};
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::free_name;
 use crate::configuration::syntax::shape::is_among;
+use crate::configuration::systems::parameters::literal;
 use crate::configuration::systems::{ensemble, keepalived};
 use std::collections::BTreeMap;
 
@@ -338,13 +339,13 @@ fn write_workload(
                 | "pod_management_policy",
                 _,
             ) => {
-                protocol.from(&fact.key, literal(fact), fact);
+                protocol.from(&fact.key, literal(&fact.value), fact);
             }
             ("topology_spread", _) if has_zones || fact.word("topology_key") != "zone" => {
                 for item in &fact.items {
                     protocol.from(
                         &format!("topology_spread.{}", item.key),
-                        literal(item),
+                        literal(&item.value),
                         item,
                     );
                 }

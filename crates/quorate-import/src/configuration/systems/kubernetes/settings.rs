@@ -8,10 +8,21 @@ use crate::configuration::source::Place;
 /// The bytes that are searched for one workload.
 const MAX_BYTES: usize = 256 << 10;
 
+/// A name up to this length is too common as the end of another one: `ttl` and `member_slots_ttl`.
+const SHORT_NAME: usize = 8;
+
+struct Line {
+    /// Words in lower case with `_` for `-` and `.`, between single spaces.
+    words: String,
+    /// The first word of the line that this one is indented below.
+    section: String,
+    place: Place,
+}
+
 #[derive(Default)]
 pub(super) struct Settings {
-    /// Words in lower case with `_` for `-` and `.`, between single spaces. Later lines override.
-    lines: Vec<(String, Place)>,
+    /// Later lines override.
+    lines: Vec<Line>,
     size: usize,
     /// Whether the pod also has settings that the manifests do not show.
     pub is_partial: bool,
@@ -59,66 +70,86 @@ impl Settings {
     }
 
     /// Adds a field and everything in it.
-    pub fn add_all(&mut self, section: Option<&Item>) {
-        if let Some(section) = section.filter(|_| self.size <= MAX_BYTES) {
-            self.add(&section.key, &section.value, &section.place);
-            section
-                .items
-                .iter()
-                .for_each(|item| self.add_all(Some(item)));
+    pub fn add_all(&mut self, field: Option<&Item>) {
+        if let Some(field) = field {
+            self.add_below("", field);
+        }
+    }
+
+    fn add_below(&mut self, section: &str, field: &Item) {
+        if self.size <= MAX_BYTES {
+            self.add_lines(section, &field.key, &field.value, &field.place);
+            for item in &field.items {
+                self.add_below(&field.key, item);
+            }
         }
     }
 
     pub fn add(&mut self, key: &str, text: &str, place: &Place) {
+        self.add_lines("", key, text, place);
+    }
+
+    fn add_lines(&mut self, section: &str, key: &str, text: &str, place: &Place) {
+        // The lines that the present one may be below, with their indentation.
+        let mut above: Vec<(usize, String)> = Vec::new();
         for (index, line) in text.lines().enumerate() {
             self.size += line.len() + 1;
             if self.size > MAX_BYTES {
                 self.is_partial = true;
                 return;
             }
-            if line.trim_start().starts_with(['#', ';', '%']) {
+            if line.trim().is_empty() && index > 0 || line.trim_start().starts_with(['#', ';', '%'])
+            {
                 continue;
             }
-            let mut plain = String::from(" ");
-            let words = line.split(|c: char| c.is_whitespace() || "=:,;\"'(){}[]\\".contains(c));
-            for word in (index == 0)
-                .then_some(key)
-                .into_iter()
-                .chain(words)
-                .filter(|word| !word.is_empty())
-            {
-                let word = word.trim_start_matches("--").to_ascii_lowercase();
-                let is_number = word
-                    .trim_start_matches("pt")
-                    .starts_with(|c: char| c.is_ascii_digit());
-                plain += &if is_number {
-                    word
-                } else {
-                    word.replace(['-', '.'], "_")
-                };
-                plain.push(' ');
-            }
-            self.lines.push((plain, line_at(place, index)));
+            let parts = line.split(|c: char| c.is_whitespace() || "=:,;\"'(){}[]\\".contains(c));
+            let own = Vec::from_iter(parts.filter(|word| !word.is_empty()).map(normalised));
+            let key = (index == 0 && !key.is_empty()).then(|| normalised(key));
+            let words = String::from_iter(key.iter().chain(&own).flat_map(|word| [word, " "]));
+            let indentation = line.len() - line.trim_start().len();
+            above.truncate(above.partition_point(|(outer, _)| *outer < indentation));
+            self.lines.push(Line {
+                words: format!(" {words}"),
+                section: above.last().map_or(section, |(_, name)| name).to_owned(),
+                place: line_at(place, index),
+            });
+            above.extend(own.into_iter().next().map(|first| (indentation, first)));
         }
     }
 
     pub fn mentions(&self, parts: &[&str]) -> bool {
-        self.lines
-            .iter()
-            .any(|(line, _)| parts.iter().any(|part| line.contains(part)))
+        let mut lines = self.lines.iter();
+        lines.any(|line| parts.iter().any(|part| line.words.contains(part)))
     }
 
     /// What follows each occurrence of a key, the last first. A prefix such as `KAFKA_CFG_` is allowed.
     pub fn after(&self, key: &str) -> Vec<(&str, &Place)> {
+        self.find(key, |_, before| before.ends_with([' ', '_']))
+    }
+
+    /// The same for a name in the tables `[settings]`. A short one is a whole word in its section.
+    pub fn uses(&self, name: &str) -> Vec<(&str, &Place)> {
+        let mut path = name.rsplit('/');
+        let (key, section) = (path.next().unwrap_or_default(), path.next());
+        if key.len() > SHORT_NAME || !key.chars().all(|c| c.is_ascii_lowercase()) {
+            return self.after(&normalised(key));
+        }
+        self.find(key, |line, before| {
+            let is_inside = |section: &str| line.section == section || before.contains(section);
+            // `redis-cli save` is a command.
+            before.ends_with(' ') && !before.ends_with("_cli ") && section.is_none_or(is_inside)
+        })
+    }
+
+    /// `fits` is given the line and its words before the key.
+    fn find(&self, key: &str, fits: impl Fn(&Line, &str) -> bool) -> Vec<(&str, &Place)> {
         let mut found = Vec::new();
-        for (line, place) in self.lines.iter().rev() {
-            for (at, _) in line.rmatch_indices(key) {
-                if line[..at].ends_with([' ', '_']) {
-                    found.extend(
-                        line[at + key.len()..]
-                            .strip_prefix(' ')
-                            .map(|rest| (rest, place)),
-                    );
+        for line in self.lines.iter().rev() {
+            for (at, _) in line.words.rmatch_indices(key) {
+                if let Some(rest) = line.words[at + key.len()..].strip_prefix(' ')
+                    && fits(line, &line.words[..at])
+                {
+                    found.push((rest, &line.place));
                 }
             }
         }
@@ -137,6 +168,16 @@ impl Settings {
     pub fn words(&self) -> impl Iterator<Item = &str> {
         self.lines
             .iter()
-            .flat_map(|(line, _)| line.split_whitespace())
+            .flat_map(|line| line.words.split_whitespace())
+    }
+}
+
+fn normalised(word: &str) -> String {
+    let word = word.trim_start_matches("--").to_ascii_lowercase();
+    let digits = word.trim_start_matches("pt").trim_start_matches('-');
+    if digits.starts_with(|c: char| c.is_ascii_digit()) {
+        word
+    } else {
+        word.replace(['-', '.'], "_")
     }
 }

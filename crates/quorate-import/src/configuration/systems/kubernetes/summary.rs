@@ -10,6 +10,7 @@ use crate::configuration::declared::Field;
 use crate::configuration::formats::kubernetes::FORMAT;
 use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::File;
 use crate::configuration::syntax::shape::is_among;
 use std::collections::{BTreeMap, BTreeSet};
@@ -57,7 +58,7 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
     let mut all = distinct(all, &mut invalid, &mut doubts);
     // The fields of static pods are checked too, but they are no workloads.
     let applied = ..all.len();
-    all.extend(control.into_iter().take(MAX_WORKLOADS));
+    all.extend(control.into_iter().at_most(MAX_WORKLOADS, "static pods"));
     let objects = Objects::new(&all[applied]);
     let mut facts = machines(&objects, &mut doubts);
     let mut found = read_workloads(&all[applied], &objects, &mut doubts);
@@ -231,7 +232,7 @@ fn machines(objects: &Objects<'_>, doubts: &mut Doubts) -> Vec<Item> {
             doubts.assume_about("kubernetes-kind", cluster.place.source.name());
         }
         let (has_workers, mut numbers) = (cluster.lists("nodes.role", "worker"), [0, 0]);
-        for node in cluster.all("nodes").take(MAX_NODES) {
+        for node in cluster.all("nodes").at_most(MAX_NODES, "Kubernetes nodes") {
             let is_worker = node.word("role") == "worker";
             let (role, number) = (
                 if is_worker { "worker" } else { "control" },

@@ -26,6 +26,8 @@ pub(super) struct Workload<'a> {
     /// The template of its pods, unless an operator creates them.
     pub template: Option<&'a Item>,
     pub daemon: Option<&'static Daemon>,
+    /// The daemon's image, if its tag can be taken for the daemon's release.
+    pub image: Option<&'a Item>,
     /// The replicated system that it is part of; empty if none.
     pub system: &'static str,
     /// The name of that cluster, where an operator's resource states it.
@@ -56,6 +58,7 @@ impl<'a> Workload<'a> {
             facts,
             template: None,
             daemon: None,
+            image: None,
             system: "",
             cluster: String::new(),
             settings: Settings::default(),
@@ -104,6 +107,9 @@ pub(super) fn read<'a>(object: &'a Item, objects: &Objects<'_>) -> Option<Worklo
     let mut workload = Workload::new(object, name, modelled, replicas, 1);
     let daemon = daemons::find(name, pod, kind == "StatefulSet");
     (workload.template, workload.daemon) = (Some(template), daemon.map(|(daemon, _)| daemon));
+    workload.image = daemon
+        .filter(|(daemon, container)| daemon.is_plain(daemons::image_name(container)))
+        .and_then(|(_, container)| container.get("image"));
     let facts = &mut workload.facts;
     scheduling::read(facts, pod, Some(template), objects);
     volumes::read(

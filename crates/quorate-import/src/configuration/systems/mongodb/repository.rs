@@ -3,6 +3,7 @@
 use crate::configuration::formats::mongodb::{FORMAT, REPLICA_SET};
 use crate::configuration::intake::{Intake, folder, label};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::File;
 use crate::configuration::syntax::tokens::is_host;
 use crate::configuration::systems::ensemble::MAX_MEMBERS;
@@ -80,7 +81,7 @@ fn seeds(word: &str) -> Option<(&str, Vec<&str>)> {
         }
         None => word.rsplit('=').next()?.split_once('/')?,
     };
-    let hosts = Vec::from_iter(hosts.split(',').take(MAX_MEMBERS));
+    let hosts = Vec::from_iter(hosts.split(',').at_most(MAX_MEMBERS, "MongoDB members"));
     hosts
         .iter()
         .all(|host| is_host(host))

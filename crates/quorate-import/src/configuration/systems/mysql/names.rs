@@ -1,6 +1,7 @@
 //! What the names of machines suggest, where no setting decides.
 
 use super::peers::MAX_PEERS;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::Site;
 use crate::configuration::syntax::shape::is_among;
 
@@ -28,6 +29,6 @@ pub fn in_host_lists(site: &Site, test: impl Fn(&str) -> bool) -> Vec<&str> {
     let entries = site.hosts.iter().flat_map(|host| host.items("hosts"));
     entries
         .filter_map(|one| one.words().chain([one.name.as_str()]).find(|who| test(who)))
-        .take(MAX_PEERS)
+        .at_most(MAX_PEERS, "MySQL servers")
         .collect()
 }

@@ -1,6 +1,7 @@
 //! Lists of addresses in one setting.
 
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 
 /// The limit on the addresses that are read from one list.
 pub const MAX_PEERS: usize = 256;
@@ -16,6 +17,6 @@ pub fn peers(item: &Item) -> Vec<&str> {
     list.split(',')
         .map(|who| who.trim().trim_start_matches("mysql://"))
         .filter(|who| !who.is_empty())
-        .take(MAX_PEERS)
+        .at_most(MAX_PEERS, "MySQL servers")
         .collect()
 }

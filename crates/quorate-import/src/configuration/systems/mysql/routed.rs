@@ -5,6 +5,7 @@ use super::peers::{MAX_PEERS, peers};
 use crate::configuration::container::words_of;
 use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_self;
 use crate::configuration::site::{Host, Site};
 use crate::configuration::syntax::tokens::is_host;
@@ -36,14 +37,14 @@ pub fn rows<'a>(site: &'a Site, table: &'a str) -> Vec<&'a Item> {
     items
         .filter(|item| item.is(table))
         .chain(facts(site, table))
-        .take(MAX_PEERS)
+        .at_most(MAX_PEERS, "MySQL servers")
         .collect()
 }
 
 /// The distinct addresses of servers of ProxySQL or MaxScale.
 pub fn addresses<'a>(servers: impl IntoIterator<Item = &'a Item>) -> Vec<&'a str> {
     let mut all = Vec::new();
-    for server in servers.into_iter().take(MAX_PEERS) {
+    for server in servers.into_iter().at_most(MAX_PEERS, "MySQL servers") {
         let address = server.text("address").or_else(|| server.text("hostname"));
         all.extend(address.filter(|who| !all.contains(who)));
     }
@@ -99,7 +100,7 @@ pub fn listed<'a>(host: &'a Host, list: Option<&Item>) -> Vec<&'a Item> {
         list.is_none_or(|list| list.value.split(',').any(|name| name.trim() == server.name))
     };
     sections(host, "server")
-        .take(MAX_PEERS)
+        .at_most(MAX_PEERS, "MySQL servers")
         .filter(is_listed)
         .collect()
 }

@@ -4,6 +4,7 @@ use super::options::{candidates, contained, facts, is_server, is_set, option};
 use super::peers::MAX_PEERS;
 use super::{names, routed};
 use crate::configuration::draft::Draft;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_self;
 use crate::configuration::site::{Host, Site};
 use crate::configuration::syntax::tokens::is_host;
@@ -53,33 +54,35 @@ fn links(draft: &Draft<'_>, servers: &[usize]) -> Vec<Link> {
             .find(who)
             .filter(|one| !is_self(who) && servers.contains(one))
     };
-    let links = facts(draft.site, "source").take(MAX_PEERS).map(|item| {
-        let by_port = |who: &str, key: &str| {
-            // An unknown address may be that of the containers' host.
-            let who = draft.machines.find(who).map_or("localhost", |_| who);
-            let port = item
-                .text(key)?
-                .parse()
-                .ok()
-                .filter(|port| *port != routed::PORT)?;
-            draft
-                .machines
-                .behind_port(who, port)
-                .filter(|one| servers.contains(one))
-        };
-        let source =
-            find(&item.used("protocol.database.on").value).or_else(|| by_port(&item.value, "port"));
-        let replica = item
-            .all("on")
-            .chain(item.get("saved_on"))
-            .chain(item.get("run_on"))
-            .find_map(|on| find(&on.value))
-            .or_else(|| by_port(item.text("on").unwrap_or("localhost"), "on_port"));
-        Link {
-            replica: replica.filter(|_| replica != source),
-            source,
-        }
-    });
+    let links = facts(draft.site, "source")
+        .at_most(MAX_PEERS, "MySQL servers")
+        .map(|item| {
+            let by_port = |who: &str, key: &str| {
+                // An unknown address may be that of the containers' host.
+                let who = draft.machines.find(who).map_or("localhost", |_| who);
+                let port = item
+                    .text(key)?
+                    .parse()
+                    .ok()
+                    .filter(|port| *port != routed::PORT)?;
+                draft
+                    .machines
+                    .behind_port(who, port)
+                    .filter(|one| servers.contains(one))
+            };
+            let source = find(&item.used("protocol.database.on").value)
+                .or_else(|| by_port(&item.value, "port"));
+            let replica = item
+                .all("on")
+                .chain(item.get("saved_on"))
+                .chain(item.get("run_on"))
+                .find_map(|on| find(&on.value))
+                .or_else(|| by_port(item.text("on").unwrap_or("localhost"), "on_port"));
+            Link {
+                replica: replica.filter(|_| replica != source),
+                source,
+            }
+        });
     links.collect()
 }
 
@@ -97,7 +100,11 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
     let is_replica_set = facts(site, "replica_set").next().is_some();
     if named.is_empty() && is_replica_set {
         let instances = facts(site, "seed").chain(facts(site, "added"));
-        named.extend(instances.take(MAX_PEERS).map(|item| item.value.as_str()));
+        named.extend(
+            instances
+                .at_most(MAX_PEERS, "MySQL servers")
+                .map(|item| item.value.as_str()),
+        );
     }
     let is_linked = is_replica_set || facts(site, "source").next().is_some();
     let mut hosts = candidates(site);
@@ -120,7 +127,7 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
     if named.is_empty() && !hosts.is_empty() {
         named.extend(
             facts(site, "source")
-                .take(MAX_PEERS)
+                .at_most(MAX_PEERS, "MySQL servers")
                 .map(|item| item.value.as_str()),
         );
         hosts.retain(|host| !is_read_only(&site.hosts[*host]));
@@ -221,7 +228,7 @@ fn has_replica_container(site: &Site) -> bool {
 fn add_listed(draft: &mut Draft<'_>, servers: &mut BTreeSet<usize>) {
     let (site, known) = (draft.site, servers.len());
     let mut listed = routed::servers(site);
-    let commands = Vec::from_iter(facts(site, "source").take(MAX_PEERS));
+    let commands = Vec::from_iter(facts(site, "source").at_most(MAX_PEERS, "MySQL servers"));
     if listed.is_empty() && known < 2 && !commands.is_empty() {
         listed.extend(
             commands
@@ -388,7 +395,7 @@ impl Topology {
         let mut listed = routed::servers(draft.site);
         listed.extend(
             facts(draft.site, "added")
-                .take(MAX_PEERS)
+                .at_most(MAX_PEERS, "MySQL servers")
                 .map(|item| item.value.as_str()),
         );
         let is_plain = |host: &Host| {

@@ -2,8 +2,8 @@
 
 use super::descriptor::{Program, Script, System};
 use super::haproxy::looks_for_postgres;
+use super::parameters;
 use super::{etcd, postgresql};
-use crate::configuration::amount;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{is_address, is_distinctive, port_of};
@@ -276,11 +276,19 @@ fn write_cluster(
         }
         draft.assume_that("patroni-standby");
     }
-    write_settings(&mut protocol, host);
-    write_retention(draft, &mut protocol, host);
+    parameters::write(&mut protocol, "patroni", |name| {
+        match Vec::from_iter(name.split('/'))[..] {
+            [.., "restore_command"] => archive(host),
+            ref path @ ["watchdog", _] => host.setting("patroni", path),
+            ref path => dynamic(host, path),
+        }
+    });
+    if archive(host).is_none() && site.with("patroni").next().is_some() {
+        protocol.put("archive", "false", "no restore_command");
+    }
     write_tags(draft, &mut protocol, &machines);
     write_priorities(draft, &mut protocol, &machines);
-    let parameter = |key| {
+    let parameter = |key: &str| {
         dynamic(host, &["postgresql", "parameters", key]).or_else(|| postgresql::setting(host, key))
     };
     postgresql::standbys(
@@ -290,10 +298,7 @@ fn write_cluster(
         parameter("synchronous_standby_names"),
         parameter("synchronous_commit"),
     );
-    protocol.time(
-        "link_timeout",
-        parameter("wal_sender_timeout").filter(|item| item.seconds() != Some(0.0)),
-    );
+    parameters::write(&mut protocol, "postgresql", parameter);
     if let Some(item) = dynamic(host, &["standby_cluster"]) {
         item.used(format!("protocol.{name}"));
         draft.assume_that("patroni-only-standby");
@@ -446,107 +451,6 @@ fn archive(host: &Host) -> Option<&Item> {
         .into_iter()
         .find_map(|section| dynamic(host, &["postgresql", section, "restore_command"]))
         .or_else(|| postgresql::setting(host, "restore_command"))
-}
-
-/// How long an absent replica can still catch up.
-fn write_retention(draft: &Draft<'_>, protocol: &mut Protocol, host: &Host) {
-    if let Some(item) = archive(host) {
-        protocol.from("archive", "true", item);
-        return;
-    }
-    if draft.site.with("patroni").next().is_none() {
-        return;
-    }
-    protocol.put("archive", "false", "no restore_command");
-    protocol.flag("use_slots", dynamic(host, &["postgresql", "use_slots"]));
-    if let Some(item) = dynamic(host, &["member_slots_ttl"])
-        && let Some(seconds) = item.seconds()
-    {
-        // Zero is the default of old releases only, so it is written too.
-        let value = quoted(&amount::written(seconds));
-        protocol.table.from("member_slots_ttl", value, item);
-    }
-    let parameter = |key| dynamic(host, &["postgresql", "parameters", key]);
-    let kept = [("wal_keep_size", 1), ("wal_keep_segments", 16)]
-        .into_iter()
-        .find_map(|(key, factor)| {
-            let item = parameter(key)?;
-            Some((item, mebibytes(&item.value)?.checked_mul(factor)?))
-        });
-    if let Some((item, size)) = kept {
-        protocol.from("wal_keep_size", quoted(&format!("{size}MiB")), item);
-    }
-}
-
-/// A size of PostgreSQL whose default unit is MB, which is 2^20 bytes there.
-fn mebibytes(text: &str) -> Option<u64> {
-    let digits = text.trim_end_matches(|letter: char| !letter.is_ascii_digit());
-    let factor = match text[digits.len()..].trim() {
-        "" | "MB" => 1,
-        "GB" => 1 << 10,
-        "TB" => 1 << 20,
-        _ => return None,
-    };
-    digits.parse::<u64>().ok()?.checked_mul(factor)
-}
-
-fn write_settings(protocol: &mut Protocol, host: &Host) {
-    let said = |key| dynamic(host, &[key]);
-    for key in ["ttl", "loop_wait", "retry_timeout"] {
-        protocol.time(key, said(key));
-    }
-    protocol.time(
-        "primary_start_timeout",
-        said("primary_start_timeout").or(said("master_start_timeout")),
-    );
-    let is_synchronous =
-        said("synchronous_mode").is_some_and(|item| item.is_on() || item.value == "quorum");
-    for (key, matters) in [
-        ("maximum_lag_on_failover", true),
-        ("maximum_lag_on_syncnode", is_synchronous),
-    ] {
-        if let Some(item) = said(key).filter(|_| matters)
-            && let Ok(bytes) = item.value.parse::<u64>()
-        {
-            protocol.from(key, quoted(&format!("{bytes}B")), item);
-        }
-    }
-    match said("synchronous_mode") {
-        Some(item) if item.value == "quorum" => {
-            protocol.from("synchronous_mode", quoted("quorum"), item)
-        }
-        item => protocol.flag("synchronous_mode", item),
-    };
-    protocol.number("synchronous_node_count", said("synchronous_node_count"));
-    for key in [
-        "synchronous_mode_strict",
-        "failsafe_mode",
-        "check_timeline",
-        "pause",
-    ] {
-        protocol.flag(key, said(key));
-    }
-    for key in [
-        "use_pg_rewind",
-        "remove_data_directory_on_diverged_timelines",
-    ] {
-        protocol.flag(key, dynamic(host, &["postgresql", key]));
-    }
-    let modes = [
-        ("off", "off"),
-        ("false", "off"),
-        ("automatic", "automatic"),
-        ("required", "required"),
-    ];
-    protocol.word(
-        "watchdog.mode",
-        host.setting("patroni", &["watchdog", "mode"]),
-        &modes,
-    );
-    match host.setting("patroni", &["watchdog", "safety_margin"]) {
-        Some(item) if item.value == "-1" => protocol.from("watchdog.safety_margin", "-1", item),
-        item => protocol.time("watchdog.safety_margin", item),
-    };
 }
 
 fn write_tags(draft: &mut Draft<'_>, protocol: &mut Protocol, members: &[usize]) {

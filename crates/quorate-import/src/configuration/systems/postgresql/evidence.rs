@@ -4,6 +4,7 @@ use crate::configuration::draft::Draft;
 use crate::configuration::formats::postgresql::EVIDENCE;
 use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, dedup, is_address, is_self, port_of};
 use crate::configuration::secret::has_secret;
 use crate::configuration::site::{File, Site};
@@ -116,7 +117,7 @@ fn described_voter(line: &str) -> Option<String> {
         .iter()
         .copied()
         .filter(|word| word.contains(|c: char| c.is_ascii_digit()));
-    let names = Vec::from_iter(names.take(MAX_MEMBERS));
+    let names = Vec::from_iter(names.at_most(MAX_MEMBERS, "PostgreSQL servers"));
     let is_denied = words
         .windows(2)
         .any(|pair| is_among(pair[0], "no not without") && (pair[1] == "a" || is_voter(pair[1])));
@@ -238,7 +239,9 @@ pub fn named_after(draft: &mut Draft<'_>, program: &str, host: usize) -> Vec<usi
         let is_server = stem.trim_end_matches("server").ends_with(program);
         (is_server && !is_self(&entry.name)).then_some((name, entry.name.as_str()))
     });
-    let servers = BTreeSet::from_iter(servers).into_iter().take(MAX_MEMBERS);
+    let servers = BTreeSet::from_iter(servers)
+        .into_iter()
+        .at_most(MAX_MEMBERS, "PostgreSQL servers");
     let mut found = Vec::from_iter(
         servers.map(|(name, address)| draft.machines.introduce(name, address, host)),
     );

@@ -1,6 +1,7 @@
 //! PostgreSQL without Patroni: one server, streaming replicas, or repmgr.
 
 use super::descriptor::{Program, System};
+use super::parameters;
 use super::replicated;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
@@ -230,10 +231,7 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
             ["monitor.interval", "monitor.timeout", "monitor.attempts"],
         );
     }
-    protocol.time(
-        "link_timeout",
-        said("wal_sender_timeout").filter(|item| item.seconds() != Some(0.0)),
-    );
+    parameters::write(&mut protocol, "postgresql", said);
     draft.add(Part::Protocols, protocol.table);
     if automatic.is_some() {
         // repmgrd holds only one election.

@@ -4,6 +4,7 @@ use crate::configuration::container::Container;
 use crate::configuration::draft::{Backend, Draft, Part, Proxy, quoted};
 use crate::configuration::formats::postgresql::PGBOUNCER;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, dedup, is_self, port_of};
 use crate::configuration::site::{File, Host, Site};
 use crate::configuration::systems::descriptor::{Program, System};
@@ -118,7 +119,11 @@ fn poolers<'a>(draft: &mut Draft<'a>) -> Vec<Pooler<'a>> {
         let databases = sections
             .flat_map(|one| &one.items)
             .filter(|one| !one.key.starts_with('%'));
-        let targets = Vec::from_iter(databases.take(MAX_DATABASES).map(target));
+        let targets = Vec::from_iter(
+            databases
+                .at_most(MAX_DATABASES, "PgBouncer databases")
+                .map(target),
+        );
         let port = host
             .setting(NAME, &[NAME, "listen_port"])
             .and_then(|item| item.value.parse().ok());

@@ -4,6 +4,7 @@ use crate::configuration::container::Container;
 use crate::configuration::draft::{Address, Backend, Draft, Part, Protocol, Proxy, quoted};
 use crate::configuration::formats::postgresql::PGPOOL;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::{File, Host};
 use crate::configuration::systems::descriptor::{Program, Role, System};
 use crate::configuration::systems::pools::behind;
@@ -50,7 +51,12 @@ fn from_container(container: &Container) -> Vec<File> {
         return Vec::new();
     }
     if let Some(list) = container.first_variable(&["PGPOOL_BACKEND_NODES", "PGPOOL_BACKENDS"]) {
-        for (number, node) in list.value.split([',', ';']).take(MAX_NUMBER).enumerate() {
+        for (number, node) in list
+            .value
+            .split([',', ';'])
+            .at_most(MAX_NUMBER, "Pgpool backends")
+            .enumerate()
+        {
             let keys = ["hostname", "port", "weight", "data_directory", "flag"];
             for (key, value) in keys.iter().zip(node.trim().split(':').skip(1)) {
                 items.push(Item::at(

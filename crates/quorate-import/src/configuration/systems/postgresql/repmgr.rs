@@ -7,6 +7,7 @@ use crate::configuration::site::File;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::{extension, is_among};
 use crate::configuration::systems::launch;
+use crate::configuration::systems::parameters;
 use std::sync::Arc;
 
 /// `repmgr witness register` among the tasks of a host. A shell script does not tell where it runs.
@@ -42,13 +43,7 @@ pub(super) fn settings(
         let mut all = hosts.iter();
         all.find_map(|host| site.hosts[*host].setting("repmgr", &[key]))
     };
-    protocol.number("reconnect_attempts", said("reconnect_attempts"));
-    protocol.time("monitor.interval", said("monitor_interval_secs"));
-    for key in ["reconnect_interval", "failover_delay"] {
-        protocol.time(key, said(key));
-    }
-    let consensus = "primary_visibility_consensus";
-    protocol.flag(consensus, said(consensus));
+    parameters::write(protocol, "repmgr", said);
 
     let command = "child_nodes_disconnect_command";
     if let Some(item) = said(command).filter(|item| !item.value.is_empty()) {

@@ -6,9 +6,11 @@ use super::replication::REPLICA_NAMES;
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, list, quoted};
 use crate::configuration::formats::redis::SETUP;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, is_self, port_of};
 use crate::configuration::site::Site;
 use crate::configuration::syntax::tokens::is_host;
+use crate::configuration::systems::parameters;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The members as one file lists them.
@@ -29,7 +31,7 @@ fn printed(host: usize, root: &Item) -> Listing<'_> {
         .items
         .iter()
         .filter(|node| !is_gone(node) && seen.insert(&node.name));
-    let nodes: Vec<&Item> = nodes.take(MAX_INSTANCES).collect();
+    let nodes: Vec<&Item> = nodes.at_most(MAX_INSTANCES, "Redis instances").collect();
     let master = |node: &&Item| {
         node.get("flags")?.used("protocol.redis.masters");
         let id = &node
@@ -67,7 +69,10 @@ fn replicas(create: &Item) -> Option<usize> {
 
 /// The result of a command whose arguments are all known, except perhaps a host that all have.
 fn created((host, create): (usize, &Item)) -> Option<Listing<'_>> {
-    let nodes: Vec<&Item> = create.all("node").take(MAX_INSTANCES).collect();
+    let nodes: Vec<&Item> = create
+        .all("node")
+        .at_most(MAX_INSTANCES, "Redis instances")
+        .collect();
     let hosts: Vec<String> = nodes.iter().map(|node| bare(&node.value)).collect();
     let ports = BTreeSet::from_iter(nodes.iter().filter_map(|node| port_of(&node.value)));
     let is_one_host = ports.len() == nodes.len() && hosts.iter().all(|host| *host == hosts[0]);
@@ -182,7 +187,7 @@ fn add_nodes<'a>(draft: &mut Draft<'a>, listing: &mut Listing<'a>, instances: us
     let commands = site.hosts.iter().flat_map(|host| host.items(SETUP.name));
     for node in commands
         .filter(|item| item.is("add-node"))
-        .take(MAX_INSTANCES)
+        .at_most(MAX_INSTANCES, "Redis instances")
     {
         if listing.nodes.len() >= instances
             || listing.nodes.iter().any(|one| one.value == node.value)
@@ -400,21 +405,7 @@ fn layout(
 }
 
 fn settings(protocol: &mut Protocol, one: &Instance<'_>) {
-    protocol.time("cluster_node_timeout", one.get("cluster-node-timeout"));
-    for key in [
-        "cluster_require_full_coverage",
-        "cluster_allow_reads_when_down",
-        "cluster_allow_replica_migration",
-    ] {
-        protocol.flag(key, one.get(key));
-    }
-    for key in [
-        "cluster_migration_barrier",
-        "cluster_replica_validity_factor",
-        "min_replicas_to_write",
-    ] {
-        protocol.number(key, one.get(key));
-    }
+    parameters::write(protocol, "redis_cluster", |name| one.get(name));
     instances::persistence(protocol, one);
     let has = |key: &str| one.get(key).is_some_and(|item| !item.value.is_empty());
     if has("requirepass") && !has("masterauth") && !has("primaryauth") {

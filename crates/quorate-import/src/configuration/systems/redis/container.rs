@@ -5,10 +5,14 @@ use super::{instances, script, twemproxy};
 use crate::configuration::container::{Container, words_of};
 use crate::configuration::formats::redis::{CONTAINER, OWN, REDIS, SENTINEL, SETUP};
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::site::File;
-use crate::configuration::source::file_name;
+use crate::configuration::source::{Source, file_name};
+use crate::configuration::syntax::shell;
+use crate::configuration::syntax::statements::{Word, statements};
 use crate::configuration::syntax::tokens::{self, Token};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 pub const PROGRAMS: [&str; 4] = [
     "redis-server",
@@ -108,7 +112,9 @@ fn startup(container: &Container) -> Vec<Token> {
     let mut all = Vec::new();
     for source in &container.scripts {
         if container.programs().any(|name| name == source.name()) || source.name() == "Dockerfile" {
-            all.extend(tokens::of(source, &|name| container.value(name)));
+            let mut own = tokens::of(source, &|name| container.value(name));
+            remove_skipped_sources(&mut own, source, container);
+            all.extend(own);
         }
     }
     let flags = ["ARGS", "EXTRA_FLAGS"]
@@ -117,6 +123,32 @@ fn startup(container: &Container) -> Vec<Token> {
     let words: Vec<Item> = container.command.iter().chain(flags).cloned().collect();
     all.extend(tokens::of_words(&words));
     all
+}
+
+/// Removes `replicaof` from the branches that a container does not take: one script often serves all roles.
+fn remove_skipped_sources(tokens: &mut Vec<Token>, script: &Arc<Source>, container: &Container) {
+    let names_source = |word: &str| word.contains("replicaof") || word.contains("slaveof");
+    if !tokens.iter().any(|token| names_source(&token.text)) {
+        return;
+    }
+    let variables = container.environment.iter();
+    let variables = variables.map(|item| (item.key.clone(), item.value.clone()));
+    let lines = statements(script, &shell::DIALECT).0;
+    let starts = |commands: Vec<Vec<Word>>| {
+        let words = commands
+            .into_iter()
+            .flatten()
+            .filter(|word| names_source(&word.text));
+        BTreeSet::from_iter(words.map(|word| word.span.start))
+    };
+    let reached = shell::reached(&lines, variables.collect());
+    let reached = starts(reached.into_iter().map(|(line, _)| line).collect());
+    let written = starts(shell::commands(&lines));
+    tokens.retain(|token| {
+        let is_in =
+            |starts: &BTreeSet<usize>| starts.range(token.place.span.clone()).next().is_some();
+        !names_source(&token.text) || is_in(&reached) || !is_in(&written)
+    });
 }
 
 fn daemons(container: &Container) -> Vec<File> {
@@ -164,6 +196,10 @@ fn daemons(container: &Container) -> Vec<File> {
         false => !is_job && (is_image || servers > 0 || mounts("redis")),
     };
     let is_bitnami = container.image.contains("bitnami") && servers == 0 && !starts_sentinel;
+    let (of_sentinel, of_server) = match (is_server, is_sentinel) {
+        (true, true) => split_by_daemon(&tokens),
+        _ => (tokens.clone(), tokens.clone()),
+    };
     let mut files = Vec::new();
     if is_server {
         let mut items = if is_bitnami {
@@ -171,7 +207,7 @@ fn daemons(container: &Container) -> Vec<File> {
         } else {
             Vec::new()
         };
-        items.extend(server_settings(&tokens));
+        items.extend(server_settings(&of_server));
         files.push(container.file(&REDIS, items));
     }
     if is_sentinel {
@@ -179,9 +215,7 @@ fn daemons(container: &Container) -> Vec<File> {
         if is_bitnami && items.is_empty() && !mounts("sentinel") {
             items = bitnami_sentinel(container);
         }
-        if !is_server {
-            items.extend(server_settings(&tokens));
-        }
+        items.extend(server_settings(&of_sentinel));
         items.extend(filled_placeholders(container));
         files.push(container.file(&SENTINEL, items));
     }
@@ -190,6 +224,51 @@ fn daemons(container: &Container) -> Vec<File> {
         .map(|file| Item::at("runs", file.format.name, &container.place));
     files.push(container.file(&CONTAINER, runs.chain(starts(&tokens)).collect()));
     files
+}
+
+/// The commands that start Sentinel or write its file, with their here-documents, and all others.
+fn split_by_daemon(tokens: &[Token]) -> (Vec<Token>, Vec<Token>) {
+    let (mut of_sentinel, mut of_server) = (Vec::new(), Vec::new());
+    let mut rest = tokens;
+    while !rest.is_empty() {
+        let (head, length) = next_command(rest);
+        let is_for = |daemon: &str| {
+            let mut names = head.iter().map(|token| file_name(&token.text));
+            names.any(|name| name.contains(daemon))
+        };
+        let starts_server = is_for("-server") && !is_for("--sentinel");
+        let owner = if is_for("sentinel") && !starts_server {
+            &mut of_sentinel
+        } else {
+            &mut of_server
+        };
+        owner.extend_from_slice(&rest[..length]);
+        rest = &rest[length..];
+    }
+    (of_sentinel, of_server)
+}
+
+/// The words of the first command, and its length with a here-document.
+fn next_command(tokens: &[Token]) -> (&[Token], usize) {
+    // A quoted text of several lines is part of its command, and has the same place.
+    let ends = |pair: &[Token]| {
+        pair[0].is(&[";", "&"]) || pair[0].is(&["\n"]) && pair[0].place.span != pair[1].place.span
+    };
+    let end = tokens
+        .windows(2)
+        .position(ends)
+        .map_or(tokens.len(), |at| at + 1);
+    let head = &tokens[..end];
+    let opening = head
+        .windows(3)
+        .find(|words| words[0].is(&["<"]) && words[1].is(&["<"]));
+    let body = opening.and_then(|words| {
+        let delimiter = words[2].text.trim_start_matches('-');
+        tokens[end..]
+            .iter()
+            .position(|token| token.text == delimiter)
+    });
+    (head, end + body.unwrap_or(0))
 }
 
 /// A `start` with the flags of each instance, if three or more are started on different ports.
@@ -266,7 +345,7 @@ fn sentinel_settings(tokens: &[Token]) -> Vec<Item> {
         .iter()
         .enumerate()
         .filter(|(_, token)| token.is(&["sentinel", "--sentinel"]));
-    for (index, token) in starts.take(tokens::MAX_COMMAND) {
+    for (index, token) in starts.at_most(tokens::MAX_COMMAND, "Sentinel settings in a script") {
         let item = |key: &str, value: &str| Item::at(key, value, &token.place);
         let (name, settings) = match arguments(&tokens[index + 1..])[..] {
             ["monitor", name, host, port, quorum, ..] => (

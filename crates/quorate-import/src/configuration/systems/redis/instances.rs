@@ -5,6 +5,7 @@ use crate::configuration::formats::redis::CONTAINER;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_address, is_self};
 use crate::configuration::syntax::tokens::is_host;
+use crate::configuration::systems::parameters;
 
 /// The limit on the instances of one kind; matching addresses to them takes quadratic time.
 pub const MAX_INSTANCES: usize = 1000;
@@ -218,11 +219,8 @@ pub fn process(index: usize) -> String {
 
 /// Writes the persistence settings of a server.
 pub fn persistence(protocol: &mut Protocol, one: &Instance<'_>) {
-    let appendonly = one.get("appendonly");
-    protocol.flag("appendonly", appendonly);
-    if appendonly.is_some_and(Item::is_on) {
-        let policies = ["always", "everysec", "no"].map(|word| (word, word));
-        protocol.word("appendfsync", one.get("appendfsync"), &policies);
+    parameters::write(protocol, "redis", |name| one.get(name));
+    if one.get("appendonly").is_some_and(Item::is_on) {
         return;
     }
     // Save points add up, and `save ""` removes the earlier ones.

@@ -4,6 +4,7 @@ use super::instances::{self, Instance, MAX_INSTANCES, endpoint};
 use crate::configuration::draft::Draft;
 use crate::configuration::formats::redis::SETUP;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{is_address, is_self};
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::{BTreeMap, BTreeSet};
@@ -203,7 +204,7 @@ impl<'a> Replication<'a> {
             for item in host
                 .items(SETUP.name)
                 .filter(|item| item.is("replicaof"))
-                .take(MAX_INSTANCES)
+                .at_most(MAX_INSTANCES, "Redis instances")
             {
                 let (who, port) = endpoint(item.text("on").unwrap_or_default());
                 let who = item.text("run_on").filter(|_| is_self(who)).unwrap_or(who);

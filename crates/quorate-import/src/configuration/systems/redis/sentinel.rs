@@ -4,6 +4,7 @@ use super::instances::{self, Instance};
 use super::replication::{Group, Replication};
 use crate::configuration::draft::{Backend, Draft, Part, quoted};
 use crate::configuration::systems::haproxy;
+use crate::configuration::systems::parameters;
 use std::collections::BTreeSet;
 
 const SENTINEL: &str = "redis_sentinel";
@@ -167,11 +168,9 @@ fn monitored(
             draft.assume_that("redis-sentinels");
         }
     }
-    for key in ["down_after_milliseconds", "failover_timeout"] {
-        protocol.time(key, setting(key));
-    }
-    let of_servers = |key: &str| servers.iter().find_map(|one| one.get(key));
-    protocol.number("min_replicas_to_write", of_servers("min-replicas-to-write"));
+    parameters::write(&mut protocol, "redis_sentinel", |name| {
+        setting(name).or_else(|| servers.iter().find_map(|server| server.get(name)))
+    });
     if let Some(server) = servers.iter().find(|one| !one.files.is_empty()) {
         instances::persistence(&mut protocol, server);
     }

@@ -3,6 +3,7 @@
 use crate::configuration::draft::Draft;
 use crate::configuration::formats::hosts_of_slurm;
 use crate::configuration::item::Item;
+use crate::configuration::limits::Limited;
 use crate::configuration::machines::{dedup, is_address, is_self};
 use crate::configuration::syntax::shape::is_among;
 use crate::configuration::systems::{ensemble, storage};
@@ -34,7 +35,7 @@ impl Cluster<'_> {
     pub fn compute_nodes(&self, draft: &mut Draft<'_>) -> (Vec<usize>, Vec<usize>) {
         let (mut nodes, mut is_cut) = (Vec::new(), false);
         let lines = self.all("NodeName").filter(|line| defines_nodes(line));
-        for line in lines.take(ensemble::MAX_MEMBERS) {
+        for line in lines.at_most(ensemble::MAX_MEMBERS, "node lists of Slurm") {
             let names = hosts_of_slurm(&line.name).unwrap_or_default();
             let room = MAX_COMPUTE - nodes.len();
             is_cut |= names.is_empty() || names.len() > room;
@@ -98,7 +99,7 @@ impl Cluster<'_> {
         let mut lists = Vec::new();
         for list in open
             .filter_map(|one| one.text("Nodes"))
-            .take(ensemble::MAX_MEMBERS)
+            .at_most(ensemble::MAX_MEMBERS, "node lists of Slurm")
         {
             lists.push(list);
             for name in hosts_of_slurm(list).filter(|_| !list.eq_ignore_ascii_case("ALL"))? {
@@ -201,7 +202,7 @@ impl Cluster<'_> {
 /// The known machines in lists such as `n[1-3]`.
 fn known<'a>(draft: &Draft<'_>, lists: impl Iterator<Item = &'a str>) -> BTreeSet<usize> {
     let names = lists
-        .take(ensemble::MAX_MEMBERS)
+        .at_most(ensemble::MAX_MEMBERS, "node lists of Slurm")
         .filter_map(hosts_of_slurm)
         .flatten();
     names
