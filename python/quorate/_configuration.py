@@ -33,6 +33,8 @@ class Finding:
     """The service most affected; `None` if the impact was not simulated."""
     cost: Estimate | None
     """Downtime that the fix saves this service, in seconds per year."""
+    evidence: str | None = None
+    """Why its rule is believed: `confirmed` on the daemon, `read` in a source, or `reasoned`."""
 
 
 def _finding(raw: dict[str, Any]) -> Finding:
@@ -48,6 +50,7 @@ def _finding(raw: dict[str, Any]) -> Finding:
         raw.get("about_data", False),
         cost["service"] if cost else None,
         from_minutes(cost["minutes_per_year"]) if cost else None,
+        raw.get("evidence"),
     )
 
 

@@ -21,8 +21,8 @@ use lines::Lines;
 use model::ModelAudit;
 use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_analysis::runner::outcome::SCHEMA;
-use quorate_core::diagnostic::Diagnosed;
-use quorate_import::configuration::audit::{Finding, Rules, findings_with};
+use quorate_core::diagnostic::{Diagnosed, Language};
+use quorate_import::configuration::audit::{Finding, Rules, findings_with, traps};
 use quorate_import::configuration::cluster;
 use quorate_import::configuration::listing::redacted_lines;
 use serde::{Deserialize, Serialize};
@@ -278,7 +278,7 @@ fn check_files(
         }
     }
     let redacted = redacted_lines(&gathered.site);
-    let report = |one: &Finding| FindingReport::new(one, costs.of(one));
+    let report = |one: &Finding| FindingReport::new(one, costs.of(one)).with_evidence(&rules);
     let reports = findings.iter().map(report).chain(of_model);
     Ok(Checked {
         findings: reports.map(|one| one.without_quoting(&redacted)).collect(),
@@ -293,7 +293,8 @@ fn check_design(
     options: &AuditOptions,
     progress: &dyn Progress,
 ) -> Result<Checked, Error> {
-    let findings = design::findings(design, &Rules::built_in()?)?;
+    let rules = Rules::built_in()?;
+    let findings = design::findings(design, &rules)?;
     let model = ModelAudit::of(design);
     let mut costs = Costs::default();
     if !options.no_cost {
@@ -308,8 +309,8 @@ fn check_design(
         costs = Costs::simulate(design, fixes, &options.simulation, progress)?;
     }
     let report = |one: &design::Found| FindingReport {
-        korean: (one.trap).map(|trap| [trap.text.ko.clone(), trap.write.ko.clone()]),
-        ..FindingReport::new(&one.finding, costs.of(&one.finding))
+        korean: (one.trap).map(|trap| [traps::text(trap, Language::Korean), trap.write.ko.clone()]),
+        ..FindingReport::new(&one.finding, costs.of(&one.finding)).with_evidence(&rules)
     };
     let of_model = model.findings(&Lines::Scenario(design::source(design)), &costs);
     Ok(Checked {

@@ -192,6 +192,10 @@ fn findings_without_cost(
 ) -> Result<Vec<FindingReport>, Error> {
     let all = findings_with(site, rules, hints, setup)?;
     let redacted = listing::redacted_lines(site);
-    let report = |one| FindingReport::new(one, None).without_quoting(&redacted);
+    let report = |one| {
+        FindingReport::new(one, None)
+            .with_evidence(rules)
+            .without_quoting(&redacted)
+    };
     Ok(all.iter().map(report).collect())
 }

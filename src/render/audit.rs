@@ -57,6 +57,12 @@ pub struct FindingReport {
     /// The cost, if it was simulated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cost: Option<Cost>,
+    /// Why its rule is believed: `confirmed` on the daemon, `read` in a source, or `reasoned`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub evidence: Option<&'static str>,
+    /// The same in words.
+    #[serde(skip)]
+    pub(crate) basis: Option<String>,
     /// The line as it is written, without secrets.
     #[serde(skip)]
     pub(crate) written: String,
@@ -82,6 +88,8 @@ impl FindingReport {
             write: finding.write.clone(),
             about_data: finding.about_data,
             cost,
+            evidence: None,
+            basis: None,
             korean: None,
             written: line_of(place),
             width: place
@@ -89,6 +97,17 @@ impl FindingReport {
                 .lines()
                 .next()
                 .map_or(1, |text| text.chars().count().max(1)),
+        }
+    }
+
+    /// The same with the evidence for its rule.
+    #[cfg(feature = "files")]
+    pub(crate) fn with_evidence(self, rules: &quorate_import::configuration::audit::Rules) -> Self {
+        let evidence = rules.evidence(&self.code);
+        FindingReport {
+            evidence: evidence.map(|it| it.name()),
+            basis: evidence.map(|it| it.to_string()),
+            ..self
         }
     }
 
@@ -279,6 +298,9 @@ fn write_group(text: &mut String, group: &[&FindingReport]) {
     }
     if !first.write.is_empty() {
         let _ = writeln!(text, "{margin} = fix: {}", terminal(&first.write));
+    }
+    if let Some(basis) = &first.basis {
+        let _ = writeln!(text, "{margin} = evidence: {basis}");
     }
     let others: Vec<String> = (group[1..].iter().take(SHOWN))
         .map(|one| match one.file == first.file {

@@ -18,7 +18,7 @@ pub fn sarif(report: &AuditReport, rules: &Rules) -> Value {
         if !rule.write.is_empty() {
             help.push(format!("Fix: {}", rule.write));
         }
-        help.push(format!("Source: {}", rule.source));
+        help.push(rules.basis(rule.code, rule.source));
         let cut = |text: &str| text.chars().take(MAX_DESCRIPTION).collect::<String>();
         json!({
             "id": rule.code,

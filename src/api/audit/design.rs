@@ -4,6 +4,7 @@
 use super::costs::{instances, proposals};
 use crate::api::{Design, Error};
 use quorate_core::data::parameters::Trap;
+use quorate_core::diagnostic::Language;
 use quorate_core::scenario::ProtocolSpec;
 use quorate_core::scenario::advice::Proposal;
 use quorate_import::configuration::audit::{Finding, Mended, Rules, trap_conditions, traps};
@@ -88,7 +89,7 @@ fn in_trap(
             code: trap.code.clone(),
             severity: traps::severity(trap),
             place,
-            message: trap.text.en.clone(),
+            message: traps::text(trap, Language::English),
             write: trap.write.en.clone(),
             mended_by: fix.map(|fix| Mended::Change(fix.id.clone())),
             about_data: trap.data,

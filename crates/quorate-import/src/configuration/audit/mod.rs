@@ -6,7 +6,9 @@ mod addresses;
 mod agree;
 mod certainty;
 mod context;
+mod descriptions;
 mod drift;
+mod evidence;
 mod identity;
 pub(super) mod key_files;
 pub(super) mod keywords;
@@ -21,6 +23,7 @@ mod steps;
 pub mod trap_conditions;
 pub mod traps;
 
+pub use evidence::Evidence;
 pub use rules::{Rule, Rules, Severity, Story};
 pub use steps::Setup;
 

@@ -1,7 +1,7 @@
 //! The rules, as the files `models/*/audit.toml` have them.
 
-use super::keywords::{MISSPELT, UNFIT};
-use super::{Mended, model_rules, traps};
+use super::{Evidence, Mended};
+use crate::configuration::limits::Limited;
 use crate::configuration::site::{self, Site};
 use crate::data;
 use serde::{Deserialize, Serialize};
@@ -116,6 +116,7 @@ struct Written {
     #[serde(default)]
     write: String,
     source: String,
+    confirmed: Option<String>,
     #[serde(default)]
     example: String,
     change: Option<String>,
@@ -144,11 +145,12 @@ struct File {
     #[serde(default)]
     format: BTreeMap<String, Daemon>,
     drift: Option<Drift>,
+    #[serde(default)]
+    retired: BTreeMap<String, String>,
 }
 
 /// The code of a setting that one host has differently from its peers.
 pub(super) const DRIFT: &str = "Q0004";
-const DRIFT_TEXT: &str = "configuration drift: one host has a setting differently from all its peers, which may show only after a failover";
 
 /// What is not compared between peers; see `[drift]` in `models/common/audit.toml`.
 #[derive(Default, Deserialize)]
@@ -211,35 +213,6 @@ fn expand(text: &str, definitions: &BTreeMap<String, String>, depth: usize) -> S
     })
 }
 
-/// A template with names in place of its expressions.
-fn plain(template: &str) -> String {
-    let mut parts = template.split("{{");
-    let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |text, part| {
-        let (expression, rest) = part.split_once("}}").unwrap_or((part, ""));
-        let name = expression
-            .trim()
-            .trim_start_matches("it.")
-            .trim_start_matches("file.");
-        let is_name = name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
-        let name = if is_name {
-            name.to_uppercase()
-        } else {
-            "...".to_owned()
-        };
-        text + &name + rest
-    })
-}
-
-/// What a code means, without the values of any one finding.
-pub struct Summary<'a> {
-    pub code: &'a str,
-    pub severity: Severity,
-    pub text: String,
-    pub write: String,
-    pub source: &'a str,
-}
-
 /// All rules.
 pub struct Rules {
     rules: Vec<Rule>,
@@ -249,6 +222,10 @@ pub struct Rules {
     /// The codes of mistakes that keep a daemon from starting or from reaching another.
     fatal: BTreeSet<String>,
     pub(super) drift: Drift,
+    /// The program and version on which a test confirms a rule, by its code.
+    pub(super) confirmed: BTreeMap<String, String>,
+    /// Why a code is no longer used.
+    pub(super) retired: BTreeMap<String, String>,
 }
 
 impl Rules {
@@ -286,7 +263,11 @@ impl Rules {
             at: written.at,
             when: expand(&written.when, definitions, 0),
             place: Vec::from_iter(written.place.iter().map(|key| expand(key, definitions, 0))),
-            text: expand(&written.text, definitions, 0),
+            text: Evidence::of(&written.source, written.confirmed.as_deref()).qualify(&expand(
+                &written.text,
+                definitions,
+                0,
+            )),
             write: expand(&written.write, definitions, 0),
             source: written.source,
             example: written.example,
@@ -301,15 +282,27 @@ impl Rules {
             daemons: BTreeMap::new(),
             fatal: BTreeSet::new(),
             drift: Drift::default(),
+            confirmed: BTreeMap::new(),
+            retired: BTreeMap::new(),
         };
         for file in files {
             let fatal = file.rule.iter().filter(|one| one.fatal);
             all.fatal.extend(fatal.map(|one| one.code.clone()));
+            let confirmed = file
+                .rule
+                .iter()
+                .filter_map(|one| Some((one.code.clone(), one.confirmed.clone()?)));
+            all.confirmed.extend(confirmed);
+            all.retired.extend(file.retired);
             all.rules
                 .extend(file.rule.into_iter().map(|one| rule(one, &file.define)));
             all.drift = file.drift.unwrap_or(all.drift);
             all.daemons.extend(file.format);
-            all.agreements.extend(file.agreement);
+            all.agreements
+                .extend(file.agreement.into_iter().map(|agreement| Agreement {
+                    text: Evidence::of(&agreement.source, None).qualify(&agreement.text),
+                    ..agreement
+                }));
             all.stories.extend(file.story);
         }
         all
@@ -366,7 +359,12 @@ impl Rules {
                 let mut keys = daemon.commands.get(file.format.name).into_iter().flatten();
                 keys.any(|key| file.root.get(key).is_some())
             });
-            (format.as_str(), files.take(MAX_SCRIPTS).collect())
+            (
+                format.as_str(),
+                files
+                    .at_most(MAX_SCRIPTS, "setup scripts of a daemon")
+                    .collect(),
+            )
         });
         all.collect()
     }
@@ -374,84 +372,6 @@ impl Rules {
     /// All rules about settings.
     pub fn all(&self) -> impl Iterator<Item = &Rule> {
         self.rules.iter()
-    }
-
-    /// Every code that a finding can have.
-    #[doc(hidden)]
-    pub fn summaries(&self) -> Vec<Summary<'_>> {
-        let keywords = "models/*/keywords.toml";
-        let of_readers = [
-            (
-                BROKEN,
-                "a file has a syntax error",
-                "the daemon's file format",
-            ),
-            (INCOMPLETE, INCOMPLETE_TEXT, "docs/reference/audit.md"),
-            (MISSPELT, "a keyword is misspelt", keywords),
-            (
-                UNFIT,
-                "a setting has a value that the daemon does not accept",
-                keywords,
-            ),
-        ];
-        let of_readers = of_readers.map(|(code, text, source)| Summary {
-            code,
-            severity: Severity::Warning,
-            text: text.to_owned(),
-            write: String::new(),
-            source,
-        });
-        let of_rules = self.rules.iter().map(|rule| Summary {
-            code: &rule.code,
-            severity: rule.severity,
-            text: plain(&rule.text),
-            write: plain(&rule.write),
-            source: &rule.source,
-        });
-        let of_agreements = self.agreements.iter().map(|one| Summary {
-            code: &one.code,
-            severity: one.severity,
-            text: match one.same.is_empty() {
-                true => format!(
-                    "{} must differ between hosts: {}",
-                    one.different.join(", "),
-                    one.text
-                ),
-                false => format!(
-                    "{} must be the same on all hosts: {}",
-                    one.same.join(", "),
-                    one.text
-                ),
-            },
-            write: String::new(),
-            source: &one.source,
-        });
-        let of_traps = data::parameters::traps().map(|(_, trap)| Summary {
-            code: &trap.code,
-            severity: traps::severity(trap),
-            text: trap.text.en.clone(),
-            write: trap.write.en.clone(),
-            source: &trap.source,
-        });
-        let mut all: Vec<Summary<'_>> = of_readers.into();
-        all.push(Summary {
-            code: DRIFT,
-            severity: Severity::Note,
-            text: DRIFT_TEXT.to_owned(),
-            write: String::new(),
-            source: "a comparison of the hosts' files (docs/reference/audit.md)",
-        });
-        all.extend(of_rules.chain(of_agreements).chain(of_traps));
-        all.extend(model_rules::ALL.map(|rule| Summary {
-            code: rule.code,
-            severity: rule.severity,
-            text: rule.text.to_owned(),
-            write: String::new(),
-            source: model_rules::SOURCE,
-        }));
-        all.sort_by(|a, b| a.code.cmp(b.code));
-        all.dedup_by_key(|one| one.code);
-        all
     }
 
     /// The rule with this code.
@@ -464,86 +384,5 @@ impl Rules {
     /// What shows a rule at work.
     pub fn story(&self, rule: &Rule) -> Option<&Story> {
         self.stories.get(rule.shows.as_ref()?)
-    }
-
-    /// A rule in words: what it says, who says so, and how to see it. None if there is no such code.
-    pub fn tell(&self, code: &str) -> Option<String> {
-        if code.eq_ignore_ascii_case(BROKEN) {
-            return Some(format!(
-                "{BROKEN}, error or warning\n\nA file is truncated or has a line that cannot be parsed.\nIt is an error if the daemon is known to refuse it, and the file is not a template.\n"
-            ));
-        }
-        if code.eq_ignore_ascii_case(INCOMPLETE) {
-            return Some(format!("{INCOMPLETE}, warning\n\n{INCOMPLETE_TEXT}\n"));
-        }
-        if code.eq_ignore_ascii_case(DRIFT) {
-            return Some(format!("{DRIFT}, note\n\n{DRIFT_TEXT}\n"));
-        }
-        if code.eq_ignore_ascii_case(MISSPELT) {
-            return Some(format!(
-                "{MISSPELT}, warning\n\nA keyword looks like a misspelling of one in models/*/keywords.toml.\nHAProxy and DRBD refuse to start; keepalived and Corosync ignore the line.\n"
-            ));
-        }
-        if code.eq_ignore_ascii_case(UNFIT) {
-            return Some(format!(
-                "{UNFIT}, error or warning\n\nA value is not a valid duration or IPv4 address, is out of range, or is not one of the allowed keywords.\nSource: models/*/keywords.toml\n"
-            ));
-        }
-        let agreement = self
-            .agreements
-            .iter()
-            .find(|one| one.code.eq_ignore_ascii_case(code));
-        if let Some(one) = agreement {
-            let keys: Vec<&str> = one
-                .same
-                .iter()
-                .chain(&one.different)
-                .map(String::as_str)
-                .collect();
-            let must = if one.same.is_empty() {
-                "must differ"
-            } else {
-                "must be the same"
-            };
-            let (code, severity, text) = (&one.code, one.severity.name(), &one.text);
-            return Some(format!(
-                "{code}, {severity} ({})\n\nThese settings {must} across hosts: {}; {text}.\nSource: {}\n",
-                one.format,
-                keys.join(", "),
-                one.source
-            ));
-        }
-        let Some(rule) = self.get(code) else {
-            return traps::describe(code).or_else(|| model_rules::describe(code));
-        };
-        let mut text = format!(
-            "{}, {} ({})\n\n{}\n",
-            rule.code,
-            rule.severity.name(),
-            rule.format,
-            plain(&rule.text)
-        );
-        if !rule.write.is_empty() {
-            text.push_str(&format!("Fix: {}\n", plain(&rule.write)));
-        }
-        text.push_str(&format!("Source: {}\n", rule.source));
-        if !rule.example.is_empty() {
-            let lines = rule
-                .example
-                .trim()
-                .lines()
-                .map(|line| format!("  {line}\n"));
-            text.push_str(&format!("\nFor example:\n\n{}", lines.collect::<String>()));
-        }
-        if let Some(story) = self.story(rule) {
-            let name = rule.shows.as_deref().unwrap_or_default();
-            text.push_str(&format!(
-                "\n{}\nSave this as {name}.toml, and simulate it with: quorate replay {} {name}.toml\n\n{}",
-                story.text,
-                story.design,
-                story.script.trim_start()
-            ));
-        }
-        Some(text)
     }
 }
