@@ -1,9 +1,10 @@
 """Starts real daemons on the examples of the audit rules that are marked `confirmed`.
 
-    run.py [--install] [FILE|CODE ...]
+    run.py [--install] [--verbose] [FILE|CODE ...]
 
 Needs root. Each start has its own network and process namespaces, so a daemon reaches nothing
 and leaves nothing running. `--install` first installs the daemons from Debian and conda-forge.
+`--verbose` prints the line of each refusal.
 
 Each NAME.toml beside this file has:
 
@@ -11,12 +12,14 @@ Each NAME.toml beside this file has:
     debian, conda   the packages
     file            the name of an example that is a single file
     start           a Bash script, run in the folder with the files ($PWD is readable by all)
+    then            more of the script, which a case can override by itself
     ready           a pattern in the output of a daemon that has started; without it, the
                     script is a checker, and exit code 0 means that it accepts the files
+    settle          seconds for which it must then stay up (default 0)
     seconds         how long a start may take (default 30)
 
     [case.CODE]
-    daemon          the daemon; `file`, `start`, `ready` and `seconds` may be overridden
+    daemon          the daemon; all its keys except the packages may be overridden
     complete        [old, new] replacements that give the example what any configuration needs;
                     an empty `old` appends to the last file
     message         a pattern in the output of the refusal
@@ -54,12 +57,13 @@ Table = dict[str, Any]
 
 
 def examples() -> dict[str, str]:
-    """The example of each rule, by its code."""
+    """Return the example of each rule, by its code."""
     files = (tomllib.loads(path.read_text()) for path in ROOT.glob("models/*/audit.toml"))
     return {one["code"]: one.get("example", "") for file in files for one in file.get("rule", [])}
 
 
 def edited(text: str, replacements: list[list[str]]) -> str:
+    """Apply the replacements of a case."""
     for old, new in replacements:
         if old not in text:
             raise ValueError(f"the example has no {old!r}")
@@ -78,14 +82,14 @@ def write_files(folder: Path, name: str, example: str) -> None:
 
 
 def start(case: Table, example: str) -> tuple[str, str]:
-    """The outcome (started, refused or hung) and the output."""
+    """Return the outcome (started, refused or hung) and the output."""
     programs = [CONDA / case["daemon"] / "bin", os.environ["PATH"], "/usr/sbin", "/sbin"]
     environment = {"PATH": ":".join(map(str, programs)), "LANG": "C.UTF-8"}
     with tempfile.TemporaryDirectory() as name, tempfile.NamedTemporaryFile() as log:
         os.chmod(name, 0o755)
         write_files(Path(name), case.get("file", "example"), example)
         process = subprocess.Popen(
-            [*ISOLATED, "bash", "-ec", NETWORK + case["start"]],
+            [*ISOLATED, "bash", "-ec", NETWORK + case["start"] + "\n" + case.get("then", "")],
             cwd=name,
             env={**environment, "HOME": name},
             stdin=subprocess.DEVNULL,
@@ -98,7 +102,10 @@ def start(case: Table, example: str) -> tuple[str, str]:
                 code = process.poll()
                 output = Path(log.name).read_text(errors="replace")
                 if re.search(case["ready"], output) if "ready" in case else code == 0:
-                    return "started", output
+                    time.sleep(case.get("settle", 0))
+                    if "settle" not in case or process.poll() is None:
+                        return "started", output
+                    return "refused", Path(log.name).read_text(errors="replace")
                 if code is not None:
                     return "refused", output
                 if time.monotonic() > deadline:
@@ -109,17 +116,20 @@ def start(case: Table, example: str) -> tuple[str, str]:
             process.wait()
 
 
-def failure(case: Table, example: str) -> str | None:
+def failure(case: Table, example: str, verbose: bool) -> str | None:
     """Why the case does not confirm its rule."""
     example = edited(example, case.get("complete", []))
     outcome, output = start(case, example)
     if outcome != "refused" or not re.search(case["message"], output):
         return f"with the mistake, expected {case['message']!r}; {outcome}:\n{output[-3000:]}"
+    if verbose:
+        print(next((line for line in output.splitlines() if re.search(case["message"], line)), ""))
     outcome, output = start(case, edited(example, case["fix"]))
     return None if outcome == "started" else f"with the fix, {outcome}:\n{output[-3000:]}"
 
 
 def install(name: str, daemon: Table) -> None:
+    """Install the packages of a daemon."""
     if "debian" in daemon:
         environment = {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}
         command = ["apt-get", "install", "-y", "-qq", "--no-install-recommends"]
@@ -130,15 +140,19 @@ def install(name: str, daemon: Table) -> None:
 
 
 def main() -> int:
+    """Run the selected cases."""
     parser = argparse.ArgumentParser()
     parser.add_argument("--install", action="store_true")
+    parser.add_argument("--verbose", action="store_true")
     parser.add_argument("only", nargs="*", metavar="FILE|CODE")
     options = parser.parse_args()
     daemons: dict[str, Table] = {}
     cases: dict[str, Table] = {}
     for path in sorted(HERE.glob("*.toml")):
         file = tomllib.loads(path.read_text())
-        daemons |= file.get("daemon", {})
+        for name, daemon in file.get("daemon", {}).items():
+            if daemons.setdefault(name, daemon) != daemon:
+                parser.error(f"{path.name} redefines the daemon {name}")
         for code, case in file.get("case", {}).items():
             if not options.only or {code, path.stem} & set(options.only):
                 cases[code] = case
@@ -149,7 +163,7 @@ def main() -> int:
             install(name, daemons[name])
     by_code, failed = examples(), 0
     for code, case in cases.items():
-        why = failure(daemons[case["daemon"]] | case, by_code[code])
+        why = failure(daemons[case["daemon"]] | case, by_code[code], options.verbose)
         print(code, f"FAILED {why}" if why else "confirmed", flush=True)
         failed += why is not None
     print(f"{len(cases) - failed} of {len(cases)} confirmed")
