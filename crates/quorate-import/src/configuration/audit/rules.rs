@@ -6,6 +6,7 @@ use crate::configuration::site::{self, Site};
 use crate::data;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
 
 /// The code of what cannot be read.
 pub const BROKEN: &str = "Q0001";
@@ -80,7 +81,7 @@ pub struct Story {
 }
 
 /// Settings that must be the same on all hosts, or different on each.
-#[derive(Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Agreement {
     pub code: String,
@@ -153,7 +154,7 @@ struct File {
 pub(super) const DRIFT: &str = "Q0004";
 
 /// What is not compared between peers; see `[drift]` in `models/common/audit.toml`.
-#[derive(Default, Deserialize)]
+#[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Drift {
     pub ignored_formats: String,
@@ -214,6 +215,7 @@ fn expand(text: &str, definitions: &BTreeMap<String, String>, depth: usize) -> S
 }
 
 /// All rules.
+#[derive(Clone)]
 pub struct Rules {
     rules: Vec<Rule>,
     pub agreements: Vec<Agreement>,
@@ -231,6 +233,11 @@ pub struct Rules {
 impl Rules {
     /// Those that come with the program.
     pub fn built_in() -> Result<Rules, String> {
+        static PARSED: LazyLock<Result<Rules, String>> = LazyLock::new(Rules::parse_built_in);
+        PARSED.clone()
+    }
+
+    fn parse_built_in() -> Result<Rules, String> {
         let parse = |file: &data::File| {
             toml::from_str(file.text).map_err(|error| format!("{}: {error}", file.path))
         };
