@@ -160,6 +160,11 @@ fn exports_of_traffic_give_the_same_rate_or_a_refusal() {
             &text[..60]
         );
     }
+    let averages = data
+        .to_string()
+        .replace("RequestCount", "RequestCount Average");
+    let (is_done, said) = run(&folder("traffic", &[("t", &averages)]), "fit t --demand");
+    assert!(!is_done && said.contains("statistic Sum"), "{said}");
     let (is_done, said) = run(&folder("traffic", &[("t", &statistics)]), "fit t --demand");
     assert!(
         !is_done && said.contains("statistics of the same"),

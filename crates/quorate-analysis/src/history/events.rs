@@ -63,6 +63,22 @@ impl Kind {
         }
     }
 
+    /// The same within a log, of which `sample` has some values. Beside `down`, and without a word
+    /// that ends an incident, `started` says that the node or its monitor runs.
+    pub fn in_log<'a>(
+        name: &str,
+        value: &str,
+        sample: impl Iterator<Item = &'a str>,
+    ) -> Option<Kind> {
+        if value.eq_ignore_ascii_case("started") {
+            let kinds = Vec::from_iter(sample.filter_map(|other| Kind::of(name, other)));
+            if kinds.contains(&Kind::Down) && !kinds.contains(&Kind::End) {
+                return Some(Kind::Up);
+            }
+        }
+        Kind::of(name, value)
+    }
+
     pub fn begins(self) -> bool {
         matches!(self, Kind::Start | Kind::Down)
     }

@@ -10,31 +10,25 @@ use std::borrow::Cow;
 /// A text on one line of a terminal: line breaks and tabs are spaces, and other signs that
 /// would steer the terminal, or turn the direction of reading, are spelled out.
 pub fn terminal(text: &str) -> Cow<'_, str> {
-    if !text.contains(steers) {
-        return Cow::Borrowed(text);
-    }
-    let mut line = String::with_capacity(text.len());
-    for c in text.replace("\r\n", "\n").chars() {
-        match c {
-            c if breaks(c) => line.push(' '),
-            c if steers(c) => line.extend(c.escape_unicode()),
-            c => line.push(c),
-        }
-    }
-    Cow::Owned(line)
+    spelled_out(text, &[])
 }
 
 /// A text that keeps its tabs and line feeds, but cannot steer a terminal.
 pub(crate) fn without_controls(text: &str) -> Cow<'_, str> {
-    let is_harmful = |c: char| steers(c) && c != '\n' && c != '\t';
+    spelled_out(text, &['\n', '\t'])
+}
+
+fn spelled_out<'a>(text: &'a str, kept: &[char]) -> Cow<'a, str> {
+    let is_harmful = |c: char| steers(c) && !kept.contains(&c);
     if !text.contains(is_harmful) {
         return Cow::Borrowed(text);
     }
     let mut plain = String::with_capacity(text.len());
     for c in text.replace("\r\n", "\n").chars() {
-        match is_harmful(c) {
-            true => plain.extend(c.escape_unicode()),
-            false => plain.push(c),
+        match c {
+            c if kept.is_empty() && breaks(c) => plain.push(' '),
+            c if is_harmful(c) => plain.extend(c.escape_unicode()),
+            c => plain.push(c),
         }
     }
     Cow::Owned(plain)

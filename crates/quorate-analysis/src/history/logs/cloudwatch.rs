@@ -94,6 +94,12 @@ pub(super) fn read(
             if samples::is_other_quantity(&metric.label) {
                 return Err(refusal(Diagnostic::note("series-query-other-quantity")));
             }
+            let is_count = !matches!(measure, Some(Measure::Rate(_)));
+            if is_count && samples::has_word(&metric.label, "average avg maximum minimum") {
+                return Err(refusal(
+                    Diagnostic::note("cloudwatch-statistic").value("is_rate", false),
+                ));
+            }
             rows += metric.values.len();
             if rows > MAX_ROWS {
                 return Err(too_many_rows(json.file));

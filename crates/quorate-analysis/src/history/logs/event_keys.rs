@@ -37,6 +37,8 @@ pub(super) struct EventKeys {
     pub node: Option<Key>,
     pub time: Key,
     pub kind: Key,
+    /// The first values under `kind`.
+    pub kind_values: Vec<String>,
     pub cause: Option<Key>,
     /// All keys that describe the fault.
     pub details: Vec<Key>,
@@ -294,6 +296,8 @@ impl EventKeys {
                 .cloned(),
             planned: key("planned_column", &columns.planned, planned)?,
             kind: kind.clone(),
+            kind_values: (sample.filled().find(|(key, _)| *key == kind))
+                .map_or(Vec::new(), |(_, values)| values.clone()),
             node,
             time,
             cause,

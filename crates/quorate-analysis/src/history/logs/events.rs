@@ -48,8 +48,9 @@ pub(super) fn read(
         let text = |key: &Option<Key>| key.as_ref()?.text(&object);
         let word = keys.kind.text(&object).unwrap_or_default();
         if !kinds.contains_key(&*word) {
-            let meaning =
-                Kind::of(keys.kind.last(), &word).map(|kind| (kind, options.is_planned(&word)));
+            let sample = keys.kind_values.iter().map(String::as_str);
+            let meaning = Kind::in_log(keys.kind.last(), &word, sample)
+                .map(|kind| (kind, options.is_planned(&word)));
             kinds.insert(word.to_string(), meaning);
         }
         let Some((kind, is_planned)) = kinds[&*word] else {

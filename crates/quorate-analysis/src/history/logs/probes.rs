@@ -25,7 +25,7 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<ProbeLog, Diagnostic
         let error = Diagnostic::error("probes-query-refused").value("file", file);
         error.value("why", why)
     };
-    let (starts, warning) = series_starts(json, &refusal)?;
+    let (starts, warning) = series_starts(json, json.documents()?, &refusal)?;
     // Replies that were joined repeat their series.
     let (mut series, mut probes) = (BTreeSet::new(), Vec::new());
     for at in starts {

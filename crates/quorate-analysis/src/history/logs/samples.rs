@@ -21,9 +21,9 @@ pub(in crate::history) fn read_samples(
 /// Where each series of a saved query begins, and the warning of its reply.
 pub(super) fn series_starts(
     json: Json<'_>,
+    documents: Vec<usize>,
     refusal: &impl Fn(Diagnostic) -> Diagnostic,
 ) -> Result<(Vec<usize>, Option<Diagnostic>), Diagnostic> {
-    let documents = json.documents()?;
     Ok(match json.sign(documents[0]) {
         // The result alone, as `promtool` and `jq` print it.
         Some(b'[') => {
@@ -47,7 +47,7 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic
         let error = Diagnostic::error("series-query-refused").value("file", file);
         error.value("why", why)
     };
-    let (starts, warning) = series_starts(json, &refusal)?;
+    let (starts, warning) = series_starts(json, documents, &refusal)?;
     let mut measured = Measured {
         looks_back: true,
         diagnostics: Vec::from_iter(warning.into_iter().chain(unselected)),

@@ -376,8 +376,34 @@ const SPLICES: [&str; 20] = [
     "99999999999999999999",
 ];
 
+/// Each edit has a relative place, the number of characters to remove, and one of `SPLICES`.
+fn damaged(text: &str, edits: Vec<(f64, usize, usize)>) -> String {
+    let mut text: Vec<char> = text.chars().collect();
+    for (place, removed, splice) in edits {
+        let at = (place * text.len() as f64) as usize;
+        text.splice(at..text.len().min(at + removed), SPLICES[splice].chars());
+    }
+    String::from_iter(text)
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(600))]
+
+    #[test]
+    fn a_damaged_reply_of_cloudwatch_gives_an_error_or_sound_samples(
+        has_datapoints: bool,
+        edits in prop::collection::vec((0.0..1.0f64, 0..6usize, 0..SPLICES.len()), 1..4),
+    ) {
+        let text = if has_datapoints {
+            r#"{"Label": "RequestCount", "Datapoints": [{"Timestamp": "2024-03-04T00:00:00Z", "Sum": 12, "Unit": "Count"}]}"#
+        } else {
+            r#"{"MetricDataResults": [{"Label": "Requests", "Timestamps": ["2024-03-04T01:00:00Z", "2024-03-04T00:00:00Z"], "Values": [7, 1.5]}]}"#
+        };
+        if let Some(Ok(found)) = super::read_samples("a", &damaged(text, edits), &Default::default()) {
+            let mut points = found.series.iter().flat_map(|series| &series.points);
+            prop_assert!(points.all(|(time_s, value)| time_s.is_finite() && value.is_finite() && *value >= 0.0));
+        }
+    }
 
     #[test]
     fn a_damaged_log_gives_an_error_or_a_sound_history(
@@ -388,16 +414,12 @@ proptest! {
         let up = reply(0, &[("n", "a:1", "0110.0111"), ("m", "a:2", "..100111."), ("n", "b", "11100")]);
         let rows = r#"{"a": [{"start": 1709287200, "end": 1709290800, "why": {"type": "disk"}}]}"#;
         let others = [WTMPDB, SLURM, &in_columns(SLURM), EVENTS, &up, &up, rows, sample!("boots.txt"), sample!("boots.json")];
-        let mut text: Vec<char> = [&LAST[..], &others].concat()[which].chars().collect();
-        for (place, removed, splice) in edits {
-            let at = (place * text.len() as f64) as usize;
-            text.splice(at..text.len().min(at + removed), SPLICES[splice].chars());
-        }
+        let text = damaged([&LAST[..], &others].concat()[which], edits);
         let options = match has_period {
             true => ReadOptions { time_unit_s: Some(86_400.0), ..year() },
             false => ReadOptions { nodes: Some(9), ..in_seoul() },
         };
-        if let Ok(found) = of_files(&[("a", &String::from_iter(text))], &options) {
+        if let Ok(found) = of_files(&[("a", &text)], &options) {
             let outages = found.outages.iter().map(|one| (one.node, one.start_s, one.end_s));
             let gaps = found.unobserved.iter().map(|gap| (gap.node, gap.from_s, gap.to_s));
             let mut spans: Vec<_> = outages.chain(gaps).collect();

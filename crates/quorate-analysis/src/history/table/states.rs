@@ -18,13 +18,14 @@ const SHORTEST_GAP_S: f64 = 3600.0;
 pub(super) fn meaning(column: &Column, cell: &str) -> Option<Kind> {
     let state = |is_up| if is_up { Kind::Up } else { Kind::Down };
     let name = &column.header.name;
+    let sample = || column.filled().take(SAMPLE).map(|(_, cell)| cell);
     if words::is_missing(cell) {
         None
     } else if planned::sounds_planned(cell) && cell.split([' ', '_', '-']).count() == 1 {
         Some(Kind::Down)
     } else if words::is_no_outage(cell) || words::impact(cell).is_some_and(|share| share < 0.5) {
         Some(Kind::Up)
-    } else if let Some(kind) = Kind::of(name, cell) {
+    } else if let Some(kind) = Kind::in_log(name, cell, sample()) {
         Some(kind)
     } else if cell.len() == 3 && cell.parse::<u16>().is_ok() {
         // A server that asks for credentials may well be up.
@@ -33,7 +34,7 @@ pub(super) fn meaning(column: &Column, cell: &str) -> Option<Kind> {
             .map(state)
     } else {
         // Under a name such as `status`, 1 may be a success or an error. Only 0 beside HTTP codes is clear.
-        let has_codes = || (column.filled().take(SAMPLE)).any(|(_, one)| one == "200");
+        let has_codes = || sample().any(|other| other == "200");
         match cell {
             "0" => has_codes().then_some(Kind::Down),
             "1" => None,

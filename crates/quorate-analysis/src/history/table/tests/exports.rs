@@ -60,7 +60,23 @@ db2,2024-06-20 08:00,2024-06-20 08:30,HOST DOWN (HARD)";
         text.replace("status", name)
     };
     let (flags, codes) = (coded("up", "1", "0"), coded("status_code", "200", "503"));
+    let monitored = STATES.replacen('\n', "\n2024-03-11 09:00,db1,Started\n", 1);
+    let restarted = STATES.replace("db1,up", "db1,started");
+    let objects = monitored.lines().skip(1).map(|line| {
+        let cells = Vec::from_iter(line.split(','));
+        serde_json::json!({"time": cells[0], "host": cells[1], "status": cells[2]})
+    });
+    let in_json = serde_json::Value::from_iter(objects).to_string();
+    let incidents = STATES
+        .to_lowercase()
+        .replace("down", "started")
+        .replace("2024-03-15 14:10,db2,up\n", "")
+        .replace("up", "resolved");
     let texts = [
+        &monitored,
+        &restarted,
+        &in_json,
+        &incidents,
         JIRA,
         service_now,
         zabbix,

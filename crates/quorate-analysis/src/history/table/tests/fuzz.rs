@@ -1,6 +1,7 @@
 //! Seeded random input: no panic, and what is read keeps the promises of a [`History`].
 
 use super::*;
+use crate::history::Condition;
 use crate::history::time::{Stamp, duration, number, time_of_day_s};
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -96,6 +97,21 @@ fn a_mangled_table_gives_an_error_or_a_sound_history() {
             Ok(history) => assert_is_sound(&history, &text),
             Err(error) => assert!(!error.to_string().starts_with("record-"), "{text}"),
         }
+    }
+}
+
+#[test]
+fn a_condition_and_its_negation_divide_the_rows() {
+    let mut random = Random::seeded(2);
+    for round in 0..600 {
+        let pattern = random.mangled(["d*k", "*", "power,*s*"][round % 3]);
+        let count = |relation: &str| {
+            let conditions = Condition::parse_all(&[format!("cause{relation}{pattern}")]);
+            let options = with(|o| o.select = conditions.expect("a column and a value"));
+            // A condition that leaves no row is an error.
+            try_read(CLEAN, &options).map_or(0, |history| history.outages.len())
+        };
+        assert_eq!(count("=") + count("!="), 3, "{pattern}");
     }
 }
 
