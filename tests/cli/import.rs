@@ -9,6 +9,7 @@ mod fixtures;
 mod guesses;
 mod library;
 mod options;
+mod replays;
 mod reports;
 mod sarif;
 mod single_points;
@@ -379,4 +380,29 @@ fn every_story_can_be_played() {
             "nothing shows {name}"
         );
     }
+}
+
+#[test]
+fn a_second_balancer_is_simulated_whatever_the_first_is_called() {
+    let files = "=== haproxy/etc/haproxy/haproxy.cfg
+listen shop\n  bind :80\n  server web1 web1:80 check\n  server web2 web2:80 check\n";
+    let case = fixtures::case_of("named-balancer", files);
+    let json = succeeds(&[
+        "audit",
+        &case.path,
+        "--replications",
+        "20",
+        "--format",
+        "json",
+    ]);
+    let json: Value = serde_json::from_str(&json).expect("JSON");
+    let mut findings = json["findings"].as_array().expect("findings").iter();
+    let lone = findings
+        .find(|finding| finding["code"] == "Q0209")
+        .expect("found");
+    assert!(
+        lone["cost"]["minutes_per_year"]["estimate"].as_f64() > Some(0.0),
+        "{lone}"
+    );
+    assert_eq!(lone["evidence"], "reasoned");
 }

@@ -140,6 +140,18 @@ pub fn is_on(text: &str) -> bool {
         .any(|word| word.eq_ignore_ascii_case(text.trim()))
 }
 
+/// Whether a word switches something on or off; None for any other, such as a variable.
+pub(crate) fn switch(text: &str) -> Option<bool> {
+    let word = text.trim().to_ascii_lowercase();
+    let is_off = [
+        "no", "n", "off", "false", "0", "disabled", "disable", "null",
+    ]
+    .contains(&word.as_str());
+    (is_on(text) || word == "y")
+        .then_some(true)
+        .or(is_off.then_some(false))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -659,10 +659,11 @@ impl Protocol {
 
     /// `true` or `false`, if the setting is there.
     pub fn flag(&mut self, key: &str, item: Option<&Item>) -> &mut Protocol {
-        if let Some(item) = item {
-            self.from(key, item.is_on().to_string(), item);
+        match item.map(|item| (item, amount::switch(&item.value))) {
+            Some((item, Some(is_on))) => self.from(key, is_on.to_string(), item),
+            Some((item, None)) => self.strange(key, item),
+            None => self,
         }
-        self
     }
 
     /// Is this what the model takes anyway?

@@ -18,6 +18,7 @@ mod docker;
 mod drift;
 mod edits;
 mod ensembles;
+mod evidence;
 mod fuzz_configuration;
 mod includes;
 mod kubernetes;

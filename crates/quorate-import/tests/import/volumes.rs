@@ -2,7 +2,7 @@
 
 use super::case::Case;
 
-const CODES: &str = "Q1205 Q1211 Q1216 Q1219 Q1221 Q1222 Q1224 Q1413 Q2266 Q2378";
+const CODES: &str = "Q1205 Q1211 Q1216 Q1221 Q1222 Q1224 Q1413 Q2266 Q2378";
 
 #[test]
 fn the_effective_data_directory_must_be_on_a_volume() {

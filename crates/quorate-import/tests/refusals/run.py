@@ -18,7 +18,7 @@ Each NAME.toml beside this file has:
     settle          seconds for which it must then stay up (default 0)
     seconds         how long a start may take (default 30)
 
-    [case.CODE]
+    [case.CODE]     or CODE-NAME for a further case of one rule
     daemon          the daemon; all its keys except the packages may be overridden
     complete        [old, new] replacements that give the example what any configuration needs;
                     an empty `old` appends to the last file
@@ -85,7 +85,9 @@ def start(case: Table, example: str) -> tuple[str, str]:
     """Return the outcome (started, refused or hung) and the output."""
     programs = [CONDA / case["daemon"] / "bin", os.environ["PATH"], "/usr/sbin", "/sbin"]
     environment = {"PATH": ":".join(map(str, programs)), "LANG": "C.UTF-8"}
-    with tempfile.TemporaryDirectory() as name, tempfile.NamedTemporaryFile() as log:
+    # A daemon that was killed may still be writing.
+    folder = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
+    with folder as name, tempfile.NamedTemporaryFile() as log:
         os.chmod(name, 0o755)
         write_files(Path(name), case.get("file", "example"), example)
         process = subprocess.Popen(
@@ -163,7 +165,7 @@ def main() -> int:
             install(name, daemons[name])
     by_code, failed = examples(), 0
     for code, case in cases.items():
-        why = failure(daemons[case["daemon"]] | case, by_code[code], options.verbose)
+        why = failure(daemons[case["daemon"]] | case, by_code[code.partition("-")[0]], options.verbose)
         print(code, f"FAILED {why}" if why else "confirmed", flush=True)
         failed += why is not None
     print(f"{len(cases) - failed} of {len(cases)} confirmed")

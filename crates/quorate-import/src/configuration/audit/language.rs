@@ -112,12 +112,17 @@ fn says(all: &Value, key: &str) -> bool {
     let mut inside = all.try_iter().into_iter().flatten();
     match all.kind() {
         ValueKind::Map => {
-            let has = |map: &Value, name: &str| map.get_attr(name).is_ok_and(|at| !at.is_undefined());
+            let has =
+                |map: &Value, name: &str| map.get_attr(name).is_ok_and(|at| !at.is_undefined());
             // What is below `NAME` is also below `NAME_all`: searching both doubles the work at each level.
             has(all, key)
                 || inside.any(|name| {
                     let below = all.get_item(&name).unwrap_or_default();
-                    if has(all, &format!("{name}_all")) { has(&below, key) } else { says(&below, key) }
+                    if has(all, &format!("{name}_all")) {
+                        has(&below, key)
+                    } else {
+                        says(&below, key)
+                    }
                 })
         }
         ValueKind::Seq | ValueKind::Iterable => inside.any(|one| says(&one, key)),

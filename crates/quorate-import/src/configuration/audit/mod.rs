@@ -248,7 +248,7 @@ fn add_unmodelled(
 }
 
 /// The guesses that the cluster works as intended, although its files contradict each other or have a
-/// fatal mistake. A model has one set of settings, and no ports or passwords.
+/// mistake that the scenario lacks. A model has one set of settings, and no ports or passwords.
 pub fn doubts(
     site: &Site,
     rules: &Rules,
@@ -257,16 +257,26 @@ pub fn doubts(
 ) -> Result<Vec<super::assumption::Assumption>, String> {
     let mut conflicts = agree::findings(site, rules);
     conflicts.retain(|one| one.severity > Severity::Note);
-    let fatal = rules.only_fatal();
     let mut mistakes = Vec::new();
-    add_rule_findings(&mut mistakes, site, &fatal, hints, setup)?;
-    mistakes.retain(|one| fatal.get(&one.code).is_some());
-    let all = [("hosts-conflict", conflicts), ("fatal-mistake", mistakes)].map(|(key, found)| {
-        let codes = BTreeSet::from_iter(found.into_iter().map(|one| one.code));
-        let about = Vec::from_iter(codes).join(", ");
-        (!about.is_empty()).then_some(super::assumption::Assumption { key, about })
-    });
-    Ok(all.into_iter().flatten().collect())
+    add_rule_findings(&mut mistakes, site, &rules.only_with_guess(), hints, setup)?;
+    let of_conflicts = conflicts
+        .iter()
+        .map(|finding| ("hosts-conflict", &finding.code));
+    let of_mistakes = mistakes
+        .iter()
+        .filter_map(|finding| Some((*rules.guesses.get(&finding.code)?, &finding.code)));
+    let found = BTreeSet::from_iter(of_conflicts.chain(of_mistakes));
+    let guesses = ["hosts-conflict", "fatal-mistake", "risk-not-modelled"]
+        .into_iter()
+        .filter_map(|key| {
+            let codes = found
+                .iter()
+                .filter(|(own, _)| *own == key)
+                .map(|(_, code)| code.as_str());
+            let about = Vec::from_iter(codes).join(", ");
+            (!about.is_empty()).then_some(super::assumption::Assumption { key, about })
+        });
+    Ok(guesses.collect())
 }
 
 /// Some daemons read several files, others have one for each instance.

@@ -5,7 +5,7 @@ use crate::configuration::limits::Limited;
 use crate::configuration::site::{self, Site};
 use crate::data;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// The code of what cannot be read.
@@ -126,6 +126,8 @@ struct Written {
     data: bool,
     #[serde(default)]
     fatal: bool,
+    #[serde(default)]
+    unmodelled: bool,
     shows: Option<String>,
 }
 
@@ -221,8 +223,8 @@ pub struct Rules {
     pub agreements: Vec<Agreement>,
     stories: BTreeMap<String, Story>,
     daemons: BTreeMap<String, Daemon>,
-    /// The codes of mistakes that keep a daemon from starting or from reaching another.
-    fatal: BTreeSet<String>,
+    /// The key of the guess that a rule's findings cause, by its code.
+    pub(super) guesses: BTreeMap<String, &'static str>,
     pub(super) drift: Drift,
     /// The program and version on which a test confirms a rule, by its code.
     pub(super) confirmed: BTreeMap<String, String>,
@@ -287,14 +289,19 @@ impl Rules {
             agreements: Vec::new(),
             stories: BTreeMap::new(),
             daemons: BTreeMap::new(),
-            fatal: BTreeSet::new(),
+            guesses: BTreeMap::new(),
             drift: Drift::default(),
             confirmed: BTreeMap::new(),
             retired: BTreeMap::new(),
         };
         for file in files {
-            let fatal = file.rule.iter().filter(|one| one.fatal);
-            all.fatal.extend(fatal.map(|one| one.code.clone()));
+            all.guesses.extend(file.rule.iter().filter_map(|rule| {
+                let unmodelled = rule.unmodelled.then_some("risk-not-modelled");
+                Some((
+                    rule.code.clone(),
+                    rule.fatal.then_some("fatal-mistake").or(unmodelled)?,
+                ))
+            }));
             let confirmed = file
                 .rule
                 .iter()
@@ -315,11 +322,13 @@ impl Rules {
         all
     }
 
-    /// Only the rules that are marked `fatal`.
-    pub(super) fn only_fatal(&self) -> Rules {
-        let fatal = self.all().filter(|rule| self.fatal.contains(&rule.code));
+    /// Only the rules whose findings cause a guess.
+    pub(super) fn only_with_guess(&self) -> Rules {
+        let rules = self
+            .all()
+            .filter(|rule| self.guesses.contains_key(&rule.code));
         Rules {
-            rules: fatal.cloned().collect(),
+            rules: rules.cloned().collect(),
             daemons: self.daemons.clone(),
             ..Rules::of_files(Vec::new())
         }

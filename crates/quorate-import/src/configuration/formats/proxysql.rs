@@ -34,6 +34,14 @@ pub const FORMAT: Format = Format {
         ("monitor_replication_lag_interval", Unit::Milliseconds),
         ("monitor_replication_lag_timeout", Unit::Milliseconds),
         ("monitor_galera_healthcheck_timeout", Unit::Milliseconds),
+        (
+            "monitor_groupreplication_healthcheck_interval",
+            Unit::Milliseconds,
+        ),
+        (
+            "monitor_groupreplication_healthcheck_timeout",
+            Unit::Milliseconds,
+        ),
         ("monitor_ping_interval", Unit::Milliseconds),
         ("monitor_read_only_interval", Unit::Milliseconds),
         ("monitor_galera_healthcheck_interval", Unit::Milliseconds),

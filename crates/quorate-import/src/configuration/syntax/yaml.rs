@@ -202,7 +202,9 @@ impl Reader<'_> {
         self.count(1, self.path() + text.len())?;
         let awaits_key = |open: &Open| !open.is_list && open.key.is_none();
         if let Some(open) = self.open.last_mut().filter(|open| awaits_key(open)) {
-            if text != "<<" && !open.keys.insert(text.to_owned()) {
+            // JSON has no comments, so people repeat a key for them.
+            let is_comment = ["#", "//"].contains(&text) || text.starts_with("_comment");
+            if text != "<<" && !is_comment && !open.keys.insert(text.to_owned()) {
                 let place = Place::new(self.source, span.clone());
                 let why = format!(
                     "duplicate key `{text}`: either the last one wins or the file is rejected"

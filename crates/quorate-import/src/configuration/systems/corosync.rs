@@ -212,6 +212,11 @@ pub fn write(draft: &mut Draft<'_>, machines: &[usize]) -> String {
             "token_retransmits_before_loss_const",
             totem.get("token_retransmits_before_loss_const"),
         );
+        let of_link = |key: &str| totem.all("interface").find_map(|link| link.get(key));
+        protocol
+            .time("knet.ping_interval", of_link("knet_ping_interval"))
+            .time("knet.ping_timeout", of_link("knet_ping_timeout"))
+            .number("knet.pong_count", of_link("knet_pong_count"));
     } else if let Some((item, seconds)) =
         heartbeat::setting(draft, "deadtime").and_then(|item| Some((item, item.seconds()?)))
     {
@@ -289,6 +294,11 @@ fn write_device(draft: &mut Draft<'_>, protocol: &mut Protocol, device: &Item, m
             )
         }
     };
+    let keeps = "keep_active_partition_tie_breaker";
+    protocol.flag(
+        &format!("qdevice.{keeps}"),
+        net.and_then(|net| net.get(keeps)),
+    );
     protocol.number("qdevice.votes", device.get("votes"));
     protocol.time("qdevice.timeout", device.get("timeout"));
     protocol.time("qdevice.sync_timeout", device.get("sync_timeout"));

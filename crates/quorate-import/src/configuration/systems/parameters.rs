@@ -86,9 +86,7 @@ pub(super) fn value(setting: &Setting, text: &str) -> Option<String> {
     match setting.kind {
         ValueType::Word => None,
         ValueType::Present => Some("true".to_owned()),
-        ValueType::Flag if amount::is_on(text) => Some("true".to_owned()),
-        ValueType::Flag => is_among(&text.to_ascii_lowercase(), "false no off 0 disabled null")
-            .then(|| "false".to_owned()),
+        ValueType::Flag => Some(amount::switch(text)?.to_string()),
         ValueType::Count => text.parse::<i64>().ok().map(|count| count.to_string()),
         ValueType::Seconds => time(Unit::Seconds),
         ValueType::Milliseconds => time(Unit::Milliseconds),

@@ -145,7 +145,10 @@ fn unit<'a>(host: &'a Host, units: &[&str], process: &str) -> (bool, Vec<&'a Ite
     files.sort_by_key(|(rank, file)| (*rank, file.path()));
     let is_whole = files.iter().any(|(rank, _)| *rank < 2);
     let sections = files.into_iter().flat_map(|(_, file)| &file.root.items);
-    let settings = sections.flat_map(|section| &section.items);
+    let settings = sections.flat_map(|section| {
+        let is_read = |item: &&Item| section.is("Service") || !item.key.starts_with("Restart");
+        section.items.iter().filter(is_read)
+    });
     (is_whole, settings.collect())
 }
 

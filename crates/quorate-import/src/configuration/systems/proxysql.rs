@@ -50,7 +50,7 @@ fn write(draft: &mut Draft<'_>) {
             .is_some_and(|status| status.to_lowercase().starts_with("offline"))
     });
     let first = hosts.first().copied().unwrap_or(0);
-    let variable = |name| {
+    let variable = |name: &str| {
         site.hosts
             .get(first)?
             .setting("proxysql", &["mysql_variables", name])
@@ -107,12 +107,19 @@ fn write(draft: &mut Draft<'_>) {
             .first()
             .map_or("assumed".to_owned(), |row| row.place.to_string());
         protocol.put("servers", quoted(&draft.set(&servers)), &origin);
-        protocol.time("retry", variable("monitor_read_only_interval"));
-        protocol.time("check_timeout", variable("monitor_read_only_timeout"));
-        protocol.number(
-            "failed_checks",
-            variable("monitor_read_only_max_timeout_count"),
-        );
+        let check = match (
+            routed::rows(site, MONITORED[1]),
+            routed::rows(site, MONITORED[2]),
+        ) {
+            (galera, _) if !galera.is_empty() => "galera_healthcheck",
+            (_, group) if !group.is_empty() => "groupreplication_healthcheck",
+            _ => "read_only",
+        };
+        let of_check = |name: &str| variable(&format!("monitor_{check}_{name}"));
+        protocol
+            .time("retry", of_check("interval"))
+            .time("check_timeout", of_check("timeout"))
+            .number("failed_checks", of_check("max_timeout_count"));
         let mut primary = routed::primary(&work).to_owned();
         let fixed = fixed_writers(draft, &servers);
         if !fixed.is_empty() && fixed != servers && fixed != work.writers {

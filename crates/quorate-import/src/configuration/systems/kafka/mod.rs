@@ -85,8 +85,13 @@ fn own_names(host: &Host) -> Vec<&str> {
 
 fn voters<'a>(node: &Instance<'a>) -> impl Iterator<Item = Member<'a>> + use<'a> {
     let list = node.get(VOTERS).or(node.get(BOOTSTRAP));
-    entries(list.map_or("", |list| &list.value))
-        .map(|voter| Member::listed(voter.split_once('@').map(|(id, _)| id), voter))
+    let text = list.map_or("", |list| &list.value);
+    // A controller whose only bootstrap server is on loopback names itself.
+    let is_own =
+        entries(text).count() == 1 && is_self(endpoint(text).0) && has_role(node, "controller");
+    let own = node.id.filter(|_| is_own);
+    entries(text)
+        .map(move |voter| Member::listed(voter.split_once('@').map(|(id, _)| id).or(own), voter))
 }
 
 fn has_role(node: &Instance<'_>, role: &str) -> bool {

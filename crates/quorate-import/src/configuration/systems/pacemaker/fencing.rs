@@ -97,6 +97,7 @@ impl Writer<'_, '_> {
                 }
             }
             table.time("pcmk_delay_max", parameter("pcmk_delay_max"));
+            table.number("pcmk_reboot_retries", parameter("pcmk_reboot_retries"));
             if let Some(item) = parameter("pcmk_delay_base").or(parameter("delay")) {
                 // `node1:5s;node2:0s`: the longest, because one of two has to be later.
                 let parts = item

@@ -363,9 +363,16 @@ impl<'a> Writer<'a, '_> {
             property(&["no-quorum-policy"]),
             &policies,
         );
-        protocol.flag(
-            "start_failure_is_fatal",
-            property(&["start-failure-is-fatal"]),
+        for key in [
+            "start-failure-is-fatal",
+            "startup-fencing",
+            "concurrent-fencing",
+        ] {
+            protocol.flag(&key.replace('-', "_"), property(&[key]));
+        }
+        protocol.number(
+            "stonith_max_attempts",
+            property(&["stonith-max-attempts", "fencing-max-attempts"]),
         );
         for key in [
             "cluster-recheck-interval",

@@ -32,8 +32,8 @@ pub const SYSTEM: System = System {
     ..System::named("patroni")
 };
 
-/// A setting that is kept in the store. Those of PostgreSQL in the file itself win; old releases have
-/// the others there.
+/// A setting that is kept in the store. Those of PostgreSQL in the file itself win; only old
+/// releases read the others there.
 fn dynamic<'a>(host: &'a Host, path: &[&str]) -> Option<&'a Item> {
     let (stored, own) = (
         host.setting("patroni", &[&["bootstrap", "dcs"], path].concat()),
@@ -42,7 +42,10 @@ fn dynamic<'a>(host: &'a Host, path: &[&str]) -> Option<&'a Item> {
     if path[0] == "postgresql" {
         own.or(stored)
     } else {
-        stored.or(own)
+        let is_current = [["bootstrap", "dcs"], ["postgresql", "authentication"]]
+            .iter()
+            .any(|path| host.setting("patroni", path).is_some());
+        stored.or(own.filter(|_| !is_current))
     }
 }
 

@@ -136,7 +136,11 @@ impl Cluster<'_> {
                 .find(is_remote)
         };
         let first = host("AccountingStorageHost", "DbdHost");
-        let backup = host("AccountingStorageBackupHost", "DbdBackupHost");
+        // The controller tries only the hosts that slurm.conf names.
+        let is_named = |key| self.all(key).next().is_some();
+        let backup = host("AccountingStorageBackupHost", "DbdBackupHost").filter(|_| {
+            is_named("AccountingStorageBackupHost") || !is_named("AccountingStorageHost")
+        });
         let floating = first.and_then(|item| storage::behind_address(draft, &item.value));
         let mut up = floating.unwrap_or_else(|| {
             let mut machines =
