@@ -13,15 +13,17 @@ use std::sync::Arc;
 
 /// Decides whose each file is, and what had to be assumed for that.
 pub(crate) fn site(
-    files: Vec<File>,
-    tree: &Tree<'_>,
+    mut files: Vec<File>,
+    with_charts: &Tree<'_>,
     hints: &Hints,
 ) -> (Site, Vec<Assumption>, ansible::Runs, Declared) {
+    let tree = &super::systems::without_charts(with_charts, &mut files);
     let vagrant = vagrant::Vagrant::read(tree);
     let mut intake = Intake {
         guests: vagrant.names(),
         inventory: Vec::new(),
         tree,
+        with_charts,
         hints,
         files,
         left_out: Vec::new(),
@@ -69,6 +71,7 @@ impl Site {
             hosts: (sources.iter())
                 .map(|(path, source)| (path.clone(), source.host.clone()))
                 .collect(),
+            unreadable: Vec::new(),
             shapes: Default::default(),
             load: &|path| Some(sources.get(path)?.text.clone()),
         };

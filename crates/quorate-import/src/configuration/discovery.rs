@@ -145,6 +145,7 @@ struct Candidate {
 pub fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hints) -> Gathered {
     let mut tree = Tree {
         hosts: BTreeMap::new(),
+        unreadable: Vec::new(),
         shapes: Default::default(),
         load: &|path| Some(text(&std::fs::read(path).ok()?)),
     };
@@ -193,6 +194,7 @@ pub fn gather(paths: &[PathBuf], hosts: &[(String, PathBuf)], hints: &Hints) -> 
     for path in paths.iter().chain(hosts.iter().map(|(_, path)| path)) {
         add_referenced(&path.to_string_lossy(), hints, &mut tree, &mut files);
     }
+    tree.unreadable = Vec::from_iter(skipped.iter().map(|skip| skip.file.clone()));
     let (mut site, assumptions, runs, declared) = assemble::site(files, &tree, hints);
     site.unread = unread;
     // A container may mount any name, and a file may include it.

@@ -18,9 +18,12 @@ const SUFFIXES: &str = "auto bak base bash cf cfg cnf conf dist env erb example 
     res sample service sh sql template tf tmpl toml tpl txt xml yaml yml";
 
 /// All files below the given paths, also those in no known format. Nothing outside it is read.
+#[derive(Clone)]
 pub struct Tree<'a> {
     /// Each path, with the host that its folder suggests.
     pub hosts: BTreeMap<String, String>,
+    /// The paths that were skipped, such as binary files.
+    pub unreadable: Vec<String>,
     pub load: &'a dyn Fn(&str) -> Option<String>,
     /// Many steps go through all files, and a shape takes longer to find than a file to read.
     pub shapes: RefCell<BTreeMap<String, Shape>>,
@@ -55,7 +58,9 @@ impl Tree<'_> {
 
 /// What the steps of [`assemble`](super::assemble) work on.
 pub(crate) struct Intake<'a> {
+    /// The files outside Helm charts.
     pub tree: &'a Tree<'a>,
+    pub with_charts: &'a Tree<'a>,
     pub hints: &'a Hints,
     /// The recognised files. Each belongs to the host of its root's source.
     pub files: Vec<File>,

@@ -26,7 +26,7 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
     let mut evidence: BTreeMap<&String, (&'static str, String)> = BTreeMap::new();
     let (mut charts, mut is_rendered) = (BTreeSet::new(), false);
     let (mut replication, mut playbooks) = (BTreeMap::new(), BTreeSet::new());
-    for (source, shape) in intake.tree.sources() {
+    for (source, shape) in intake.with_charts.sources() {
         let is_read = paths.contains(source.path.as_str());
         let is_relevant = match shape {
             Shape::Document => paths.is_empty(),
@@ -111,7 +111,9 @@ pub(super) fn report(intake: &mut Intake<'_>, names: &BTreeSet<String>) {
             guesses.entry(key).or_default().insert(about);
         }
     }
-    if !is_rendered {
+    // The guess about a declined chart says more.
+    let is_declined = (intake.assumptions.iter()).any(|guess| guess.key == "unread-chart");
+    if !is_rendered && !is_declined {
         guesses.insert("unread-chart", charts);
     }
     guesses.insert("unread-playbook", playbooks);

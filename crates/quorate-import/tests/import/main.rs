@@ -19,6 +19,7 @@ mod drift;
 mod edits;
 mod ensembles;
 mod fuzz_configuration;
+mod helm;
 mod includes;
 mod kubernetes;
 mod large_files;

@@ -7,7 +7,7 @@ use quorate_import::configuration::audit::Rules;
 const MONITOR: &str = "sentinel monitor m 10.0.0.1 6379 2";
 const HASTY: &str = "sentinel down-after-milliseconds m 100";
 
-fn lines(case: &Case, code: &str) -> Vec<u64> {
+pub(super) fn lines(case: &Case, code: &str) -> Vec<u64> {
     let all = case.json["findings"].as_array().expect("a list").iter();
     all.filter(|one| one["code"] == code)
         .filter_map(|one| one["line"].as_u64())
@@ -167,7 +167,7 @@ fn findings_about_resources_point_at_the_cause() {
     assert!(!case.findings().contains(&"Q3405"));
 }
 
-fn workload(name: &str, image: &str, replicas: &str, arguments: &str) -> String {
+pub(super) fn workload(name: &str, image: &str, replicas: &str, arguments: &str) -> String {
     format!(
         "---\napiVersion: apps/v1\nkind: StatefulSet\nmetadata:\n  name: {name}\nspec:\n  replicas: {replicas}\n  template:\n    spec:\n      containers:\n      - name: main\n        image: {image}\n        args: [{arguments}]\n"
     )
@@ -248,69 +248,6 @@ fn slurm_nodes_with_one_host_are_one_machine() {
     assert_eq!(case.running("slurmd"), ["b1", "c1", "c2", "head"]);
 }
 
-fn chart(name: &str, helper: &str) -> Case {
-    let servers =
-        "'--servers={{ range $i, $_ := until (int .Values.size) }}zk-{{ $i }}:2888:3888 {{ end }}'";
-    Case::of(
-        name,
-        &[
-            ("Chart.yaml", "apiVersion: v2\nname: zk\n"),
-            ("values.yaml", "size: 1\nimage: {name: zookeeper}\n"),
-            ("values-prod.yaml", "size: 2\n"),
-            (
-                "templates/_a.tpl",
-                &[
-                    "{{/* }} */}}{{ define \"image\" -}}\n",
-                    helper,
-                    "\n{{- end }}",
-                ]
-                .concat(),
-            ),
-            (
-                "templates/a.yaml",
-                &workload(
-                    "{{ .Release.Name }}",
-                    "{{ include \"image\" . | quote }}",
-                    "{{ .Values.size }}",
-                    servers,
-                ),
-            ),
-            (
-                "namespace.yaml",
-                "apiVersion: v1\nkind: Namespace\nmetadata: {name: a}\n",
-            ),
-        ],
-    )
-}
-
-#[test]
-fn a_chart_is_rendered_with_its_values() {
-    let case = chart(
-        "chart",
-        r#"{{ if .Values.other }}a{{ else with .Values.image }}{{ printf "%s:%d" .name (.tag | default 3) }}{{ end }}"#,
-    );
-    assert_eq!(case.running("zookeeper").len(), 2);
-    assert_eq!(lines(&case, "Q2048"), [7]);
-    assert!(!case.guesses().contains(&"unread-chart"));
-}
-
-#[test]
-fn a_chart_that_fails_or_does_not_end_stays_unread() {
-    for (name, helper) in [
-        ("chart-method", "{{ $f := .Files }}{{ $f.Get `a` }}"),
-        ("chart-file", "a{{ include `templates/b.yaml` . }}"),
-        ("chart-tpl", "{{ tpl `{{ tpl . . }}` `{{ tpl . . }}` }}"),
-        ("chart-unknown", "{{ unknown 1 }}"),
-        ("chart-recursive", "{{ include \"image\" . }}"),
-        (
-            "chart-growing",
-            "{{ $a := 1 }}{{ range until 99 }}{{ $a = print $a $a }}{{ end }}",
-        ),
-    ] {
-        assert_eq!(chart(name, helper).guesses(), ["unread-chart"]);
-    }
-}
-
 #[test]
 fn replicating_pods_join_a_lone_master() {
     let text = workload("redis-master", "redis", "1", "")
@@ -320,38 +257,6 @@ fn replicating_pods_join_a_lone_master() {
         &[("a.yaml", text.replace("spec:\n", "spec:\u{2028}\n"))],
     );
     assert_eq!(case.running("redis_server").len(), 3);
-}
-
-#[test]
-fn production_values_replace_and_remove_defaults() {
-    let case = Case::stored("helm-chart");
-    assert_eq!(case.running("zookeeper"), ["worker", "worker1", "worker2"]);
-    assert!(!case.json.to_string().contains("not-for-output"));
-}
-
-#[test]
-fn a_subchart_follows_its_condition() {
-    let case = Case::of(
-        "chart-condition",
-        &[
-            (
-                "Chart.yaml",
-                "apiVersion: v2\nname: a\ndependencies: [{name: zk, condition: use.zk}]\n",
-            ),
-            ("values.yaml", "use: {zk: false}\n"),
-            (
-                "templates/a.yaml",
-                &workload("{{ .Chart.Name }}", "web", "2", ""),
-            ),
-            ("charts/zk/Chart.yaml", "apiVersion: v2\nname: zk\n"),
-            (
-                "charts/zk/templates/a.yaml",
-                &workload("{{ .Chart.Name }}", "zookeeper", "{{ 3 }}", ""),
-            ),
-        ],
-    );
-    assert!(!case.running("pods/a").is_empty());
-    assert!(case.running("zookeeper").is_empty() && case.running("pods/zk").is_empty());
 }
 
 #[test]

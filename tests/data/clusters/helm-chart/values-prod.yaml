@@ -1,2 +1,1 @@
-size: 3
-nodeSelector: null
+size: 5

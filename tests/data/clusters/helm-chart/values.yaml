@@ -1,8 +1,8 @@
-size: 1
+size: 3
 image: {name: zookeeper}
 domain: "{{ .Release.Namespace }}.svc"
 password: not-for-output
-nodeSelector: {kubernetes.io/hostname: laptop}
+nodeSelector: null
 ports: {peer: 2888, client: 2181}
 resources:
   requests: {memory: 1Gi}

@@ -11,6 +11,15 @@ pub type Variables = serde_json::Map<String, Value>;
 
 /// The first document of a file; none if it is invalid or exceeds the limits of the YAML reader.
 pub fn parse(source: &Arc<Source>) -> Option<Value> {
+    parse_with(source, scalar, false)
+}
+
+/// The same with other rules for unquoted scalars. If `merges_win`, `<<` replaces the keys before it.
+pub(crate) fn parse_with(
+    source: &Arc<Source>,
+    scalar: fn(&str) -> Value,
+    merges_win: bool,
+) -> Option<Value> {
     if (yaml::read(source).1.iter()).any(|problem| problem.message.starts_with(yaml::INVALID)) {
         return None;
     }
@@ -29,7 +38,9 @@ pub fn parse(source: &Arc<Source>) -> Option<Value> {
             Event::SequenceEnd => open
                 .pop()
                 .map(|(anchor, all)| (anchor, Value::Array(all)))?,
-            Event::MappingEnd => open.pop().map(|(anchor, all)| (anchor, mapping(all)))?,
+            Event::MappingEnd => open
+                .pop()
+                .map(|(anchor, all)| (anchor, mapping(all, merges_win)))?,
             _ => continue,
         };
         if anchor > 0 {
@@ -43,10 +54,12 @@ pub fn parse(source: &Arc<Source>) -> Option<Value> {
     Some(Value::Null)
 }
 
-fn mapping(keys_and_values: Vec<Value>) -> Value {
+fn mapping(keys_and_values: Vec<Value>, merges_win: bool) -> Value {
     let (mut map, mut all) = (Variables::new(), keys_and_values.into_iter());
     while let (Some(key), Some(value)) = (all.next(), all.next()) {
-        if key == "<<" {
+        if key == "<<" && merges_win {
+            map.extend(list(&value).iter().rev().flat_map(variables));
+        } else if key == "<<" {
             for (key, value) in list(&value).iter().flat_map(entries) {
                 map.entry(key).or_insert_with(|| value.clone());
             }

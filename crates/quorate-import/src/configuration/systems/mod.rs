@@ -52,6 +52,7 @@ use super::item::Item;
 use super::site::{File, Host, Site};
 use super::source::Source;
 use descriptor::{Program, Role, Script, System};
+pub(super) use kubernetes::without_charts;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -31,6 +31,7 @@ mod volumes;
 mod workloads;
 
 use super::descriptor::{Program, System};
+pub(crate) use helm::without_charts;
 
 pub const SYSTEM: System = System {
     write: scenario::write,

@@ -1,178 +1,287 @@
-//! Renders Helm charts with their own values. A chart that fails stays unread as a whole.
+//! Renders Helm charts as `helm template NAME CHART` of Helm 4.2 does. A chart for which that cannot
+//! be done exactly stays unread as a whole, and a guess says why.
 
+mod chart;
 mod functions;
 mod parse;
+mod print;
 mod render;
+mod versions;
+mod yaml;
 
 use super::objects::Fields;
 use super::provisioning::has_format;
 use crate::configuration::formats::kubernetes::FORMAT;
-use crate::configuration::intake::{Intake, Tree, folder, joined, label};
+use crate::configuration::intake::{Intake, Tree, folder, label};
+use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::{Generated, Source, file_name};
-use crate::configuration::syntax::data;
 use crate::configuration::syntax::shape::{extension, is_among};
-use render::{Output, Renderer};
-use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use chart::{Chart, Loader};
+use functions::UNKNOWN;
+use render::{NO_VALUE, Output, Renderer};
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 const MAX_CHARTS: usize = 16;
-/// The bytes of one chart's templates, and of all that is computed for all charts.
-const MAX_BYTES: usize = 1 << 20;
+/// The bytes of all that is computed for all charts.
 const FUEL: usize = 32 << 20;
-/// Later files override earlier ones.
-const VALUES: [&str; 3] = ["values.yaml", "values-prod.yaml", "values-production.yaml"];
 
-/// Adds the manifests of the charts, unless other manifests, Compose files or an inventory describe the cluster.
+type Result<T> = std::result::Result<T, Declined>;
+
+/// What cannot be evaluated, and where. The innermost file and line are kept.
+#[derive(Default)]
+struct Declined {
+    what: String,
+    file: Option<String>,
+    line: Option<usize>,
+}
+
+impl From<&str> for Declined {
+    fn from(token: &str) -> Declined {
+        // A literal may be secret.
+        let is_literal = token.starts_with(|c: char| c.is_ascii_digit() || "\"`".contains(c));
+        Declined {
+            what: String::from_iter(if is_literal { "{{" } else { token }.chars().take(80)),
+            ..Declined::default()
+        }
+    }
+}
+
+impl Declined {
+    fn at(mut self, line: usize) -> Declined {
+        self.line.get_or_insert(line);
+        self
+    }
+
+    fn of(mut self, file: &str) -> Declined {
+        self.file.get_or_insert_with(|| file.to_owned());
+        self
+    }
+
+    /// Forgets a line of a text that is in no file.
+    fn without_line(mut self) -> Declined {
+        self.line = self.line.filter(|_| self.file.is_some());
+        self
+    }
+
+    fn about(&self, chart: &str) -> String {
+        let place = match &self.file {
+            Some(file) => Vec::from_iter(file.split('/').map(label)).join("/"),
+            None => label(chart),
+        };
+        let line = self.line.map(|line| format!(":{line}")).unwrap_or_default();
+        format!("{place}{line} (`{}`)", self.what)
+    }
+}
+
+/// The folders, with their last slash, of the charts that lie in no other chart.
+fn roots<'t>(tree: &'t Tree<'_>) -> BTreeSet<&'t str> {
+    let all = tree
+        .hosts
+        .keys()
+        .filter(|path| file_name(path) == "Chart.yaml");
+    let all = BTreeSet::from_iter(all.filter_map(|path| path.strip_suffix("Chart.yaml")));
+    let mut roots = BTreeSet::new();
+    for chart in all {
+        if root_of(&roots, chart).is_none() {
+            roots.insert(chart);
+        }
+    }
+    roots
+}
+
+fn root_of<'t>(roots: &BTreeSet<&'t str>, path: &str) -> Option<&'t str> {
+    let before = roots
+        .range::<str, _>((std::ops::Bound::Unbounded, std::ops::Bound::Included(path)))
+        .next_back();
+    before.copied().filter(|root| path.starts_with(root))
+}
+
+fn is_output(file: &File) -> bool {
+    file.format.name == FORMAT.name && file.root.place.source.text.contains("# Source: ")
+}
+
+fn has_workload(file: &File) -> bool {
+    let fields = [
+        "object.spec.template",
+        "object.spec.instances",
+        "object.spec.kafka",
+    ];
+    !file.path().contains("templates/") && file.root.first_field(&fields).is_some()
+}
+
+/// Hides the files of charts from all other readers, because tests, examples and raw templates are not the cluster.
+/// Manifests beside a Chart.yaml stay if they are Helm's output or have no workload, as a list of nodes has none.
+pub(crate) fn without_charts<'a>(tree: &Tree<'a>, files: &mut Vec<File>) -> Tree<'a> {
+    let roots = roots(tree);
+    files.retain(|file| {
+        root_of(&roots, file.path()).is_none_or(|root| {
+            let is_beside = !file.path()[root.len()..].contains('/');
+            is_beside && file.format.name == FORMAT.name && (is_output(file) || !has_workload(file))
+        })
+    });
+    let kept = BTreeSet::from_iter(files.iter().map(File::path));
+    let mut rest = tree.clone();
+    (rest.hosts).retain(|path, _| root_of(&roots, path).is_none() || kept.contains(path.as_str()));
+    rest
+}
+
+/// Whether only `helm test` creates an object.
+fn is_test(object: &Item) -> bool {
+    let annotations = object.field("metadata.annotations");
+    let mut hooks = annotations
+        .into_iter()
+        .flat_map(|all| &all.items)
+        .filter(|entry| entry.key == "helm.sh/hook");
+    hooks.any(|hook| {
+        hook.value
+            .split(',')
+            .all(|event| event.trim().starts_with("test"))
+    })
+}
+
+/// Adds the manifests of the charts. Removes their tests, also from the given output of `helm template`.
 pub(super) fn add_charts(intake: &mut Intake<'_>, files: &mut Vec<File>) {
-    let has_workload = |file: &File| {
-        !file.path().contains("templates/")
-            && file
-                .root
-                .first_field(&[
-                    "object.spec.template",
-                    "object.spec.instances",
-                    "object.spec.kafka",
-                ])
-                .is_some()
-    };
-    if files.iter().any(has_workload)
+    render_charts(intake, files);
+    for file in files {
+        file.root.items.retain(|object| !is_test(object));
+    }
+}
+
+/// Does nothing if other manifests, Compose files or an inventory describe the cluster.
+fn render_charts(intake: &mut Intake<'_>, files: &mut Vec<File>) {
+    if files
+        .iter()
+        .any(|file| has_workload(file) || is_output(file))
         || has_format(intake, "compose")
         || !intake.inventory.is_empty()
     {
         return;
     }
-    let tree = intake.tree;
-    let charts = tree
-        .hosts
-        .keys()
-        .filter(|path| file_name(path) == "Chart.yaml")
-        .map(|path| folder(path));
-    let charts = Vec::from_iter(charts.take(MAX_CHARTS));
-    let (mut fuel, mut names) = (FUEL, BTreeSet::new());
-    for chart in &charts {
-        let mut given = values(tree, chart);
-        let parent = charts
-            .iter()
-            .find(|one| joined(one, "charts") == folder(chart));
-        if let Some(outer) = parent.map(|parent| values(tree, parent)) {
-            functions::merge(&mut given, &outer[file_name(chart)]);
-            if outer["global"].is_object() {
-                functions::merge(&mut given, &json!({ "global": outer["global"] }));
+    let (tree, mut fuel, mut charts) = (intake.with_charts, FUEL, MAX_CHARTS);
+    let [mut names, mut declined, mut unused] = [const { BTreeSet::new() }; 3];
+    for root in roots(tree) {
+        let chart = Loader::load(tree, root, &mut charts);
+        match chart.and_then(|chart| Ok((manifests(&chart, &mut fuel)?, chart.name))) {
+            Ok((rendered, name)) => {
+                files.extend(rendered);
+                names.insert(label(&name));
+            }
+            Err(why) => {
+                let name = file_name(folder(root));
+                declined.insert(why.about(if name.trim_matches('.').is_empty() {
+                    "Chart.yaml"
+                } else {
+                    name
+                }));
+                continue;
             }
         }
-        if parent
-            .and_then(|parent| condition(tree, parent, file_name(chart)))
-            .unwrap_or(given["enabled"] != false)
-            && let Some((name, rendered)) = manifests(tree, chart, given, &mut fuel)
-        {
-            let paths = BTreeSet::from_iter(rendered.iter().map(File::path));
-            files.retain(|file| !paths.contains(file.path()));
-            files.extend(rendered);
-            names.insert(label(&name));
+        for path in tree.starting_with(root) {
+            let inside = &path[root.len()..];
+            let is_values = inside.contains("values") && is_among(extension(path), "yaml yml");
+            if (is_values || is_among(file_name(path), "Chart.yaml values.schema.json"))
+                && !inside.contains("templates/")
+            {
+                // Counts it as read.
+                files.extend(
+                    tree.read("", path)
+                        .map(|source| File::derived(&FORMAT, &source.unquoted(1), Vec::new())),
+                );
+                let is_other = inside != "values.yaml"
+                    && !inside.starts_with("charts/")
+                    && !inside.starts_with("ci/");
+                unused.extend((is_values && is_other).then(|| label(path)));
+            }
         }
     }
     intake.assume_about_all("kubernetes-chart", names);
+    intake.assume_about_all("kubernetes-chart-values", unused);
+    intake.assume_about_all("unread-chart", declined);
 }
 
-/// What the `condition` of a dependency says, if the parent's values decide it.
-fn condition(tree: &Tree<'_>, parent: &str, name: &str) -> Option<bool> {
-    let read = |file: &str| tree.read("", &joined(parent, file));
-    let about = data::parse(&read("requirements.yaml").or_else(|| read("Chart.yaml"))?)?;
-    let dependency = data::list(&about["dependencies"])
-        .iter()
-        .find(|one| one["name"] == name)?;
-    let given = values(tree, parent);
-    dependency["condition"]
-        .as_str()?
-        .split(',')
-        .find_map(|path| {
-            path.trim()
-                .split('.')
-                .fold(&given, |value, key| &value[key])
-                .as_bool()
-        })
-}
-
-fn values(tree: &Tree<'_>, chart: &str) -> Value {
-    let mut all = json!({});
-    for source in VALUES
-        .iter()
-        .filter_map(|name| tree.read("", &joined(chart, name)))
-    {
-        functions::merge(&mut all, &data::parse(&source).unwrap_or_default());
-    }
-    all
-}
-
-/// The name of a chart, which is also that of its release, and its files.
-fn manifests(
-    tree: &Tree<'_>,
-    chart: &str,
-    values: Value,
-    fuel: &mut usize,
-) -> Option<(String, Vec<File>)> {
-    let read = |name: &str| tree.read("", &joined(chart, name));
-    let about = data::parse(&read("Chart.yaml")?)?;
-    let name = about["name"].as_str()?;
-    let root = Rc::new(json!({
-        "Values": values,
-        "Capabilities": { "KubeVersion": { "Major": "1", "Minor": "37" } },
-        "Chart": { "Name": name, "Version": about["version"], "AppVersion": about["appVersion"] },
-        "Release": { "Name": name, "Namespace": "default", "Service": "Helm", "IsInstall": true },
-    }));
-    let (mut sources, mut room) = (Vec::new(), MAX_BYTES);
-    for path in tree.starting_with(&(joined(chart, "templates") + "/")) {
-        if is_among(extension(path), "yaml yml tpl") && !path.contains("templates/tests/") {
-            let source = tree.read("", path)?;
-            room = room.checked_sub(source.text.len())?;
-            sources.push(source);
+/// The output of each template of a chart and its subcharts.
+fn manifests(root: &Chart, fuel: &mut usize) -> Result<Vec<File>> {
+    let (mut pending, mut all) = (vec![(root.name.clone(), root)], Vec::new());
+    while let Some((path, chart)) = pending.pop() {
+        pending.extend(
+            chart
+                .subcharts
+                .iter()
+                .map(|inner| (format!("{path}/charts/{}", inner.name), inner)),
+        );
+        for (inside, source) in &chart.templates {
+            let name = format!("{path}/{inside}");
+            let nodes = parse::parse(&source.text).map_err(|why| why.of(&name))?;
+            all.push((name, nodes, source, chart, format!("{path}/templates")));
         }
     }
-    let templates: Vec<_> = sources
+    // Of two definitions Helm keeps that of the first file in this order, unless it is empty.
+    all.sort_by_cached_key(|(name, ..)| (name.matches('/').count(), name.clone()));
+    let mut templates = BTreeMap::new();
+    for (file, nodes, ..) in all.iter().rev() {
+        templates.insert(file.as_str(), (file.as_str(), &nodes[..]));
+        for node in nodes {
+            if let ["define", name] = node.tokens[..] {
+                let name = name.trim_matches(['"', '`']);
+                let is_empty = (node.body.iter())
+                    .all(|inner| inner.tokens.is_empty() && inner.text.trim().is_empty());
+                if !is_empty || !templates.contains_key(name) {
+                    templates.insert(name, (file.as_str(), &node.body[..]));
+                }
+            }
+        }
+    }
+    let (mut renderer, mut files) = (Renderer { templates, fuel }, Vec::new());
+    for (name, _, source, chart, base) in all
         .iter()
-        .map(|one| parse::parse(&one.text))
-        .collect::<Option<_>>()?;
-    let defined = templates
-        .iter()
-        .flatten()
-        .filter_map(|node| match node.tokens[..] {
-            ["define", name] => Some((name.trim_matches('"'), &node.body[..])),
-            _ => None,
-        });
-    let mut renderer = Renderer {
-        defined: defined.collect(),
-        fuel,
-    };
-    let mut files = Vec::new();
-    for (source, nodes) in sources
-        .iter()
-        .zip(&templates)
-        .filter(|(source, _)| !source.name().starts_with('_'))
+        .filter(|(name, ..)| !file_name(name).starts_with('_'))
     {
-        files.push(file(source, renderer.render(nodes, &root, 0)?));
+        let mut dot = chart.context(&root.name);
+        dot["Template"] = json!({ "BasePath": base, "Name": name });
+        renderer.pay_for(&dot, 0)?;
+        match renderer.template(name, &Rc::new(dot), 0) {
+            // Notes are no manifest. They count only if they stop the installation.
+            Err(why) if !name.ends_with("NOTES.txt") || is_among(&why.what, "fail required") => {
+                return Err(why);
+            }
+            Ok(output) if !name.ends_with("NOTES.txt") => {
+                files.push(file(source, &output).map_err(|why| why.of(name))?)
+            }
+            _ => {}
+        }
     }
-    if files.is_empty() || files.iter().any(|file| file.root.has("unread")) {
-        return None;
+    if files.is_empty() {
+        return Err("templates/".into());
     }
-    // A chart with dependencies keeps its warning, because these may be missing.
-    let is_whole = about["dependencies"].is_null() && read("requirements.yaml").is_none();
-    let own = VALUES
-        .into_iter()
-        .chain(is_whole.then_some("Chart.yaml"))
-        .filter_map(read);
-    files.extend(own.map(|source| File::derived(&FORMAT, &source.unquoted(1), Vec::new())));
-    Some((name.to_owned(), files))
+    Ok(files)
 }
 
 /// The output of a template. Findings give its lines without quoting them, as values may be secret.
-fn file(template: &Source, output: Output) -> File {
+fn file(template: &Source, output: &Output) -> Result<File> {
     let mut generated = Generated::new(&template.path, false);
     generated.is_paraphrase = true;
+    let mut is_start = true;
     for pieces in output.split_inclusive(|(_, piece)| piece.ends_with('\n')) {
         let line = String::from_iter(pieces.iter().map(|(_, piece)| piece.as_str()));
-        generated.push(line.trim_end(), pieces[0].0);
+        let line = line.replace(NO_VALUE, "").replace(UNKNOWN, "x");
+        let mut line = line.trim_end_matches(['\r', '\n']);
+        // Helm also splits `---kind: Pod`, and trims the start of each document.
+        if let Some(rest) = line.strip_prefix("---") {
+            generated.push("---", pieces[0].0);
+            (line, is_start) = (rest, true);
+        }
+        if is_start {
+            line = line.trim_start();
+            is_start = line.is_empty();
+        }
+        generated.push(line, pieces[0].0);
     }
-    File::read_as(&FORMAT, &generated.into_source("", &template.path))
+    let file = File::read_as(&FORMAT, &generated.into_source("", &template.path));
+    match file.root.items.iter().find(|item| item.key == "unread") {
+        Some(document) => Err(Declined::from("YAML").at(document.place.line())),
+        None => Ok(file),
+    }
 }
