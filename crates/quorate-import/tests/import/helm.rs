@@ -67,6 +67,7 @@ a {{- 1 -}} b {{-1}} {{- /* }} */ -}} c {{/* d */}} {{ "}}" }} {{ `\n` }}
 {{ kindIs "map" .Values.map }} {{ kindIs "invalid" .Values.none }} {{ typeIs "float64" .Values.three }} {{ typeIs "string" 1 }}
 {{ hasSuffix "c" "abc" }} {{ replace "" "-" "ab" }} {{ trimPrefix "a" "aab" }} {{ nindent 2 "a\n\nb" }} {{ trim " a " }}
 {{ b64enc "" }} {{ b64enc "a" }} {{ b64enc "ab" }} {{ b64enc "é?>~" }} {{ if randAlphaNum 8 }}t{{ end }}
+{{ .Files.Get "a" | sha256sum | trunc 8 | empty }}
 "#;
 
 /// Templates that must be declined, each after the word that the guess names.
@@ -286,7 +287,7 @@ fn a_limit_is_a_guess() {
             "work > 32 MiB",
         ),
         (&"{{ $a := 1 }}".repeat(300), "variables > 256"),
-        (&"# a\n".repeat(1 << 20), "size > 2 MiB"),
+        (&"#".repeat(2 << 20), "size > 2 MiB"),
     ] {
         let reason = declined("limit", &[("templates/a.yaml", text)]);
         assert!(reason.contains(limit), "{reason}");
@@ -298,9 +299,9 @@ fn a_limit_is_a_guess() {
             (format!("{number}/templates/a.yaml"), manifest),
         ]
     };
-    let case = Case::of("many-charts", &Vec::from_iter((10..27).flat_map(chart)));
-    assert!(case.text().contains("26 (`charts > 16`)"));
-    assert!(case.guesses().contains(&"unread-chart"));
+    let root = write("many", &Vec::from_iter((10..27).flat_map(chart)));
+    std::fs::remove_file(root.join("Chart.yaml")).expect("removed");
+    assert_eq!(reason(&read(&root)), Some("26 (`charts > 16`)"));
 }
 
 fn zookeeper(name: &str, replicas: &str, more: &[(&str, &str)]) -> Vec<(String, String)> {

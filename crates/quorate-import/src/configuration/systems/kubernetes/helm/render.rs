@@ -178,11 +178,13 @@ impl Renderer<'_> {
 
     fn pipeline(&mut self, tokens: &[&str], scope: &Scope<'_>, depth: usize) -> Result<Rc<Value>> {
         self.spend(tokens.len(), depth)?;
-        let (tokens, mut piped) = (tokens.strip_suffix(&["|"]).unwrap_or(tokens), None);
-        for command in operands(tokens)
-            .ok_or("(")?
-            .split(|operand| *operand == ["|"])
-        {
+        let all = operands(tokens.strip_suffix(&["|"]).unwrap_or(tokens)).ok_or("(")?;
+        // A checksum is a placeholder, so its input, which is often a file, is not needed.
+        let checksum = all
+            .windows(2)
+            .rposition(|pair| pair == [["|"], ["sha256sum"]]);
+        let mut piped = checksum.map(|_| Rc::new("".into()));
+        for command in all[checksum.map_or(0, |at| at + 1)..].split(|operand| *operand == ["|"]) {
             piped = Some(self.command(command, piped, scope, depth)?);
         }
         Ok(piped.unwrap_or_default())
