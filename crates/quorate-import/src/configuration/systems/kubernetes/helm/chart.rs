@@ -1,9 +1,8 @@
 //! A chart with its subcharts: which files count, and the values that their templates see.
 
-use super::functions::UNKNOWN;
 use super::print::shown;
 use super::versions::{API_VERSIONS, KUBERNETES, satisfies};
-use super::{Declined, Result, yaml};
+use super::{Declined, Result, UNKNOWN, yaml};
 use crate::configuration::intake::Tree;
 use crate::configuration::source::{Source, file_name};
 use crate::configuration::syntax::data::{entries, list, text};

@@ -4,7 +4,7 @@
 //! The keys of every map are sorted.
 
 use super::print::{json, printf, quoted, shown};
-use super::{versions, yaml};
+use super::{UNKNOWN, is_opaque, versions, yaml};
 use crate::configuration::syntax::shape::is_among;
 use serde_json::{Map, Value, json};
 use std::cmp::Ordering;
@@ -12,15 +12,9 @@ use std::cmp::Ordering;
 /// The longest text that a function makes by repetition, and the longest list of numbers.
 const MAX_BYTES: usize = 1 << 20;
 const MAX_COUNT: i64 = 1000;
-/// Stands for one character of a random text or checksum. As a key, it marks an object of Helm that is known only in part.
-pub(super) const UNKNOWN: &str = "\x7f";
-/// The functions that may get such a value, because their result does not depend on what is unknown, or keeps the mark.
+/// The functions that may get a value marked as unknown, because their result does not depend on what is unknown, or keeps the mark.
 const BLIND: &str = "and or not empty default coalesce required ternary list tuple append dict Has print printf toString \
     quote squote toYaml toJson indent nindent trim trunc lower upper b64enc sha256sum";
-
-pub(super) fn is_opaque(value: &Value) -> bool {
-    value.get(UNKNOWN).is_some()
-}
 
 pub(super) fn is_true(value: &Value) -> bool {
     match value {

@@ -18,15 +18,20 @@ use crate::configuration::site::File;
 use crate::configuration::source::{Generated, Source, file_name};
 use crate::configuration::syntax::shape::{extension, is_among};
 use chart::{Chart, Loader};
-use functions::UNKNOWN;
 use render::{NO_VALUE, Output, Renderer};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 const MAX_CHARTS: usize = 16;
 /// The bytes of all that is computed for all charts.
 const FUEL: usize = 32 << 20;
+/// Stands for one character of a random text or checksum. As a key, it marks an object of Helm that is known only in part.
+const UNKNOWN: &str = "\x7f";
+
+fn is_opaque(value: &Value) -> bool {
+    value.get(UNKNOWN).is_some()
+}
 
 type Result<T> = std::result::Result<T, Declined>;
 

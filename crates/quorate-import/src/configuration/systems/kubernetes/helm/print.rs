@@ -1,6 +1,6 @@
 //! Values as Go's packages `fmt` and `encoding/json` print them.
 
-use super::functions::{UNKNOWN, is_opaque};
+use super::{UNKNOWN, is_opaque};
 use serde_json::Value;
 
 /// The verb `%v`.

@@ -1,9 +1,9 @@
 //! Runs Go templates. The crate `gotmpl` bounds neither the size of values nor all work, and gives no source lines.
 
-use super::functions::{self, is_opaque, is_true};
+use super::functions::{self, is_true};
 use super::parse::{MAX_DEPTH, Node, TOO_DEEP, operands, parse};
 use super::print::shown;
-use super::{Declined, Result};
+use super::{Declined, Result, is_opaque};
 use crate::configuration::syntax::data::entries;
 use serde_json::Value;
 use std::collections::BTreeMap;
