@@ -20,6 +20,7 @@ mod edits;
 mod ensembles;
 mod evidence;
 mod fuzz_configuration;
+mod helm;
 mod includes;
 mod kubernetes;
 mod large_files;
