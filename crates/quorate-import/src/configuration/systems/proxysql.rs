@@ -115,7 +115,10 @@ fn write(draft: &mut Draft<'_>) {
             (_, group) if !group.is_empty() => "groupreplication_healthcheck",
             _ => "read_only",
         };
-        let of_check = |name: &str| variable(&format!("monitor_{check}_{name}"));
+        let of_check = |name: &str| {
+            variable(&format!("monitor_{check}_{name}"))
+                .or_else(|| variable(&format!("monitor_read_only_{name}")))
+        };
         protocol
             .time("retry", of_check("interval"))
             .time("check_timeout", of_check("timeout"))

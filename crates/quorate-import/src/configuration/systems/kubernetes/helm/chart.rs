@@ -106,9 +106,7 @@ impl Loader<'_> {
     fn chart(&mut self, folder: &str, given: &Value, global: &Value) -> Result<Chart> {
         *self.charts = self.charts.checked_sub(1).ok_or("charts > 16")?;
         let about = self.data(folder, "Chart.yaml")?;
-        let name = about["name"]
-            .as_str()
-            .filter(|_| !about["version"].is_null());
+        let name = about["name"].as_str();
         let mut chart = Chart {
             name: name.ok_or("Chart.yaml")?.to_owned(),
             folder: folder.to_owned(),
