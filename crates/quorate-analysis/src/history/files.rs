@@ -14,10 +14,13 @@ pub fn history<'a>(
     options: &ReadOptions,
 ) -> Result<History, Diagnostic> {
     let mut records = Vec::new();
-    let mut outages = 0;
+    let (mut outages, mut archives) = (0, logs::Archives::default());
     for (name, bytes) in files {
         if bytes.len() as u64 > MAX_BYTES {
             return Err(too_large(name));
+        }
+        if bytes.starts_with(b"[") && text(bytes).is_some_and(|text| archives.add(name, &text)) {
+            continue;
         }
         for record in records_of(name, bytes, options)? {
             outages += record.outages.len();
@@ -26,6 +29,9 @@ pub fn history<'a>(
         if outages > MAX_ROWS {
             return Err(too_many_rows(name));
         }
+    }
+    if let Some((name, text)) = archives.joined() {
+        records.extend(records_of(name, text.as_bytes(), options)?);
     }
     clean::history(records, options)
 }

@@ -6,6 +6,7 @@ use crate::history::events::Kind;
 use crate::history::read::{excerpt, quoted};
 use crate::history::selection::Selection;
 use crate::history::table::header::{Header, PLAIN_TIME, Role, words};
+use crate::history::table::names_present;
 use serde_json::Value;
 use std::borrow::Cow;
 
@@ -143,7 +144,7 @@ impl Sample {
                 .or(beside().next());
             let short = match has_role(parent) {
                 true => Some(parent).filter(|_| chief == Some(key)),
-                false => Some(last),
+                false => Some(last).filter(|_| !names_present(parent)),
             };
             if let Some(short) =
                 short.filter(|short| !names.contains(short) && !has_role(&key.name()))

@@ -16,6 +16,7 @@ mod slurm;
 #[cfg(test)]
 mod tests;
 
+pub(super) use nagios::Archives;
 pub(super) use probes::read_probes;
 pub(super) use samples::read_samples;
 

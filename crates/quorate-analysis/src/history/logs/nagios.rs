@@ -3,7 +3,10 @@
 use super::objects::add_row;
 use crate::diagnostic::Diagnostic;
 use crate::history::{ReadOptions, Record, table};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The longest time that one listing of all states takes.
+const LISTING_S: u64 = 60;
 
 const OF_HOSTS: [&str; 3] = ["HOST ALERT", "CURRENT HOST STATE", "INITIAL HOST STATE"];
 const OF_SERVICES: [&str; 3] = [
@@ -24,6 +27,28 @@ pub(super) fn is_log(text: &str) -> bool {
     text.trim_start().starts_with('[') && text.lines().filter_map(entry).any(|one| is_state(one.1))
 }
 
+/// Rotated logs. They are read as one, because an outage goes on from one into the next.
+#[derive(Default)]
+pub(in crate::history) struct Archives<'a>(Vec<(&'a str, String)>);
+
+impl<'a> Archives<'a> {
+    /// Keeps a text if it is such a log.
+    pub fn add(&mut self, file: &'a str, text: &str) -> bool {
+        let is_kept = is_log(text);
+        self.0
+            .extend(is_kept.then(|| (file, text.to_owned() + "\n")));
+        is_kept
+    }
+
+    /// The name of the oldest log, and the text of all.
+    pub fn joined(mut self) -> Option<(&'a str, String)> {
+        let start = |text: &str| text.lines().find_map(entry)?.0.parse::<u64>().ok();
+        self.0.sort_by_cached_key(|(_, text)| start(text));
+        let first = self.0.first()?.0;
+        Some((first, self.0.into_iter().map(|(_, text)| text).collect()))
+    }
+}
+
 pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Record, Diagnostic> {
     let has_hosts = (text.lines().filter_map(entry)).any(|one| OF_HOSTS.contains(&one.1));
     let mut columns = options.select.iter().map(|one| &one.column);
@@ -34,19 +59,37 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     };
     let mut csv = "time,host,service,state,planned\n".to_owned();
     let mut in_downtime = BTreeSet::new();
+    // The last line of what is down, and the times at which all states are listed.
+    let (mut down, mut listings) = (BTreeMap::new(), BTreeSet::new());
     for (time, kind, fields) in text.lines().filter_map(entry) {
         let mut fields = fields.split(';');
         let mut next = || fields.next().unwrap_or_default();
         let host = next();
         let service = if reads_services { next() } else { "" };
         let (state, attempt) = (next(), next());
+        let time_s = time.parse::<u64>().unwrap_or_default();
+        listings.extend(kinds[1..].contains(&kind).then_some(time_s));
         if kind == downtime && state == "STARTED" {
             in_downtime.insert((host, service));
         } else if kind == downtime {
             in_downtime.remove(&(host, service));
         } else if kinds.contains(&kind) && (attempt == "HARD" || matches!(state, "UP" | "OK")) {
+            if matches!(state, "UP" | "OK") {
+                down.remove(&(host, service));
+            } else {
+                down.insert((host, service), time_s);
+            }
             let planned = ["no", "yes"][usize::from(in_downtime.contains(&(host, service)))];
             add_row(&mut csv, [time, host, service, state, planned].iter());
+        }
+    }
+    // What a later listing lacks was removed from monitoring, so no line ends its outage.
+    for ((host, service), last_s) in down {
+        if let Some(end_s) = listings.range(last_s.saturating_add(LISTING_S)..).next() {
+            add_row(
+                &mut csv,
+                [&end_s.to_string(), host, service, "UP", "no"].iter(),
+            );
         }
     }
     let mut record = table::read_text(file, &csv, options)?;

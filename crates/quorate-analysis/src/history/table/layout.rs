@@ -8,7 +8,7 @@ use crate::history::samples::has_word;
 use crate::history::time::{duration, number};
 use crate::history::{ReadOptions, planned, read};
 
-/// As the name of the severity column, says that severities are ignored.
+/// As the name of the severity or state column, says that there is none.
 const NO_COLUMN: &str = "none";
 
 /// The column of a start or an end, and the one with its time of day if that is apart.
@@ -61,7 +61,9 @@ impl<'a> Layout<'a> {
             options,
             state: None,
         };
-        finder.state = finder.first(Role::State, |one| states::is_column(table, one))?;
+        if options.columns.state.as_deref() != Some(NO_COLUMN) {
+            finder.state = finder.first(Role::State, |one| states::is_column(table, one))?;
+        }
         let start = finder.start()?;
         let (end, duration) = finder.end_and_duration(start)?;
         let is_filled = |column: &Column| column.kind != Kind::Empty;
@@ -90,7 +92,8 @@ impl<'a> Layout<'a> {
         let state = finder.state.filter(|state| {
             is_log
                 || options.columns.state.is_some()
-                || states::lists_uptime(state, end.map(|end| end.main))
+                || !words::names_present(&state.header.name)
+                    && states::lists_uptime(state, end.map(|end| end.main))
         });
         let is_state = |column: &Column| state.is_some_and(|state| state.index == column.index);
         // `Degraded` in a column of states is a share; `Up` and `Down` alone are none.

@@ -26,5 +26,5 @@ mod workbook;
 pub(super) use delimited::read_text;
 pub(super) use probes::text_probes;
 pub(super) use samples::{text_samples, workbook_samples};
-pub(super) use words::is_success;
+pub(super) use words::{is_success, names_present};
 pub(super) use workbook::{is_workbook, read_workbook};

@@ -167,9 +167,15 @@ impl<'a> Reader<'a> {
             let warning = warning.value("count", other_states.values().sum::<usize>());
             warning.value("values", listed(&other_states))
         });
+        // If all rows with a length say up, that may only be the state after each incident.
+        let up_rows = if self.counted.is_empty() && layout.events().is_none() {
+            Diagnostic::warning("record-up-rows")
+        } else {
+            Diagnostic::note("record-up-rows")
+        };
         let reports = [
             other_states,
-            up.report(table, Diagnostic::note("record-up-rows")),
+            up.report(table, up_rows),
             totals.report(table, Diagnostic::note("record-totals")),
             remarks.report(table, Diagnostic::warning("record-rows-without-times")),
             cancelled.report(table, Diagnostic::note("record-cancelled")),

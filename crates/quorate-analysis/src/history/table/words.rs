@@ -1,5 +1,6 @@
 //! Words in cells, in English, Korean, German and French.
 
+use crate::history::samples::has_word;
 use crate::history::time::folded;
 
 /// Shares of a service for the impact words of status pages. They are assumptions.
@@ -121,6 +122,11 @@ pub(super) fn names_severity(header: &str) -> bool {
     let name: String = folded(header).collect();
     let stems = ["severit", "심각도", "schweregrad", "gravite"];
     stems.iter().any(|stem| name.contains(stem))
+}
+
+/// Whether a name says that its value holds now, and not during the period of its row.
+pub(in crate::history) fn names_present(name: &str) -> bool {
+    has_word(name, "recent latest last current final update")
 }
 
 /// Whether a cell is the label of a row of totals.

@@ -265,3 +265,45 @@ wtmp begins Thu Jan  4 10:04:00 2024"
         assert_says(&read, "last-clock-wrong");
     }
 }
+
+#[test]
+fn the_present_state_of_an_incident_does_not_say_that_it_was_none() {
+    let text = "host,begin,end,latest status
+db1,2024-03-15 14:00,2024-03-15 16:00,AVAILABLE
+db2,2024-06-20 08:00,2024-06-20 08:30,AVAILABLE";
+    assert_eq!(times(&history(text, &options())), OF_NODES);
+    let objects = text.lines().skip(1).map(|line| {
+        let cells = Vec::from_iter(line.split(','));
+        serde_json::json!({"host": cells[0], "begin": cells[1], "end": cells[2], "most_recent_update": {"status": cells[3]}})
+    });
+    let nested = serde_json::Value::from_iter(objects).to_string();
+    assert_eq!(times(&history(nested, &options())), OF_NODES);
+    let plain = text.replace("latest ", "");
+    let is_caution = |one: &Diagnostic| {
+        one.is("record-up-rows") && one.severity == crate::diagnostic::Severity::Warning
+    };
+    assert!(
+        history(&plain, &options())
+            .diagnostics
+            .iter()
+            .any(is_caution)
+    );
+    let stateless = with(|o| o.columns.state = Some("none".to_owned()));
+    assert_eq!(times(&history(&plain, &stateless)), OF_NODES);
+}
+
+#[test]
+fn rotated_logs_of_nagios_are_one_record() {
+    let first = "[1710511200] HOST ALERT: db1;DOWN;HARD;3;no reply\n";
+    let second = "[1710514800] CURRENT HOST STATE: db1;DOWN;HARD;3;no reply
+[1710518400] HOST ALERT: db1;UP;HARD;1;PING OK
+[1718870400] HOST ALERT: db2;DOWN;HARD;3;no reply";
+    // db2 is no longer monitored.
+    let third = "[1718872200] CURRENT HOST STATE: db1;UP;HARD;1;PING OK\n";
+    let logs =
+        [("c", third), ("a", first), ("b", second)].map(|(name, text)| (name, text.as_bytes()));
+    assert_eq!(
+        times(&files::history(logs, &options()).expect("read")),
+        OF_NODES
+    );
+}
